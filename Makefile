@@ -60,7 +60,7 @@ soak: build
 
 # Rewrites the golden vectors in docs/vectors from the code. A test fails when they differ from it.
 vectors: node_modules/.installed
-	@for script in scripts/vectors*.ts; do $(BUN) $$script; done
+	@for script in scripts/vectors/*.ts; do $(BUN) $$script; done
 
 # Rewrites the tables and the plot of docs/routing from the simulation; takes some minutes.
 routing-figures: node_modules/.installed

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { SECOND } from "../lib/base/mod.ts";
 import { DESK, Tab } from "../test/gateway/clients/browser.ts";
-import { SmallShop } from "../test/gateway/small_shop.ts";
+import { SmallShop } from "../test/gateway/demo_shop_cluster.ts";
 import { TestGateway } from "../test/gateway/test_gateway.ts";
 
 /** The graphs need a past. */

@@ -12,7 +12,7 @@ import { CLUSTER_CASES } from "./cluster/mod.ts";
 import { codec } from "./codec.ts";
 import { commandLine } from "./command_line.ts";
 import { CONSENSUS_CASES } from "./consensus/mod.ts";
-import { crowd } from "./crowd.ts";
+import { crowd } from "./many_idle_instances.ts";
 import { dashboard } from "./dashboard.ts";
 import { deploy } from "./deploy.ts";
 import { DHT_CASES } from "./dht/mod.ts";
@@ -24,7 +24,7 @@ import { gateway } from "./gateway.ts";
 import { idle } from "./idle.ts";
 import { macros } from "./macros.ts";
 import { kill, scale, swap } from "./no_failed_call.ts";
-import { node } from "./node.ts";
+import { node } from "./node_client_latency.ts";
 import { PEER_CASES } from "./peers/mod.ts";
 import { QUIC_CASES } from "./quic/mod.ts";
 import { registrySearch } from "./registry_search.ts";
@@ -40,7 +40,7 @@ import { traces } from "./traces.ts";
 import { udp } from "./udp.ts";
 import { unixLatency } from "./unix_latency.ts";
 import { VIVALDI_CASES } from "./vivaldi/mod.ts";
-import { wake } from "./wake.ts";
+import { wake } from "./cold_start.ts";
 
 export const CASES: readonly Case[] = [
   start,

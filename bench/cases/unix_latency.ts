@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { type Case, compare, HelloService, LoadClient, onOneCore, takeTurns } from "../harness/mod.ts";
-import { countBytes } from "./wire_tap.ts";
+import { countBytes } from "./count_wire_bytes.ts";
 
 const ROUNDS = { warmUps: 5, rounds: 15 };
 /** Long enough for a stable median, short enough that the two sides meet the same state of the machine. */

@@ -6,7 +6,7 @@ import { text } from "node:stream/consumers";
 import { heldMax } from "../../lib/gateway/catalog/consul_api.ts";
 import { until } from "../harness/mod.ts";
 import { reportsOf, startTool, testWith } from "./clients/tools.ts";
-import { GREETER, type HealthEntry, ListedCluster } from "./listed_cluster.ts";
+import { GREETER, type HealthEntry, ListedCluster } from "./discovery_fixture.ts";
 import { TestGateway } from "./test_gateway.ts";
 
 let listed: ListedCluster;

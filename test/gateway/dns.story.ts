@@ -8,7 +8,7 @@ import { DnsZone } from "../../lib/gateway/catalog/dns_zone.ts";
 import { listed as paperListing } from "../../lib/gateway/catalog/testing/cluster_states.ts";
 import { until } from "../harness/mod.ts";
 import { runTool, startTool, testWith } from "./clients/tools.ts";
-import { ListedCluster } from "./listed_cluster.ts";
+import { ListedCluster } from "./discovery_fixture.ts";
 
 let listed: ListedCluster;
 const folder = mkdtempSync(join(tmpdir(), "cell-proxies-"));

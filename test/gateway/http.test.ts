@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { MIB } from "../../lib/base/mod.ts";
 import { ClusterNode, until } from "../harness/mod.ts";
 import { RawHttp, TestSocket } from "./raw_http.ts";
-import { SHOP } from "./shop_source.ts";
+import { SHOP } from "./shop_service.ts";
 import { TestGateway } from "./test_gateway.ts";
 
 const EVENTS = { accept: "text/event-stream" };

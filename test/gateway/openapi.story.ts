@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ClusterNode } from "../harness/mod.ts";
 import { runTool, testWith } from "./clients/tools.ts";
-import { SHOP } from "./shop_source.ts";
+import { SHOP } from "./shop_service.ts";
 import { TestGateway } from "./test_gateway.ts";
 
 /** Four methods wait, never end, or fail on purpose. `kinds` returns pairs: schemathesis 4.32 misreads `prefixItems` in answers. */

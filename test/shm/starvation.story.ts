@@ -3,7 +3,7 @@ import { SOAK_LIMIT_MS, soakSize } from "../../lib/base/testing/mod.ts";
 import type { RemoteService } from "../../lib/rpc/routing/mod.ts";
 import { until } from "../harness/mod.ts";
 import { ShmMachine, TRANSPORTS } from "./harness/mod.ts";
-import type { Lateness } from "./processes/probe.ts";
+import type { Lateness } from "./processes/event_loop_probe.ts";
 
 /**
  * While calls go on without a pause, everything else that a process waits for has its turn: so often at least, and not after

@@ -1,7 +1,7 @@
 import { expect } from "bun:test";
 import { inSoak } from "../../lib/base/testing/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
-import { untilVoters } from "./node_voters.ts";
+import { untilVoters } from "./wait_for_voters.ts";
 
 inSoak(
   "of two stores that meet in a cluster, clients use the cluster's; the other one says how to save and end it",

@@ -10,7 +10,7 @@ import {
   onOneCore,
   type Program,
 } from "../../harness/mod.ts";
-import { countBytes } from "../wire_tap.ts";
+import { countBytes } from "../count_wire_bytes.ts";
 import { PROGRAMS } from "./programs.ts";
 import { Toolchain } from "./toolchain.ts";
 

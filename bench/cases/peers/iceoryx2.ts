@@ -13,7 +13,7 @@ import {
   takeTurns,
 } from "../../harness/mod.ts";
 import { figure } from "../shm/sides.ts";
-import { countBytes } from "../wire_tap.ts";
+import { countBytes } from "../count_wire_bytes.ts";
 
 const LATENCY_ROUNDS = { warmUps: 5, rounds: 21 };
 const CALLS_PER_ROUND = 50_000;

@@ -5,7 +5,7 @@ import type { RoutingOptions } from "../../../lib/rpc/routing/mod.ts";
 import { AgentHome, type Case, type CaseContext, compare, type Measurement, type Target } from "../../harness/mod.ts";
 import { type PacedAnswer, SLOW_MS } from "../../load/paced.ts";
 
-const MOODY = readFileSync(join(import.meta.dir, "..", "..", "services", "moody.ts"), "utf8");
+const MOODY = readFileSync(join(import.meta.dir, "../../services/misbehaving_greeter.ts"), "utf8");
 const ROUNDS = 5;
 const CALLS_PER_SECOND = 5_000;
 /** A client calls for this long before anything happens, so that it is connected to all instances. */

@@ -6,7 +6,7 @@ import { compiledProgram } from "../../harness/compiled_program.ts";
 import type { CommandOptions, Finished, Running } from "../../harness/mod.ts";
 import { NodeMachine } from "../harness/mod.ts";
 
-/** A copy of the compiled `program.ts`, which a test may replace. */
+/** A copy of the compiled `binary_with_test_role.ts`, which a test may replace. */
 export class RoleProgram implements Disposable {
   readonly #folder = mkdtempSync(join(tmpdir(), "cell-program-"));
   readonly path = join(this.#folder, "cell");
@@ -14,7 +14,7 @@ export class RoleProgram implements Disposable {
   constructor() {
     // Bytecode starts a program sooner and takes longer to make than these tests need.
     const flags = BUILD_FLAGS.filter((flag) => flag !== "--bytecode");
-    const source = join(import.meta.dir, "program.ts");
+    const source = join(import.meta.dir, "binary_with_test_role.ts");
     copyFileSync(compiledProgram("roles", source, flags), this.path);
   }
 

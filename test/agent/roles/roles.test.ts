@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from "bun:test";
 import { copyFileSync, mkdirSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
-import { roleSchemas } from "../../../scripts/vectors_roles.ts";
+import { roleSchemas } from "../../../scripts/vectors/role_schemas.ts";
 import { processesOf, until } from "../../harness/mod.ts";
 import { RoleMachine, RoleProgram } from "./role_machine.ts";
 

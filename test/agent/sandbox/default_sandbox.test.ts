@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { NodeMachine } from "../harness/mod.ts";
 import { lacksLevel, LEVELS } from "./levels.ts";
-import { tenant } from "./tenant.ts";
+import { tenant } from "./tenant_service.ts";
 
 test.skipIf(LEVELS.every(lacksLevel))(
   "a deployed service writes its own files and cannot read the node's keys",

@@ -10,7 +10,7 @@ import { allPids } from "../../../lib/host/sys/mod.ts";
 import { until } from "../../harness/mod.ts";
 import { isAlive, Load, NodeMachine } from "../harness/mod.ts";
 import { lacksLevel } from "./levels.ts";
-import { tenant } from "./tenant.ts";
+import { tenant } from "./tenant_service.ts";
 
 /** Undefined for a process that has ended. */
 function commandOf(pid: number): string | undefined {

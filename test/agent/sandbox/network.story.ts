@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { lacksLevel } from "./levels.ts";
-import { tenant } from "./tenant.ts";
+import { tenant } from "./tenant_service.ts";
 
 test.skipIf(lacksLevel("bubblewrap"))(
   "a service without a network is called from other nodes, and calls only as far as it may",

@@ -6,7 +6,7 @@ import { inSoak } from "../../../lib/base/testing/mod.ts";
 import { dialUnix } from "../../../lib/net/mod.ts";
 import { createClient } from "../../../lib/rpc/mod.ts";
 import { type ClusterNode, CommandMachine, TestCluster, until } from "../../harness/mod.ts";
-import { failuresDuring, PATIENT, untilKept, untilOffered } from "./kept_hello.ts";
+import { failuresDuring, PATIENT, untilKept, untilOffered } from "./hello_fixture.ts";
 
 /** Each instance notes its start in one file for all nodes, and which of the earlier ones live at that moment. */
 const sourceOf = (version: number) =>

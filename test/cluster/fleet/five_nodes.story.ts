@@ -14,7 +14,7 @@ import {
   untilKept,
   untilOffered,
   untilRunning,
-} from "./kept_hello.ts";
+} from "./hello_fixture.ts";
 
 const whySkipped = whyNoReleasedBinary();
 if (whySkipped !== undefined) console.warn(`skipped: ${whySkipped}`);

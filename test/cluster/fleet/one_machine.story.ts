@@ -4,7 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { FleetStatus, InstanceStatus } from "../../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import { CRASHING_SOURCE, helloSource, PATIENT, untilKept, untilOffered, untilRunning } from "./kept_hello.ts";
+import { CRASHING_SOURCE, helloSource, PATIENT, untilKept, untilOffered, untilRunning } from "./hello_fixture.ts";
 
 // Placement prefers bob for nearly every name.
 const cluster = TestCluster.ofHomes({

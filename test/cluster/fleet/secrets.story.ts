@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { SecretStatus } from "../../../lib/service/agent_api/mod.ts";
 import { inSoak } from "../../../lib/base/testing/mod.ts";
 import { ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import { chosenNodes, PATIENT, untilKept, untilOffered, untilRunning } from "./kept_hello.ts";
+import { chosenNodes, PATIENT, untilKept, untilOffered, untilRunning } from "./hello_fixture.ts";
 
 const SOURCE = `if (process.env.PASSWORD === undefined) throw new Error("no password");
 export function greet(): string {

@@ -10,7 +10,7 @@ import {
   untilKept,
   untilOffered,
   untilRunning,
-} from "./kept_hello.ts";
+} from "./hello_fixture.ts";
 
 let cluster: TestCluster;
 let ann: ClusterNode, bob: ClusterNode, cid: ClusterNode;

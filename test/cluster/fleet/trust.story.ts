@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { FleetStatus, SecretStatus } from "../../../lib/service/agent_api/mod.ts";
 import { inSoak } from "../../../lib/base/testing/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import { helloSource, PATIENT, untilKept, untilOffered } from "./kept_hello.ts";
+import { helloSource, PATIENT, untilKept, untilOffered } from "./hello_fixture.ts";
 
 const FAILING = `${helloSource("bad")}throw new Error("cannot connect to " + process.env.MARK);\n`;
 const QUICKLY = ["--name", "hello", "--observe", "100ms"];

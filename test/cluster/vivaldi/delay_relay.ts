@@ -5,7 +5,7 @@
  */
 import { openSync, readSync, writeSync } from "node:fs";
 import { openLibrary } from "../../../lib/host/sys/ffi/open_library.ts";
-import type { LineQuality } from "./wan.ts";
+import type { LineQuality } from "./emulated_wan.ts";
 
 const TUNSETIFF = 0x400454ca;
 /** IFF_TUN and IFF_NO_PI: bare IP packets. They stand after the 16 bytes of the name in `struct ifreq`. */

@@ -8,7 +8,7 @@ import { CoordinateSnapshot } from "../../../lib/cluster/vivaldi_role/mod.ts";
 import type { Position, Route } from "../../../lib/cluster/vivaldi_role/role_api.ts";
 import { type ClusterNode, until } from "../../harness/mod.ts";
 import { FourSites, RTTS_MS, SITES } from "./four_sites.ts";
-import { whyNoWan } from "./wan.ts";
+import { whyNoWan } from "./emulated_wan.ts";
 
 const why = whyNoWan();
 

@@ -1,5 +1,5 @@
 import { type ClusterNode, TestCluster } from "../../harness/mod.ts";
-import { Wan } from "./wan.ts";
+import { Wan } from "./emulated_wan.ts";
 
 export const SITES = ["home", "near", "east", "west"] as const;
 /** Long enough that a busy machine's delays count little. */

@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { lacksTools } from "../../../lib/base/testing/mod.ts";
 import { run } from "../../harness/provide_tool.ts";
-import { sampleFolder } from "./models/workbench.ts";
+import { sampleFolder } from "./models/sample_folder.ts";
 
 const SLOW_MS = 120_000;
 const [go, rust, java, c] = [sampleFolder("go"), sampleFolder("rust"), sampleFolder("java"), sampleFolder("c")];

@@ -8,7 +8,7 @@ import { type MacroInput, randomValue } from "../../../lib/schema/mod.ts";
 import { run } from "../../harness/provide_tool.ts";
 import { MYPY_CACHE, PYTHON } from "./install_tools.ts";
 import { PATTERNS, samplesFor } from "./models/samples.ts";
-import { sampleFolder } from "./models/workbench.ts";
+import { sampleFolder } from "./models/sample_folder.ts";
 
 const SLOW_MS = 120_000;
 const VALUES_OF_A_TYPE = 25;

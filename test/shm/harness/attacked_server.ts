@@ -3,10 +3,10 @@ import type { RemoteService } from "../../../lib/rpc/routing/mod.ts";
 import { createSharedMemory, type SharedMemory } from "../../../lib/host/sys/mod.ts";
 import { type Running, until } from "../../harness/mod.ts";
 import { privateBytesOf } from "../../agent/harness/mod.ts";
-import { untilAtRest } from "./at_rest.ts";
+import { untilAtRest } from "./wait_until_idle.ts";
 import { HostileClient } from "./hostile_client.ts";
 import { descriptorsOf, sharedDescriptorsOf, sharedMappingsOf } from "./process_memory.ts";
-import { segmentBytes } from "./scribble.ts";
+import { segmentBytes } from "./segment_corrupter.ts";
 import { ShmMachine } from "./shm_machine.ts";
 
 /** Connections of the client that has to be answered whatever others do. */

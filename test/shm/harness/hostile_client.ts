@@ -5,7 +5,7 @@ import { dialUnix, type Link } from "../../../lib/net/mod.ts";
 import { readUpgrade, type UpgradeMessage } from "../../../lib/shm/upgrade/mod.ts";
 import { beginFrame, endFrame, Kind } from "../../../lib/net/wire/mod.ts";
 import { until } from "../../harness/mod.ts";
-import { proofOf } from "./proof.ts";
+import { proofOf } from "./handshake_proof.ts";
 
 const PAYLOAD_BYTES_MAX = 16 * 2 ** 20;
 

@@ -7,8 +7,8 @@ import { finishSchema, type Type } from "../../../lib/schema/mod.ts";
 import { readUpgrade, type UpgradeMessage } from "../../../lib/shm/upgrade/mod.ts";
 import { openSharedMemory, type SharedMemory } from "../../../lib/host/sys/mod.ts";
 import { beginFrame, endFrame, Kind } from "../../../lib/net/wire/mod.ts";
-import { proofOf } from "./proof.ts";
-import { segmentBytes } from "./scribble.ts";
+import { proofOf } from "./handshake_proof.ts";
+import { segmentBytes } from "./segment_corrupter.ts";
 
 /** What a hostile server does about moving, when a client says something of it. */
 export type Script = (message: UpgradeMessage, client: HostileServerSide) => void;

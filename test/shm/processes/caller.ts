@@ -1,6 +1,6 @@
 import { type Client, connect } from "cell";
-import { Load, type LoadReport } from "./load.ts";
-import { type Lateness, Probe } from "./probe.ts";
+import { Load, type LoadReport } from "./call_load.ts";
+import { type Lateness, Probe } from "./event_loop_probe.ts";
 
 /** A client that the tests drive: itself a service, so that they can say what it calls and ask what became of it. */
 

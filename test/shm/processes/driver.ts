@@ -1,5 +1,5 @@
 import { CellError } from "cell";
-import { Load } from "./load.ts";
+import { Load } from "./call_load.ts";
 
 /** A client that loads the services that its environment names until it is killed, and says when it has begun to. */
 const targets = process.env["TARGETS"];

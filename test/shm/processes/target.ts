@@ -1,6 +1,6 @@
 import { context, method } from "cell";
 import { existsSync } from "node:fs";
-import { type Lateness, Probe } from "./probe.ts";
+import { type Lateness, Probe } from "./event_loop_probe.ts";
 
 /** The service that the tests of shared memory call, kill and scribble over: every kind of call, as little work as can be. */
 

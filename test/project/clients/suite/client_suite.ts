@@ -14,10 +14,10 @@ import { runGuideExample } from "./guide_example.ts";
 import { ProgramUnderTest } from "./program_under_test.ts";
 import { SERVICE_CASES } from "./service_cases.ts";
 import { readTypesSchema, Services } from "./services.ts";
-import type { Case } from "./stage.ts";
+import type { Case } from "./case_context.ts";
 import { typesCases } from "./types_cases.ts";
 import { VALUE_CASES } from "./value_cases.ts";
-import { workshopFor } from "./workshop.ts";
+import { workshopFor } from "./build_folder.ts";
 
 /** The time limit of a test that compiles, and that downloads its tools when it runs for the first time. */
 const BUILD_MS_MAX = 15 * MINUTE;

@@ -5,8 +5,8 @@ import { canonicalMethod, parseMethod } from "../../../../lib/schema/mod.ts";
 import { Kind } from "../../../../lib/net/wire/mod.ts";
 import { hex, list, unhex } from "./hex_values.ts";
 import { frame, reply, Reserved, type ScriptedServer } from "./scripted_server.ts";
-import type { Case, Stage } from "./stage.ts";
-import { type Answer, failureOf, valueOf } from "./suite_program.ts";
+import type { Case, Stage } from "./case_context.ts";
+import { type Answer, failureOf, valueOf } from "./client_process.ts";
 
 const OTHER_SPECIES = "0123456789abcdef";
 

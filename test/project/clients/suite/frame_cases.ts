@@ -4,10 +4,10 @@ import type { Socket } from "node:net";
 import framesFile from "../../../../docs/vectors/frames.json" with { type: "json" };
 import { Flag, HEADER_BYTES, Kind } from "../../../../lib/net/wire/mod.ts";
 import { hex, list, unhex } from "./hex_values.ts";
-import { patiently } from "./patiently.ts";
+import { patiently } from "./wait_with_timeout.ts";
 import { frame, type Received, reply } from "./scripted_server.ts";
-import type { Case, Stage } from "./stage.ts";
-import { failureOf, valueOf } from "./suite_program.ts";
+import type { Case, Stage } from "./case_context.ts";
+import { failureOf, valueOf } from "./client_process.ts";
 
 /** The bytes of a golden frame, with the id of another call if one is given. */
 function golden(name: string, callId?: number): Buffer {

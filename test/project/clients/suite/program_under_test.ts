@@ -1,8 +1,8 @@
 import type { Program } from "./driver.ts";
-import { NeverCame } from "./patiently.ts";
+import { NeverCame } from "./wait_with_timeout.ts";
 import type { Services } from "./services.ts";
-import { type Case, Stage } from "./stage.ts";
-import { SuiteProgram } from "./suite_program.ts";
+import { type Case, Stage } from "./case_context.ts";
+import { SuiteProgram } from "./client_process.ts";
 
 /** After a program has hung this often, its remaining cases fail without running. */
 const HANGS_MAX = 3;

@@ -6,7 +6,7 @@ import type { Schema } from "../../../../lib/schema/mod.ts";
 import { tryLockExclusive } from "../../../../lib/host/sys/mod.ts";
 import { Flag, HEADER_BYTES, Kind, type Metadata, readMetadata } from "../../../../lib/net/wire/mod.ts";
 import { hex } from "./hex_values.ts";
-import { patiently } from "./patiently.ts";
+import { patiently } from "./wait_with_timeout.ts";
 
 /** The reserved methods that a client uses. */
 export const Reserved = { hello: 0xffff, schema: 0xfffe, negotiate: 0xfffd } as const;

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { until } from "../../../harness/mod.ts";
 import { WAIT_MS_MAX } from "../../../harness/until.ts";
 import { hex, list, unhex } from "./hex_values.ts";
-import type { Case, Stage } from "./stage.ts";
-import { failureOf, valueOf } from "./suite_program.ts";
+import type { Case, Stage } from "./case_context.ts";
+import { failureOf, valueOf } from "./client_process.ts";
 
 /** One-byte items that fit into a stream's first credit. */
 const FIRST_CREDIT_ITEMS = 12_484;

@@ -5,7 +5,7 @@ import { endHome, Machine, TestCluster, until } from "../../../harness/mod.ts";
 import { NAMES_SCHEMA } from "../services/names.ts";
 import { VECTORS_SCHEMA } from "../services/vectors.ts";
 import type { ClientName } from "./driver.ts";
-import { patiently } from "./patiently.ts";
+import { patiently } from "./wait_with_timeout.ts";
 
 /** The repository. */
 export const ROOT = join(import.meta.dir, "../../../..");

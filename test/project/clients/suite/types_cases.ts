@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { Schema } from "../../../../lib/schema/mod.ts";
 import { hex, list, samples, unhex } from "./hex_values.ts";
-import type { Case, Stage } from "./stage.ts";
-import { failureOf, valueOf } from "./suite_program.ts";
+import type { Case, Stage } from "./case_context.ts";
+import { failureOf, valueOf } from "./client_process.ts";
 import { assertSame } from "./value_cases.ts";
 
 const SAMPLES = 12;

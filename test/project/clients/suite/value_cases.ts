@@ -5,8 +5,8 @@ import { NAMES_SCHEMA } from "../services/names.ts";
 import { ARGUMENTS, methodFor, ODD_TYPES, REFUSED, VALUES, VECTORS_SCHEMA } from "../services/vectors.ts";
 import { hex, samples, unhex } from "./hex_values.ts";
 import { reply, type ScriptedServer } from "./scripted_server.ts";
-import type { Case, Stage } from "./stage.ts";
-import { type Answer, failureOf, valueOf } from "./suite_program.ts";
+import type { Case, Stage } from "./case_context.ts";
+import { type Answer, failureOf, valueOf } from "./client_process.ts";
 
 const { types } = VECTORS_SCHEMA;
 

@@ -30,7 +30,7 @@ async function read(name: string, file: string): Promise<MacroInput> {
 /** Every type of examples/types.ts. */
 const CATALOGUE: MacroInput = await read("Catalogue", "../../../../examples/types.ts");
 
-/** The types of corners.ts. */
+/** The types of edge_case_types.ts. */
 const CORNERS: MacroInput = await read("Corners", "corners.ts");
 
 /** Patterns whose parts mean something else to Rust or Python. */

@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import { renameSync } from "node:fs";
 import { join } from "node:path";
-import { untilOffered } from "../cluster/fleet/kept_hello.ts";
+import { untilOffered } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
-import { untilVoters } from "./node_voters.ts";
+import { untilVoters } from "./wait_for_voters.ts";
 
 test("a cluster has one store, with a member on each of three nodes; another node takes the place of one", async () => {
   await using cluster = await TestCluster.start(4);

@@ -7,7 +7,7 @@ import type { RemoteService } from "../../../lib/rpc/routing/mod.ts";
 import { landlockAbi } from "../../../lib/host/sys/mod.ts";
 import { Machine, processesOf, until } from "../../harness/mod.ts";
 import { isAlive, Load, NodeMachine } from "../harness/mod.ts";
-import { deployProbe, outcome } from "./probe_node.ts";
+import { deployProbe, outcome } from "./deploy_probe.ts";
 import { lacksLevel } from "./levels.ts";
 
 setDefaultTimeout(180_000);

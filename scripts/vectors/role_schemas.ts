@@ -2,9 +2,9 @@
 import { Glob } from "bun";
 import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { readService } from "../lib/schema/typescript/mod.ts";
+import { readService } from "../../lib/schema/typescript/mod.ts";
 
-const ROOT = join(import.meta.dir, "..");
+const ROOT = join(import.meta.dir, "../..");
 
 /** The text of each `role_schema.json`, by its path. */
 export async function roleSchemas(): Promise<Map<string, string>> {

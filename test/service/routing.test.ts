@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import type { RouteSample } from "../../../cmd/call/route_samples.ts";
-import { until } from "../../harness/mod.ts";
-import { Load, NodeMachine } from "../../agent/harness/mod.ts";
+import type { RouteSample } from "../../cmd/call/route_samples.ts";
+import { until } from "../harness/mod.ts";
+import { Load, NodeMachine } from "../agent/harness/mod.ts";
 
 /** The first instance takes ten times as long as the others, and the third one fails `flaky`. */
 const MIXED = `import { method } from "cell";

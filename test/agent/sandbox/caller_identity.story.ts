@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { isAlive } from "../harness/mod.ts";
 import { releasedBinary, whyNoReleasedBinary } from "../../release/previous/released_binary.ts";
-import { deployProbe } from "./probe_node.ts";
+import { deployProbe } from "./deploy_probe.ts";
 import { lacksLevel } from "./levels.ts";
 
 // The released binary may have to be built first.

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { inSoak } from "../../lib/base/testing/mod.ts";
 import type { MemberStatus } from "../../lib/store/role_api.ts";
 import { type ClusterNode, Lan, TestCluster, until, whyNoLan } from "../harness/mod.ts";
-import { untilVoters } from "./node_voters.ts";
+import { untilVoters } from "./wait_for_voters.ts";
 import { RegisterClients } from "./register_clients.ts";
 import { StoreMachine } from "./store_machine.ts";
 

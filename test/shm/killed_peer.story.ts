@@ -12,7 +12,7 @@ import {
   sharedNames,
   ShmMachine,
 } from "./harness/mod.ts";
-import type { LoadReport } from "./processes/load.ts";
+import type { LoadReport } from "./processes/call_load.ts";
 
 /**
  * kill -9 of one side of many connections at random moments of every kind of call, thousands of them going on. Whatever

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { skipsWithout } from "../../lib/base/testing/mod.ts";
 import { NodeMachine } from "../agent/harness/mod.ts";
 import { installedPackages } from "./packages/installed_packages.ts";
-import { REAL_SERVICES, sourceOf } from "./real_services.ts";
+import { REAL_SERVICES, sourceOf } from "./npm_service_fixtures.ts";
 
 // TypeORM takes 20 s on two idle cores: its types are read three times.
 setDefaultTimeout(600_000);

@@ -3,7 +3,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { inSoak } from "../../lib/base/testing/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
-import { untilVoters } from "./node_voters.ts";
+import { untilVoters } from "./wait_for_voters.ts";
 import { StoreMachine } from "./store_machine.ts";
 
 /** A cluster whose store has a member on each of three nodes, and in it the key "x" with the value "old". */

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { until } from "../harness/mod.ts";
 import { factsOf } from "../agent/harness/mod.ts";
 import { sharedMappingsOf, ShmMachine, TRANSPORTS, untilAtRest } from "./harness/mod.ts";
-import type { LoadReport } from "./processes/load.ts";
+import type { LoadReport } from "./processes/call_load.ts";
 
 /** A peer that is stopped (SIGSTOP, a debugger, a suspended container) is not dead: it goes on where it was. */
 const TIMEOUT_MS = 200;

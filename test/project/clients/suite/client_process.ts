@@ -2,7 +2,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import type { Program } from "./driver.ts";
-import { patiently } from "./patiently.ts";
+import { patiently } from "./wait_with_timeout.ts";
 
 /** A command of `../README.md`. */
 export type Command = { readonly do: string } & Readonly<Record<string, string | number | undefined>>;

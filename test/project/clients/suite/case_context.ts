@@ -5,7 +5,7 @@ import type { ClientName } from "./driver.ts";
 import { list } from "./hex_values.ts";
 import { type Script, ScriptedServer } from "./scripted_server.ts";
 import type { Services } from "./services.ts";
-import type { Answer, SuiteProgram } from "./suite_program.ts";
+import type { Answer, SuiteProgram } from "./client_process.ts";
 
 /** A case: its name, and what it does. It throws when it fails. */
 export type Case = readonly [name: string, run: (stage: Stage) => Promise<unknown>];
