@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** Told of every look at a message, before it happens. */
+/** Told of every read of a message, before it happens. */
 export interface Watcher {
   /** One byte is read. */
   onRead(bytes: Uint8Array, index: number): void;
@@ -26,11 +26,14 @@ const BUFFER = /\bBuffer\.prototype\b/g;
 const DECODER = /\bnew TextDecoder\b/g;
 
 /**
- * Loads the module at `path` with all that it imports, rewritten so that `watcher` stands in front of every look at a
+ * Loads the module at `path` with all that it imports, rewritten so that `watcher` stands in front of every read of a
  * message. It shares nothing with the same modules as they are.
  */
-export async function importWatched<Module>(path: string, watcher: Watcher): Promise<Module> {
-  const looks = { read: 0, range: 0, text: 0 };
+export async function importWatched<Module>(
+  path: string,
+  watcher: Watcher,
+): Promise<Module> {
+  const reads = { read: 0, range: 0, text: 0 };
   const name = `watcher${Math.random().toString(36).slice(2)}`;
   const { outputs } = await Bun.build({
     entrypoints: [path],
@@ -38,28 +41,63 @@ export async function importWatched<Module>(path: string, watcher: Watcher): Pro
     plugins: [{
       name: "watch",
       setup(build) {
-        build.onLoad({ filter: /\/lib\/(schema\/codec|net\/wire|rpc)\/[a-z0-9_]+\.ts$/ }, async ({ path }) => {
+        build.onLoad({
+          filter: /\/lib\/(schema\/codec|net\/wire|rpc)\/[a-z0-9_]+\.ts$/,
+        }, async ({ path }) => {
           const source = await Bun.file(path).text();
           const contents = source
-            .replace(READ, (_, bytes, index) => (looks.read++, `globalThis.${name}.read(${bytes}, ${index})`))
-            .replace(RANGE, (_, fn, bytes) => (looks.range++, `globalThis.${name}.call(${fn}, ${bytes}, `))
-            .replace(VIEW, (_, bytes) => (looks.range++, `globalThis.${name}.view(${bytes}, `))
-            .replace(BUFFER, () => (looks.text++, `globalThis.${name}.bufferPrototype`))
-            .replace(DECODER, () => (looks.text++, `new globalThis.${name}.TextDecoder`));
+            .replace(
+              READ,
+              (
+                _,
+                bytes,
+                index,
+              ) => (reads.read++,
+                `globalThis.${name}.read(${bytes}, ${index})`),
+            )
+            .replace(
+              RANGE,
+              (
+                _,
+                fn,
+                bytes,
+              ) => (reads.range++, `globalThis.${name}.call(${fn}, ${bytes}, `),
+            )
+            .replace(
+              VIEW,
+              (
+                _,
+                bytes,
+              ) => (reads.range++, `globalThis.${name}.view(${bytes}, `),
+            )
+            .replace(
+              BUFFER,
+              () => (reads.text++, `globalThis.${name}.bufferPrototype`),
+            )
+            .replace(
+              DECODER,
+              () => (reads.text++, `new globalThis.${name}.TextDecoder`),
+            );
           return { contents, loader: "ts" };
         });
       },
     }],
   });
-  if (looks.read < 50 || looks.range < 5 || looks.text < 3) {
-    throw new Error(`only ${JSON.stringify(looks)} looks at messages were found`);
+  if (reads.read < 50 || reads.range < 5 || reads.text < 3) {
+    throw new Error(
+      `only ${JSON.stringify(reads)} looks at messages were found`,
+    );
   }
   (globalThis as { [name: string]: unknown })[name] = {
     read(bytes: Uint8Array, index: number): number | undefined {
       watcher.onRead(bytes, index);
       return bytes[index];
     },
-    call(fn: (...args: unknown[]) => unknown, bytes: Uint8Array, ...args: unknown[]): unknown {
+    call(
+      fn: (...args: unknown[]) => unknown,
+      bytes: Uint8Array,
+      ...args: unknown[]
+    ): unknown {
       const [start, end] = args.slice(-2) as [number, number];
       watcher.onRange(bytes, start, end);
       return fn.call(bytes, ...args);
@@ -72,7 +110,11 @@ export async function importWatched<Module>(path: string, watcher: Watcher): Pro
       ...(Buffer.prototype as unknown as NativeText),
       utf8Slice(this: Uint8Array, start: number, end: number): string {
         watcher.onText(this);
-        return (Buffer.prototype as unknown as NativeText).utf8Slice.call(this, start, end);
+        return (Buffer.prototype as unknown as NativeText).utf8Slice.call(
+          this,
+          start,
+          end,
+        );
       },
     },
     TextDecoder: class extends TextDecoder {

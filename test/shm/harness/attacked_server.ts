@@ -1,11 +1,18 @@
 import { expect } from "bun:test";
 import type { RemoteService } from "../../../lib/rpc/routing/mod.ts";
-import { createSharedMemory, type SharedMemory } from "../../../lib/host/sys/mod.ts";
+import {
+  createSharedMemory,
+  type SharedMemory,
+} from "../../../lib/host/sys/mod.ts";
 import { type Running, until } from "../../harness/mod.ts";
 import { privateBytesOf } from "../../agent/harness/mod.ts";
-import { untilAtRest } from "./wait_until_idle.ts";
+import { untilIdle } from "./wait_until_idle.ts";
 import { HostileClient } from "./hostile_client.ts";
-import { descriptorsOf, sharedDescriptorsOf, sharedMappingsOf } from "./process_memory.ts";
+import {
+  descriptorsOf,
+  sharedDescriptorsOf,
+  sharedMappingsOf,
+} from "./process_memory.ts";
 import { segmentBytes } from "./segment_corrupter.ts";
 import { ShmMachine } from "./shm_machine.ts";
 
@@ -57,7 +64,12 @@ export class AttackedServer {
     const { ringBytesMax } = challenge;
     const memory = createSharedMemory(segmentBytes(ringBytesMax));
     memory.allocate(0, segmentBytes(ringBytesMax));
-    client.say({ step: "offer", proof: client.proof(challenge), memory: memory.handle, ringBytesMax });
+    client.say({
+      step: "offer",
+      proof: client.proof(challenge),
+      memory: memory.handle,
+      ringBytesMax,
+    });
     expect(await client.answer()).toBe("accept");
     client.say({ step: "switch" });
     return { client, memory };
@@ -72,8 +84,10 @@ export class AttackedServer {
       () => descriptorsOf(pid).length <= this.#descriptorsBefore,
       "the server's descriptors to be given back",
     );
-    await untilAtRest(pid);
-    expect(privateBytesOf(pid) - this.#bytesBefore).toBeLessThan(GROWTH_BYTES_MAX);
+    await untilIdle(pid);
+    expect(privateBytesOf(pid) - this.#bytesBefore).toBeLessThan(
+      GROWTH_BYTES_MAX,
+    );
   }
 
   /** Waits until the server has the memory of the witness's connections alone. */
@@ -81,7 +95,8 @@ export class AttackedServer {
     const { pid } = this.target;
     await until(async () => {
       await this.#targetControl.call("collect", []);
-      return sharedDescriptorsOf(pid).length === WITNESSES && sharedMappingsOf(pid) === WITNESSES;
+      return sharedDescriptorsOf(pid).length === WITNESSES &&
+        sharedMappingsOf(pid) === WITNESSES;
     }, "the memory of all others to be given back");
   }
 }

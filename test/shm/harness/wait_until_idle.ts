@@ -6,7 +6,7 @@ const INTERVAL_MS = 100;
 const REST_MICROS_MAX = 10_000;
 
 /** Waits until a process uses next to no CPU. */
-export async function untilAtRest(pid: number): Promise<void> {
+export async function untilIdle(pid: number): Promise<void> {
   await until(async () => {
     const micros = cpuMicrosOf(pid);
     await Bun.sleep(INTERVAL_MS);

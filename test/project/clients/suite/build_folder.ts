@@ -3,25 +3,40 @@ import { join } from "node:path";
 import { answerWithin, MINUTE } from "../../../../lib/base/mod.ts";
 import { modelOf } from "../../../../lib/project/codegen/mod.ts";
 import { Running } from "../../../harness/running.ts";
-import { CLIENTS, type Workshop } from "./driver.ts";
+import { type BuildFolder, CLIENTS } from "./driver.ts";
 import { ROOT, type Services } from "./services.ts";
 
 /** The slowest build or download takes a fraction of this, on a busy machine too. */
 const RUN_MS_MAX = 8 * MINUTE;
 
 /** A folder in which a language builds its program. */
-export function workshopFor(language: string, services: Services): Workshop {
+export function buildFolderFor(
+  language: string,
+  services: Services,
+): BuildFolder {
   const folder = join(services.machine.folder, language);
   const toolsFolder = join(ROOT, "node_modules/.cache/cell-clients", language);
-  for (const path of [folder, toolsFolder]) mkdirSync(path, { recursive: true });
+  for (const path of [folder, toolsFolder]) {
+    mkdirSync(path, { recursive: true });
+  }
   return {
     folder,
     root: ROOT,
     toolsFolder,
-    models: Object.fromEntries(CLIENTS.map((name) => [name, modelOf(services.schemas[name])])) as Workshop["models"],
+    models: Object.fromEntries(
+      CLIENTS.map((name) => [name, modelOf(services.schemas[name])]),
+    ) as BuildFolder["models"],
     async generate(client, file, ...flags) {
       const path = join(folder, file);
-      await services.cell(["generate", `${client}.json`, "--language", language, "--output", path, ...flags]);
+      await services.cell([
+        "generate",
+        `${client}.json`,
+        "--language",
+        language,
+        "--output",
+        path,
+        ...flags,
+      ]);
       return path;
     },
     write: (file, text) => services.machine.write(join(language, file), text),
@@ -31,8 +46,12 @@ export function workshopFor(language: string, services: Services): Workshop {
       const exit = await answerWithin(running.exited(), RUN_MS_MAX);
       if (exit === 0) return running.stdout;
       await running.kill();
-      const outcome = exit === undefined ? `did not end within ${RUN_MS_MAX} ms` : `exited with ${exit}`;
-      throw new Error(`${command.join(" ")} ${outcome}\n${running.stdout}${running.stderr}`);
+      const outcome = exit === undefined
+        ? `did not end within ${RUN_MS_MAX} ms`
+        : `exited with ${exit}`;
+      throw new Error(
+        `${command.join(" ")} ${outcome}\n${running.stdout}${running.stderr}`,
+      );
     },
   };
 }

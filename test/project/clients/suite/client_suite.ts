@@ -17,7 +17,7 @@ import { readTypesSchema, Services } from "./services.ts";
 import type { Case } from "./case_context.ts";
 import { typesCases } from "./types_cases.ts";
 import { VALUE_CASES } from "./value_cases.ts";
-import { workshopFor } from "./build_folder.ts";
+import { buildFolderFor } from "./build_folder.ts";
 
 /** The time limit of a test that compiles, and that downloads its tools when it runs for the first time. */
 const BUILD_MS_MAX = 15 * MINUTE;
@@ -41,18 +41,29 @@ export function testClient(driver: Driver): void {
     beforeAll(async () => {
       services = new Services();
       await services.start();
-      build = await driver.build(workshopFor(language, services));
-      programs = build.programs.map((program) => new ProgramUnderTest(program, services));
+      build = await driver.build(buildFolderFor(language, services));
+      programs = build.programs.map((program) =>
+        new ProgramUnderTest(program, services)
+      );
     }, BUILD_MS_MAX);
 
     afterAll(async () => {
       await using _ = services;
       for (const program of programs) await program.kill();
       const { KEEP } = process.env;
-      if (KEEP) cpSync(join(services.machine.folder, language), join(KEEP, language), { recursive: true });
+      if (KEEP) {
+        cpSync(join(services.machine.folder, language), join(KEEP, language), {
+          recursive: true,
+        });
+      }
     });
 
-    const own = ownCases.map((name): Case => [`own case: ${name}`, ({ program }) => program.do({ do: "own", name })]);
+    const own = ownCases.map((
+      name,
+    ): Case => [
+      `own case: ${name}`,
+      ({ program }) => program.do({ do: "own", name }),
+    ]);
     for (const [name, run] of [...COMMON_CASES, ...own]) {
       test(name, async () => {
         for (const program of programs) await program.run(run);
@@ -65,12 +76,20 @@ export function testClient(driver: Driver): void {
 
     test("formatters and linters accept the code", async () => {
       for (const [name, check] of Object.entries(build.checks)) {
-        await check().catch((error: Error) => Promise.reject(new Error(`${name}: ${error.message}`, { cause: error })));
+        await check().catch((error: Error) =>
+          Promise.reject(
+            new Error(`${name}: ${error.message}`, { cause: error }),
+          )
+        );
       }
     }, BUILD_MS_MAX);
 
     test("the guide's example runs", async () => {
-      await runGuideExample(language, workshopFor(language, services), services.machine.home);
+      await runGuideExample(
+        language,
+        buildFolderFor(language, services),
+        services.machine.home,
+      );
     }, BUILD_MS_MAX);
   });
 }

@@ -9,7 +9,7 @@ export interface Driver {
   /** The names that its program takes for the command `own`. */
   readonly ownCases: readonly string[];
   /** Writes the clients, compiles the program, and returns the ways to run it. Throws when a tool fails. */
-  build(workshop: Workshop): Promise<Build>;
+  build(buildFolder: BuildFolder): Promise<Build>;
 }
 
 /** A compiled program. */
@@ -35,7 +35,7 @@ export const CLIENTS = ["types", "suite", "vectors", "names"] as const;
 export type ClientName = typeof CLIENTS[number];
 
 /** Where a driver builds. */
-export interface Workshop {
+export interface BuildFolder {
   /** An empty folder, removed afterwards. */
   readonly folder: string;
   /** The repository. */
@@ -44,9 +44,16 @@ export interface Workshop {
   readonly toolsFolder: string;
   readonly models: Readonly<Record<ClientName, Model>>;
   /** Runs `cell generate` for a client. `file` is relative to `folder`; returns its whole path. */
-  generate(client: ClientName, file: string, ...flags: string[]): Promise<string>;
+  generate(
+    client: ClientName,
+    file: string,
+    ...flags: string[]
+  ): Promise<string>;
   /** Writes a file below `folder`; returns its whole path. */
   write(file: string, text: string): string;
   /** Runs a command in `folder` and returns its standard output. Throws with all its output unless it exits with 0. */
-  run(command: readonly string[], options?: { cwd?: string; env?: Readonly<Record<string, string>> }): Promise<string>;
+  run(
+    command: readonly string[],
+    options?: { cwd?: string; env?: Readonly<Record<string, string>> },
+  ): Promise<string>;
 }
