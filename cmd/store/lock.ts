@@ -65,7 +65,7 @@ async function waitForLock(
   try {
     return await takeLock(store, name, {
       lease,
-      holder: `pid ${process.pid} on ${hostname()}`,
+      owner: `pid ${process.pid} on ${hostname()}`,
       signal: AbortSignal.any([given.signal, lease.lost]),
       onWait: (owner) => {
         first = owner;

@@ -13,7 +13,7 @@ import { SIMULATED_CRYPTOGRAPHY as cryptography, simulatedItem } from "./testing
 import { ROTATION_MS } from "./write_tokens.ts";
 
 const ID = "n".repeat(20);
-const ASKER = "a".repeat(20);
+const QUERIER_ID = "a".repeat(20);
 const HASH = "h".repeat(20);
 const LOCAL = packAddress("127.0.0.1", 1000);
 const REMOTE = packAddress("192.0.2.7", 1000);
@@ -32,7 +32,7 @@ class Lone {
   /** The fields of the answer, the code of a refusal, or undefined for silence. */
   ask(method: string, args: Fields = {}, from = LOCAL, isReadOnly = true) {
     this.sent.length = 0;
-    this.node.receive(from, encodeQuery("tx", method, { id: ASKER, ...args }, isReadOnly), this.nowMs);
+    this.node.receive(from, encodeQuery("tx", method, { id: QUERIER_ID, ...args }, isReadOnly), this.nowMs);
     const answer = this.sent[0]?.message;
     return answer?.kind === "reply"
       ? Object.fromEntries(answer.values)
@@ -77,11 +77,11 @@ test("a querying node is pinged and enters the table by its answer, unless it is
   lone.ask("ping", {}, REMOTE, true);
   expect(lone.sent.length).toBe(1);
   lone.ask("ping", {}, REMOTE, false);
-  const pong = encodeReply(lone.sent[1]!.message.transaction, LOCAL, { id: ASKER });
+  const pong = encodeReply(lone.sent[1]!.message.transaction, LOCAL, { id: QUERIER_ID });
   lone.node.receive(packAddress("192.0.2.8", 1000), pong, 1);
   expect(lone.node.table.size).toBe(0);
   lone.node.receive(REMOTE, pong, 1);
-  expect(lone.fields("find_node", { target: HASH })["nodes"]).toBe(ASKER + REMOTE);
+  expect(lone.fields("find_node", { target: HASH })["nodes"]).toBe(QUERIER_ID + REMOTE);
 });
 
 test("a read-only node answers nothing and marks its queries", () => {
@@ -109,7 +109,7 @@ test("a token is good for one IP address and one key, through one change of the 
   const lone = new Lone();
   const { token } = lone.fields("get_peers", { info_hash: HASH }, REMOTE);
   const announce = (from: string, info_hash = HASH) => lone.ask("announce_peer", { info_hash, port: 80, token }, from);
-  expect([announce(packAddress("192.0.2.8", 1000)), announce(REMOTE, ASKER)]).toEqual([203, 203]);
+  expect([announce(packAddress("192.0.2.8", 1000)), announce(REMOTE, QUERIER_ID)]).toEqual([203, 203]);
   lone.nowMs = 2 * ROTATION_MS - 1;
   expect(announce(packAddress("192.0.2.7", 2000))).toEqual({ id: ID });
   lone.nowMs = 2 * ROTATION_MS;

@@ -6,7 +6,7 @@ import { addressText, mayTell, packAddress, scopeOf } from "./compact_address.ts
 import { contactsIn, decodeKrpc, encodeQuery, encodeReply, type Query, type Reply } from "./krpc.ts";
 import { isSecureId, secureId } from "./secure_node_id.ts";
 
-const ASKER = "abcdefghij0123456789";
+const QUERIER_ID = "abcdefghij0123456789";
 const OTHER = "mnopqrstuvwxyz123456";
 
 test("bencoding reads its one spelling, and writes it again", () => {
@@ -42,20 +42,22 @@ test("bencoding refuses every other spelling", () => {
 });
 
 test("queries are the example packets of BEP 5", () => {
-  expect(encodeQuery("aa", "ping", { id: ASKER })).toBe(`d1:ad2:id20:${ASKER}e1:q4:ping1:t2:aa1:y1:qe`);
-  expect(encodeQuery("aa", "find_node", { target: OTHER, id: ASKER }))
-    .toBe(`d1:ad2:id20:${ASKER}6:target20:${OTHER}e1:q9:find_node1:t2:aa1:y1:qe`);
-  const args = { id: ASKER, implied_port: 1, info_hash: OTHER, port: 6881, token: "aoeusnth" };
-  const announce = `d1:ad2:id20:${ASKER}12:implied_porti1e9:info_hash20:${OTHER}4:porti6881e5:token8:aoeusnthe` +
+  expect(encodeQuery("aa", "ping", { id: QUERIER_ID })).toBe(`d1:ad2:id20:${QUERIER_ID}e1:q4:ping1:t2:aa1:y1:qe`);
+  expect(encodeQuery("aa", "find_node", { target: OTHER, id: QUERIER_ID }))
+    .toBe(`d1:ad2:id20:${QUERIER_ID}6:target20:${OTHER}e1:q9:find_node1:t2:aa1:y1:qe`);
+  const args = { id: QUERIER_ID, implied_port: 1, info_hash: OTHER, port: 6881, token: "aoeusnth" };
+  const announce = `d1:ad2:id20:${QUERIER_ID}12:implied_porti1e9:info_hash20:${OTHER}4:porti6881e5:token8:aoeusnthe` +
     "1:q13:announce_peer1:t2:aa1:y1:qe";
   expect(encodeQuery("aa", "announce_peer", args)).toBe(announce);
   expect(Object.fromEntries((decodeKrpc(announce) as Query).args)).toEqual(args);
 });
 
 test("the example answers of BEP 5 are read", () => {
-  const peers = decodeKrpc(`d1:rd2:id20:${ASKER}5:token8:aoeusnth6:valuesl6:axje.u6:idhtnmee1:t2:aa1:y1:re`) as Reply;
+  const peers = decodeKrpc(
+    `d1:rd2:id20:${QUERIER_ID}5:token8:aoeusnth6:valuesl6:axje.u6:idhtnmee1:t2:aa1:y1:re`,
+  ) as Reply;
   expect([peers.sender, peers.values.get("values"), contactsIn(peers.values, 4)]).toEqual([
-    ASKER,
+    QUERIER_ID,
     ["axje.u", "idhtnm"],
     [],
   ]);
@@ -66,12 +68,15 @@ test("the example answers of BEP 5 are read", () => {
 test("what is sent is canonical, and a message may have unsorted keys but its value may not", () => {
   const address = packAddress("192.0.2.7", 1);
   for (
-    const packet of [encodeQuery("t", "get", { id: ASKER }, true), encodeReply("t", address, { v: "x", id: ASKER })]
+    const packet of [
+      encodeQuery("t", "get", { id: QUERIER_ID }, true),
+      encodeReply("t", address, { v: "x", id: QUERIER_ID }),
+    ]
   ) {
     expect(decodeBencode(packet)).toBeDefined();
   }
-  const put = (value: string) => decodeKrpc(`d1:y1:q1:t1:t1:q3:put1:ad1:v${value}2:id20:${ASKER}ee`);
-  expect(put("d1:ai1e1:bi1ee")).toMatchObject({ method: "put", sender: ASKER });
+  const put = (value: string) => decodeKrpc(`d1:y1:q1:t1:t1:q3:put1:ad1:v${value}2:id20:${QUERIER_ID}ee`);
+  expect(put("d1:ai1e1:bi1ee")).toMatchObject({ method: "put", sender: QUERIER_ID });
   expect(put("d1:bi1e1:ai1ee")).toBeUndefined();
 });
 
@@ -90,8 +95,8 @@ test("ids are derived as in the vectors of BEP 42", () => {
     expect([isSecureId(id, address), isSecureId(id, packAddress("198.51.100.1", 1))]).toEqual([true, false]);
   }
   const six = packAddress("2001:db8::7", 1);
-  expect([isSecureId(secureId(six, Math.random), six), isSecureId(ASKER, six)]).toEqual([true, false]);
-  expect(isSecureId(ASKER, packAddress("192.168.1.2", 1))).toBe(true);
+  expect([isSecureId(secureId(six, Math.random), six), isSecureId(QUERIER_ID, six)]).toEqual([true, false]);
+  expect(isSecureId(QUERIER_ID, packAddress("192.168.1.2", 1))).toBe(true);
 });
 
 test("a node on the internet cannot name private addresses, and nobody a group or port 0", () => {

@@ -65,7 +65,7 @@ seeded("items are found while sessions last 5 minutes", (seed) => {
   expect(measureLookups(dht, 20).success).toBe(1);
 });
 
-seeded("an item survives any 19 of its 20 holders, and is back at 20 after the next republish", (seed) => {
+seeded("an item survives any 19 of its 20 storing nodes, and is back at 20 after the next republish", (seed) => {
   const dht = new SimulatedDht({ seed }).settle(120);
   const item = simulatedItem("salt");
   const author = dht.nearest(requestFor(item, "read").target, 120).at(-1)!;
@@ -114,10 +114,10 @@ seeded("tables converge after a partition that has outlasted every contact", (se
   const dht = new SimulatedDht({ seed }).grow(40);
   for (const [index, host] of dht.open.entries()) host.side = index % 2;
   dht.run(20 * MINUTE);
-  const strangers = dht.open.flatMap(({ node, side }) =>
+  const crossSideEntries = dht.open.flatMap(({ node, side }) =>
     [...node.table.entries()].filter(({ address }) => dht.hosts.get(address)!.side !== side)
   );
-  expect(strangers).toEqual([]);
+  expect(crossSideEntries).toEqual([]);
   for (const host of dht.open) host.side = 0;
   const { success, coverage } = measureLookups(dht.run(20 * MINUTE), 10);
   expect([success, coverage > 0.97]).toEqual([1, true]);

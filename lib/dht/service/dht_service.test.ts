@@ -222,7 +222,7 @@ test("a write that cannot be saved fails, and is saved once the disk takes it", 
   expect(await first.remove({ key: "k" })).toBe(true);
 });
 
-test("the node of a command goes on at the pace of the one before", async () => {
+test("the node of a command takes over the rate limiter of the one before", async () => {
   using nodes = new LoopbackNodes();
   const [before, after] = [(await nodes.add()).network, (await nodes.add({ bootstrapNodes: [] })).network];
   for (let packet = 0; packet < 1_000; packet++) {

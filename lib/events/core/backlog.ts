@@ -93,7 +93,7 @@ export class Backlog {
   }
 
   /** The oldest ready job of each target. A job leaves its target's heap when its state changes. */
-  *firsts(): Generator<[place: string, job: Job]> {
+  *firsts(): Generator<[target: string, job: Job]> {
     for (const [target, heap] of this.#ready) {
       while (heap.first !== undefined && heap.first.state !== "ready") heap.removeFirst();
       if (heap.first !== undefined) yield [target, heap.first];

@@ -6,7 +6,7 @@ import { JobTracker } from "./job_tracker.ts";
 import { PublisherQuota } from "./publisher_quota.ts";
 
 test("a service fills nine tenths of the bytes that others leave, and gets them back as its events end", () => {
-  const journal = { write: (_: unknown, then?: () => void) => then?.(), hurry() {} };
+  const journal = { write: (_: unknown, then?: () => void) => then?.(), flushSoon() {} };
   const tracker = new JobTracker({ journal, wallMs: () => 0 } as unknown as EventHost, []);
   const event = {
     publishedAtMs: 0,

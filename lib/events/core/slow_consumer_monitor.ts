@@ -125,14 +125,14 @@ export class SlowConsumerMonitor {
     if (shardBy === undefined) return;
     const held = Array.from({ length: SHARDS }, (_, shard) => shard).filter((shard) => map.ownerOf(shard) === own);
     const leaving = held.slice(0, Math.ceil((held.length + moved.size) * MOVED_SHARE));
-    const request = { needs, level: urgencyOf(priority, 0), node: LOCAL, holder: own.id };
+    const request = { needs, level: urgencyOf(priority, 0), node: LOCAL, owner: own.id };
     for (const shard of leaving) {
       moved.set(shard, betterOfTwo(fittingConsumers(fast, needs), request, this.host.random)!.id);
     }
     if (leaving.length > 0) this.host.log(`${instance} is slow at ${handler.id}: ${leaving.length} shards move away`);
   }
 
-  *#all(): Generator<[instance: string, handler: KnownHandler, pace: HandlerLatency]> {
+  *#all(): Generator<[instance: string, handler: KnownHandler, latency: HandlerLatency]> {
     for (const [instance, latencies] of this.#latencies) {
       for (const [id, latency] of latencies) {
         const handler = this.registry.handler(id);

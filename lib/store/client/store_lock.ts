@@ -7,23 +7,23 @@ export interface LockOptions {
   /** The lock goes with it. */
   lease: RenewingLease;
   /** What others are told who holds the lock. */
-  holder: string;
+  owner: string;
   /** Ends the waiting: `takeLock` throws its reason. */
   signal: AbortSignal;
   /** Called while somebody else is before this one, with what that one has said of itself. */
-  onWait(holder: string): void;
+  onWait(owner: string): void;
 }
 
 /** Waits for a lock, in the order of arrival. Gives its fence, a number that grows with each holder. */
 export async function takeLock(
   client: StoreClient,
   name: string,
-  { lease: { lease }, holder, signal, onWait }: LockOptions,
+  { lease: { lease }, owner, signal, onWait }: LockOptions,
 ): Promise<number> {
   const prefix = lockPrefix(name);
   for (;;) {
     signal.throwIfAborted();
-    const { fence, waits_for } = await client.ask("queue", { prefix, lease, value: holder });
+    const { fence, waits_for } = await client.ask("queue", { prefix, lease, value: owner });
     if (waits_for === undefined) return fence;
     await untilGone(client, waits_for, signal, onWait);
   }
@@ -38,7 +38,7 @@ async function untilGone(
   client: StoreClient,
   key: string,
   signal: AbortSignal,
-  onWait: (holder: string) => void,
+  onWait: (owner: string) => void,
 ): Promise<void> {
   const { items: [item], revision } = await client.range({ key });
   if (item === undefined) return;

@@ -173,9 +173,9 @@ export class StoreMember {
 
   /** What keeps the store from answering. */
   diagnosis(): string {
-    const { id, group, failure, replica, discoveryDiagnosis: searchObstacle } = this.#lifecycle;
+    const { id, group, failure, replica, discoveryDiagnosis } = this.#lifecycle;
     if (failure !== undefined) return failure.message;
-    if (replica === undefined) return group === undefined ? searchObstacle : "this member is opening its log";
+    if (replica === undefined) return group === undefined ? discoveryDiagnosis : "this member is opening its log";
     return diagnoseOutage(id!, replica.status(), (member) => this.links.isAnswering(member));
   }
 

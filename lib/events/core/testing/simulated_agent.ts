@@ -85,7 +85,7 @@ export class SimulatedAgent {
       steadyMs: () => world.now,
       wallMs: () => world.now,
       random: world.chance.next,
-      resources: () => node.room,
+      resources: () => node.resources,
       dial: (other) => this.#dial(other),
       hangUp: (other) => this.#hangUp(other),
       request: (other, request) => this.#toOther(this.#dialed.get(other), (core) => core.onRequest(node.id, request)),

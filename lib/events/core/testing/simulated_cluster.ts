@@ -25,7 +25,7 @@ export interface SimulatedNode {
   readonly services: Map<string, { [method: string]: Handling }>;
   /** Nodes reach each other if this is equal. */
   side: number;
-  room: NodeResources;
+  resources: NodeResources;
   agent: SimulatedAgent | undefined;
   declarations: readonly Declaration[];
 }
@@ -83,7 +83,7 @@ export class SimulatedCluster {
 
   constructor(seed: number, ids: readonly string[]) {
     this.chance = new Random(seed);
-    const room = { cores: 4, freeCores: 4, memoryBytes: 4096 * MIB, freeBytes: 2048 * MIB };
+    const resources = { cores: 4, freeCores: 4, memoryBytes: 4096 * MIB, freeBytes: 2048 * MIB };
     this.nodes = ids.map((id) => (
       {
         id,
@@ -91,7 +91,7 @@ export class SimulatedCluster {
         instances: new Map(),
         services: new Map(),
         side: 0,
-        room,
+        resources,
         agent: undefined,
         declarations: [],
       }
