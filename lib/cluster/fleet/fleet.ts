@@ -58,7 +58,7 @@ export class Fleet implements FleetListener {
   #failure: CellError | undefined;
   #revoked = 0;
   #isRetained = false;
-  /** The membership that `manager` has heard of. */
+  /** The membership that `artifacts` has heard of. */
   #membership: unknown;
   /** The services that `onDesiredState` has yet to hear of; undefined for all. */
   #changed: Set<string> | undefined;

@@ -111,7 +111,7 @@ export class FleetService implements FleetApi {
     await session.commit("", [{ ...session.core.self.spec!, isDrained: false }]);
   }
 
-  /** The results of `requestReconcile` whenever they change, up to the last one. */
+  /** The results of `poll` whenever they change, up to the last one. */
   async *#steps<Step>(
     what: string,
     signal: AbortSignal | undefined,

@@ -16,7 +16,7 @@ let bob: GossipStateHarness;
 let dispatcher: DatagramDispatcher;
 const hellos: ReceivedHello[] = [];
 const exchanges: string[] = [];
-const greeted: SocketAddress[] = [];
+const toldOfSkew: SocketAddress[] = [];
 const told: { revocation: Uint8Array; to: string }[] = [];
 
 beforeAll(async () => {
@@ -33,12 +33,12 @@ beforeEach(() => {
     onHello: (heard) => hellos.push(heard),
     exchange: ({ node }) => exchanges.push(node ?? ""),
     tellRevoked: (revocation, to) => told.push({ revocation, to }),
-    tellSkewed: (to) => greeted.push(to),
+    tellSkewed: (to) => toldOfSkew.push(to),
   });
   hellos.length = 0;
   exchanges.length = 0;
   told.length = 0;
-  greeted.length = 0;
+  toldOfSkew.length = 0;
 });
 
 function sealed(kind: DatagramKind, payload: Uint8Array = new Uint8Array([0])): Uint8Array {
@@ -127,23 +127,23 @@ test("who is ignored for its clock is told by a hello, seldom, and is noted unti
   bob.nowMs = ada.nowMs - 40 * MINUTE;
   for (let count = 0; count < 3; count++) dispatcher.onDatagram(hello(), "127.0.0.1:7002");
   dispatcher.onDatagram(sealed(DatagramKind.MEMBERSHIP), "127.0.0.1:7002");
-  expect(greeted).toEqual([{ host: "127.0.0.1", port: 7002 }]);
+  expect(toldOfSkew).toEqual([{ host: "127.0.0.1", port: 7002 }]);
   expect(skew()).toEqual({ node: bob.state.self, from: "127.0.0.1:7002", aheadMs: -40 * MINUTE });
   ada.nowMs += 30_000;
   dispatcher.onDatagram(hello(), "127.0.0.1:7002");
-  expect(greeted).toHaveLength(2);
+  expect(toldOfSkew).toHaveLength(2);
   bob.nowMs = ada.nowMs;
   dispatcher.onDatagram(sealed(DatagramKind.MEMBERSHIP), "127.0.0.1:7002");
   expect(skew()).toBeUndefined();
   bob.nowMs += 40 * MINUTE;
   expect(dispatcher.onMulticast(hello(), "127.0.0.1:5353")).toBe(true);
   expect(skew()?.aheadMs).toBe(40 * MINUTE);
-  expect(greeted).toHaveLength(2);
+  expect(toldOfSkew).toHaveLength(2);
 });
 
 test("nobody is told of the clock of a node that was removed", () => {
   ada.state.revoke(cluster.authority.revoke(bob.state.self, ada.state.self, ada.nowMs));
   bob.nowMs -= 40 * MINUTE;
   dispatcher.onDatagram(hello(), "127.0.0.1:7002");
-  expect([ada.state.skews.current(ada.nowMs, ada.nowMs, true), greeted]).toEqual([undefined, []]);
+  expect([ada.state.skews.current(ada.nowMs, ada.nowMs, true), toldOfSkew]).toEqual([undefined, []]);
 });

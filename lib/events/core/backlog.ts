@@ -30,7 +30,7 @@ export interface Job {
 export class Backlog {
   /** Oldest first. */
   readonly jobs = new Set<Job>();
-  /** Jobs in the state "sent", by `ScoredNode.id`. */
+  /** Jobs in the state "sent", by `Consumer.id`. */
   readonly sent = new Map<string, number>();
   map = new ShardMap([], undefined);
   /** The revisions that `map` was made from. */
@@ -48,7 +48,7 @@ export class Backlog {
   #keyRule = "";
   /** The jobs since a change of the key rule, in order. Keys of two rules cannot be compared, so these wait for all admitted ones. */
   readonly #held = new Set<Job>();
-  /** By target: the `ScoredNode.id` of the owner for a job with a key, else the `Side`. */
+  /** By target: the `Consumer.id` of the owner for a job with a key, else the `Side`. */
   #ready = new Map<string, MinHeap<Job>>();
 
   constructor(readonly handler: string) {}

@@ -53,7 +53,7 @@ export interface NodeResources {
 export interface HandlerReport {
   readonly handler: string;
   readonly isSlow: boolean;
-  /** Shards that the instance has given away because it was slow; `to` is a `ScoredNode.id`. */
+  /** Shards that the instance has given away because it was slow; `to` is a `Consumer.id`. */
   readonly moved: readonly { readonly shard: number; readonly to: string }[];
 }
 

@@ -27,7 +27,7 @@ interface HandlerLatency {
   readonly minute: SlidingHistogram;
   isSlow: boolean;
   slowAtMs: number;
-  /** By shard: the `ScoredNode.id` of its new owner. */
+  /** By shard: the `Consumer.id` of its new owner. */
   readonly moved: Map<number, string>;
 }
 

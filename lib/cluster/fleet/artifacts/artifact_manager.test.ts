@@ -172,12 +172,12 @@ describe("settings", () => {
   });
 
   test("a first release takes over the settings of the release on its node, and waiting secrets win", async () => {
-    const heirOf = await write(ann, await write(ann, undefined, secret("A", "1")), {
+    const inheritFrom = await write(ann, await write(ann, undefined, secret("A", "1")), {
       env: { C: "3" },
       ...secret("B", "2"),
     });
     await ann.manager.settings.setWaiting("hello", { name: "B", value: "new" });
-    expect(await start(cluster.join("dan"), await write(ann, undefined, { inheritFrom: heirOf }))).toEqual({
+    expect(await start(cluster.join("dan"), await write(ann, undefined, { inheritFrom }))).toEqual({
       A: "1",
       B: "new",
       C: "3",

@@ -33,14 +33,14 @@ test.each(["drain", "move"])("a %s towards a node that cannot start gives the le
   if (command === "drain") from!.drain();
   else from!.move("hello", from!, to!);
   world.follow(from!, "hello");
-  expect(world.holders("hello")).toEqual([from!]);
+  expect(world.replicaNodes("hello")).toEqual([from!]);
   expect(() => from!.changes.assertMoving(from!.changes.held())).toThrow(`${to!.name} fails on release 1`);
   world.run(1 * MINUTE);
   expect(world.starts.map(({ node }) => node)).toEqual([to!.name, from!.name]);
   world.isBroken = () => false;
   from!.resize("hello", { restarts: 1 });
   world.settle();
-  expect([world.holders("hello"), from!.changes.held()]).toEqual([[to!], []]);
+  expect([world.replicaNodes("hello"), from!.changes.held()]).toEqual([[to!], []]);
 });
 
 test("a restart that fails spares the later nodes, and is tried until it works", () => {

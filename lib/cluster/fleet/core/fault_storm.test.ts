@@ -116,7 +116,7 @@ test.each([1, 2, 3, 4, 859237221])("after storm %d of commands and faults, all n
 test.if(IS_SOAK || process.env["CELL_SEED"] !== undefined)(
   "after any storm of commands and faults, all nodes run exactly the plan",
   () => {
-    forEachSeed({ file: "lib/cluster/fleet/core/storm", test: "after any storm", count: 400 }, storm);
+    forEachSeed({ file: "lib/cluster/fleet/core/fault_storm", test: "after any storm", count: 400 }, storm);
   },
   3_600_000,
 );
@@ -124,7 +124,7 @@ test.if(IS_SOAK || process.env["CELL_SEED"] !== undefined)(
 const CHANGES: Record<string, { change(nodes: SimulatedAgent[]): void; word: string }> = {
   "a roll-out": { change: ([writer]) => writer!.keep("alpha", "v2"), word: "v2" },
   "a release that is undone": { change: ([writer]) => writer!.keep("alpha", "bad"), word: "v1" },
-  "a drain": { change: ([holder]) => holder!.drain(), word: "v1" },
+  "a drain": { change: ([replicaNode]) => replicaNode!.drain(), word: "v1" },
 };
 
 for (const [name, { change, word }] of Object.entries(CHANGES)) {
@@ -135,7 +135,7 @@ for (const [name, { change, word }] of Object.entries(CHANGES)) {
         const world = new SimulatedFleet({ nodes: 3 });
         world.nodes[0]!.keep("alpha", "v1", { keep: 2 });
         world.settle();
-        const nodes = [...new Set([...world.holders("alpha"), ...world.nodes])];
+        const nodes = [...new Set([...world.replicaNodes("alpha"), ...world.nodes])];
         keepOneUp(world);
         nodes[victim]!.stepsUntilCrash = step;
         change(nodes);

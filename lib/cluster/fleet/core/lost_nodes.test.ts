@@ -27,7 +27,7 @@ test("the only instance is replaced within 15 s, and the surplus ends only when 
   world.run(1 * MINUTE);
   lost!.host.isDiskFull = false;
   world.settle();
-  expect(world.holders("hello")).toEqual([lost!]);
+  expect(world.replicaNodes("hello")).toEqual([lost!]);
 });
 
 test("a node that is back within replace_after causes no start elsewhere", () => {
@@ -74,7 +74,7 @@ test("the halves of a partition each restore the number until they meet", () => 
   neverBelow(world, 2);
   world.gossip.network.heal();
   world.settle();
-  expect(world.holders("hello")).toEqual(holders);
+  expect(world.replicaNodes("hello")).toEqual(holders);
 });
 
 test("a deploy and a scale on two sides both survive; of two deploys the later wins, and the loser is named", () => {
@@ -142,7 +142,7 @@ test("a replacement that starts empty is reported, and gives way when the node w
   second!.host.data.add("hello");
   first!.start();
   world.settle();
-  expect(world.holders("hello")).toEqual([first!]);
+  expect(world.replicaNodes("hello")).toEqual([first!]);
 });
 
 test("a restart that has lost a conflict is not done again", () => {
@@ -175,13 +175,13 @@ test("a node that was downgraded loses its replicas and is named, until it is up
     world.run(30 * SECOND);
   };
   restartAs(true);
-  expect(world.holders("hello")).toEqual([other!]);
+  expect(world.replicaNodes("hello")).toEqual([other!]);
   expect(other!.status("hello")).toMatchObject({
     problems: [],
     unfit: [{ node: old!.name, reason: "runs a cell that is too old for kept services" }],
   });
   restartAs(false);
-  expect(world.holders("hello")).toEqual([old!]);
+  expect(world.replicaNodes("hello")).toEqual([old!]);
 });
 
 test("another node runs the replicas of a chosen node that stays silent, until it answers", () => {

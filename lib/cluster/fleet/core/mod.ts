@@ -3,8 +3,8 @@
  * the supervisor come in as `FleetCoreOptions`, so the simulator runs the same code as the agent (testing/simulated_fleet.ts).
  *
  *     records ──▶ plan ──▶ reconciler ──order──▶ supervisor
- *        ▲   (placement)      │
- *        └────node status─────┘
+ *        ▲   (placement)        │
+ *        └─────node status──────┘
  *
  * A plan is a pure function of the records and the members (service_plan.ts). A reconciler remembers timers only, so a node that
  * crashes at any step goes on from its records and from what runs.

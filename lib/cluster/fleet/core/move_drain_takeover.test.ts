@@ -18,7 +18,7 @@ test("a move changes two nodes only, refuses to leave data unasked, and can be t
   staying!.move("hello", from!, to, true);
   world.settle();
   expect(world.starts.map(({ node }) => node)).toEqual([to.name]);
-  expect(new Set(world.holders("hello"))).toEqual(new Set([staying!, to]));
+  expect(new Set(world.replicaNodes("hello"))).toEqual(new Set([staying!, to]));
   to.move("hello", to, staying!);
   world.settle();
   expect(world.running("hello")).toEqual([`${staying!.name} v1`, `${staying!.name} v1`]);
@@ -37,7 +37,7 @@ test("a drain empties a node without downtime, and lasts through a reboot", () =
   expect([drained!.host.instances, world.running("hello").length]).toEqual([[], 3]);
   drained!.undrain();
   world.settle();
-  expect(world.holders("hello")).toHaveLength(3);
+  expect(world.replicaNodes("hello")).toHaveLength(3);
 });
 
 test("two drains at once of the only two nodes end no instance, and each says why", () => {
@@ -45,7 +45,7 @@ test("two drains at once of the only two nodes end no instance, and each says wh
   neverBelow(world, 2);
   for (const node of holders) node.drain();
   world.run(1 * MINUTE);
-  expect(world.holders("hello")).toEqual(holders);
+  expect(world.replicaNodes("hello")).toEqual(holders);
   expect(() => holders[0]!.changes.assertMoving(["hello"])).toThrow(
     "no other node has room for hello:\n  bob is drained",
   );
@@ -57,7 +57,7 @@ test("two drains at once move both replicas to the nodes that are left", () => {
   neverBelow(world, 2);
   for (const node of holders) node.drain();
   world.settle();
-  expect(world.holders("hello")).toEqual(others);
+  expect(world.replicaNodes("hello")).toEqual(others);
 });
 
 test("keeping a name takes over deployments by hand, also on a node that returns later", () => {
@@ -94,15 +94,15 @@ test("a take-over that fails on the last node leaves every deployment by hand ru
 });
 
 test("new conditions do not take a service off its data, and files that stay behind are named", () => {
-  const { world, holders: [holder], others: [other] } = withHello({ nodes: 2 }, { keep: 1 });
-  holder!.host.data.add("hello");
+  const { world, holders: [replicaNode], others: [other] } = withHello({ nodes: 2 }, { keep: 1 });
+  replicaNode!.host.data.add("hello");
   world.run(15 * SECOND);
   const elsewhere = other!.changes.sizing("hello", { where: [`node=${other!.name}`] });
-  expect(() => other!.changes.assertDataStays("hello", elsewhere, false)).toThrow(`takes it off ${holder!.name}`);
+  expect(() => other!.changes.assertDataStays("hello", elsewhere, false)).toThrow(`takes it off ${replicaNode!.name}`);
   other!.resize("hello", elsewhere);
   world.run(10 * SECOND);
-  expect(other!.status("hello").notes).toContain(`files in data/ on ${holder!.name} are not in use`);
-  holder!.host.data.clear();
+  expect(other!.status("hello").notes).toContain(`files in data/ on ${replicaNode!.name} are not in use`);
+  replicaNode!.host.data.clear();
   world.run(15 * SECOND);
   expect(other!.status("hello").notes.join()).not.toContain("not in use");
 });
@@ -135,7 +135,7 @@ test("a node obeys its managers only: it gets no replica from others, and keeps 
   const [ann, bob, cid] = world.nodes as [SimulatedAgent, SimulatedAgent, SimulatedAgent];
   cid.keep("other", "v1", { keep: 3 });
   world.settle();
-  expect(world.holders("other")).toEqual([ann, cid]);
+  expect(world.replicaNodes("other")).toEqual([ann, cid]);
   expect(() => cid.remove("hello")).toThrow("it runs on bob, where cid is not among the managers");
   ann.crash();
   cid.commit("hello", [{ ...cid.core.plan("hello")!.size, isStopped: true, id: world.newId() }]);
@@ -169,7 +169,7 @@ test("the services of a removed node's records stay, reach new nodes, and lose i
   expect(world.until(() => world.running("hello").length === 2, "a replacement")).toBeLessThan(2 * SECOND);
   cid.start();
   world.settle();
-  expect(world.holders("hello")).toEqual([bob, cid]);
+  expect(world.replicaNodes("hello")).toEqual([bob, cid]);
 });
 
 test("exactly-one passes the lease on for a move, stays where it is for a join, and never has two", () => {
@@ -188,10 +188,10 @@ test("exactly-one passes the lease on for a move, stays where it is for a join, 
   expect(tracker(10 * SECOND)).toBe(0);
   first!.move("hello", first!, second!);
   expect(tracker(10 * SECOND)).toBeLessThan(2 * SECOND);
-  expect(world.holders("hello")).toEqual([second!]);
+  expect(world.replicaNodes("hello")).toEqual([second!]);
   second!.crash();
   expect(tracker(20 * SECOND)).toBeLessThan(17 * SECOND);
-  expect(world.holders("hello")).toEqual([world.nodes[2]!]);
+  expect(world.replicaNodes("hello")).toEqual([world.nodes[2]!]);
 });
 
 test("scaled to 0, a service sleeps on one node; the autoscaler's replicas come on top", () => {
@@ -232,7 +232,7 @@ test("the source of a move keeps the data that it writes once the service is bac
   world.run(11 * SECOND);
   world.nodes[2]!.start();
   world.settle();
-  expect(world.holders("hello")).toEqual([source!]);
+  expect(world.replicaNodes("hello")).toEqual([source!]);
   source!.move("hello", source!, world.nodes[2]!, true);
   world.settle();
   expect(world.running("hello")).toEqual(["cid v1"]);

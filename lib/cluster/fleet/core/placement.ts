@@ -73,7 +73,7 @@ export function scoreOf(service: string, { id, capacity }: Candidate, sha256: Sh
 
 /**
  * ln(x) for 0 < x < 1 from additions, multiplications and divisions, which IEEE 754 defines to the last bit. `Math.log` differs
- * between C libraries, and two nodes that round differently could choose different nodes.
+ * between C libraries, and two nodes that round differently could place a service differently.
  */
 export function naturalLog(x: number): number {
   let [mantissa, halvings] = [x, 0];

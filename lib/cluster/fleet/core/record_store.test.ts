@@ -28,8 +28,8 @@ class Bench {
     { stored = [] as StoredEntry[], aheadMs = 0, isKnown = (_: string): boolean => true } = {},
   ): RecordStore {
     const keys = this.authority.keysOf(Buffer.from(name.padEnd(16).slice(0, 16)).toString("hex"), name, isKnown);
-    const hands = { store: (entry: StoredEntry) => stored.push(entry), onChange() {}, onWritten() {} };
-    return new RecordStore({ keys, wallMs: () => this.nowMs + aheadMs, ...hands }, [...stored]);
+    const callbacks = { store: (entry: StoredEntry) => stored.push(entry), onChange() {}, onWritten() {} };
+    return new RecordStore({ keys, wallMs: () => this.nowMs + aheadMs, ...callbacks }, [...stored]);
   }
 }
 

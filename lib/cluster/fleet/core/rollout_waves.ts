@@ -31,7 +31,7 @@ export class RolloutWaves {
     return this.#begun.has(node);
   }
 
-  /** Looks how far the change with this name has come among `nodes`, which are in the order of placement. */
+  /** Checks how far the change with this name has come among `nodes`, which are in the order of placement. */
   follow(change: string, nodes: readonly string[], progressOf: (node: string) => WaveProgress, nowMs: number): void {
     if (change !== this.#change) {
       this.#change = change;

@@ -187,7 +187,7 @@ export class ServiceReconciler {
     return this.#status(input, { ...before, ...told, size: isHeard ? size.id : before.size });
   }
 
-  /** Looks what has become of an order that the host has begun. */
+  /** Checks what has become of an order that the host has begun. */
   #judge({ release, replicas, isRestart }: Order, { plan, local }: StepInput): void {
     if (local?.candidate === release.id) return;
     const isActive = local?.active === release.id;

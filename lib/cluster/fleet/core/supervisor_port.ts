@@ -73,7 +73,7 @@ export interface SupervisorPort {
 export interface FleetLeases {
   /** Tells whether this node is chosen to own the lease. */
   want(service: string, isWanted: boolean): void;
-  /** `Fleet.look` is to be called when this changes. */
+  /** `Fleet.requestReconcile` is to be called when this changes. */
   holds(service: string): boolean;
   /** Why the lease cannot be had, for `cell health --all`. */
   problem(service: string): string | undefined;

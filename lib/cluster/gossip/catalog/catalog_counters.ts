@@ -42,7 +42,7 @@ export interface CatalogStats {
   /** An estimate of the memory that all this takes, from above. */
   readonly bytes: number;
   /** Records that were newer than what was held. */
-  readonly news: number;
+  readonly accepted: number;
   /** Records that were not. */
   readonly stale: number;
   /** Own records that had to be made again because others held something else. */
@@ -56,7 +56,7 @@ export interface CatalogStats {
 
 type Counts = Pick<
   CatalogStats,
-  "news" | "stale" | "corrections" | "equivocations" | "tombstonesForgotten" | "refused"
+  "accepted" | "stale" | "corrections" | "equivocations" | "tombstonesForgotten" | "refused"
 >;
 
 /** Reports that nobody has taken; more are dropped. */
@@ -67,7 +67,7 @@ assert(REPORTED_MAX > REPORTS_MAX, "what was reported is known longer than until
 
 /** Counts what comes, and says once of each owner what somebody should know. */
 export class CatalogCounters {
-  news = 0;
+  accepted = 0;
   stale = 0;
   corrections = 0;
   equivocations = 0;
@@ -87,8 +87,8 @@ export class CatalogCounters {
   }
 
   get counts(): Counts {
-    const { news, stale, corrections, equivocations, tombstonesForgotten, refused } = this;
-    return { news, stale, corrections, equivocations, tombstonesForgotten, refused: { ...refused } };
+    const { accepted, stale, corrections, equivocations, tombstonesForgotten, refused } = this;
+    return { accepted, stale, corrections, equivocations, tombstonesForgotten, refused: { ...refused } };
   }
 
   takeReports(): CatalogReport[] {

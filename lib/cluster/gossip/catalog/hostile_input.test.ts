@@ -57,36 +57,39 @@ test(
   "mutated and random bytes are refused or understood, never thrown at, and change nothing that was not signed",
   () => {
     let runs = 0;
-    forEachSeed({ file: "lib/cluster/gossip/catalog/hostile", test: "mutated", count: soakSize(20, 2_000) }, (seed) => {
-      runs++;
-      const chance = new Random(seed);
-      const catalog = populated(8);
-      const behind = populated(4);
-      const signed = new Set(recordsOf(8).map(({ bytes }) => bytes.toHex()));
-      const samples = [
-        ...recordsOf(8).map(({ bytes }) => bytes),
-        ...messages(catalog, behind),
-        ...messages(behind, catalog),
-      ];
-      const before = JSON.stringify(catalog.all());
-      for (let count = 0; count < MUTATIONS; count++) {
-        const sample = chance.pick(samples);
-        const bytes = chance.withProbability(0.1)
-          ? random(chance, chance.integer(0, 600))
-          : mutated(sample, chance.pick(samples), chance);
-        const items = [...catalog.receive(bytes, START_MS), ...catalog.merge(bytes, START_MS)];
-        for (const { payload } of items) {
-          if (!signed.has(payload.toHex())) throw new Error("something unsigned was taken");
+    forEachSeed(
+      { file: "lib/cluster/gossip/catalog/hostile_input", test: "mutated", count: soakSize(20, 2_000) },
+      (seed) => {
+        runs++;
+        const chance = new Random(seed);
+        const catalog = populated(8);
+        const behind = populated(4);
+        const signed = new Set(recordsOf(8).map(({ bytes }) => bytes.toHex()));
+        const samples = [
+          ...recordsOf(8).map(({ bytes }) => bytes),
+          ...messages(catalog, behind),
+          ...messages(behind, catalog),
+        ];
+        const before = JSON.stringify(catalog.all());
+        for (let count = 0; count < MUTATIONS; count++) {
+          const sample = chance.pick(samples);
+          const bytes = chance.withProbability(0.1)
+            ? random(chance, chance.integer(0, 600))
+            : mutated(sample, chance.pick(samples), chance);
+          const items = [...catalog.receive(bytes, START_MS), ...catalog.merge(bytes, START_MS)];
+          for (const { payload } of items) {
+            if (!signed.has(payload.toHex())) throw new Error("something unsigned was taken");
+          }
+          const answer = catalog.diff(bytes);
+          if (answer.length > SYNC_BYTES_MAX) throw new Error(`an answer of ${answer.length} bytes`);
+          if (answer.length > 0 && parseSync(answer) === undefined) throw new Error("an answer that cannot be read");
         }
-        const answer = catalog.diff(bytes);
-        if (answer.length > SYNC_BYTES_MAX) throw new Error(`an answer of ${answer.length} bytes`);
-        if (answer.length > 0 && parseSync(answer) === undefined) throw new Error("an answer that cannot be read");
-      }
-      if (JSON.stringify(catalog.all()) !== before) throw new Error("what is seen has changed");
-      const { refused, tombstones, entries, owners } = catalog.stats;
-      if (refused.malformed < MUTATIONS / 2) throw new Error(`only ${refused.malformed} were malformed`);
-      if (owners !== 4 || entries + tombstones !== 25) throw new Error("what is held has changed");
-    });
+        if (JSON.stringify(catalog.all()) !== before) throw new Error("what is seen has changed");
+        const { refused, tombstones, entries, owners } = catalog.stats;
+        if (refused.malformed < MUTATIONS / 2) throw new Error(`only ${refused.malformed} were malformed`);
+        if (owners !== 4 || entries + tombstones !== 25) throw new Error("what is held has changed");
+      },
+    );
     expect(runs).toBeGreaterThan(0);
   },
   SOAK_LIMIT_MS,

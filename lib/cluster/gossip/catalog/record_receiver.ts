@@ -35,7 +35,7 @@ export class RecordReceiver {
     const owner = this.state.admit(record.node, nowMs);
     if (owner === undefined || !this.state.file(owner, record)) return undefined;
     if (this.#isExpired(record, nowMs)) store.remove(owner, record);
-    this.counters.news++;
+    this.counters.accepted++;
     return { record, isCorrection: false };
   }
 

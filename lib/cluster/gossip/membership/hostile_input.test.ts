@@ -7,7 +7,7 @@ import { fakeRecord, idOf, readFakeRecord } from "./testing/fake_record.ts";
 import { addressOf, SingleNodeHarness } from "./testing/single_node_harness.ts";
 import type { Message } from "./message.ts";
 
-const FILE = "lib/cluster/gossip/core/hostile";
+const FILE = "lib/cluster/gossip/membership/hostile_input";
 const SEEDS = soakSize(40, 2_000);
 const INPUTS = 200;
 const MEMBERS_MAX = 20;

@@ -4,7 +4,7 @@ import { IS_DEEP_SOAK, IS_SOAK, SOAK_LIMIT_MS } from "../../../base/testing/mod.
 import { forEachSeed } from "../../../base/sim/mod.ts";
 import { runSlowExperiment, type SlowExperiment, type SlowResult } from "./testing/slow_member_experiment.ts";
 
-const FILE = "lib/cluster/gossip/core/lifeguard";
+const FILE = "lib/cluster/gossip/membership/lifeguard";
 
 /** What Lifeguard has to be worth. */
 const TIMES_FEWER = 30;

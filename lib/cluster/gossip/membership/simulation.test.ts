@@ -7,7 +7,7 @@ import { bytesOf, type CrashResult, runCrash } from "./testing/crash_experiment.
 import { SimulatedCluster, SimulatedNode } from "./testing/simulated_cluster.ts";
 import { FaultStorm } from "./testing/fault_storm.ts";
 
-const FILE = "lib/cluster/gossip/core/simulation";
+const FILE = "lib/cluster/gossip/membership/simulation";
 const LOSSES = [0, 0.05, 0.2];
 
 /** Runs seeds, more of them in a soak. */

@@ -66,15 +66,15 @@ export class InMemoryNode implements PackageStore {
   }
 
   #calledBy(caller: string): ArtifactPeer {
-    const cargo = (): ArtifactManager => {
+    const manager = (): ArtifactManager => {
       if (this.state !== "up") throw new CellError("UNAVAILABLE", "it does not answer");
       return this.manager;
     };
     return {
       holdLoad: async (service, sha256, settings) =>
-        await cargo().hold({ service, package: sha256, settings: settings || undefined }, caller),
-      keptPackage: (sha256) => cargo().servePackage(sha256),
-      sealedFile: async (id) => cargo().serveFile(id, caller),
+        await manager().hold({ service, package: sha256, settings: settings || undefined }, caller),
+      keptPackage: (sha256) => manager().servePackage(sha256),
+      sealedFile: async (id) => manager().serveFile(id, caller),
     };
   }
 }

@@ -16,7 +16,7 @@ export function withHello(options: WorldOptions, sizing: Partial<Sizing>): Hello
   world.nodes[0]!.keep("hello", "v1", sizing);
   world.settle();
   world.starts.length = 0;
-  const holders = world.holders("hello");
+  const holders = world.replicaNodes("hello");
   return { world, holders, others: world.fleetAgents.filter((node) => !holders.includes(node)) };
 }
 

@@ -133,7 +133,7 @@ export class SimulatedFleet {
   }
 
   /** The nodes on which a service answers. */
-  holders(service: string): SimulatedAgent[] {
+  replicaNodes(service: string): SimulatedAgent[] {
     return this.up.filter(({ host }) => host.instances.some((one) => one.service === service && one.isUp));
   }
 

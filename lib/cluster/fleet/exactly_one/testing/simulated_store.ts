@@ -11,12 +11,12 @@ const WAY_MS = 3 * MS;
 /** Carries the requests of agents to the real Raft and key-value store in the simulator, step by step as `askStore` does. */
 export class SimulatedStore {
   readonly #asker: RetryingClient;
-  readonly #keepers: SimulatedLeaseExpirers;
+  readonly #expirers: SimulatedLeaseExpirers;
 
   /** `passes` says whether a message gets from one machine to another now. */
   constructor(private readonly group: StoreGroup, private readonly passes: (from: string, to: string) => boolean) {
     this.#asker = new RetryingClient(group);
-    this.#keepers = new SimulatedLeaseExpirers(this.#asker, EXPIRY_TICK_MS);
+    this.#expirers = new SimulatedLeaseExpirers(this.#asker, EXPIRY_TICK_MS);
   }
 
   /** Asks a member that takes itself for the leader, also a deposed one. `done` is called once. */
@@ -62,7 +62,7 @@ export class SimulatedStore {
       case "renew":
         return read((store) => {
           if (store.lease(request.lease) === undefined) reply(store);
-          else this.#keepers.keepAlive(leader, request.lease, (kept) => reply(kept, request.lease));
+          else this.#expirers.keepAlive(leader, request.lease, (kept) => reply(kept, request.lease));
         });
       case "revoke":
         return command({ kind: "end_leases", leases: [request.lease] }, (store) => reply(store));

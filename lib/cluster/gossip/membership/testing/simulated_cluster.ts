@@ -27,7 +27,7 @@ const CONTACTS_MAX = 16;
 /** How long a push/pull may take. */
 const PUSH_PULL_MS_MAX = 10 * SECOND;
 /** The first byte of a request over a stream. */
-const Ask = { ping: 0, digest: 1, state: 2, passenger: 3 } as const;
+const Ask = { ping: 0, digest: 1, state: 2, hostedCore: 3 } as const;
 
 /** A change that a node noticed, by the timeline's time. */
 export interface Notice {
@@ -199,12 +199,12 @@ export class SimulatedNode implements Program {
     }
   }
 
-  /** Makes a request to the passenger of another node, over a stream. */
+  /** Makes a request to the hosted core of another node, over a stream. */
   askHostedCore(address: string, request: Uint8Array, done: (answer: Uint8Array | undefined) => void): void {
     this.cluster.network.exchange(
       this.address,
       address,
-      Uint8Array.of(Ask.passenger, ...request),
+      Uint8Array.of(Ask.hostedCore, ...request),
       PUSH_PULL_MS_MAX,
       done,
     );
@@ -230,7 +230,7 @@ export class SimulatedNode implements Program {
 
   answer(_: string, request: Uint8Array, nowMs: number): Uint8Array | undefined {
     const body = request.subarray(1);
-    if (request[0] === Ask.passenger) return this.hostedCore?.answer(body);
+    if (request[0] === Ask.hostedCore) return this.hostedCore?.answer(body);
     if (request[0] === Ask.ping) return new Uint8Array(1);
     if (request[0] === Ask.digest) return isSame(body, this.core.digest()) ? new Uint8Array(1) : new Uint8Array(2);
     this.#perform(this.core.merge(body, nowMs));
