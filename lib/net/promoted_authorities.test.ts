@@ -62,13 +62,13 @@ describe.each(TRANSPORTS)("%s", (_, listen, dial) => {
 
   test("after a demotion both sides take the members that it keeps, and no other node of that root", async () => {
     const kept = await admit(first, "kept", nowMs);
-    const [member, stranger] = [await instanceOn(kept, "hello", nowMs), await instanceOf(first)];
+    const [member, uncited] = [await instanceOn(kept, "hello", nowMs), await instanceOf(first)];
     const [trust, outdated] = [trustOf(roots.encode()), trustOf(roots.encode())];
     await using server = await serve(await instanceOf(founder), trust);
-    await using thief = await serve(stranger, outdated);
+    await using thief = await serve(uncited, outdated);
     demote(trust.roots, founder, first, [kept], nowMs);
     await server.meet(member, trust);
-    await expect(server.meet(stranger, outdated)).rejects.toThrow("signed by a holder that was demoted");
+    await expect(server.meet(uncited, outdated)).rejects.toThrow("signed by a holder that was demoted");
     await expect(thief.meet(member, trust)).rejects.toThrow("signed by a holder that was demoted");
   });
 

@@ -60,7 +60,7 @@ function agent(name: string, managers = ["*"], keys = join(folder, name)) {
     keys,
     lines,
     root: () => issuerOf(cluster.network!.identity.certificate),
-    holderNames: async () => (await service.holders()).map(({ name }) => name.replace(/-\w{8}$/, "")).join(),
+    authorityNames: async () => (await service.holders()).map(({ name }) => name.replace(/-\w{8}$/, "")).join(),
     living: async () =>
       (await cluster.overview.members()).filter(({ state }) => state === "alive").map(({ name }) => name),
   });
@@ -89,7 +89,9 @@ async function admitted(by: Agent, one: Agent): Promise<Agent> {
 }
 
 async function agreeOn(names: string, ...agents: Agent[]): Promise<void> {
-  for (const one of agents) await until(async () => await one.holderNames() === names, `${one.name} to know ${names}`);
+  for (const one of agents) {
+    await until(async () => await one.authorityNames() === names, `${one.name} to know ${names}`);
+  }
 }
 
 /** Starts a node again that was switched off, and tells it where `other` is: ports of tests do not last. */
@@ -194,7 +196,7 @@ test("a stolen founder that goes on signing changes nothing, and the nodes that 
   const network = cid.cluster.network!;
   network.authorities.sync.answer({ digest: "", list: signedRoots.encode() });
   expect(() => network.revoke(stolen.revoke(bob.cluster.network!.identity.nodeId, stolen.id, 0))).toThrow("not signed");
-  expect(await cid.holderNames()).toBe("bob,recovery");
+  expect(await cid.authorityNames()).toBe("bob,recovery");
   expect(cid.lines.join("\n")).toContain("which is demoted. They are ignored");
   await met(bob, cid);
 });

@@ -197,7 +197,7 @@ export class AuthorityService implements AuthorityApi, MembershipApi {
     if (isForwarded) throw new CellError("FAILED_PRECONDITION", `${what}: this node is no holder`);
     return forwardCall(what, network, authorities, async (agent, authority) => {
       const answer = await call(agent, authority);
-      // The next command on this node is to see the change. If this fails, the change comes as it does to all others.
+      // The next command on this node is to see the change. If this fails, it reaches this node as it does all others.
       await network.authorities.sync.compare(network.remoteNodes.agentOf(authority.id)).catch(() => {});
       return answer;
     });

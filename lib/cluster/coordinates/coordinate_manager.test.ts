@@ -34,9 +34,9 @@ async function fetchesDone(): Promise<void> {
   for (let turn = 0; turn < 4; turn++) await undefined;
 }
 
-/** Keepers on a line, whose gossip is function calls. */
+/** Managers on a line, whose gossip is function calls. */
 class Line {
-  readonly keepers: CoordinateManager[] = [];
+  readonly managers: CoordinateManager[] = [];
   readonly samples: Uint8Array[] = [];
   readonly states: ClusterMember["state"][];
   readonly lines: string[] = [];
@@ -63,7 +63,7 @@ class Line {
 
   start(node: number): void {
     const id = idOf(node);
-    this.keepers[node] = new CoordinateManager({
+    this.managers[node] = new CoordinateManager({
       gossip: {
         id,
         live: this.states.length,
@@ -73,7 +73,7 @@ class Line {
         answerPingsWith: (sample) => this.samples[node] = sample,
         tellCoordinate: (_, statement) => {
           this.told++;
-          if (!this.losesBroadcasts) { for (const manager of this.keepers) manager.onCoordinate(statement); }
+          if (!this.losesBroadcasts) { for (const manager of this.managers) manager.onCoordinate(statement); }
         },
         isSignedBy: (signer, bytes, signature) => {
           this.verified++;
@@ -84,7 +84,7 @@ class Line {
       sign: (bytes) => signatureOf(id, bytes),
       fetch: (other) => {
         this.fetches++;
-        return Promise.resolve(this.fetched ?? this.keepers[Number(other)]!.statements());
+        return Promise.resolve(this.fetched ?? this.managers[Number(other)]!.statements());
       },
       onEstimate: () => {},
       log: (line) => this.lines.push(line),
@@ -93,12 +93,12 @@ class Line {
 
   /** Each second every node probes one other. */
   async run(seconds: number): Promise<void> {
-    const { keepers, placesMs } = this;
+    const { managers, placesMs } = this;
     for (let second = 0; second < seconds; second++) {
       steady.nowMs += SECOND;
       wall.nowMs += SECOND;
-      keepers.forEach((manager, node) => {
-        const peer = (node + 1 + second % (keepers.length - 1)) % keepers.length;
+      managers.forEach((manager, node) => {
+        const peer = (node + 1 + second % (managers.length - 1)) % managers.length;
         manager.onRoundTrip(idOf(peer), Math.abs(placesMs[node]! - placesMs[peer]!), this.samples[peer]);
       });
       await fetchesDone();
@@ -107,13 +107,13 @@ class Line {
 
   /** The estimates that callers at node 0 get for an instance on each node. */
   estimates(region = "here"): (number | undefined)[] {
-    const instances = this.keepers.map((_, node) => ({ nodeId: idOf(node), region } as CatalogInstance));
-    return this.keepers[0]!.withEstimates(instances, "here").map(({ rttMs }) => rttMs);
+    const instances = this.managers.map((_, node) => ({ nodeId: idOf(node), region } as CatalogInstance));
+    return this.managers[0]!.withEstimates(instances, "here").map(({ rttMs }) => rttMs);
   }
 
   /** The coordinates that a node knows. */
   known(node: number): Coordinate[] {
-    return this.keepers[node]!.report().nodes.map(({ coordinate }) => coordinate);
+    return this.managers[node]!.report().nodes.map(({ coordinate }) => coordinate);
   }
 }
 
@@ -135,8 +135,8 @@ test.each([[undefined], [Uint8Array.of(1)], [encodeSample({ version: 0, coordina
   "callers are told the round trip to a node without a valid sample (%#)",
   (sample) => {
     const line = new Line([0, 20, 100]);
-    for (let ping = 0; ping < SAMPLES_MIN; ping++) line.keepers[0]!.onRoundTrip(idOf(2), 100, sample);
-    line.keepers[0]!.onCallTrip(idOf(1), 20);
+    for (let ping = 0; ping < SAMPLES_MIN; ping++) line.managers[0]!.onRoundTrip(idOf(2), 100, sample);
+    line.managers[0]!.onCallTrip(idOf(1), 20);
     expect(line.estimates()).toEqual([undefined, 20, 100]);
   },
 );
@@ -144,7 +144,7 @@ test.each([[undefined], [Uint8Array.of(1)], [encodeSample({ version: 0, coordina
 test("a node without an estimate counts as being as far as the median of the others", () => {
   const line = new Line([0, 0, 0, 0, 0]);
   for (let ping = 0; ping < SAMPLES_MIN; ping++) {
-    [2, 30, 200].forEach((rttMs, index) => line.keepers[0]!.onRoundTrip(idOf(index + 1), rttMs, undefined));
+    [2, 30, 200].forEach((rttMs, index) => line.managers[0]!.onRoundTrip(idOf(index + 1), rttMs, undefined));
   }
   expect(line.estimates()).toEqual([undefined, undefined, 30, 200, 30]);
 });
@@ -166,7 +166,7 @@ function floodSignedBy(signer: number): Uint8Array[] {
 test.each([["valid", 1], ["forged", 2]])("a fetch of many %s statements of one node checks one", async (_, signer) => {
   const line = new Line([0, 30, 80]);
   line.fetched = floodSignedBy(signer);
-  line.keepers[0]!.onRoundTrip(idOf(2), 80, encodeSample({ version: 1, coordinate: PLACE }));
+  line.managers[0]!.onRoundTrip(idOf(2), 80, encodeSample({ version: 1, coordinate: PLACE }));
   await fetchesDone();
   expect([line.fetches, line.verified]).toEqual([1, 1]);
 });
@@ -175,7 +175,7 @@ test("broadcasts of a node that keeps no pause are neither checked nor passed on
   const line = new Line([0, 30, 80]);
   line.losesBroadcasts = true;
   for (const count of [1, 2]) {
-    for (const statement of floodSignedBy(1)) line.keepers[0]!.onCoordinate(statement);
+    for (const statement of floodSignedBy(1)) line.managers[0]!.onCoordinate(statement);
     expect([line.verified, line.told]).toEqual([count, count]);
     steady.nowMs += SECOND;
   }
@@ -192,12 +192,12 @@ test("a cluster at rest broadcasts nothing and fetches nothing", async () => {
 test("a local network whose round trips keep changing broadcasts less and less", async () => {
   const line = new Line([0, 1]);
   const broadcastsIn = async (tens: number): Promise<number> => {
-    const before = line.keepers[0]!.report().broadcasts;
+    const before = line.managers[0]!.report().broadcasts;
     for (let ten = 0; ten < tens; ten++) {
       line.placesMs[1] = 0.5 + ten % 2;
       await line.run(10);
     }
-    return line.keepers[0]!.report().broadcasts - before;
+    return line.managers[0]!.report().broadcasts - before;
   };
   expect(await broadcastsIn(20)).toBeGreaterThan(1);
   expect(await broadcastsIn(40)).toBeLessThan(2);
@@ -214,8 +214,8 @@ test("a failed node's coordinate is forgotten, and fetched again when the node i
   const line = new Line([0, 30, 80]);
   await line.run(30);
   line.states[2] = "failed";
-  line.keepers[0]!.onMember(line.member(2));
-  for (const statement of line.keepers[1]!.statements()) line.keepers[0]!.onCoordinate(statement);
+  line.managers[0]!.onMember(line.member(2));
+  for (const statement of line.managers[1]!.statements()) line.managers[0]!.onCoordinate(statement);
   expect([line.known(0).length, line.estimates()[2]]).toEqual([2, line.estimates()[1]]);
   line.states[2] = "alive";
   await line.run(5);
@@ -224,7 +224,7 @@ test("a failed node's coordinate is forgotten, and fetched again when the node i
 
 test("forged, invalid and malformed coordinates are counted and not passed on", () => {
   const line = new Line([0, 30, 80]);
-  const manager = line.keepers[0]!;
+  const manager = line.managers[0]!;
   const signed = (by: number, coordinate: Coordinate) =>
     signStatement(idOf(1), { version: 5, coordinate }, (bytes) => signatureOf(idOf(by), bytes));
   manager.onCoordinate(signed(2, PLACE));
@@ -248,7 +248,7 @@ test("a restarted node goes on from the coordinate that it had, and estimates at
   expect(existsSync(join(folder, "0.json"))).toBe(false);
   await line.run(100);
   expect(existsSync(join(folder, "0.json"))).toBe(true);
-  line.keepers[0]!.stop();
+  line.managers[0]!.stop();
   line.start(0);
   const { coordinate } = decodeSample(line.samples[0]!)!;
   expect([distanceMs(coordinate, line.known(1)[1]!) / 80, coordinate.error]).toEqual([
@@ -268,14 +268,14 @@ test.each(["", "{", "null", fileWith([null]), fileWith([1]), fileWith(PLACE.vect
     const line = new Line([0, 80]);
     expect(decodeSample(line.samples[0]!)!.coordinate.error).toBe(1.5);
     expect(line.lines).toEqual([expect.stringContaining("0.json is damaged")]);
-    expect(line.keepers[0]!.report().rejected).toMatchObject({ dimension: 0, extent: 0 });
+    expect(line.managers[0]!.report().rejected).toMatchObject({ dimension: 0, extent: 0 });
   },
 );
 
 test("a node whose clock went back, and which has lost its file, still replaces its old coordinate", async () => {
   const line = new Line([0, 80]);
   await line.run(30);
-  line.keepers[0]!.stop();
+  line.managers[0]!.stop();
   rmSync(join(folder, "0.json"));
   wall.nowMs -= 600 * MINUTE;
   line.placesMs[0] = -200;

@@ -44,7 +44,7 @@ async function world(
   const { secret } = parseToken(token);
   const join = (name: string, key = createKeyPair()) =>
     admission.admit({ secret, request: createNodeRequest(key, name) }, "a");
-  return { keeper: admission, state, join, tokens };
+  return { admission, state, join, tokens };
 }
 
 test("of two machines that join with one name at the same time one gets it, until gossip knows better", async () => {
@@ -58,22 +58,22 @@ test("of two machines that join with one name at the same time one gets it, unti
 
 test("a manager that is meant by its id is nobody who has that id for a name", async () => {
   const [boss, other] = ["b".repeat(32), "c".repeat(32)];
-  const { keeper, state } = await world([boss]);
+  const { admission, state } = await world([boss]);
   state.names.set(boss, "boss").set(other, boss);
-  expect([boss, other].map((node) => keeper.isManager(node))).toEqual([true, false]);
+  expect([boss, other].map((node) => admission.isManager(node))).toEqual([true, false]);
 });
 
 test("managers are known by the name in their certificate, and everybody is one where that is said", async () => {
-  const { keeper, state } = await world(["boss"]);
+  const { admission, state } = await world(["boss"]);
   state.names.set("a", "boss").set("b", "two");
-  expect(["a", "b", "unknown"].map((node) => keeper.isManager(node))).toEqual([true, false, false]);
-  expect((await world(["*"])).keeper.isManager("unknown")).toBe(true);
+  expect(["a", "b", "unknown"].map((node) => admission.isManager(node))).toEqual([true, false, false]);
+  expect((await world(["*"])).admission.isManager("unknown")).toBe(true);
 });
 
 test("a node without the authority's key lets nobody in and renews nothing", async () => {
-  const { keeper, join } = await world([], "elsewhere");
+  const { admission, join } = await world([], "elsewhere");
   await expect(join("two")).rejects.toMatchObject({ code: "FAILED_PRECONDITION" });
-  await expect(keeper.renew(new Uint8Array(), "a")).rejects.toMatchObject({ code: "FAILED_PRECONDITION" });
+  await expect(admission.renew(new Uint8Array(), "a")).rejects.toMatchObject({ code: "FAILED_PRECONDITION" });
 });
 
 test("a machine that was let in and removed at once can come back under its name", async () => {

@@ -117,13 +117,13 @@ test("for who is no member no more is held than joining takes: hundreds may come
   const { cluster } = node("one");
   await cluster.createToken({});
   const { nodePort, identity: { trust } } = cluster.network!;
-  const stranger = createClient(await dialTls({ host: "127.0.0.1", port: nodePort, trust }));
+  const joiner = createClient(await dialTls({ host: "127.0.0.1", port: nodePort, trust }));
   try {
-    const { messageBytesMax, connectionCallsMax } = await stranger.hello();
+    const { messageBytesMax, connectionCallsMax } = await joiner.hello();
     expect(messageBytesMax).toBeLessThanOrEqual(16 * KIB);
     expect(connectionCallsMax).toBeLessThanOrEqual(4);
   } finally {
-    await stranger.close();
+    await joiner.close();
   }
 });
 

@@ -140,7 +140,7 @@ export class Cluster {
    */
   async begin(): Promise<void> {
     try {
-      await this.#queue.take(() => this.#resume());
+      await this.#queue.run(() => this.#resume());
       this.#failure = undefined;
       this.#retryTimer.stop();
     } catch (error) {
@@ -186,7 +186,7 @@ export class Cluster {
 
   /** Makes a token here. Throws FAILED_PRECONDITION on a member that is no authority. */
   createToken(request: TokenRequest): Promise<IssuedToken> {
-    return this.#queue.take(async () => {
+    return this.#queue.run(async () => {
       // A request that is refused opens no port.
       this.tokens.assertCanCreate(request);
       await this.#foundIfOut();
@@ -205,14 +205,14 @@ export class Cluster {
 
   /** See `ClusterApi.join`. */
   join(text: string | undefined, address: string | undefined): Promise<void> {
-    return this.#queue.take(async () => {
-      if (text === undefined) await this.#comeBack();
+    return this.#queue.run(async () => {
+      if (text === undefined) await this.#rejoin();
       else await this.#joinWith(text, address);
     });
   }
 
   leave(): Promise<void> {
-    return this.#queue.take(async () => {
+    return this.#queue.run(async () => {
       // First what lasts: a node that has said goodbye and comes back by itself has not left.
       const { network, departure } = this.#file.memory;
       this.#file.update({ network: false, departure: network ? "left" : departure });
@@ -252,7 +252,7 @@ export class Cluster {
     return true;
   }
 
-  async #comeBack(): Promise<void> {
+  async #rejoin(): Promise<void> {
     if (this.#file.memory.gossipKeys === "") {
       throw new CellError(
         "FAILED_PRECONDITION",
@@ -404,7 +404,7 @@ export class Cluster {
   /** The others want nothing of this node any more; what runs here goes on. */
   async #onRemoved(network: Network): Promise<void> {
     try {
-      await this.#queue.take(async () => {
+      await this.#queue.run(async () => {
         // It may have joined another cluster while this waited in the queue.
         if (this.#network !== network) return;
         await this.#turnOff("silently");
@@ -419,7 +419,7 @@ export class Cluster {
 
   /** The certificates that the network began with are over, and this node can make others. */
   async #onOutlived(network: Network): Promise<void> {
-    await this.#queue.take(async () => {
+    await this.#queue.run(async () => {
       if (this.#network === network) await this.#turnOff("silently");
     }).catch(() => {});
     await this.begin();

@@ -6,12 +6,12 @@ test("changes come one after the other, whatever became of those before", async 
   const order: string[] = [];
   const first = Promise.withResolvers<void>();
   const all = Promise.allSettled([
-    queue.take(async () => {
+    queue.run(async () => {
       await first.promise;
       order.push("first");
       throw new Error("failed");
     }),
-    queue.take(() => Promise.resolve(order.push("second"))),
+    queue.run(() => Promise.resolve(order.push("second"))),
   ]);
   await Promise.resolve();
   expect(order).toEqual([]);
@@ -26,12 +26,12 @@ test("once closed, what waits does not begin, and the last change comes after wh
   const signal = queue.closing;
   const begun = Promise.withResolvers<void>();
   const ended = Promise.withResolvers<void>();
-  const running = queue.take(async () => {
+  const running = queue.run(async () => {
     begun.resolve();
     await ended.promise;
     order.push("running");
   });
-  const waiting = queue.take(() => Promise.resolve(order.push("waiting")));
+  const waiting = queue.run(() => Promise.resolve(order.push("waiting")));
   waiting.catch(() => {});
   await begun.promise;
   const closed = queue.close(new Error("going down"), () => Promise.resolve(void order.push("last")));
@@ -46,8 +46,8 @@ test("what was closed can be opened again, what has ended cannot", async () => {
   const queue = new SerialQueue();
   await queue.close(new Error("a moment"), () => Promise.resolve());
   expect(queue.reopen()).toBe(true);
-  expect(await queue.take(() => Promise.resolve(7))).toBe(7);
+  expect(await queue.run(() => Promise.resolve(7))).toBe(7);
   await queue.end(new Error("for good"), () => Promise.resolve());
   expect(queue.reopen()).toBe(false);
-  await expect(queue.take(() => Promise.resolve())).rejects.toThrow("for good");
+  await expect(queue.run(() => Promise.resolve())).rejects.toThrow("for good");
 });

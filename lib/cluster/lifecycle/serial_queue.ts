@@ -10,7 +10,7 @@ export class SerialQueue {
   }
 
   /** Runs a change when those before it are over. Throws the reason once this is closed. */
-  take<T>(change: () => Promise<T>): Promise<T> {
+  run<T>(change: () => Promise<T>): Promise<T> {
     return this.#after(() => {
       this.closing.throwIfAborted();
       return change();

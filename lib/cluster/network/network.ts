@@ -1,5 +1,5 @@
 import { findMember } from "../../service/agent_api/mod.ts";
-import { CellError, MS, type Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, type Notifier, toCellError } from "../../base/mod.ts";
 import { NODE_PORT } from "../../host/home/mod.ts";
 import {
   type AdoptedIdentity,
@@ -9,7 +9,7 @@ import {
   type StoredIdentity,
 } from "../../net/identity/mod.ts";
 import { type CoordinateManager, measureRtt } from "../coordinates/mod.ts";
-import { AgentListener, ANY_HOSTS, bindAddress, isLoopbackOnly, ownAddresses, portsToTry } from "../connections/mod.ts";
+import { AgentListener, bindAddress, portsToTry } from "../connections/mod.ts";
 import { EventTransport } from "./event_transport.ts";
 import { FleetTransport } from "./fleet_transport.ts";
 import type { Admission } from "../joining/mod.ts";
@@ -17,7 +17,7 @@ import type { AuthorityManager } from "../authorities/mod.ts";
 import { AgentCredentials, CertificateRenewer, type CredentialsIssuer } from "../credentials/mod.ts";
 import {
   type AdvertisementTable,
-  Published,
+  CatalogPublisher,
   type RemoteNodes,
   type SchemaCache,
   ServiceLookup,
@@ -35,10 +35,6 @@ import {
 } from "./component_factories.ts";
 import { shutOut } from "./member_events.ts";
 import { NetworkContext, type NetworkInputs } from "./network_context.ts";
-
-/** How long a machine without an address is given to get one before it invites others, and between two checks. */
-const ADDRESS_MS_MAX = 3 * SECOND;
-const ADDRESS_POLL_MS = 100 * MS;
 
 /** What a network is made from, and whom it tells that it has to end. */
 export interface NetworkOptions extends NetworkInputs {
@@ -194,6 +190,11 @@ export class Network implements CredentialsIssuer {
     this.options.file.flush();
   }
 
+  /** Resolves when this machine has a network address, or after a while: an interface may be coming up. */
+  untilHasAddress(): Promise<void> {
+    return this.#context.untilHasAddress();
+  }
+
   /** Resolves when the network is turned off, or `signal` aborts. */
   async untilEnded(signal: AbortSignal): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -251,7 +252,7 @@ export class Network implements CredentialsIssuer {
     const { nodePort, gossipPort } = this;
     // A node whose disk is full is to be there for others all the same.
     if (file.memory.nodePort !== nodePort || file.memory.gossipPort !== gossipPort) file.note({ nodePort, gossipPort });
-    context.publisher = new Published(context.gossip, node, this.advertisements, log);
+    context.publisher = new CatalogPublisher(context.gossip, node, this.advertisements, log);
     context.renewer = new CertificateRenewer({
       current: () => this.#standing,
       isDemoted: (root) => context.trust.roots.list.isRoot(root) && !context.trust.roots.list.isAuthority(root),
@@ -265,7 +266,7 @@ export class Network implements CredentialsIssuer {
     this.#periodicRefresh = new PeriodicRefresh({
       network,
       addresses: () => context.addresses,
-      onAddresses: (addresses) => this.#move(addresses),
+      onAddresses: (addresses) => context.setAddresses(addresses),
       onClockJump: () => canRecertify(this.#standing, Date.now()) ? this.options.onOutlived(this) : this.#certifyAnew(),
       refresh: () => context.publisher.refresh(),
       log,
@@ -291,26 +292,6 @@ export class Network implements CredentialsIssuer {
     void this.#context.credentials.renew();
     this.renewed.notify();
     void this.#context.renewer.check();
-  }
-
-  /** Resolves when this machine has a network address, or after a while: an interface may be coming up. */
-  async untilHasAddress(): Promise<void> {
-    const { settings: { network } } = this.options;
-    if (!ANY_HOSTS.has(network.host)) return;
-    for (
-      let waitedMs = 0;
-      isLoopbackOnly(this.#context.addresses) && waitedMs < ADDRESS_MS_MAX;
-      waitedMs += ADDRESS_POLL_MS
-    ) {
-      await Bun.sleep(ADDRESS_POLL_MS);
-      const found = ownAddresses(network);
-      if (!isLoopbackOnly(found)) this.#move(found);
-    }
-  }
-
-  #move(addresses: string[]): void {
-    this.#context.addresses = addresses;
-    this.#context.startedGossip().describe({ addresses });
   }
 
   #onRevoked(node: string): void {

@@ -1,4 +1,4 @@
-import { CellError, formatAddress, Notifier } from "../../base/mod.ts";
+import { CellError, formatAddress, MS, Notifier, SECOND } from "../../base/mod.ts";
 import type { GossipNode } from "../gossip/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import {
@@ -12,13 +12,19 @@ import {
 } from "../../net/identity/mod.ts";
 import { LinkRegistry } from "../../net/tls/mod.ts";
 import { canAbandonConnect } from "../../host/sys/mod.ts";
-import { AdvertisementTable, type ChangeNotifier, type Published, RemoteNodes } from "../service_discovery/mod.ts";
+import {
+  AdvertisementTable,
+  type CatalogPublisher,
+  type ChangeNotifier,
+  RemoteNodes,
+} from "../service_discovery/mod.ts";
 import { type ClusterFile, KnownMembers } from "../persistence/mod.ts";
 import type { CoordinateManager } from "../coordinates/mod.ts";
 import {
   type AgentListener,
   ANY_HOSTS,
   dialAgent,
+  isLoopbackOnly,
   ownAddresses,
   PeerPool,
   type ReverseTunnels,
@@ -27,6 +33,10 @@ import {
 import type { Tokens } from "../joining/mod.ts";
 import type { LocalNode } from "../peer_api/mod.ts";
 import type { AgentCredentials, CertificateRenewer } from "../credentials/mod.ts";
+
+/** How long a machine without an address is given to get one before it invites others, and between two checks. */
+const ADDRESS_MS_MAX = 3 * SECOND;
+const ADDRESS_POLL_MS = 100 * MS;
 
 /** What a network is made from. */
 export interface NetworkInputs {
@@ -72,7 +82,7 @@ export class NetworkContext {
   listener!: AgentListener;
   gossip: GossipNode | undefined;
   coordinates: CoordinateManager | undefined;
-  publisher!: Published;
+  publisher!: CatalogPublisher;
   renewer!: CertificateRenewer;
   reverseTunnels: ReverseTunnels | undefined;
 
@@ -137,6 +147,27 @@ export class NetworkContext {
       retryable: true,
       data: { started: false },
     });
+  }
+
+  /** Resolves when this machine has a network address, or after a while: an interface may be coming up. */
+  async untilHasAddress(): Promise<void> {
+    const { settings: { network } } = this.options;
+    if (!ANY_HOSTS.has(network.host)) return;
+    for (
+      let waitedMs = 0;
+      isLoopbackOnly(this.addresses) && waitedMs < ADDRESS_MS_MAX;
+      waitedMs += ADDRESS_POLL_MS
+    ) {
+      await Bun.sleep(ADDRESS_POLL_MS);
+      const found = ownAddresses(network);
+      if (!isLoopbackOnly(found)) this.setAddresses(found);
+    }
+  }
+
+  /** Takes new addresses of this machine, and tells the other nodes. */
+  setAddresses(addresses: string[]): void {
+    this.addresses = addresses;
+    this.startedGossip().describe({ addresses });
   }
 
   /** Another transport has become the faster one to a node. */

@@ -48,7 +48,7 @@ function world(overrides: Partial<PeerServiceOptions> = {}) {
   };
   const of = (service: string, node = OTHER): RpcClient =>
     as({ kind: "instance", cluster: "a".repeat(32), node, nodeName: "pi", service, instance: service, address: "" });
-  return { accepted, presences: advertisements, as, of };
+  return { accepted, advertisements, as, of };
 }
 
 /** Bytes that never come. */
@@ -70,7 +70,7 @@ const calls: { [Method in keyof PeerApi]?: unknown[] } = {
 test("what agents ask each other is answered to agents, and to no instance, command, or process of this machine", async () => {
   const { of, as } = world();
   const agent = of("nucleus");
-  const strangers = () => [
+  const nonAgents = () => [
     of("hello"),
     of("cell"),
     as({ kind: "process", pid: 1, uid: 0 }),
@@ -78,13 +78,13 @@ test("what agents ask each other is answered to agents, and to no instance, comm
   ];
   for (const [method, args] of Object.entries(calls)) {
     await agent.call(method, args);
-    for (const stranger of strangers()) {
-      await expect(stranger.call(method, args)).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
+    for (const caller of nonAgents()) {
+      await expect(caller.call(method, args)).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
     }
   }
-  for (const stranger of strangers()) {
+  for (const caller of nonAgents()) {
     for (const method of ["agent", "tether"]) {
-      await expect(stranger.stream(method, [silence()]).next()).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
+      await expect(caller.stream(method, [silence()]).next()).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
     }
   }
   expect(await agent.call("renew", [new Uint8Array(1)])).toBe(OTHER);
@@ -135,7 +135,7 @@ test("bytes are relayed to what listens here, for any member's processes, each n
     socket.pipe(socket);
   });
   await new Promise<void>((resolve) => echo.listen(0, "127.0.0.1", resolve));
-  const { of, presences: advertisements } = world();
+  const { of, advertisements } = world();
   const { port } = echo.address() as AddressInfo;
   const offered = { service: "hello", instance: "hello@1", tlsPort: port, quicPort: 0 } as Advertisement;
   const takeBack = advertisements.add(offered);

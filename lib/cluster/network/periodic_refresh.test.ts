@@ -30,30 +30,30 @@ function world() {
     },
     log: (line) => state.lines.push(line),
   });
-  return { state, upkeep: periodicRefresh };
+  return { state, periodicRefresh };
 }
 
 test("a machine that has other addresses says so, and one whose network is away keeps those that it had", () => {
-  const { state, upkeep } = world();
-  using _upkeep = upkeep;
-  upkeep.check();
+  const { state, periodicRefresh } = world();
+  using _periodicRefresh = periodicRefresh;
+  periodicRefresh.check();
   machine.addresses = [];
-  upkeep.check();
+  periodicRefresh.check();
   expect([state.known, state.lines]).toEqual([["192.0.2.1"], []]);
   machine.addresses = [four("192.0.2.9")];
-  upkeep.check();
-  upkeep.check();
+  periodicRefresh.check();
+  periodicRefresh.check();
   expect(state.known).toEqual(["192.0.2.9"]);
   expect(state.lines).toEqual(["this machine's addresses have changed: 192.0.2.9 after 192.0.2.1"]);
 });
 
 test("a machine that slept makes its certificates anew, whatever else goes wrong, and a failure is told once", () => {
-  const { state, upkeep } = world();
-  using _upkeep = upkeep;
+  const { state, periodicRefresh } = world();
+  using _periodicRefresh = periodicRefresh;
   state.refuses = true;
-  upkeep.check();
+  periodicRefresh.check();
   clock.nowMs = 3_600_000;
-  upkeep.check();
+  periodicRefresh.check();
   expect([state.jumps, state.refreshes]).toEqual([1, 2]);
   expect(state.lines).toEqual([
     "error: telling others of this node: no",

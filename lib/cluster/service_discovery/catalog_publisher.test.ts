@@ -3,7 +3,7 @@ import { CellError } from "../../base/mod.ts";
 import type { Advertisement } from "../../service/agent_api/mod.ts";
 import type { LocalNode } from "../peer_api/local_node.ts";
 import { AdvertisementTable } from "./advertisement_table.ts";
-import { Published } from "./catalog_publisher.ts";
+import { CatalogPublisher } from "./catalog_publisher.ts";
 
 const ad = (instance: string, quicPort = 1): Advertisement => ({
   service: "hello",
@@ -32,12 +32,12 @@ function world() {
   const advertisements: AdvertisementTable = new AdvertisementTable((instance, advertisement) =>
     publisher.onAdvertisement(instance, advertisement)
   );
-  const publisher = new Published(gossip, node, advertisements, (line) => lines.push(line));
-  return { presences: advertisements, published: publisher, lines, told, state };
+  const publisher = new CatalogPublisher(gossip, node, advertisements, (line) => lines.push(line));
+  return { advertisements, publisher, lines, told, state };
 }
 
 test("an instance with ports that cannot be is refused, and keeps nobody else from being told of", () => {
-  const { presences: advertisements, published: publisher, told } = world();
+  const { advertisements, publisher, told } = world();
   expect(() => advertisements.add(ad("bad@1", 70_000))).toThrow("no such port");
   advertisements.add(ad("good@1"));
   told.clear();
@@ -46,7 +46,7 @@ test("an instance with ports that cannot be is refused, and keeps nobody else fr
 });
 
 test("what there is no room for is told once, and offered when there is room", () => {
-  const { presences: advertisements, published: publisher, told, lines, state } = world();
+  const { advertisements, publisher, told, lines, state } = world();
   state.refusal = new CellError("RESOURCE_EXHAUSTED", "too many entries");
   const leave = advertisements.add(ad("hello@1"));
   for (let round = 0; round < 10; round++) publisher.refresh();

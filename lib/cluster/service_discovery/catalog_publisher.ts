@@ -7,7 +7,7 @@ import type { Condition, LocalNode } from "../peer_api/mod.ts";
 import type { AdvertisementTable } from "./advertisement_table.ts";
 
 /** Keeps what others are told of this node's instances like what they are. */
-export class Published {
+export class CatalogPublisher {
   /** The service of each instance that others know of. */
   readonly #services = new Map<string, string>();
   /** Those that could not be told of, which the log has been told. */

@@ -9,10 +9,10 @@ function instance(name: string, load = 0): CatalogInstance {
 
 /** Services whose instances a test sets; `refreshes` counts how often they were read. */
 function world() {
-  const state = { instances: [] as CatalogInstance[], looks: 0 };
+  const state = { instances: [] as CatalogInstance[], refreshes: 0 };
   const changes = new ChangeNotifier();
   const watchers = new InstanceWatchers(changes, () => {
-    state.looks++;
+    state.refreshes++;
     return Promise.resolve([...state.instances]);
   });
   const set = (...instances: CatalogInstance[]) => {
@@ -40,13 +40,13 @@ test("a thousand watchers of one service refresh once at a change, and none at o
   const abort = new AbortController();
   const streams = Array.from({ length: 1000 }, () => watchers.watch("hello", abort.signal));
   await Promise.all(streams.map((stream) => stream.next()));
-  expect(state.looks).toBe(1);
+  expect(state.refreshes).toBe(1);
   changes.notify("other");
   const all = Promise.all(streams.map((stream) => stream.next()));
   set(instance("hello@1"));
   const heard = await all;
   expect(new Set(heard.map(({ value }) => value))).toEqual(new Set([[instance("hello@1")]]));
-  expect(state.looks).toBe(2);
+  expect(state.refreshes).toBe(2);
   abort.abort();
   await Promise.all(streams.map((stream) => stream.return()));
 });
@@ -62,7 +62,7 @@ test("what changes a hundred times in a moment is looked at twice, and the last 
     await Promise.resolve();
   }
   expect((await next).value).toEqual([instance("hello@1", 100)]);
-  expect(state.looks).toBe(2);
+  expect(state.refreshes).toBe(2);
   abort.abort();
   await stream.return();
 });

@@ -14,7 +14,7 @@
  */
 export { AdvertisementTable } from "./advertisement_table.ts";
 export { compareInstances } from "./catalog_instance.ts";
-export { Published } from "./catalog_publisher.ts";
+export { CatalogPublisher } from "./catalog_publisher.ts";
 export { ChangeNotifier } from "./change_notifier.ts";
 export { InstanceWatchers } from "./instance_watchers.ts";
 export { type LocalFacts, LocalInstanceCache, localInstances } from "./local_instances.ts";

@@ -10,13 +10,13 @@ import {
 } from "./sleeping_service_search.ts";
 
 /** Nodes of which some have a service; `asked` and `woken` tell who was spoken to. */
-function world(overrides: Partial<SearchedNodes> = {}, holders: string[] = []) {
+function world(overrides: Partial<SearchedNodes> = {}, deployedOn: string[] = []) {
   const asked: string[] = [];
   const woken: string[] = [];
   const state = { now: 0 };
   const nodes: SearchedNodes = {
     present: () => ["a", "b", "c"],
-    has: (node) => Promise.resolve(asked.push(node) > 0 && holders.includes(node)),
+    has: (node) => Promise.resolve(asked.push(node) > 0 && deployedOn.includes(node)),
     wake: (node) => Promise.resolve(woken.push(node) > 0),
     arrived: () => Promise.resolve(true),
     now: () => state.now,

@@ -114,9 +114,9 @@ test("whenever the power fails while it joins, a machine is what it was or what 
 test("what does not belong together is not adopted, and changes nothing", async () => {
   await initIdentity(folder, "one", FOUNDED_MS);
   const before = readFileSync(file());
-  const stranger = createKeyPair();
+  const otherKey = createKeyPair();
   const foreign = (await createAuthority(FOUNDED_MS)).certificatePem;
-  for (const wrong of [{ key: stranger }, { certificatePem: "" }, { authorityPem: foreign }, { authorityPem: "" }]) {
+  for (const wrong of [{ key: otherKey }, { certificatePem: "" }, { authorityPem: foreign }, { authorityPem: "" }]) {
     expect(() => adoptIdentity(folder, { ...admission, ...wrong })).toThrow();
   }
   expect(readFileSync(file())).toEqual(before);

@@ -167,8 +167,8 @@ test("an instance takes no certificate that is not for its key, or not below its
   const key = createInstanceKey();
   const issued = await one.issueInstance({ publicKey: key.publicKey, service: "hello", instance: "hello" }, FOUNDED_MS);
   expect(createCredentials(key, issued, one.authorityPem, FOUNDED_MS).identity.instance).toBe("hello");
-  const stranger = createInstanceKey();
-  expect(() => createCredentials(stranger, issued, one.authorityPem, FOUNDED_MS)).toThrow(
+  const otherKey = createInstanceKey();
+  expect(() => createCredentials(otherKey, issued, one.authorityPem, FOUNDED_MS)).toThrow(
     "not for this instance's key",
   );
   const there = await createAuthority(FOUNDED_MS);

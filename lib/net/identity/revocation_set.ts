@@ -53,12 +53,12 @@ export class RevocationSet {
   /** Reads a revocation; undefined unless an authority has signed it. */
   read(bytes: Uint8Array): Revocation | undefined {
     const found = this.verify(bytes);
-    return found !== undefined && this.isHolder(found.signer) ? found.revocation : undefined;
+    return found !== undefined && this.isAuthority(found.signer) ? found.revocation : undefined;
   }
 
   /** The revocations whose signers were demoted. Other nodes take them only when an authority has signed them anew. */
   orphans(): Revocation[] {
-    return [...this.entries.values()].filter(({ signer }) => !this.isHolder(signer));
+    return [...this.entries.values()].filter(({ signer }) => !this.isAuthority(signer));
   }
 
   /** Forgets the revocations of roots whose grants have become void. Gives whether there were any. */
@@ -90,7 +90,7 @@ export class RevocationSet {
       if (this.isKnown(slice)) continue;
       const found = this.verify(slice);
       if (found === undefined && source === "heard") break;
-      if (found === undefined || (source === "heard" && !this.isHolder(found.signer))) continue;
+      if (found === undefined || (source === "heard" && !this.isAuthority(found.signer))) continue;
       const { revocation, signer } = found;
       if (isOver(revocation, nowMs)) continue;
       const entry = { ...revocation, bytes: slice, signer };
@@ -143,7 +143,7 @@ export class RevocationSet {
     return roots.map((root) => signers.certificateOf(root)!.publicKey);
   }
 
-  private isHolder(root: RootId): boolean {
+  private isAuthority(root: RootId): boolean {
     return this.signers instanceof Uint8Array || this.signers.list.isAuthority(root);
   }
 

@@ -35,15 +35,15 @@ test("both sides know which instance of which node the other is", async () => {
 test("a client without a certificate is refused in the handshake", async () => {
   await using world = await QuicWorld.create();
   const { port } = await world.listen();
-  const stranger = await RawClient.connect(port, world.client, { keys: [], certs: [] });
-  await until(() => stranger.end !== undefined && world.refused.length === 1);
-  expect((stranger.end as Error & { errorCode: bigint }).errorCode).toBe(0x174n);
+  const rawClient = await RawClient.connect(port, world.client, { keys: [], certs: [] });
+  await until(() => rawClient.end !== undefined && world.refused.length === 1);
+  expect((rawClient.end as Error & { errorCode: bigint }).errorCode).toBe(0x174n);
   expect(world.refused[0]).toMatchObject({
     code: "UNAUTHENTICATED",
     message: expect.stringContaining("no certificate"),
   });
   expect(world.accepted).toEqual([]);
-  stranger.leave();
+  rawClient.leave();
 });
 
 test("a client of another cluster is refused, and both sides are told why", async () => {
@@ -110,13 +110,13 @@ async function sayProof(
   credentials: Credentials,
   certificate: Uint8Array,
 ): Promise<void> {
-  const stranger = await RawClient.connect(port, world.client);
-  await stranger.session.opened;
-  const stream = await stranger.say(
+  const rawClient = await RawClient.connect(port, world.client);
+  await rawClient.session.opened;
+  const stream = await rawClient.say(
     encodeIntroduction(IntroductionKind.proof, proveIdentity(credentials, certificate)),
   );
   for await (const [chunk] of stream) {
-    stranger.leave();
+    rawClient.leave();
     throw new Error(Buffer.from(chunk!).toString());
   }
 }

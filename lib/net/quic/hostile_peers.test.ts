@@ -110,10 +110,10 @@ async function captureInitials(world: QuicWorld, count: number): Promise<Uint8Ar
   });
   while (initials.length < count) {
     const before = initials.length;
-    const stranger = await RawClient.connect(sink.port, world.client);
-    stranger.session.opened.catch(() => {});
+    const rawClient = await RawClient.connect(sink.port, world.client);
+    rawClient.session.opened.catch(() => {});
     await until(() => initials.length > before);
-    stranger.leave();
+    rawClient.leave();
   }
   sink.close();
   return initials;
@@ -124,13 +124,13 @@ test("a client that finishes its handshake and says nothing is sent away in time
   const { handshakeMs } = DEFAULT_QUIC_OPTIONS;
   jest.useFakeTimers();
   const listener = await world.listen({ options: { handshakeMs } });
-  const stranger = await RawClient.connect(listener.port, world.client);
-  await stranger.session.opened;
+  const rawClient = await RawClient.connect(listener.port, world.client);
+  await rawClient.session.opened;
   jest.advanceTimersByTime(handshakeMs);
-  await pollUntil(() => stranger.end !== undefined && world.refused.length === 1);
+  await pollUntil(() => rawClient.end !== undefined && world.refused.length === 1);
   expect(world.refused[0]!.message).toContain(`did not say who it is within ${handshakeMs} ms`);
   expect(listener.unauthenticated).toBe(0);
-  stranger.leave();
+  rawClient.leave();
 });
 
 test("a client whose first bytes are no introduction is refused, whatever their lengths", async () => {
@@ -147,44 +147,44 @@ test("a client whose first bytes are no introduction is refused, whatever their 
   ];
   for (const bytes of attempts) {
     const refusedBefore = world.refused.length;
-    const stranger = await RawClient.connect(listener.port, world.client);
-    await stranger.session.opened;
-    const stream = await stranger.say(bytes);
+    const rawClient = await RawClient.connect(listener.port, world.client);
+    await rawClient.session.opened;
+    const stream = await rawClient.say(bytes);
     let answered = 0;
     for await (const batch of stream) for (const chunk of batch) answered += chunk.length;
     expect(answered).toBeGreaterThan(0);
     // At most REPORTS_MAX are told.
     await until(() => world.refused.length > refusedBefore || listener.unauthenticated === 0);
-    stranger.leave();
+    rawClient.leave();
   }
   expect(world.accepted).toEqual([]);
 });
 
 /** A client that was let in and does what it likes from then on. */
 async function admitted(world: QuicWorld, port: number) {
-  const stranger = await RawClient.connect(port, world.client);
-  await stranger.session.opened;
+  const rawClient = await RawClient.connect(port, world.client);
+  await rawClient.session.opened;
   const before = world.accepted.length;
   const proof = proveIdentity(world.client, world.server.certificate);
-  const stream = await stranger.say(encodeIntroduction(IntroductionKind.proof, proof));
+  const stream = await rawClient.say(encodeIntroduction(IntroductionKind.proof, proof));
   await until(() => world.accepted.length > before);
-  return { stranger, stream, link: world.accepted.at(-1)! };
+  return { rawClient, stream, link: world.accepted.at(-1)! };
 }
 
 test("a client gets one stream: no second one is ever opened", async () => {
   await using world = await QuicWorld.create();
   const { port } = await world.listen();
   const honest = new EchoClient(await world.dial(port));
-  const { stranger } = await admitted(world, port);
+  const { rawClient } = await admitted(world, port);
   for (let stream = 0; stream < 100; stream++) {
-    void stranger.session.createBidirectionalStream().then((opened) => {
+    void rawClient.session.createBidirectionalStream().then((opened) => {
       opened.onerror = () => {};
       opened.writer.writeSync(new Uint8Array(1000));
     }, () => {});
   }
   for (let callId = 1; callId <= 50; callId++) await honest.ask(callId);
   expect(world.accepted.length).toBe(2);
-  stranger.leave();
+  rawClient.leave();
 });
 
 test("a client that resets its stream, or leaves in the middle of a frame, ends its own link only", async () => {
@@ -192,14 +192,14 @@ test("a client that resets its stream, or leaves in the middle of a frame, ends 
   const { port } = await world.listen();
   const honest = new EchoClient(await world.dial(port));
   for (const how of ["reset", "leave"] as const) {
-    const { stranger, stream, link } = await admitted(world, port);
+    const { rawClient, stream, link } = await admitted(world, port);
     // A header that announces more than comes.
     stream.writer.writeSync(Uint8Array.of(200, 0, 0, 0, 4, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 7));
     await until(() => link.midFrame);
     if (how === "reset") stream.destroy(undefined, { code: 9 });
-    else stranger.leave();
+    else rawClient.leave();
     await until(() => (link as unknown as { closed: boolean }).closed);
-    stranger.leave();
+    rawClient.leave();
     await honest.ask(how === "reset" ? 1 : 2);
   }
 });
@@ -208,7 +208,7 @@ test("a client that never reads holds up nobody but itself, and what is held for
   await using world = await QuicWorld.create();
   const { port } = await world.listen();
   const honest = new EchoClient(await world.dial(port));
-  const { stranger, stream, link } = await admitted(world, port);
+  const { rawClient, stream, link } = await admitted(world, port);
   await stream[Symbol.asyncIterator]().next();
   const frame = new Uint8Array(20 + 64 * KIB);
   frame.set([0, 0, 1, 0, 4, 0, 0, 0, 1]);
@@ -217,17 +217,17 @@ test("a client that never reads holds up nobody but itself, and what is held for
   for (let callId = 1; callId <= 50; callId++) await honest.ask(callId);
   // An echo without the protocol's own limits queues what the peer's window lets in.
   expect(link.queuedBytes).toBeLessThan(8 * MIB);
-  stranger.leave();
+  rawClient.leave();
   await until(() => (link as unknown as { closed: boolean }).closed);
 });
 
 test("a client that sends more than it was granted to somebody who has paused is sent away", async () => {
   await using world = await QuicWorld.create();
   const { port } = await world.listen();
-  const { stranger, stream, link } = await admitted(world, port);
+  const { rawClient, stream, link } = await admitted(world, port);
   link.pause();
   stream.writer.writeSync(new Uint8Array(MIB));
-  await until(() => stranger.end !== undefined);
-  expect(stranger.end).toMatchObject({ reason: "more was sent than was granted" });
-  stranger.leave();
+  await until(() => rawClient.end !== undefined);
+  expect(rawClient.end).toMatchObject({ reason: "more was sent than was granted" });
+  rawClient.leave();
 });

@@ -2,14 +2,14 @@
  * The list of roots: which keys may admit and remove nodes, and who may change that. A pure core. Signatures, bytes and
  * certificates are in `lib/net/identity`, the agent's part in `lib/cluster/authorities`.
  *
- * A **root** is a key that certifies nodes. A **authority** is a root that has not been demoted. The list begins with the
+ * A **root** is a key that certifies nodes. An **authority** is a root that has not been demoted. The list begins with the
  * founder's key and grows by three kinds of signed statements (`list_statement.ts`):
  *
- * | statement | says                               | may be signed by                                                     |
- * | --------- | ---------------------------------- | -------------------------------------------------------------------- |
- * | grant     | this key is a root, below mine     | any authority                                                           |
- * | vote      | I want that authority demoted         | any authority                                                           |
- * | demotion  | that root is no authority any more    | itself, an authority above it, or one with votes of more than half       |
+ * | statement | says                               | may be signed by                                                   |
+ * | --------- | ---------------------------------- | ------------------------------------------------------------------ |
+ * | grant     | this key is a root, below mine     | any authority                                                      |
+ * | vote      | I want that authority demoted      | any authority                                                      |
+ * | demotion  | that root is no authority any more | itself, an authority above it, or one with votes of more than half |
  *
  * **A demoted key goes on signing**, if it was stolen, and a thief writes any date. So no rule compares times of two
  * signers. A demotion instead cites all that its target has done: its statements, and the members that it may have

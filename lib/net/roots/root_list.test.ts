@@ -124,7 +124,7 @@ describe("demoting", () => {
     ["that is too old", [vote("cid", "ann"), vote("dan", "ann", -VOTE_LIFETIME_MS - 1)]],
   ])("a vote %s does not count", (_, votes) => {
     const list = family();
-    const fields = { holders: [...list.authorities(), "eve"], votes, cited: ["ann+bob", "ann+cid"] };
+    const fields = { authorities: [...list.authorities(), "eve"], votes, cited: ["ann+bob", "ann+cid"] };
     expect(list.add(forged("bob", "ann", fields))).toBe("not entitled");
   });
 
