@@ -1,5 +1,5 @@
 import { AGENT_SCHEMA, type CatalogInstance, findMember, type Member } from "../../lib/service/agent_api/mod.ts";
-import { tunnelLink } from "../../lib/service/agent_api/tunnel_link.ts";
+import { tunnelLink } from "../../lib/net/link/tunnel_link.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { claimName, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { createServer, type RpcServer } from "../../lib/rpc/mod.ts";

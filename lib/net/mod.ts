@@ -41,6 +41,7 @@ export {
   StreamLink,
   type StreamLinkOptions,
   tlsFirst,
+  tunnelLink,
 } from "./link/mod.ts";
 export {
   DescriptorMailbox,

@@ -1,4 +1,5 @@
-import { AGENT_SCHEMA, agentCalls, type AgentMethods, type Member, tunnelLink } from "../../service/agent_api/mod.ts";
+import { AGENT_SCHEMA, agentCalls, type AgentMethods, type Member } from "../../service/agent_api/mod.ts";
+import { tunnelLink } from "../../net/mod.ts";
 import { answerWithin, CellError, type Code, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { createClient } from "../../rpc/mod.ts";

@@ -1,7 +1,6 @@
-import { tunnelLink } from "../../service/agent_api/mod.ts";
+import { type Link, type RemotePeer, tunnelLink } from "../../net/mod.ts";
 import { type CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
-import type { Link, RemotePeer } from "../../net/mod.ts";
 import { rankRelays, RELAYS_PER_NODE } from "./relay_ranking.ts";
 import type { PeerApi } from "../peer_api/mod.ts";
 

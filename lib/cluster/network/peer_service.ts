@@ -1,8 +1,7 @@
-import { tunnelLink } from "../../service/agent_api/mod.ts";
+import { type Link, tunnelLink } from "../../net/mod.ts";
 import { CellError, ConnectionQuota } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
-import type { Link } from "../../net/mod.ts";
 import { pipeToTcp } from "../../net/tls/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import {

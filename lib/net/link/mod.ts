@@ -53,3 +53,4 @@ export {
   StreamLink,
   type StreamLinkOptions,
 } from "./stream_link.ts";
+export { tunnelLink } from "./tunnel_link.ts";

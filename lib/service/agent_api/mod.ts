@@ -36,5 +36,4 @@ export { AGENT_SCHEMA } from "./agent_schema.ts";
 export type * from "./registry_api.ts";
 export { originIn, originVariable } from "./release_origin.ts";
 export type * from "./secrets_api.ts";
-export { tunnelLink } from "./tunnel_link.ts";
 export { STOPPED_NOTE } from "./scaling_notes.ts";

@@ -1,11 +1,5 @@
-import {
-  AGENT_SCHEMA,
-  type AgentConnection,
-  type ClusterStatus,
-  findMember,
-  type Member,
-  tunnelLink,
-} from "../agent_api/mod.ts";
+import { AGENT_SCHEMA, type AgentConnection, type ClusterStatus, findMember, type Member } from "../agent_api/mod.ts";
+import { tunnelLink } from "../../net/mod.ts";
 import { answerWithin, CellError, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";

@@ -1,5 +1,7 @@
 import { KIB, toCellError } from "../../base/mod.ts";
-import { type Link, lost, type RemotePeer, StreamLink } from "../../net/mod.ts";
+import type { Link, RemotePeer } from "./link.ts";
+import { lost } from "./stall_watch.ts";
+import { StreamLink } from "./stream_link.ts";
 
 /** Bytes that wait for the tunnel to ask for them; beyond, whoever sends has to wait. */
 const QUEUED_BYTES_MAX = 256 * KIB;

@@ -1,9 +1,9 @@
 import { afterEach, expect, test } from "bun:test";
 import { CellError, MIB } from "../../base/mod.ts";
-import type { LinkReceiver, RemotePeer } from "../../net/mod.ts";
+import type { LinkReceiver, RemotePeer } from "../mod.ts";
 import { describeLink } from "../../rpc/testing/link_conformance.ts";
 import { createClient, createServer, type RpcClient } from "../../rpc/mod.ts";
-import { schemaOf } from "../testing/mod.ts";
+import { schemaOf } from "../../service/testing/mod.ts";
 import { type OpenTunnel, type TunnelLink, tunnelLink } from "./tunnel_link.ts";
 
 const PEER: RemotePeer = {
