@@ -42,7 +42,8 @@ export async function importWatched<Module>(
       name: "watch",
       setup(build) {
         build.onLoad({
-          filter: /\/lib\/(schema\/codec|net\/wire|rpc)\/[a-z0-9_]+\.ts$/,
+          filter:
+            /\/lib\/(schema\/codec|net\/wire|rpc\/(admission|client|connection|protocol|server|stats))\/[a-z0-9_]+\.ts$/,
         }, async ({ path }) => {
           const source = await Bun.file(path).text();
           const contents = source
