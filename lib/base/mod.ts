@@ -15,7 +15,9 @@
  *     names        the patterns of the names of services and nodes; the labels of nodes, and conditions on them
  *     randomness   `seededRandom`
  *
- * `sim/` is the deterministic simulator, and `testing/` has what the tests of all modules share.
+ * Its files lie side by side, except for one part. `testing/` has the helpers that the tests of all modules share.
+ *
+ *     sim/      the deterministic simulator: virtual time, machines and a lossy network
  */
 export { DeadlineTimer } from "./deadline_timer.ts";
 export { AmbiguousName } from "./ambiguous_name.ts";

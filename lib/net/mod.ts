@@ -8,7 +8,8 @@
  *     udp/        datagrams, for gossip and the DHT
  *     roots/      the rules of which keys may admit and remove nodes
  *     identity/   keys and certificates: who is who between machines
- *     quic/ tls/  links between machines
+ *     tls/        links between machines over TLS, also through a relay
+ *     quic/       links between machines over QUIC
  *
  * This file exports `link/` and `unix/` only, which every worker needs. The other parts are imported through their own
  * `mod.ts`.

@@ -1,16 +1,15 @@
 /**
  * A user's sources: everything that Cell does with a folder of services before they run.
  *
- * | job | command | where |
- * |---|---|---|
- * | create a service | `cell new` | `create_service.ts` |
- * | check its types | `cell check` | `check/` |
- * | run its tests | `cell test` | `test_command.ts` |
- * | expand its macro tags | `cell expand` | `macros/` |
- * | generate clients in other languages | `cell generate` | `codegen/` |
- * | pack it into a package that is named by its hash | `cell deploy` | `package/` |
+ * **The parts.** Each imports only parts that stand above it in this list.
  *
- * `workspace/` writes the files that editors, type checkers and Node need in the project; new, check, test and expand share it.
+ *     codegen/    `cell generate`: clients and models in other languages
+ *     package/    `cell deploy`: packs sources into a package that is named by its hash
+ *     workspace/  writes the files that editors, type checkers and Node need in the project
+ *     check/      `cell check`: reads the schemas and checks the types
+ *     macros/     `cell expand`: runs the macros that tags in the sources name
+ *
+ * `create_service.ts` is `cell new`, and `test_command.ts` is `cell test`.
  * `cell test` has the runtime's test runner preload the same module "cell" that `cell new` writes for Node. `schema_source.ts`
  * gets the schema of whatever a user names: a file, a schema document or a running service.
  *

@@ -5,9 +5,9 @@
  *     quorum/      what a set of voters has decided: how far the log is committed, how a vote stands
  *     membership/  how that set changes without two majorities at once
  *     core/        one member: elections, replication, reads, snapshots
- *     testing/     a checker of linearizability for the histories of clients
  *
  * Read them in this order. The essay of `core/` has the algorithm, its invariants and the rejected alternatives.
+ * `testing/` has a checker of linearizability for the histories of clients.
  *
  * **A member is a state machine** (`Raft`). Its driver gives it messages, the time and the disk's reports. `take` returns
  * the entries to write, the messages to send and the entries to apply. The core holds a message back until the write that

@@ -7,14 +7,15 @@
  * commits, because peers have no commits, and several authors share one branch.
  *
  * **Parts**, each of which imports only earlier ones:
- * - `core/`: the rules of histories and of dependency resolution, without I/O.
- * - `git/`: a git client.
- * - `authors/`: the trusted authors, their stored histories, and this machine's signing keys.
- * - `build/`: reproducible builds, and the source files that are published with a package.
- * - `mirror/`: reads from git mirrors and pushes to them.
- * - `peers/`: serves packages to other nodes and fetches them from there.
- * - `install/`: installs a release with its dependencies.
- * - `publish/`: signs and pushes the lines of this machine's author.
+ *
+ *     core/     the rules of histories and of dependency resolution, without I/O
+ *     git/      a git client
+ *     authors/  the trusted authors, their stored histories, and this machine's signing keys
+ *     build/    reproducible builds, and the source files that are published with a package
+ *     mirror/   reads from git mirrors and pushes to them
+ *     peers/    serves packages to other nodes and fetches them from there
+ *     install/  installs a release with its dependencies
+ *     publish/  signs and pushes the lines of this machine's author
  *
  * `search_services.ts` and `verify_release.ts` stand on top: they are `cell registry search` and `cell registry verify`.
  *

@@ -6,17 +6,18 @@
  * document that this module checks, compares, prints and compiles. The rest of the project sees documents only.
  *
  * **Parts**, each of which imports only earlier ones:
- * - `types/`: the data types and the limits of a document.
- * - `pattern/`: keeps regular expressions from hanging a process.
- * - `unions/`: tells the members of a union apart.
- * - `document/`: parses, checks and fingerprints documents.
- * - `codec/`: compiles a schema into encoders and decoders.
- * - `compatibility/`: compares two schemas.
- * - `print/`: writes a schema as TypeScript.
- * - `random/`: draws random values of a type.
- * - `events/`: describes the events of a service.
- * - `json/`: typed values as JSON and as arguments of a command.
- * - `typescript/`: reads files into schemas, and loads the compiler on demand.
+ *
+ *     types/          the data types and the limits of a document
+ *     pattern/        keeps regular expressions from hanging a process
+ *     unions/         tells the members of a union apart
+ *     document/       parses, checks and fingerprints documents
+ *     codec/          compiles a schema into encoders and decoders
+ *     compatibility/  compares two schemas
+ *     print/          writes a schema as TypeScript
+ *     random/         draws random values of a type
+ *     events/         describes the events of a service
+ *     json/           typed values as JSON and as arguments of a command
+ *     typescript/     reads files into schemas, and loads the compiler on demand
  *
  * This file exports nothing of the last two: import them through their own `mod.ts`.
  */

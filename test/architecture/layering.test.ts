@@ -1,226 +1,161 @@
+/** The rules for imports that docs/code-map.md describes. A module is a folder of lib, and a part is a folder of a module. */
 import { expect, test } from "bun:test";
-import { existsSync, readFileSync } from "node:fs";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { existsSync, readdirSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { type Import, IMPORTS, read, ROOT, SOURCES } from "./import_graph.ts";
 
-/**
- * Who may import whom: a room may import the rooms on lines above its own, never one on its own line or below. Rooms that
- * stand on one line know nothing of each other.
- */
-const ROOMS = [
-  ["base"],
-  ["host", "raft", "vivaldi"],
-  ["schema", "net"],
-  ["shm"],
-  ["rpc"],
-  ["service"],
-  ["project"],
-  ["cluster"],
-  ["events", "dht", "gateway"],
-  ["registry"],
-  ["agent"],
-];
-
-/** The same for the parts of the rooms. A file belongs to the part with the longest path. */
+/** A module imports only modules on earlier lines. So the modules of one line know nothing of each other. */
 const LAYERS = [
   ["lib/base"],
-  ["lib/service/scaling_rules", "lib/host"],
-  ["lib/host/sys", "lib/base/sim", "lib/net/roots", "lib/vivaldi", "lib/agent/autoscaler/core"],
-  ["lib/host/file_trust"],
-  ["lib/net/wire", "lib/schema"],
-  ["lib/net", "lib/project/codegen", "lib/registry/git"],
-  ["lib/host/home"],
-  ["lib/shm", "lib/host/sandbox", "lib/cluster/gossip", "lib/service/agent_api", "lib/raft", "lib/store/kv"],
+  ["lib/host", "lib/raft", "lib/vivaldi"],
+  ["lib/schema", "lib/net"],
+  ["lib/shm"],
   ["lib/rpc"],
-  ["lib/rpc/routing", "lib/rpc/tracing"],
   ["lib/service"],
-  [
-    "lib/service/agent_client",
-    "lib/service/role",
-    "lib/project/package",
-    "lib/host/logs",
-    "lib/agent/state",
-    "lib/agent/bridge",
-  ],
-  [
-    "lib/agent/backup",
-    "lib/cluster",
-    "lib/agent/worker",
-    "lib/project",
-    "lib/schema/json",
-    "lib/rpc/load_generator",
-    "lib/service/inspect",
-    "lib/service/watch",
-  ],
-  [
-    "lib/store",
-    "lib/store/client",
-    "lib/dht",
-    "lib/cluster/vivaldi_role",
-    "lib/cluster/fleet/artifacts",
-    "lib/gateway",
-    "lib/agent/autoscaler/role",
-  ],
-  ["lib/cluster/fleet/exactly_one", "lib/events", "lib/project/macros"],
-  ["lib/cluster/fleet", "lib/registry"],
-  ["lib/agent/doctor"],
+  ["lib/project", "lib/store"],
+  ["lib/cluster"],
+  ["lib/events", "lib/dht", "lib/gateway"],
+  ["lib/registry"],
   ["lib/agent"],
   ["sdk"],
   ["cmd"],
   ["main.ts"],
 ];
+const MODULES = LAYERS.flat().filter((path) => path.startsWith("lib/"));
 
-/** Rooms whose cores run anywhere: no Bun, no Node, nothing from npm. */
+/** The folders whose code runs anywhere: no Bun, no Node, nothing from npm. */
 const PURE = [
   "lib/base",
-  "lib/base/sim",
+  "lib/raft",
+  "lib/vivaldi",
   "lib/net/wire",
-  "lib/agent/core",
+  "lib/net/roots",
+  "lib/rpc/routing/core",
+  "lib/service/scaling_rules",
+  "lib/store/kv",
   "lib/cluster/gossip/membership",
   "lib/cluster/gossip/catalog",
-  "lib/raft/quorum",
-  "lib/raft/membership",
-  "lib/raft/core",
-  "lib/store/kv",
-  "lib/net/roots",
-  "lib/dht/core",
   "lib/cluster/fleet/core",
   "lib/events/core",
-  "lib/rpc/routing/core",
-  "lib/vivaldi",
+  "lib/dht/core",
+  "lib/agent/core",
   "lib/agent/autoscaler/core",
-  "lib/service/scaling_rules",
 ];
 
-const root = resolve(import.meta.dir, "../..");
-const sources = ["main.ts", "cmd/**/*.ts", "sdk/**/*.ts", "lib/**/*.ts"]
-  .flatMap((pattern) => [...new Bun.Glob(pattern).scanSync(root)])
-  .filter((path) => !path.endsWith(".test.ts") && !path.endsWith(".d.ts") && !path.includes("/testing/"))
-  .sort();
-
-interface Import {
-  from: string;
-  specifier: string;
-  /** Relative to the root; undefined when it is not a file of the project. */
-  target: string | undefined;
-}
-
-const imports: Import[] = sources.flatMap((from) => {
-  const text = readFileSync(join(root, from), "utf8").replace(/\/\*[\s\S]*?\*\/|^\s*\/\/.*$/gm, "");
-  const found = text.matchAll(/(?:^|[\s;}])(?:from|import)\s*\(?\s*"([^"\n]+)"/g);
-  return [...found].map(([, specifier = ""]) => ({
-    from,
-    specifier,
-    target: specifier.startsWith(".") ? relative(root, resolve(root, dirname(from), specifier)) : undefined,
-  }));
-});
-
-test("the rules below are about every import of the project", () => {
-  for (const room of LAYERS.flat()) expect(sources.some((path) => isWithin(path, room)), room).toBe(true);
-  expect(imports).toContainEqual({ from: "main.ts", specifier: "./cmd/roles.ts", target: "cmd/roles.ts" });
-  expect(imports).toContainEqual({
-    from: "lib/base/growable_buffer.ts",
-    specifier: "./units.ts",
-    target: "lib/base/units.ts",
-  });
-});
-
-/** The innermost folder with a door that a file is in. */
-function roomOf(path: string): string {
-  for (let folder = dirname(path); folder !== "."; folder = dirname(folder)) {
-    if (existsSync(join(root, folder, "mod.ts"))) return folder;
-  }
-  return dirname(path) === "." ? path : dirname(path);
-}
-
-function layerOf(path: string): number {
-  const layer = LAYERS.findIndex((rooms) => rooms.includes(topRoomOf(path)));
-  if (layer === -1) throw new Error(`${path} is in no layer; add its room to LAYERS`);
-  return layer;
-}
+/** The imports of the project's own code. Embedded text and a role's types, which its clients share, have no code that runs. */
+const CODE_IMPORTS = IMPORTS.filter((one): one is Import & { target: string } =>
+  one.target !== undefined && !/\.d\.ts$|role_schema\.json$|role_api\.ts$|^package\.json$/.test(one.target)
+);
 
 function isWithin(path: string, folder: string): boolean {
   return path === folder || path.startsWith(`${folder}/`);
 }
 
-/** The top-level room of a path, such as lib/schema for lib/schema/codec/writer.ts. */
-function topRoomOf(path: string): string {
-  return LAYERS.flat().filter((room) => isWithin(path, room)).sort((a, b) => b.length - a.length)[0] ?? path;
+function moduleOf(path: string): string {
+  const module = LAYERS.flat().find((folder) => isWithin(path, folder));
+  if (module === undefined) throw new Error(`${path} is in no layer; add its module to LAYERS`);
+  return module;
 }
 
-test("lib has these rooms, and each imports only rooms of earlier lines", () => {
-  const rooms = [...new Bun.Glob("*").scanSync({ cwd: join(root, "lib"), onlyFiles: false })];
-  expect(rooms.sort()).toEqual(ROOMS.flat().sort());
-  const floorOf = (path: string) => ROOMS.findIndex((floor) => floor.includes(path.split("/")[1]!));
-  const broken = imports.filter(({ from, target }) =>
-    from.startsWith("lib/") && target?.startsWith("lib/") && from.split("/")[1] !== target.split("/")[1] &&
-    floorOf(target) >= floorOf(from)
-  );
-  expect(broken.map(({ from, specifier }) => `${from} imports ${specifier}`)).toEqual([]);
-});
-
-test("imports point down the layers only", () => {
-  const broken = imports.filter(({ from, target }) =>
-    target !== undefined && topRoomOf(from) !== topRoomOf(target) && !isData(target) && layerOf(target) >= layerOf(from)
-  );
-  expect(broken.map(({ from, specifier }) => `${from} imports ${specifier}`)).toEqual([]);
-});
-
-/** What has no code that runs: text that is embedded, and the words of a role, which its clients share. */
-function isData(target: string): boolean {
-  return /\.d\.ts$|role_schema\.json$|role_api\.ts$/.test(target) || target === "package.json";
+function layerOf(path: string): number {
+  return LAYERS.findIndex((modules) => modules.includes(moduleOf(path)));
 }
 
-test("a room is entered through its mod.ts", () => {
-  const broken = imports.filter(({ from, target }) => {
-    if (target === undefined || isData(target)) return false;
-    const room = roomOf(target);
-    const isInside = isWithin(from, room) && topRoomOf(from) === topRoomOf(target);
-    return !isInside && existsSync(join(root, room, "mod.ts")) && target !== join(room, "mod.ts");
-  });
-  expect(broken.map(({ from, specifier }) => `${from} imports ${specifier}`)).toEqual([]);
-});
-
-test("a file of lib has a name that no other one has", () => {
-  const names = sources.filter((path) => isWithin(path, "lib")).map((path) => basename(path));
-  const shared = names.filter((name, index) =>
-    !["mod.ts", "role_api.ts"].includes(name) && names.indexOf(name) !== index
+function foldersIn(folder: string): string[] {
+  const entries = readdirSync(join(ROOT, folder), { withFileTypes: true });
+  return entries.filter((entry) => entry.isDirectory() && entry.name !== "testing").map(({ name }) =>
+    join(folder, name)
   );
-  expect([...new Set(shared)].sort()).toEqual([]);
-});
+}
 
-test("every room of lib has a door that opens with what it is for", () => {
-  const rooms = [...new Bun.Glob("lib/*").scanSync({ cwd: root, onlyFiles: false })];
-  expect(rooms.length).toBeGreaterThan(0);
-  for (const room of rooms) {
-    const door = join(root, room, "mod.ts");
-    expect(existsSync(door), `${room}/mod.ts exists`).toBe(true);
-    expect(readFileSync(door, "utf8"), `${room}/mod.ts opens with an essay`).toStartWith("/**");
+/** The parts of a module, in the order of the list in the comment of its mod.ts. */
+function listedParts(module: string): string[] {
+  return [...read(`${module}/mod.ts`).matchAll(/^ \* {5}(\w+)\/ /gm)].map(([, name = ""]) => join(module, name));
+}
+
+/** The innermost folder around a file that has a mod.ts. */
+function enclosingFolderOf(path: string): string | undefined {
+  for (let folder = dirname(path); folder !== "."; folder = dirname(folder)) {
+    if (existsSync(join(ROOT, folder, "mod.ts"))) return folder;
   }
-});
+  return undefined;
+}
 
-test("the map of the code lists the rooms in the order of the layers", () => {
-  const map = readFileSync(join(root, "docs/code-map.md"), "utf8");
-  const layers = [...map.matchAll(/^\| \[.*?\]\(\.\.\/(.*?)\)/gm)].map(([, path = ""]) => layerOf(path));
-  expect(layers.length).toBe(LAYERS.flat().length);
-  expect(layers).toEqual(layers.toSorted((a, b) => a - b));
-});
+function lines(imports: readonly Import[]): string[] {
+  return imports.map(({ from, specifier }) => `${from} imports ${specifier}`);
+}
 
-test("pure rooms import nothing from outside the project", () => {
-  const broken = imports.filter(({ from, target }) =>
-    PURE.some((room) => isWithin(from, room)) && target === undefined
-  );
-  expect(broken.map(({ from, specifier }) => `${from} imports ${specifier}`)).toEqual([]);
-});
-
-test("the libraries that are expensive to load are loaded on demand only", () => {
-  const eager = sources.flatMap((path) => {
-    const text = readFileSync(join(root, path), "utf8");
-    return [...text.matchAll(/^(?:import|export)\s+(?!type\b)[^"();=]*"(typescript)"/gm)].map(() => path);
+test("the rules below see every module, and static and lazy imports", () => {
+  expect(foldersIn("lib").sort()).toEqual(MODULES.toSorted());
+  expect(IMPORTS).toContainEqual({
+    from: "main.ts",
+    specifier: "./cmd/roles.ts",
+    target: "cmd/roles.ts",
+    isLazy: false,
   });
-  expect(eager).toEqual([]);
+  expect(IMPORTS).toContainEqual(expect.objectContaining({ target: "cmd/cli/dispatch.ts", isLazy: true }));
 });
 
-test("no import() names a door of which a worker needs only a part, as the bundler would then keep all of it", () => {
-  const door = /\bimport\("[./]+(?:lib\/)?(?:host\/|project\/)?(?:logs|package)\/mod\.ts"\)/;
-  expect(sources.filter((path) => door.test(readFileSync(join(root, path), "utf8")))).toEqual([]);
+test("a module imports only modules of lower layers", () => {
+  const broken = CODE_IMPORTS.filter(({ from, target }) =>
+    moduleOf(from) !== moduleOf(target) && layerOf(target) >= layerOf(from)
+  );
+  expect(lines(broken)).toEqual([]);
+});
+
+test("the map of the code lists the modules in the order of the layers", () => {
+  const linked = [...read("docs/code-map.md").matchAll(/^\| \[.*?\]\(\.\.\/(.*?)\)/gm)];
+  expect(linked.map(([, path = ""]) => moduleOf(path))).toEqual(LAYERS.flat());
+});
+
+test("every module and every part has a mod.ts that opens with a comment", () => {
+  const entries = [...MODULES, ...MODULES.flatMap(foldersIn)].map((folder) => `${folder}/mod.ts`);
+  expect(entries.filter((path) => !SOURCES.includes(path) || !read(path).startsWith("/**"))).toEqual([]);
+});
+
+test("the mod.ts of a module lists its parts", () => {
+  expect(MODULES.flatMap(listedParts).sort()).toEqual(MODULES.flatMap(foldersIn).sort());
+});
+
+test("a part imports, of its own module, only parts that are listed before it", () => {
+  const parts = MODULES.flatMap(listedParts);
+  // The files beside the parts of a module, such as its mod.ts, come after all of them.
+  const placeOf = (path: string): number => {
+    const place = parts.findIndex((part) => isWithin(path, part));
+    return place === -1 ? Infinity : place;
+  };
+  const broken = CODE_IMPORTS.filter(({ from, target }) =>
+    // The files of base lie beside its only part, the simulator, which uses them.
+    moduleOf(from) === moduleOf(target) && moduleOf(from) !== "lib/base" && placeOf(target) > placeOf(from)
+  );
+  expect(lines(broken)).toEqual([]);
+});
+
+test("a folder with a mod.ts is imported through it, except by an import() within its module", () => {
+  const broken = CODE_IMPORTS.filter(({ from, target, isLazy }) => {
+    const folder = enclosingFolderOf(target);
+    if (folder === undefined || isWithin(from, folder) || target === `${folder}/mod.ts`) return false;
+    // Through the mod.ts, a lazy import would load the whole part.
+    return !(isLazy && moduleOf(from) === moduleOf(target));
+  });
+  expect(lines(broken)).toEqual([]);
+});
+
+test("pure folders import nothing from outside the project, and Deno checks them", () => {
+  const broken = IMPORTS.filter(({ from, target }) =>
+    target === undefined && PURE.some((pure) => isWithin(from, pure))
+  );
+  expect(lines(broken)).toEqual([]);
+  expect(PURE.filter((folder) => !read("scripts/check-cores.sh").includes(` ${folder}/mod.ts`))).toEqual([]);
+});
+
+test("the TypeScript compiler is loaded on demand only", () => {
+  const eager = /^(?:import|export)\s+(?!type\b)[^"();=]*"typescript"/m;
+  expect(SOURCES.filter((path) => eager.test(read(path)))).toEqual([]);
+});
+
+test("no import() names a mod.ts of which a worker needs only some exports, as the bundler would then keep them all", () => {
+  const partlyNeeded = ["lib/host/logs/mod.ts", "lib/project/package/mod.ts"];
+  expect(partlyNeeded.filter((path) => !SOURCES.includes(path))).toEqual([]);
+  expect(lines(CODE_IMPORTS.filter(({ target, isLazy }) => isLazy && partlyNeeded.includes(target)))).toEqual([]);
 });

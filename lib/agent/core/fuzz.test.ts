@@ -9,7 +9,7 @@ const SEEDS = soakSize(150, 4_000);
 /** Runs seeds; a failure shows what happened last. */
 function simulate(name: string, course: Course): void {
   let runs = 0;
-  forEachSeed({ file: "lib/agent/core/fuzz", test: name, count: SEEDS }, (seed) => {
+  forEachSeed({ file: import.meta.path, test: name, count: SEEDS }, (seed) => {
     runs++;
     const simulation = new Simulation(seed, course);
     try {

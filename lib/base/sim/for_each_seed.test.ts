@@ -12,10 +12,10 @@ test("CELL_SEED replays one seed, CELL_SEEDS tries as many fresh ones", () => {
 
 test("a seed that fails is named with the command that replays it", () => {
   const fail = () =>
-    forEachSeed({ file: "lib/base/sim/for_each_seed", test: "a seed that fails", count: 1 }, () => {
+    forEachSeed({ file: import.meta.path, test: "a seed that fails", count: 1 }, () => {
       throw new Error("three of two machines are up");
     });
   expect(fail).toThrow(
-    /three of two machines are up\nagain: CELL_SEED=\d+ bun test lib\/base\/sim\/for_each_seed -t "a seed/,
+    /three of two machines are up\nagain: CELL_SEED=\d+ bun test .*\/for_each_seed\.test\.ts -t "a seed/,
   );
 });

@@ -3,7 +3,7 @@ export type SeedEnvironment = Readonly<Record<string, string | undefined>>;
 
 /** How a test runs its seeds. */
 export interface SeedOptions {
-  /** The test file without `.test.ts`, from the root of the project: part of the command that replays a seed. */
+  /** The path of the test file, `import.meta.path`: part of the command that replays a seed. */
   readonly file: string;
   /** The test's name, or enough of it to find it by. */
   readonly test: string;

@@ -16,7 +16,7 @@ import { measureLookups, quantile, successAmongSybils } from "./testing/measure_
 
 /** A test under one fixed seed; a soak tries fresh ones too. */
 function seeded(name: string, run: (seed: number) => void, count = soakSize(1, 6)): void {
-  test(name, () => forEachSeed({ file: "lib/dht/core/simulation", test: name, count }, run));
+  test(name, () => forEachSeed({ file: import.meta.path, test: name, count }, run));
 }
 
 function lookUp(dht: SimulatedDht, from: SimulatedHost, target: string, onEvent?: (event: LookupEvent) => void) {

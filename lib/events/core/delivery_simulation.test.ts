@@ -7,7 +7,7 @@ import { EVENT, SimulatedCluster } from "./testing/simulated_cluster.ts";
 const NODES = ["a", "b", "c"];
 
 function eachSeed(name: string, run: (seed: number) => void): void {
-  const options = { file: "lib/events/core/delivery_simulation", test: name, count: soakSize(4, 400) };
+  const options = { file: import.meta.path, test: name, count: soakSize(4, 400) };
   test(name, () => forEachSeed(options, run));
 }
 

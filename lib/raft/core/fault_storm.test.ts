@@ -8,7 +8,7 @@ const SEEDS = soakSize(60, 5_000);
 
 test("whatever fails, nothing is lost or read too old, and in the end everybody has everything", () => {
   const sum = { writes: 0, reads: 0 };
-  forEachSeed({ file: "lib/raft/core/storm", test: "whatever fails", count: SEEDS }, (seed) => {
+  forEachSeed({ file: import.meta.path, test: "whatever fails", count: SEEDS }, (seed) => {
     const storm = new FaultStorm(seed, DIGEST_MACHINE);
     try {
       const { writes, reads } = storm.run();

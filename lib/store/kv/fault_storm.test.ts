@@ -9,7 +9,7 @@ const SEEDS = soakSize(16, 1_000);
 
 test("in storms, locks have one holder, watches miss nothing, and requests happen once", () => {
   const report = { requests: 0, changes: 0, locks: 0 };
-  forEachSeed({ file: "lib/cluster/store/kv/storm", test: "in storms", count: SEEDS }, (seed) => {
+  forEachSeed({ file: import.meta.path, test: "in storms", count: SEEDS }, (seed) => {
     const storm = new FaultStorm(seed, STORE, (group) => new StormClients(group, report));
     try {
       storm.run();

@@ -9,7 +9,7 @@ const SEEDS = soakSize(20, 2_000);
 const COMMANDS = 500;
 
 test("no bytes make a store throw, and two stores take them in the same way", () => {
-  forEachSeed({ file: "lib/cluster/store/kv/fuzz", test: "no bytes", count: SEEDS }, (seed) => {
+  forEachSeed({ file: import.meta.path, test: "no bytes", count: SEEDS }, (seed) => {
     const chance = new Random(seed);
     const commands = new RandomCommands(chance, () => []);
     const [one, other] = [new KeyValueStore(), new KeyValueStore()];

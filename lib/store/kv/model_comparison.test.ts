@@ -7,7 +7,7 @@ const SEEDS = soakSize(24, 1_000);
 
 test("whatever is asked, two stores and the model answer the same, also after a checkpoint", () => {
   forEachSeed(
-    { file: "lib/cluster/store/kv/model", test: "whatever is asked", count: SEEDS },
+    { file: import.meta.path, test: "whatever is asked", count: SEEDS },
     (seed) => new ModelComparison(seed).run(),
   );
 }, SOAK_LIMIT_MS);

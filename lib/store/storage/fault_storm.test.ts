@@ -7,7 +7,7 @@ const SEEDS = soakSize(200, 4_000);
 
 test("whatever fails, what was reported as durable is there, and damage is never read as data", () => {
   let durableCount = 0;
-  forEachSeed({ file: "lib/cluster/store/storage/storm", test: "whatever fails", count: SEEDS }, (seed) => {
+  forEachSeed({ file: import.meta.path, test: "whatever fails", count: SEEDS }, (seed) => {
     const storm = new FaultStorm(seed);
     storm.run();
     durableCount += storm.durableCount;

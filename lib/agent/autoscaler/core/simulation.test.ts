@@ -13,7 +13,7 @@ const ROUGH = { lateSeconds: 6, loss: 0.1, isUneven: true };
 function scenario(name: string, run: (seed: number) => void, seeds = 8): void {
   test(
     name,
-    () => forEachSeed({ file: "lib/agent/autoscaler/core/simulation", test: name, count: soakSize(1, seeds) }, run),
+    () => forEachSeed({ file: import.meta.path, test: name, count: soakSize(1, seeds) }, run),
     SOAK_LIMIT_MS,
   );
 }

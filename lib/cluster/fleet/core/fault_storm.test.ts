@@ -116,7 +116,7 @@ test.each([1, 2, 3, 4, 859237221])("after storm %d of commands and faults, all n
 test.if(IS_SOAK || process.env["CELL_SEED"] !== undefined)(
   "after any storm of commands and faults, all nodes run exactly the plan",
   () => {
-    forEachSeed({ file: "lib/cluster/fleet/core/fault_storm", test: "after any storm", count: 400 }, storm);
+    forEachSeed({ file: import.meta.path, test: "after any storm", count: 400 }, storm);
   },
   3_600_000,
 );

@@ -28,7 +28,7 @@ function calmSimulation(seed: number): { simulation: LeaseSimulation; ann: Simul
 test(`never two workers in ${PARTITIONS} partitions`, () => {
   let [partitions, takeovers] = [0, 0];
   forEachSeed(
-    { file: "lib/cluster/fleet/exactly_one/partitions", test: "never two", count: PARTITIONS / PARTITIONS_PER_SEED },
+    { file: import.meta.path, test: "never two", count: PARTITIONS / PARTITIONS_PER_SEED },
     (seed) => {
       takeovers += play(seed).takeovers;
       partitions += PARTITIONS_PER_SEED;

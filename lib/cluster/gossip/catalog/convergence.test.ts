@@ -5,8 +5,6 @@ import { forEachSeed, Random } from "../../../base/sim/mod.ts";
 import { checkProperty } from "./testing/check_property.ts";
 import { SimulatedCluster, type Step } from "./testing/simulated_cluster.ts";
 
-const FILE = "lib/cluster/gossip/catalog/convergence";
-
 const nat = fc.nat(1_000);
 const named = <Name extends string>(...names: Name[]) => fc.constantFrom(...names);
 const step: fc.Arbitrary<Step> = fc.oneof(
@@ -30,7 +28,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 test("whatever was lost, doubled, reordered, parted or restarted, all live nodes see what runs", () => {
   let runs = 0;
   checkProperty(
-    { file: FILE, test: "whatever was lost", count: soakSize(400, 20_000) },
+    { file: import.meta.path, test: "whatever was lost", count: soakSize(400, 20_000) },
     fc.property(fc.integer({ min: 2, max: 4 }), fc.array(step, { maxLength: 60, size: "max" }), (nodes, steps) => {
       runs++;
       const cluster = new SimulatedCluster(nodes);
@@ -43,7 +41,7 @@ test("whatever was lost, doubled, reordered, parted or restarted, all live nodes
 
 test("long histories of many nodes end in agreement as well", () => {
   let runs = 0;
-  const options = { file: FILE, test: "long histories", count: soakSize(40, 2_000) };
+  const options = { file: import.meta.path, test: "long histories", count: soakSize(40, 2_000) };
   forEachSeed(options, (seed) => {
     runs++;
     const chance = new Random(seed);

@@ -58,7 +58,7 @@ test(
   () => {
     let runs = 0;
     forEachSeed(
-      { file: "lib/cluster/gossip/catalog/hostile_input", test: "mutated", count: soakSize(20, 2_000) },
+      { file: import.meta.path, test: "mutated", count: soakSize(20, 2_000) },
       (seed) => {
         runs++;
         const chance = new Random(seed);

@@ -7,7 +7,6 @@ import { fakeRecord, idOf, readFakeRecord } from "./testing/fake_record.ts";
 import { addressOf, SingleNodeHarness } from "./testing/single_node_harness.ts";
 import type { Message } from "./message.ts";
 
-const FILE = "lib/cluster/gossip/membership/hostile_input";
 const SEEDS = soakSize(40, 2_000);
 const INPUTS = 200;
 const MEMBERS_MAX = 20;
@@ -110,7 +109,7 @@ function check({ core, nowMs }: SingleNodeHarness): void {
 test("whatever bytes come, nothing is thrown, tables stay bounded, and only signed records are kept", () => {
   let refused = 0;
   let joined = 0;
-  forEachSeed({ file: FILE, test: "whatever bytes come", count: SEEDS }, (seed) => {
+  forEachSeed({ file: import.meta.path, test: "whatever bytes come", count: SEEDS }, (seed) => {
     const { core } = bombard(seed);
     refused += core.stats.refused.malformed + core.stats.refused.record;
     joined += core.members().length;

@@ -4,8 +4,6 @@ import { IS_DEEP_SOAK, IS_SOAK, SOAK_LIMIT_MS } from "../../../base/testing/mod.
 import { forEachSeed } from "../../../base/sim/mod.ts";
 import { runSlowExperiment, type SlowExperiment, type SlowResult } from "./testing/slow_member_experiment.ts";
 
-const FILE = "lib/cluster/gossip/membership/lifeguard";
-
 /** What Lifeguard has to be worth. */
 const TIMES_FEWER = 30;
 const MORE_PACKETS = 1.15;
@@ -48,7 +46,7 @@ function compare(name: string, seeds: number, experiment: Omit<SlowExperiment, "
       const result = runSlowExperiment({ ...experiment, seed, membership: membership! });
       for (const key of Object.keys(total) as (keyof SlowResult)[]) total[key] += result[key];
     };
-    if (chosen === undefined) forEachSeed({ file: FILE, test: name, count: seeds }, add);
+    if (chosen === undefined) forEachSeed({ file: import.meta.path, test: name, count: seeds }, add);
     else chosen.forEach(add);
     return total;
   };

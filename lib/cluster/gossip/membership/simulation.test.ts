@@ -7,12 +7,11 @@ import { bytesOf, type CrashResult, runCrash } from "./testing/crash_experiment.
 import { SimulatedCluster, SimulatedNode } from "./testing/simulated_cluster.ts";
 import { FaultStorm } from "./testing/fault_storm.ts";
 
-const FILE = "lib/cluster/gossip/membership/simulation";
 const LOSSES = [0, 0.05, 0.2];
 
 /** Runs seeds, more of them in a soak. */
 function seeds(name: string, count: number, run: (seed: number) => void, countLong = 10 * count): void {
-  forEachSeed({ file: FILE, test: name, count: soakSize(count, countLong) }, run);
+  forEachSeed({ file: import.meta.path, test: name, count: soakSize(count, countLong) }, run);
 }
 
 for (const loss of LOSSES) {

@@ -10,7 +10,7 @@ interface Item {
 const STEPS = 3_000;
 
 test("a map has its items in order, and what was held stays as it was", () => {
-  forEachSeed({ file: "lib/cluster/store/kv/ordered_map", test: "a map has its items in order", count: 20 }, (seed) => {
+  forEachSeed({ file: import.meta.path, test: "a map has its items in order", count: 20 }, (seed) => {
     const chance = new Random(seed);
     const keyOf = () => `${chance.integer(0, 2_000)}`.padStart(chance.pick([1, 4]), "0");
     const map = new OrderedMap<Item>();
