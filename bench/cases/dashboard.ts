@@ -2,7 +2,7 @@ import type { LiveLine } from "../../lib/gateway/dashboard/overview_types.ts";
 import { AgentHome, type Case, compare, freePort, interleave, LoadClient } from "../harness/mod.ts";
 
 const ROUNDS = { warmUps: 2, rounds: 9 };
-/** Long enough to have looks of the gateway in it. */
+/** Long enough to have polls of the gateway in it. */
 const ROUND_MS = 1500;
 const IN_FLIGHT = 64;
 /** Each needs a service that has not failed yet. */
@@ -40,7 +40,7 @@ export const dashboard: Case = {
       const service = `fault-${++faults}`;
       await home.cell("deploy", home.writeHello(service, FAILS));
       const page = await fetch(`${url}/_cell/live`, { signal: AbortSignal.timeout(WAIT_MS_MAX) });
-      // Faults come at any moment between two looks.
+      // Faults come at any moment between two polls.
       await Bun.sleep(1000 + 1000 * faults / FAULTS.rounds);
       await (await fetch(`${url}/${service}/fail`, { method: "POST" })).text();
       return await timed(() => untilTroubled(page, service));

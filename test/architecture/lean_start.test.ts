@@ -36,7 +36,7 @@ function isHeavy(target: string): boolean {
   return HEAVY_FILES.some((pattern) => pattern.test(target));
 }
 
-test.each(Object.entries(STARTS))("%s starts without the heavy rooms and modules", (_, entry) => {
+test.each(Object.entries(STARTS))("%s starts without the heavy modules of Cell and of the runtime", (_, entry) => {
   const importers = importersFrom([...COMMON, entry]);
   expect(importers.has("lib/rpc/server/server.ts")).toBe(true);
   const heavy = [...importers].filter(([target, importer]) => isHeavy(target) && !isHeavy(importer));

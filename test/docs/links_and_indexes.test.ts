@@ -56,14 +56,14 @@ test("every heading that the documents link to is there", () => {
   expect(missing).toEqual([]);
 });
 
-test("every file that the documents and the rooms' essays name is there", () => {
-  const rooms = [...new Bun.Glob("lib/**/mod.ts").scanSync(ROOT)];
-  const missing = [...PAGES, ...rooms].flatMap((file) => {
+test("every file that the documents and the essays of the modules name is there", () => {
+  const entries = [...new Bun.Glob("lib/**/mod.ts").scanSync(ROOT)];
+  const missing = [...PAGES, ...entries].flatMap((file) => {
     const text = read(file);
-    const isRoom = file.endsWith(".ts");
-    const essay = isRoom ? text.slice(0, text.indexOf("*/")) : text;
+    const isEntry = file.endsWith(".ts");
+    const essay = isEntry ? text.slice(0, text.indexOf("*/")) : text;
     const paths = [...essay.matchAll(/`((?:lib|cmd|sdk|bench|docs|examples|scripts|test)\/[\w./-]*)`/g)];
-    const beside = isRoom ? [...essay.matchAll(/`([a-z]\w*\.ts)`/g)] : [];
+    const beside = isEntry ? [...essay.matchAll(/`([a-z]\w*\.ts)`/g)] : [];
     return [
       ...paths.map(([, path = ""]) => path),
       ...beside.map(([, name = ""]) => join(file, "..", name)),

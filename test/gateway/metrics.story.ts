@@ -6,7 +6,7 @@ import { releasedBinary, whyNoReleasedBinary } from "../release/previous/release
 import { runTool, startTool, testWith } from "./clients/tools.ts";
 import { TestGateway } from "./test_gateway.ts";
 
-// The released binary may have to be built first.
+// The binary of 5e40779 may have to be built first.
 setDefaultTimeout(600_000);
 
 const HELLO = `import { CellError } from "cell";
@@ -126,7 +126,7 @@ testWith(["prometheus"], "every query of the Grafana dashboard returns data from
 
 const whyNot = whyNoReleasedBinary();
 test.skipIf(whyNot !== undefined)(
-  `a released agent and its workers have figures, too (${whyNot ?? "built"})`,
+  `an agent of 5e40779 and its workers have figures, too (${whyNot ?? "built"})`,
   async () => {
     await using mixed = await TestCluster.start({ old: { command: [await releasedBinary()] }, pi: {} });
     const old = mixed.node("old");
@@ -146,7 +146,7 @@ test.skipIf(whyNot !== undefined)(
       return (await overviewOf(far)).services.find(({ name, callsPerSecond }) =>
         name === "hello" && callsPerSecond > 0
       );
-    }, "the calls of the released node");
+    }, "the calls of the node of 5e40779");
     expect(hello.instances).toMatchObject([{ node: "old", state: "up", p50Micros: expect.any(Number) }]);
   },
 );

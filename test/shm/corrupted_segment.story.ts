@@ -27,7 +27,7 @@ import {
  * processes live, other connections are answered, and afterwards nobody uses CPU.
  */
 const MUTATIONS = soakSize(60_000, 1_000_000);
-/** Mutations between two looks at what became of the connection. */
+/** Mutations between two checks of what became of the connection. */
 const MUTATIONS_PER_ROUND = 200;
 
 describe.skipIf(!TRANSPORTS.includes("shm"))(

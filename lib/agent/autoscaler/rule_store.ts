@@ -15,7 +15,7 @@ interface Entry {
 type Service = Pick<StoredService, "name" | "cpuTarget" | "replicas">;
 
 /**
- * `scaling.json` of the home. Released versions refuse a `state.db` with more tables, so only `cpu_target` stands there. A file
+ * `scaling.json` of the home. Commit 5e40779 refuses a `state.db` with more tables, so only `cpu_target` stands there. A file
  * that cannot be read is told of, and its services keep their numbers until they are deployed again.
  */
 export class RuleStore {

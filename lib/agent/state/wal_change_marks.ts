@@ -36,7 +36,7 @@ export function markChange(database: Database): void {
 
 /**
  * Throws DATA_LOSS when the log beside the database at `path` continues another database, or another state of this one: SQLite
- * would replay it all the same. A log without any mark passes: released versions wrote none. Only for a process that has not
+ * would replay it all the same. A log without any mark passes: 5e40779 wrote none. Only for a process that has not
  * opened the database yet: closing a file gives up SQLite's locks on it.
  */
 export function assertOwnLog(path: string): void {

@@ -40,7 +40,7 @@ test("messages look as the runtime's own console writes them", () => {
 
 test("an error is written with its stack", () => {
   expect(formatMessage(["failed:", new TypeError("boom")])).toMatch(
-    /failed:[\s\S]*TypeError: boom\n\s+at .*format_message/,
+    /failed:[\s\S]*TypeError: boom\n\s+at .*format_console_message/,
   );
 });
 

@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import { storeArchive } from "../../project/package/mod.ts";
 
-/** Each may take a package's room on the disk before it is known whether it is one. */
+/** Each may take a package's disk space before it is known whether it is one. */
 const RECEIVING_MAX = 8;
 
 let receiving = 0;

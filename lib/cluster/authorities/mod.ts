@@ -12,7 +12,7 @@
  * key asks an authority for another one at once, or when it is back (`../credentials/certificate_renewer.ts`). Authorities sign
  * anew the removals that the demoted key has signed (`demotion_cleanup.ts`).
  *
- * **Spreading** (`root_list_sync.ts`). Released nodes refuse longer exchanges, so the list has a method of its own. A node that
+ * **Spreading** (`root_list_sync.ts`). Nodes of 5e40779 refuse longer exchanges, so the list has a method of its own. A node that
  * changes the list tells all members. A node that hears of a change tells a few. Two nodes compare digests before each exchange
  * of gossip, so the list arrives before the records and removals that rest on it.
  *

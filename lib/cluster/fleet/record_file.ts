@@ -52,7 +52,7 @@ export function readRecordFile(path: string): StoredRecords | undefined {
 
 /**
  * A node's records on its disk: a head with the cluster's id, then entries of CRC-32 (4), kind (1), length (2) and bytes. New
- * entries are appended off the event loop. It is a file of its own because released binaries refuse a `state.db` with
+ * entries are appended off the event loop. It is a file of its own because binaries of 5e40779 refuse a `state.db` with
  * another table.
  */
 export class RecordFile {

@@ -101,7 +101,7 @@ function streamsOver({ peers, authorities }: AgentGossipOptions): GossipStreams 
   return {
     async exchange(target, request, signal) {
       const agent = peers.of(target);
-      // Records and removals may rest on roots that one side has not heard of. A released agent has no such method.
+      // Records and removals may rest on roots that one side has not heard of. An agent of 5e40779 has no such method.
       await authorities.sync.compare(agent).catch((error: unknown) => {
         if (toCellError(error).code !== "NOT_FOUND") throw error;
       });

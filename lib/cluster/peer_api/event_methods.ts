@@ -6,7 +6,7 @@ export const EVENT_ANSWER_MS_MAX = 5 * SECOND;
 
 const bytes: Type = { kind: "bytes", maxLength: 12 * MIB };
 
-/** The calls between two agents about events; `lib/events` knows their bytes. Released agents do not have them. */
+/** The calls between two agents about events; `lib/events` knows their bytes. Agents of 5e40779 do not have them. */
 export interface EventPeer {
   askEvents(question: string, argument: Uint8Array): Promise<Uint8Array>;
   /** Deliveries to the instances of this node, for their outcomes. */

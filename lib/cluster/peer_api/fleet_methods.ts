@@ -6,7 +6,7 @@ export const RECORDS_MS_MAX = 10 * SECOND;
 
 const exchanged: Type = { kind: "bytes", maxLength: 2 * MIB };
 
-/** The method by which two agents compare the records of kept services. Released agents do not have it. */
+/** The method by which two agents compare the records of kept services. Agents of 5e40779 do not have it. */
 export const FLEET_METHODS: { readonly records: Omit<Method, "gene"> } = {
   records: { params: [{ name: "request", type: exchanged }], result: exchanged, idempotent: true },
 };

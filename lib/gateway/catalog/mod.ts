@@ -7,7 +7,7 @@
  * answers, which reaches them too.
  *
  * **Gateways ask each other for their addresses** (`peer_gateways.ts`), once for each process. Turned down: a port in the
- * gossip record, which released nodes would refuse.
+ * gossip record, which nodes of 5e40779 would refuse.
  *
  * **Each answer has its own index** (`blocking_queries.ts`). A change of the cluster renders each awaited answer once, and
  * wakes the clients of those whose text differs. So no table says which change concerns which path, and none can be wrong.

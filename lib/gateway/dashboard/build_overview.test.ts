@@ -93,7 +93,7 @@ test("answers to wrong requests count as errors and raise no alarm", () => {
   expect([troubles, total.errorsPerSecond]).toEqual([[], 9]);
 });
 
-test("a released worker's errors are faults, and its heartbeat gives the percentiles", () => {
+test("the errors of a worker of 5e40779 are faults, and its heartbeat gives the percentiles", () => {
   const load = { p50Micros: 9, p99Micros: 99 } as never;
   const old = (second: number) =>
     fakeReport(busy({ ABORTED: { 15: 5 } })(second).readings.map(withoutBuckets), { load });

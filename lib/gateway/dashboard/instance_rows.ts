@@ -76,7 +76,7 @@ function reportedRows(facts: NodeFacts, { readings, instances, problems }: NodeR
     const told = status?.state ?? "up";
     const state = told === "up" && facts.silentInstances.has(instance) ? "silent" : told;
     const { cpuShare, ...rates } = figuresOf(work.get(instance) ?? []);
-    // A worker of the released version has no buckets. Its heartbeat has the percentiles since its start.
+    // A worker of commit 5e40779 has no buckets. Its heartbeat has the percentiles since its start.
     const load = reading?.counters?.totals === null && rates.callsPerSecond > 0 ? status?.load : undefined;
     // The line of `cell health` has the error from the instance's log, too.
     const lead = `${instance} is ${told}: `;

@@ -2,7 +2,7 @@ import { CellError } from "../../base/mod.ts";
 import { refusal } from "../http_mapping/mod.ts";
 import type { Grant } from "../access/mod.ts";
 
-/** The words of an agent, also of a released one, for a service that `cell stop` has stopped. */
+/** The words of an agent, also one of 5e40779, for a service that `cell stop` has stopped. */
 const STOPPED = /^([a-z][a-z0-9-]*) is stopped(?: on node \S+)?: cell restart /;
 /** The lines of a log in an agent's message, which a method may have put into a message of its own. */
 const LOG_LINES = /\nThe last lines of ([a-z][a-z0-9-]*)@\d+:\n.*/s;

@@ -37,7 +37,7 @@ test("a call is in the first bucket whose bound is above its duration", () => {
   );
 });
 
-test("a released worker counts in calls and errors, and in no bucket", () => {
+test("a worker of 5e40779 counts in calls and errors, and in no bucket", () => {
   const totals = new ServiceTotals(0);
   totals.enter(fakeReport([withoutBuckets(fakeReading({ OK: { 15: 9 }, INTERNAL: { 15: 1 } }))]), [], 0);
   expect(totals.accounts).toEqual([{ service: "hello", calls: 10, errors: 1, cpuMs: 0, restarts: 0, outcomes: {} }]);

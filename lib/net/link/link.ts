@@ -69,7 +69,7 @@ export interface LinkReceiver extends FrameSink {
 }
 
 /**
- * A connection that carries frames both ways, in order. This is the seam between the protocol and whatever moves bytes:
+ * A connection that carries frames both ways, in order. This is the interface between the protocol and whatever moves bytes:
  * memory, Unix sockets, shared memory, QUIC, TLS. `lib/rpc/testing/call_conformance.ts` is what each of them must pass.
  */
 export interface Link {

@@ -44,7 +44,7 @@ export interface BuiltPackage extends StoredPackage, Pick<ReadResult, "events" |
   readonly folder?: string;
 }
 
-/** A file whose types change between two looks is being edited; it is not looked at more often than this. */
+/** A file whose types change between two reads is being edited; it is not read more often than this. */
 const ATTEMPTS_MAX = 3;
 
 /**

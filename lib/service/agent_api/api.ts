@@ -122,7 +122,7 @@ export interface DeployRequest {
   observeMs?: number;
 }
 
-/** A deploy with scaling rules. Released agents refuse a `DeployRequest` with more properties. */
+/** A deploy with scaling rules. Agents of 5e40779 refuse a `DeployRequest` with more properties. */
 export interface ScaledDeployRequest extends DeployRequest {
   /** The autoscaler's rules beside `cpuTarget`. They replace all rules of before, also if they are empty. */
   scaling?: ScalingRules;

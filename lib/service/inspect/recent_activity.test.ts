@@ -45,7 +45,7 @@ test("a process that does not answer loses no calls, and its past is not taken f
   expect(figuresOf(work.last()).callsPerSecond).toBe(10);
 });
 
-test("a released worker gets recent rates and keeps the percentiles that it tells itself", () => {
+test("a worker of 5e40779 gets recent rates and keeps the percentiles that it tells itself", () => {
   const process = { instance: "hello@1", pid: 7, callsPerSecond: 1, p50Micros: 9, p99Micros: 99 } as ServiceProcess;
   const recent = (change: typeof withoutBuckets) => {
     const work = new RecentActivity();

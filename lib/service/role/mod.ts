@@ -16,7 +16,7 @@
  * `store({ key, value, ttl_secs })`: clients in six languages see them.
  *
  * **A deployed role is a package** (`lib/project/package/role_package.ts`) that names the role. So releases, settings, swaps, backups and
- * other nodes need to know nothing of roles. Turned down: a table of their own in `state.db`, which released versions refuse to
+ * other nodes need to know nothing of roles. Turned down: a table of their own in `state.db`, which 5e40779 refuses to
  * open, and a file beside it, which every command would have to read as well.
  *
  * **Order.** The name is taken before `start`, so that what a role finds in the home is its own; calls arrive after it. At the

@@ -41,7 +41,7 @@ class Core implements CoreHost {
 
 test("a process that takes turns with another one leaves its core, at a moment of its own", () => {
   expect(new Core().yieldsUntilTry()).toBe(HANDOVERS_MIN);
-  expect(Object.assign(new Core(), { chance: 0.9 }).yieldsUntilTry()).toBeGreaterThan(3 * HANDOVERS_MIN);
+  expect(Object.assign(new Core(), { draw: 0.9 }).yieldsUntilTry()).toBeGreaterThan(3 * HANDOVERS_MIN);
 });
 
 for (

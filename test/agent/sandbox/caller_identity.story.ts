@@ -5,7 +5,7 @@ import { releasedBinary, whyNoReleasedBinary } from "../../release/previous/rele
 import { deployProbe } from "./deploy_probe.ts";
 import { lacksLevel } from "./levels.ts";
 
-// The released binary may have to be built first.
+// The binary of 5e40779 may have to be built first.
 setDefaultTimeout(600_000);
 
 const OWN = "[cell.capsid]\n";
@@ -72,7 +72,7 @@ describe.skipIf(lacksLevel("bubblewrap"))("services in pid namespaces of their o
     expect(await scale("clerk")).toContain('"max_instances":2');
   });
 
-  test.skipIf(whyNoReleasedBinary() !== undefined)("call the released version, and are called by it", async () => {
+  test.skipIf(whyNoReleasedBinary() !== undefined)("call services of 5e40779, and are called by them", async () => {
     const command = [await releasedBinary()];
     await node.start(["run", node.write("older.ts", FAR)], { command }).serving();
     expect(await call("clerk", "callInMemory", "older", "caller")).toBe("clerk");

@@ -6,7 +6,7 @@ import { issuerOf, loadIdentity } from "../../../lib/net/identity/mod.ts";
 import { BINARY, type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { releasedBinary, whyNoReleasedBinary } from "../../release/previous/released_binary.ts";
 
-// The released binary may have to be built first.
+// The binary of 5e40779 may have to be built first.
 setDefaultTimeout(600_000);
 
 /** A node that is slow on a busy machine is not taken for failed. */
@@ -133,7 +133,7 @@ test.concurrent("survivors without a holder found a new cluster, and their servi
 const why = whyNoReleasedBinary();
 
 test.concurrent.skipIf(why !== undefined)(
-  `a promotion waits for released agents and workers (${why ?? "built"})`,
+  `a promotion waits for agents and workers of 5e40779 (${why ?? "built"})`,
   async () => {
     const released = await releasedBinary();
     await using cluster = TestCluster.ofHomes({ ann: PATIENT, old: PATIENT, late: { command: [released] } });

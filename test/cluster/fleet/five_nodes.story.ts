@@ -1,6 +1,6 @@
 /**
- * Placement and moves under load, on five real agents: three from the start, one that joins later, and one of the released
- * version. Each test goes on where the one before has ended.
+ * Placement and moves under load, on five real agents: three from the start, one that joins later, and one of commit
+ * 5e40779. Each test goes on where the one before has ended.
  */
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { ClusterNode, TestCluster, until } from "../../harness/mod.ts";
@@ -96,7 +96,7 @@ story("when no node fits, the error has the reason of each", async () => {
 });
 
 story(
-  "cell.toml keeps a service, which takes over what was deployed by hand, and the released node is named",
+  "cell.toml keeps a service, which takes over what was deployed by hand, and the node of 5e40779 is named",
   async () => {
     const { stderr } = await ann.ok(["deploy", "shop", "--env", "MARK=!"]);
     expect(stderr).toContain("hello is kept: release 1, 2 of 2 up");
@@ -201,7 +201,7 @@ story(
 );
 
 story(
-  "the released node is managed by hand as before, and cannot be drained",
+  "the node of 5e40779 is managed by hand as before, and cannot be drained",
   async () => {
     await ann.ok([
       "deploy",

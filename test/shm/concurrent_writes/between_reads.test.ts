@@ -9,7 +9,7 @@ import type { Decoder } from "./decoders.ts";
 import { importWatched, type Watcher } from "./instrumented.ts";
 
 /**
- * What a peer does to a message while it is read, decided by a seed: before each look at a byte, and before the runtime
+ * What a peer does to a message while it is read, decided by a seed: before each read of a byte, and before the runtime
  * gets a range of them, some bytes may become others. A failure names its seed; with CELL_SEED set, only that one runs.
  */
 const SEEDS = propertySeeds();
@@ -41,7 +41,7 @@ interface Message {
 
 const HONEST: Plan = { change() {} };
 
-/** Follows the looks at one message at a time, and lets a peer change it. */
+/** Follows the reads of one message at a time, and lets a peer change it. */
 class Peer implements Watcher {
   private message: Message = { bytes: new Uint8Array(0), start: 0, end: 0 };
   private plan = HONEST;
@@ -82,7 +82,7 @@ class Peer implements Watcher {
   }
 }
 
-/** Changes a few bytes every few looks. */
+/** Changes a few bytes every few reads. */
 class RandomPlan implements Plan {
   private next: number;
 
@@ -159,7 +159,7 @@ async function trials(seed: number): Promise<{ peer: Peer; trials: Trial[] }> {
 }
 
 for (const seed of SEEDS) {
-  test(`a message that changes between looks is a value of its type or a clear error (seed ${seed})`, async () => {
+  test(`a message that changes between reads is a value of its type or a clear error (seed ${seed})`, async () => {
     const random = seededRandom(seed);
     const { trials: all } = await trials(seed);
     const outcomes = { value: 0, changed: 0, refused: 0 };

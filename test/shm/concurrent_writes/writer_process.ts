@@ -6,9 +6,9 @@ import { seededRandom } from "../../../lib/base/mod.ts";
 import { effectiveUserId, openSharedMemory } from "../../../lib/host/sys/mod.ts";
 import { Arena, ARENA_BYTES, CANARY, MESSAGE_OFFSET, Word, WRITTEN_BYTES, WRITTEN_OFFSET } from "./arena.ts";
 
-/** Changes between two looks at whether it is time to end. */
+/** Changes between two checks of whether it is time to end. */
 const BATCH = 20_000;
-/** Changes between two looks at whose turn it is. */
+/** Changes between two checks of whose turn it is. */
 const TURN_EVERY = 64;
 const LEADS = [
   0x80,

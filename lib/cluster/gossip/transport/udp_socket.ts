@@ -4,7 +4,7 @@ import { GOSSIP_PORT } from "../../../host/home/mod.ts";
 import type { DnsResolver } from "./dns_resolver.ts";
 import { parseAddress, plainHost } from "./socket_address.ts";
 
-/** Takes a datagram and where it came from. The bytes are the taker's. */
+/** Takes a datagram and where it came from. The function may keep the bytes. */
 export type DatagramReceiver = (datagram: Uint8Array, from: string) => void;
 
 /** Where a node's datagrams go out and come in. */

@@ -323,7 +323,7 @@ export class NeededFiles {
     }
   }
 
-  /** Has the working directory show a file, as it is seen from where the service is run on a desk. */
+  /** Has the working directory show a file, as it is seen from where the service is run on a developer's machine. */
   #show(path: string): void {
     const folder = this.#workingFolders().find((folder) => path.startsWith(`${folder}/`));
     if (folder === undefined) return;

@@ -27,7 +27,7 @@ export function fakeReading(calls: FakeCalls, process: FakeProcess = {}): Proces
   return { service, instance, pid, cpuMs, memoryBytes: 1 << 20, counters };
 }
 
-/** The same reading from a worker of the released version, which has no buckets. */
+/** The same reading from a worker of commit 5e40779, which has no buckets. */
 export function withoutBuckets(reading: ProcessReading): ProcessReading {
   return { ...reading, counters: { ...reading.counters!, totals: null } };
 }
