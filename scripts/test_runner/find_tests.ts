@@ -8,7 +8,7 @@ export interface Selection {
   readonly tests: readonly string[];
   /** Files named `*.story.ts`. */
   readonly stories: readonly string[];
-  /** Those `*.test.ts` that have further seeds for a long run (`lib/base/testing/long_run.ts`). */
+  /** Those `*.test.ts` that have further seeds for a long run (`seedCount` of lib/base/testing). */
   readonly simulations: readonly string[];
 }
 

@@ -172,15 +172,17 @@ test.concurrent("an optional import and a .env are warnings", async () => {
 });
 
 test.concurrent("a file without methods is run, and deployed, as the server that it is", async () => {
-  const socket = join(machine.folder, "front.sock");
+  // Every level of the sandbox lets a service make a socket in its own folder.
+  const socket = join(machine.home, "data/front/front.sock");
+  const localSocket = join(machine.folder, "front.sock");
   const file = project("front", {
     "front.ts":
       `export default { unix: process.env.SOCKET, fetch: () => new Response(process.env.CELL_INSTANCE ?? "desk") };`,
   });
   const page = (path: string) =>
     fetch("http://localhost/", { unix: path }).then((answer) => answer.text(), () => undefined);
-  const running = machine.start(["run", file], { env: { SOCKET: `${socket}.desk` } });
-  expect(await until(() => page(`${socket}.desk`), "the program to answer")).toBe("desk");
+  const running = machine.start(["run", file], { env: { SOCKET: localSocket } });
+  expect(await until(() => page(localSocket), "the program to answer")).toBe("desk");
   await running.kill();
   await ok(["deploy", file, "--env", `SOCKET=${socket}`]);
   expect(await page(socket)).toBe("front@1");

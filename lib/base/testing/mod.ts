@@ -4,5 +4,5 @@ export { lacksTools, skipsWithout } from "./missing_tools.ts";
 export { rejection, thrownBy } from "./rejection.ts";
 export { replaceMethod } from "./replace_method.ts";
 export { settled } from "./settled.ts";
-export { inSoak, IS_DEEP_SOAK, IS_SOAK, propertySeeds, SOAK_LIMIT_MS, soakSize } from "./soak.ts";
+export { inSoak, IS_DEEP_SOAK, IS_SOAK, propertySeeds, seedCount, SOAK_LIMIT_MS, soakSize } from "./soak.ts";
 export { eachInFolder, eachInHome } from "./temporary_folder.ts";

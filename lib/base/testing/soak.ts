@@ -24,6 +24,14 @@ export function soakSize(short: number, long: number): number {
   return IS_SOAK ? long * DEPTH : short;
 }
 
+/**
+ * The number of seeds of a slow simulation in `make test`, in `make test-long` and in a soak. The runner finds the files that
+ * call this function, and runs them in the long target with CELL_LONG set.
+ */
+export function seedCount(short: number, long: number, soak: number): number {
+  return soakSize("CELL_LONG" in process.env ? long : short, soak);
+}
+
 /** The seeds of a test with random inputs: one in `make test`, more in a soak, or the one that CELL_SEED names. */
 export function propertySeeds(): number[] {
   const { CELL_SEED } = process.env;

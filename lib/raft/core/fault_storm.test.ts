@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
-import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
+import { seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { forEachSeed } from "../../base/sim/mod.ts";
 import { DIGEST_MACHINE } from "./testing/digest_state_machine.ts";
 import { FaultStorm } from "./testing/fault_storm.ts";
 
-const SEEDS = soakSize(60, 5_000);
+const SEEDS = seedCount(30, 200, 5_000);
 
 test("whatever fails, nothing is lost or read too old, and in the end everybody has everything", () => {
   const sum = { writes: 0, reads: 0 };

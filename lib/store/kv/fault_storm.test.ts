@@ -1,11 +1,11 @@
 import { expect, test } from "bun:test";
-import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
+import { seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { FaultStorm } from "../../raft/core/testing/fault_storm.ts";
 import { forEachSeed } from "../../base/sim/mod.ts";
 import { StormClients } from "./testing/storm_clients.ts";
 import { STORE } from "./testing/store_state_machine.ts";
 
-const SEEDS = soakSize(16, 1_000);
+const SEEDS = seedCount(4, 32, 1_000);
 
 test("in storms, locks have one holder, watches miss nothing, and requests happen once", () => {
   const report = { requests: 0, changes: 0, locks: 0 };

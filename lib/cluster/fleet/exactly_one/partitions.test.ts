@@ -1,12 +1,12 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../../base/mod.ts";
-import { soakSize } from "../../../base/testing/mod.ts";
+import { IS_SOAK, seedCount } from "../../../base/testing/mod.ts";
 import { forEachSeed } from "../../../base/sim/mod.ts";
 import { LEASE_MS } from "./lease_renewer.ts";
 import type { Mistake, SimulatedNode } from "./testing/simulated_node.ts";
 import { LeaseSimulation } from "./testing/lease_simulation.ts";
 
-const PARTITIONS = soakSize(200, 10_000);
+const PARTITIONS = seedCount(80, 400, 10_000);
 const PARTITIONS_PER_SEED = 20;
 
 function play(seed: number, mistake?: Mistake): LeaseSimulation {
@@ -34,7 +34,7 @@ test(`never two workers in ${PARTITIONS} partitions`, () => {
       partitions += PARTITIONS_PER_SEED;
     },
   );
-  if (PARTITIONS > 200) console.log(`${partitions} partitions, ${takeovers} takeovers, never two workers`);
+  if (IS_SOAK) console.log(`${partitions} partitions, ${takeovers} takeovers, never two workers`);
   expect(takeovers).toBeGreaterThan(partitions / 10);
 }, 30 * MINUTE);
 

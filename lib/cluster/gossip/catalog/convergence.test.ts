@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { SOAK_LIMIT_MS, soakSize } from "../../../base/testing/mod.ts";
+import { seedCount, SOAK_LIMIT_MS, soakSize } from "../../../base/testing/mod.ts";
 import { forEachSeed, Random } from "../../../base/sim/mod.ts";
 import { checkProperty } from "./testing/check_property.ts";
 import { SimulatedCluster, type Step } from "./testing/simulated_cluster.ts";
@@ -28,7 +28,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 test("whatever was lost, doubled, reordered, parted or restarted, all live nodes see what runs", () => {
   let runs = 0;
   checkProperty(
-    { file: import.meta.path, test: "whatever was lost", count: soakSize(400, 20_000) },
+    { file: import.meta.path, test: "whatever was lost", count: seedCount(100, 800, 20_000) },
     fc.property(fc.integer({ min: 2, max: 4 }), fc.array(step, { maxLength: 60, size: "max" }), (nodes, steps) => {
       runs++;
       const cluster = new SimulatedCluster(nodes);

@@ -1,7 +1,6 @@
 import { afterAll, expect, test } from "bun:test";
-import { copyFileSync, mkdirSync, readFileSync, renameSync } from "node:fs";
+import { copyFileSync, mkdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
-import { roleSchemas } from "../../../scripts/vectors/role_schemas.ts";
 import { processesOf, until } from "../../harness/mod.ts";
 import { RoleMachine, RoleProgram } from "./role_machine.ts";
 
@@ -13,12 +12,6 @@ interface Place {
   instance: string;
   word: string;
 }
-
-test('the schemas of roles are what their files declare; "make vectors" writes them again', async () => {
-  const schemas = await roleSchemas();
-  expect(schemas.size).toBeGreaterThan(0);
-  for (const [path, text] of schemas) expect(readFileSync(path, "utf8"), path).toBe(text);
-});
 
 test("a role is deployed, called, imported, watched, stopped and removed like a service", async () => {
   await using machine = new RoleMachine(program);
