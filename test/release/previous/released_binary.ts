@@ -1,6 +1,6 @@
 /**
- * The binary of the released version, built from this repository's history, for tests that what it stored and what it says is
- * still understood. `bun test/release/previous/released_binary.ts` builds it where it is missing and prints its path.
+ * The binaries of the released commits, built from this repository's history, for tests that this version still understands what
+ * they stored and what they send. `bun test/release/previous/released_binary.ts` builds the missing ones and prints their paths.
  */
 import {
   closeSync,
@@ -13,53 +13,63 @@ import {
   rmSync,
   symlinkSync,
 } from "node:fs";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { tryLockExclusive } from "../../../lib/host/sys/mod.ts";
 import { until } from "../../harness/until.ts";
 
-/** The commit that was released. */
-const RELEASED_COMMIT = "5e40779099d21d3751f14c77ee59a155f24e7738";
+/** The full hash of each released commit, by the short one that tests use. */
+const HASHES = {
+  "5e40779": "5e40779099d21d3751f14c77ee59a155f24e7738",
+  "fdf4ef19": "fdf4ef19a2e8debe11fce8292fd93bdbca853ee2",
+} as const;
+
+/** A commit that was released. Both call themselves 0.1.0, so a version does not tell them apart. */
+export type ReleasedCommit = keyof typeof HASHES;
+
+/** All released commits, the oldest first. */
+export const RELEASED_COMMITS: readonly ReleasedCommit[] = ["5e40779", "fdf4ef19"];
+
+/** The time limit of a test that may have to build a released binary first, perhaps on a slow and busy machine. */
+export const BUILD_MS_MAX: number = 10 * 60_000;
 
 const ROOT = resolve(import.meta.dir, "../../..");
-const FOLDER = join(ROOT, "dist/released", RELEASED_COMMIT.slice(0, 12));
-const BINARY = join(FOLDER, "cell");
-/** Packages are installed and the compiler runs, perhaps on a slow and busy machine. */
-const BUILD_MS_MAX = 10 * 60_000;
 
-/** Why there can be no released binary here; undefined where there is one or it can be built. CI has to have it. */
-export function whyNoReleasedBinary(): string | undefined {
-  if (existsSync(BINARY) || process.env["CI"] === "true") return undefined;
-  const found = Bun.spawnSync(["git", "cat-file", "-e", `${RELEASED_COMMIT}^{commit}`], {
-    cwd: ROOT,
-    stderr: "ignore",
-  });
-  return found.success ? undefined : `this clone lacks the released commit ${RELEASED_COMMIT}: git fetch --unshallow`;
+/** Why there can be no binary of `commit` here; undefined where there is one or it can be built. CI has to have it. */
+export function whyNoReleasedBinary(commit: ReleasedCommit = "5e40779"): string | undefined {
+  if (existsSync(binaryOf(commit)) || process.env["CI"] === "true") return undefined;
+  const found = Bun.spawnSync(["git", "cat-file", "-e", `${HASHES[commit]}^{commit}`], { cwd: ROOT, stderr: "ignore" });
+  return found.success ? undefined : `this clone lacks the released commit ${commit}: git fetch --unshallow`;
 }
 
-/** The path of the released binary, which is built once. Several that need it at the same time wait for one of them. */
-export async function releasedBinary(): Promise<string> {
-  mkdirSync(FOLDER, { recursive: true });
-  const lock = openSync(join(FOLDER, "lock"), "w");
+/** The path of the binary of `commit`, which is built once. Processes that need it at the same time wait for one build. */
+export async function releasedBinary(commit: ReleasedCommit = "5e40779"): Promise<string> {
+  const binary = binaryOf(commit);
+  mkdirSync(dirname(binary), { recursive: true });
+  const lock = openSync(join(dirname(binary), "lock"), "w");
   try {
-    await until(() => tryLockExclusive(lock), "another process to build the released binary", BUILD_MS_MAX);
-    if (!existsSync(BINARY)) build();
-    return BINARY;
+    await until(() => tryLockExclusive(lock), `another process to build the binary of ${commit}`, BUILD_MS_MAX);
+    if (!existsSync(binary)) build(commit, binary);
+    return binary;
   } finally {
     closeSync(lock);
   }
 }
 
+function binaryOf(commit: ReleasedCommit): string {
+  return join(ROOT, "dist/released", HASHES[commit].slice(0, 12), "cell");
+}
+
 /** Builds with the commit's own packages, compiler and script. */
-function build(): void {
-  const source = mkdtempSync(join(FOLDER, "source-"));
+function build(commit: ReleasedCommit, binary: string): void {
+  const source = mkdtempSync(join(dirname(binary), "source-"));
   try {
     const archive = join(source, "source.tar");
-    run(ROOT, ["git", "archive", `--output=${archive}`, RELEASED_COMMIT]);
+    run(ROOT, ["git", "archive", `--output=${archive}`, HASHES[commit]]);
     run(source, ["tar", "-xf", archive]);
     if (isInstalledHere(source)) symlinkSync(join(ROOT, "node_modules"), join(source, "node_modules"));
     else run(source, ["npm", "ci", "--no-audit", "--no-fund", "--loglevel=error"]);
     run(source, ["node_modules/.bin/bun", "scripts/build.ts", "dist/cell"]);
-    renameSync(join(source, "dist/cell"), BINARY);
+    renameSync(join(source, "dist/cell"), binary);
   } finally {
     rmSync(source, { recursive: true, force: true });
   }
@@ -75,7 +85,7 @@ function isInstalledHere(source: string): boolean {
 
 function run(cwd: string, command: string[]): void {
   const { success, stdout, stderr } = Bun.spawnSync(command, { cwd, stdin: "ignore", stdout: "pipe", stderr: "pipe" });
-  if (!success) throw new Error(`building the released binary: ${command.join(" ")} failed:\n${stdout}${stderr}`);
+  if (!success) throw new Error(`building a released binary: ${command.join(" ")} failed:\n${stdout}${stderr}`);
 }
 
-if (import.meta.main) console.log(await releasedBinary());
+if (import.meta.main) { for (const commit of RELEASED_COMMITS) console.log(await releasedBinary(commit)); }
