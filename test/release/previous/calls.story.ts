@@ -1,11 +1,10 @@
 import { beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { copyFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
-import { BINARY, type ClusterNode, COMMAND, TestCluster, until } from "../../harness/mod.ts";
-import { releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+import { BINARY, type ClusterNode, COMMAND, TestCluster } from "../../harness/mod.ts";
+import { BUILD_MS_MAX, RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+import { IN_PLACE, install } from "./upgrade.ts";
 
-// The released binary may have to be built first.
-setDefaultTimeout(600_000);
+setDefaultTimeout(BUILD_MS_MAX);
 
 const ECHO = `
 export interface Item { name: string; at: Date; bytes: Uint8Array }
@@ -19,9 +18,6 @@ import { connect } from ${JSON.stringify(join(import.meta.dir, "../../../sdk/por
 console.log(await connect(process.argv[2]).then(async (client) => (await client.methods()).join(), String));
 `;
 
-const why = whyNoReleasedBinary();
-let released: string[];
-
 /** Calls a service from `node` over each transport. */
 async function callOver(transports: readonly string[], node: ClusterNode, service: string): Promise<void> {
   await Promise.all(transports.map(async (transport) => {
@@ -30,80 +26,82 @@ async function callOver(transports: readonly string[], node: ClusterNode, servic
   }));
 }
 
-describe.skipIf(why !== undefined)(`the released version and this one (${why ?? "built"})`, () => {
-  beforeAll(async () => {
-    released = [await releasedBinary()];
-  });
+for (const commit of RELEASED_COMMITS) {
+  const why = whyNoReleasedBinary(commit);
+  describe.skipIf(why !== undefined)(`${commit} and this version (${why ?? "built"})`, () => {
+    let released: string[];
+    beforeAll(async () => {
+      released = [await releasedBinary(commit)];
+    });
 
-  test.concurrent("call each other in one home, over a socket and in shared memory", async () => {
-    await using cluster = TestCluster.ofHomes(1);
-    const [node] = cluster.nodes as [ClusterNode];
-    const echo = node.write("echo.ts", ECHO);
-    const older = node.start(["run", echo, "--name", "older"], { command: released });
-    const newer = node.start(["run", echo, "--name", "newer"]);
-    await Promise.all([older.serving(), newer.serving()]);
-    await callOver(["uds", "shm"], node, "older");
-    node.command = released;
-    await callOver(["uds", "shm"], node, "newer");
-  });
+    test.concurrent("call each other in one home, over a socket and in shared memory", async () => {
+      await using cluster = TestCluster.ofHomes(1);
+      const [node] = cluster.nodes as [ClusterNode];
+      const echo = node.write("echo.ts", ECHO);
+      const older = node.start(["run", echo, "--name", "older"], { command: released });
+      const newer = node.start(["run", echo, "--name", "newer"]);
+      await Promise.all([older.serving(), newer.serving()]);
+      await callOver(["uds", "shm"], node, "older");
+      node.command = released;
+      await callOver(["uds", "shm"], node, "newer");
+    });
 
-  test.concurrent("understand each other's commands, and one takes the place of the other while services run", async () => {
-    await using cluster = TestCluster.ofHomes(1);
-    const [node] = cluster.nodes as [ClusterNode];
-    const installed = join(node.folder, "cell");
-    const install = (binary: string) => {
-      copyFileSync(binary, `${installed}.new`);
-      renameSync(`${installed}.new`, installed);
-    };
-    const manage = async () => {
-      await node.deploy("managed", ECHO, ["--instances", "2"]);
-      await node.ok(["restart", "managed"]);
-      expect((await node.json<unknown[]>(["ps", "managed", "--json"])).length).toBe(2);
-      await node.ok(["logs", "managed"]);
-      await node.ok(["rm", "managed"]);
-    };
-    install(released[0]!);
-    node.command = [installed];
-    await node.up();
-    await node.deploy("kept", ECHO);
-    node.command = COMMAND;
-    await manage();
+    test.concurrent("understand each other's commands, and one takes the place of the other while services run", async () => {
+      await using cluster = TestCluster.ofHomes(1);
+      const [node] = cluster.nodes as [ClusterNode];
+      const manage = async () => {
+        await node.deploy("managed", ECHO, ["--instances", "2"]);
+        await node.ok(["restart", "managed"]);
+        expect((await node.json<unknown[]>(["ps", "managed", "--json"])).length).toBe(2);
+        await node.ok(["logs", "managed"]);
+        await node.ok(["rm", "managed"]);
+      };
+      install(node, released[0]!);
+      await node.up();
+      await node.deploy("kept", ECHO);
+      node.command = COMMAND;
+      await manage();
 
-    install(BINARY);
-    // The old agent starts a worker of the new version.
-    await node.deploy("between", ECHO);
-    const pids = async () => (await node.ask<{ pid: number }[]>("instances")).map(({ pid }) => pid);
-    const [agent, workers] = [await node.agentPid(), await pids()];
-    await node.ok(["restart", "nucleus"]);
-    await until(async () => Bun.deepEquals(await pids(), workers), "the new agent to have adopted the workers");
-    expect(await node.agentPid()).toBe(agent);
-    node.command = released;
-    await manage();
-    for (const service of ["kept", "between"]) await callOver(["shm"], node, service);
-  });
+      install(node, BINARY);
+      // The old agent starts a worker of the new version.
+      await node.deploy("between", ECHO);
+      await IN_PLACE.run(node);
+      node.command = released;
+      await manage();
+      for (const service of ["kept", "between"]) await callOver(["shm"], node, service);
+    });
 
-  test.concurrent("call and manage each other across nodes", async () => {
-    await using cluster = await TestCluster.start({ older: { command: released }, newer: {} });
-    const [older, newer] = cluster.nodes as [ClusterNode, ClusterNode];
-    // Each builds what the other one is to run.
-    await Promise.all([
-      older.deploy("from-older", ECHO, ["--on", "newer"]),
-      newer.deploy("from-newer", ECHO, ["--on", "older"]),
-    ]);
-    await callOver(["quic", "tls"], older, "from-older");
-    await callOver(["quic", "tls"], newer, "from-newer");
-    for (const node of cluster.nodes) {
-      expect((await node.json<unknown[]>(["ps", "--all", "--json"])).length).toBe(2);
-    }
-    // The older one has answered pings without a coordinate, and has ignored those of the newer one.
-    const trip = await newer.json<{ estimatedMs: null; measuredMs: number }>(["rtt", "older", "--probe", "--json"]);
-    expect([trip.estimatedMs, trip.measuredMs > 0]).toEqual([null, true]);
-    await older.ok(["logs", "newer/from-older"]);
-    await newer.ok(["logs", "older/from-newer"]);
-    // The npm module needs a bridge, which only the newer agent has.
-    const script = (node: ClusterNode, service: string) =>
-      node.cell([node.write("script.ts", SCRIPT), service], { command: [process.execPath] });
-    expect(await script(newer, "from-newer")).toMatchObject({ exit: 0, stdout: "repeat\n" });
-    expect((await script(older, "from-older")).stdout).toContain("no service named from-older is deployed here");
+    test.concurrent("call and manage each other across nodes", async () => {
+      await using cluster = await TestCluster.start({ older: { command: released }, newer: {} });
+      const [older, newer] = cluster.nodes as [ClusterNode, ClusterNode];
+      // Each builds what the other one is to run.
+      await Promise.all([
+        older.deploy("from-older", ECHO, ["--on", "newer"]),
+        newer.deploy("from-newer", ECHO, ["--on", "older"]),
+      ]);
+      await callOver(["quic", "tls"], older, "from-older");
+      await callOver(["quic", "tls"], newer, "from-newer");
+      for (const node of cluster.nodes) {
+        expect((await node.json<unknown[]>(["ps", "--all", "--json"])).length).toBe(2);
+      }
+      const trip = await newer.json<{ estimatedMs: number | null; measuredMs: number }>([
+        "rtt",
+        "older",
+        "--probe",
+        "--json",
+      ]);
+      expect(trip.measuredMs).toBeGreaterThan(0);
+      // 5e40779 has answered pings without a coordinate, and has ignored the coordinates of the newer node.
+      if (commit === "5e40779") expect(trip.estimatedMs).toBeNull();
+      await older.ok(["logs", "newer/from-older"]);
+      await newer.ok(["logs", "older/from-newer"]);
+      // The npm module needs a bridge, which the agent of 5e40779 lacks.
+      const script = (node: ClusterNode, service: string) =>
+        node.cell([node.write("script.ts", SCRIPT), service], { command: [process.execPath] });
+      expect(await script(newer, "from-newer")).toMatchObject({ exit: 0, stdout: "repeat\n" });
+      expect((await script(older, "from-older")).stdout).toContain(
+        commit === "5e40779" ? "no service named from-older is deployed here" : "repeat\n",
+      );
+    });
   });
-});
+}

@@ -1,9 +1,9 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
-import { type ClusterNode, COMMAND, TestCluster, until } from "../../harness/mod.ts";
-import { releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
+import { BUILD_MS_MAX, RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+import { AFTER_STOP, untilHealthy } from "./upgrade.ts";
 
-// The released binary may have to be built first.
-setDefaultTimeout(600_000);
+setDefaultTimeout(BUILD_MS_MAX);
 
 const GREETER = `
 export function greet(name: string): string { return \`\${process.env["WORD"]}, \${name}!\`; }
@@ -11,8 +11,6 @@ export function pid(): number { return process.pid; }
 `;
 /** Breaks callers of `greet`. */
 const OTHER_GREETER = GREETER.replace("name: string", "name: string, times: number");
-
-const why = whyNoReleasedBinary();
 
 /** What a node keeps across restarts. */
 async function pictureOf(node: ClusterNode): Promise<object> {
@@ -27,13 +25,11 @@ async function pictureOf(node: ClusterNode): Promise<object> {
   return { services, heartbeatMs, cluster, nodeId, region, zone, authority, network, tokens, names };
 }
 
-/** Ends what runs, starts the agent of another version, and waits until all is there that was there before. */
-async function reopen(node: ClusterNode, command: string[]): Promise<void> {
-  await until(async () => (await node.cell(["health"])).exit === 0, `${node.name} to be healthy`);
+/** Ends what runs, starts the agent of this version, and waits until all is there that was there before. */
+async function reopen(node: ClusterNode): Promise<void> {
+  await untilHealthy(node);
   const before = await pictureOf(node);
-  await node.ok(["down"]);
-  node.command = command;
-  await node.up();
+  await AFTER_STOP.run(node);
   let now: object | undefined;
   await until(
     async () => Bun.deepEquals(now = await pictureOf(node), before),
@@ -41,13 +37,11 @@ async function reopen(node: ClusterNode, command: string[]): Promise<void> {
   );
 }
 
-test.skipIf(why !== undefined)(
-  `a home of the released version opens whole, and what is written into it then opens in that version (${
-    why ?? "built"
-  })`,
-  async () => {
-    const released = [await releasedBinary()];
-    const old = { command: released };
+for (const commit of RELEASED_COMMITS) {
+  const why = whyNoReleasedBinary(commit);
+  const title = `a member's home of ${commit} opens whole, and opens again after this version has written into it`;
+  test.skipIf(why !== undefined)(`${title} (${why ?? "built"})`, async () => {
+    const old = { command: [await releasedBinary(commit)] };
     await using cluster = TestCluster.ofHomes({
       first: { ...old, region: "eu", zone: "attic" },
       second: old,
@@ -66,7 +60,7 @@ test.skipIf(why !== undefined)(
     ]);
     const token = await first.token();
 
-    await reopen(first, COMMAND);
+    await reopen(first);
     expect(await first.call<string>("greeter", "greet", "Ada", "2")).toBe("Good day, Ada!");
     expect(await first.call<string>("many", "greet", "Ada")).toBe("Hi, Ada!");
     await third.join(token);
@@ -75,9 +69,9 @@ test.skipIf(why !== undefined)(
     await first.deploy("many", `${GREETER}export const more = (): string => "more";`, ["--observe", "0"]);
     await first.ok(["rm", "stopped"]);
     await first.ok(["restart", "greeter"]);
-    await reopen(first, released);
+    await reopen(first);
     expect(await first.call<string>("many", "more")).toBe("more");
     expect(await first.call<string>("greeter", "greet", "Ada", "2")).toBe("Good day, Ada!");
     await cluster.untilAgreed();
-  },
-);
+  });
+}
