@@ -1,0 +1,87 @@
+import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
+import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+import { countUp, makeLeader } from "./store_members.ts";
+import { deployVault, setPassword, type VaultView, viewOn } from "./vault.ts";
+
+setDefaultTimeout(BUILD_MS_MAX);
+
+/** Publishes the event `to-PEER`, and handles `to-NAME`. */
+const mailbox = (name: string, peer: string): string => `
+import { event, method } from "cell";
+type Letter = { from: string; n: number; at: Date };
+const letters: Letter[] = [];
+const post = event<Letter>("to-${peer}");
+export async function send(n: number): Promise<void> { await post({ from: "${name}", n, at: new Date(n) }); }
+export const receive = method({ on: "to-${name}", shardBy: "from" }, (letter: Letter) => { letters.push(letter); });
+export function received(): Letter[] { return letters; }
+`;
+
+// 5e40779 has no kept services, no store and no events.
+const why = whyNoReleasedBinary("fdf4ef19");
+
+describe.skipIf(why !== undefined)(
+  `a cluster of a node of fdf4ef19 and one of this version (${why ?? "built"})`,
+  () => {
+    let cluster: TestCluster;
+    let older: ClusterNode;
+    let newer: ClusterNode;
+
+    beforeAll(async () => {
+      cluster = await TestCluster.start({ older: { command: [await releasedBinary("fdf4ef19")] }, newer: {} });
+      [older, newer] = [cluster.node("older"), cluster.node("newer")];
+    });
+    afterAll(() => cluster?.[Symbol.asyncDispose]());
+
+    test("rolls a kept service out, sets its secret and rolls it back, from either side", async () => {
+      const expectOnBoth = async (view: VaultView) => {
+        expect(await Promise.all(cluster.nodes.map(viewOn))).toEqual([view, view]);
+      };
+      await deployVault(older, "first", "red", "--keep", "every-node");
+      await setPassword(newer, "sealed by the newer");
+      await expectOnBoth({ code: "first", color: "red", password: "sealed by the newer" });
+      await deployVault(newer, "second", "green");
+      await setPassword(older, "sealed by the older");
+      await expectOnBoth({ code: "second", color: "green", password: "sealed by the older" });
+      await newer.ok(["rollback", "vault"]);
+      await expectOnBoth({ code: "first", color: "red", password: "sealed by the older" });
+      await older.ok(["rollback", "vault"]);
+      await expectOnBoth({ code: "second", color: "green", password: "sealed by the older" });
+    });
+
+    test("runs a store with a member on each node, whichever of them leads", async () => {
+      // Of two members both have to acknowledge each write.
+      await older.ok(["deploy", "consensus", "--instances", "2"]);
+      const counts: number[] = [];
+      const fences: number[] = [];
+      for (const leader of [older, newer]) {
+        await makeLeader(leader, 2);
+        for (const node of cluster.nodes) {
+          counts.push(await countUp(node));
+          fences.push(Number((await node.ok(["lock", "door", "--", "sh", "-c", "echo $CELL_FENCE"])).stdout));
+        }
+      }
+      expect(counts).toEqual([1, 2, 3, 4]);
+      for (const [index, fence] of fences.entries()) expect(fence).toBeGreaterThan(fences[index - 1] ?? 0);
+      for (const node of cluster.nodes) expect((await node.ok(["kv", "get", "count"])).stdout).toBe("4\n");
+    });
+
+    test("handles on each node, in their order, the events that the other one publishes", async () => {
+      const pairs = [[older, newer], [newer, older]] as const;
+      for (const [node, peer] of pairs) await node.deploy(`box-${node.name}`, mailbox(node.name, peer.name));
+      for (const [node, peer] of pairs) {
+        const knowsHandler = async () =>
+          (await node.ask<{ service: string }[]>("eventParties")).some(({ service }) => service === `box-${peer.name}`);
+        await until(knowsHandler, `${node.name} to know the handler on ${peer.name}`);
+        const numbers = [1, 2, 3];
+        for (const n of numbers) await node.call(`box-${node.name}`, "send", String(n));
+        let letters: object[] = [];
+        await until(
+          async () => (letters = await peer.call<object[]>(`box-${peer.name}`, "received")).length >= numbers.length,
+          () => `the letters of ${node.name}; ${peer.name} has ${JSON.stringify(letters)}`,
+        );
+        expect(letters).toEqual(numbers.map((n) => ({ from: node.name, n, at: new Date(n).toISOString() })));
+      }
+    });
+  },
+);
