@@ -1,0 +1,47 @@
+import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { dirname, join } from "node:path";
+import { lacks } from "../../../lib/base/testing/mod.ts";
+import { ClusterNode } from "../../harness/mod.ts";
+import { CLIENT_PROGRAMS, HELLO, PRINTED } from "./client_programs.ts";
+import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+
+setDefaultTimeout(BUILD_MS_MAX);
+
+// 5e40779 generates no clients.
+const why = whyNoReleasedBinary("fdf4ef19");
+
+describe.skipIf(why !== undefined)(`a client that fdf4ef19 has generated (${why ?? "built"})`, () => {
+  let node: ClusterNode;
+
+  beforeAll(async () => {
+    const command = [await releasedBinary("fdf4ef19")];
+    node = new ClusterNode("newer");
+    await node.up();
+    await node.deploy("hello", HELLO);
+    for (const { language, client } of CLIENT_PROGRAMS) {
+      await node.ok(["generate", "hello.ts", "--output", join(language, client)], { command });
+    }
+  });
+  afterAll(() => node?.[Symbol.asyncDispose]());
+
+  for (const { language, tools, client, file, source, command } of CLIENT_PROGRAMS) {
+    test.skipIf(lacks(...tools))(`in ${language} calls a service that this version runs`, async () => {
+      const cwd = dirname(node.write(join(language, file), source));
+      // Compilers find their toolchains and caches through the user's own environment.
+      const env = { ...process.env as Record<string, string>, CELL_HOME: node.home };
+      const { exit, stdout, stderr } = await node.cell(["-c", command], { command: ["sh"], cwd, env });
+      expect({ exit, stdout }, stderr).toEqual({ exit: 0, stdout: PRINTED });
+    });
+
+    test(`in ${language} passes \`cell generate --check\` while the service's types are the same`, async () => {
+      const check = (from: string) =>
+        node.cell(["generate", from, "--name", "hello", "--output", join(language, client), "--check"]);
+      for (const from of ["hello.ts", "hello"]) {
+        const { exit, stderr } = await check(from);
+        expect(exit, stderr).toBe(0);
+      }
+      const changed = await check(node.write("changed.ts", `${HELLO}export const more = (): string => "more";`));
+      expect(changed.exit, changed.stderr).toBe(1);
+    });
+  }
+});
