@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { dirname, join } from "node:path";
-import { lacks } from "../../../lib/base/testing/mod.ts";
+import { lacksTools } from "../../../lib/base/testing/mod.ts";
 import { ClusterNode } from "../../harness/mod.ts";
 import { CLIENT_PROGRAMS, HELLO, PRINTED } from "./client_programs.ts";
 import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
@@ -25,7 +25,7 @@ describe.skipIf(why !== undefined)(`a client that fdf4ef19 has generated (${why 
   afterAll(() => node?.[Symbol.asyncDispose]());
 
   for (const { language, tools, client, file, source, command } of CLIENT_PROGRAMS) {
-    test.skipIf(lacks(...tools))(`in ${language} calls a service that this version runs`, async () => {
+    test.skipIf(lacksTools(...tools))(`in ${language} calls a service that this version runs`, async () => {
       const cwd = dirname(node.write(join(language, file), source));
       // Compilers find their toolchains and caches through the user's own environment.
       const env = { ...process.env as Record<string, string>, CELL_HOME: node.home };
