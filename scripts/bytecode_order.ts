@@ -5,7 +5,7 @@
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { endHome, until } from "../test/harness/mod.ts";
+import { killHomeProcesses, until } from "../test/harness/mod.ts";
 import { BYTECODE_ORDER } from "./build.ts";
 
 /** The format's version, and the functions, modules and strings that were used. The other lines list a megabyte of unused code. */
@@ -66,6 +66,6 @@ try {
   writeFileSync(BYTECODE_ORDER, [...lines].filter((line) => KEPT_LINE.test(line)).join("\n") + "\n");
   console.error(`wrote ${BYTECODE_ORDER} from ${profiles.length} processes`);
 } finally {
-  await endHome(home);
+  await killHomeProcesses(home);
   rmSync(folder, { recursive: true, force: true });
 }

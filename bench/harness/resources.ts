@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { endHome, processesOf } from "../../test/harness/mod.ts";
+import { killHomeProcesses, processesOf } from "../../test/harness/mod.ts";
 import { Program } from "./program.ts";
 
 /** An agent may start a worker while its home is being emptied; after this many looks nobody is left to start any. */
@@ -38,7 +38,7 @@ export class Resources {
   /** Ends every program and agent and removes every directory. */
   async release(): Promise<void> {
     await Promise.all([...this.programs].map((program) => program.stop()));
-    await Promise.all([...this.homes].map(endHome));
+    await Promise.all([...this.homes].map(killHomeProcesses));
     this.removeDirectories();
   }
 

@@ -17,7 +17,7 @@ export const ROUND_TRIP_MS = [0, 0.4, 2, 50];
 const LIST_MS = 1 * SECOND;
 
 /** Where a caller is. */
-export interface Surroundings {
+export interface Environment {
   readonly servers: readonly SimulatedServer[];
   readonly timeline: Timeline;
   readonly chance: Random;
@@ -35,7 +35,7 @@ export interface Placed {
 export type Caller = () => Placed | undefined;
 
 /** Every strategy of the product, as a pool drives it: with subsets, pings, breakers and ejection. */
-export const OURS: ReadonlyMap<string, (around: Surroundings) => Caller> = new Map(
+export const OURS: ReadonlyMap<string, (around: Environment) => Caller> = new Map(
   Object.entries(STRATEGIES).map(([name, kind]) => [name, (around) => routedCaller(kind, around)]),
 );
 
@@ -52,7 +52,7 @@ class Connection extends TrackedInstance {
   }
 }
 
-function routedCaller(kind: StrategyKind, { servers, timeline, chance, zone }: Surroundings): Caller {
+function routedCaller(kind: StrategyKind, { servers, timeline, chance, zone }: Environment): Caller {
   const balancer = new Balancer<Connection>(kind, chance.next);
   const seed = chance.integer(0, 2 ** 31);
   let connections = new Map<string, Connection>();

@@ -1,5 +1,5 @@
 import { SECOND } from "../../lib/base/mod.ts";
-import type { Caller, Surroundings } from "./callers.ts";
+import type { Caller, Environment } from "./callers.ts";
 import type { SimulatedServer } from "./server.ts";
 
 /** The peak EWMA decays with this time, as in Finagle and Linkerd. */
@@ -20,7 +20,7 @@ type Choose = (entries: readonly Entry[]) => Entry;
  * The usual algorithms of proxies, written here from their descriptions. Each caller knows all servers, and none ejects
  * any: these are the algorithms alone.
  */
-export const REFERENCES: ReadonlyMap<string, (around: Surroundings) => Caller> = new Map([
+export const REFERENCES: ReadonlyMap<string, (around: Environment) => Caller> = new Map([
   ["reference: round robin", (around) => referenceCaller(around, inTurn(around))],
   ["reference: weighted", (around) => referenceCaller(around, byPower)],
   [
@@ -33,7 +33,7 @@ export const REFERENCES: ReadonlyMap<string, (around: Surroundings) => Caller> =
   ],
 ]);
 
-function referenceCaller({ servers, timeline, chance }: Surroundings, choose: Choose): Caller {
+function referenceCaller({ servers, timeline, chance }: Environment, choose: Choose): Caller {
   const entries = servers.map((server) => ({ server, inFlight: 0, peakMs: 0, sampledAtMs: 0, credit: chance.next() }));
   const isListed = ({ server }: Entry): boolean => server.mode !== "gone";
   return () => {
@@ -53,7 +53,7 @@ function referenceCaller({ servers, timeline, chance }: Surroundings, choose: Ch
   };
 }
 
-function inTurn({ chance, servers }: Surroundings): Choose {
+function inTurn({ chance, servers }: Environment): Choose {
   let turn = chance.integer(0, servers.length);
   return (entries) => entries[turn++ % entries.length]!;
 }
@@ -71,7 +71,7 @@ function byPower(entries: readonly Entry[]): Entry {
   return best;
 }
 
-function betterOfTwo({ chance }: Surroundings, cost: (entry: Entry) => number): Choose {
+function betterOfTwo({ chance }: Environment, cost: (entry: Entry) => number): Choose {
   return (entries) => {
     const index = chance.integer(0, entries.length - 1);
     const first = entries[index]!;
@@ -81,7 +81,7 @@ function betterOfTwo({ chance }: Surroundings, cost: (entry: Entry) => number): 
 }
 
 /** A server that has calls and has never answered is the last choice. */
-function peakCost({ peakMs, sampledAtMs, inFlight }: Entry, { timeline }: Surroundings): number {
+function peakCost({ peakMs, sampledAtMs, inFlight }: Entry, { timeline }: Environment): number {
   if (peakMs === 0) return inFlight * Number.MAX_SAFE_INTEGER;
   return peakMs * Math.exp((sampledAtMs - timeline.now) / DECAY_MS) * (inFlight + 1);
 }

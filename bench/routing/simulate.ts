@@ -1,6 +1,6 @@
 import { SECOND } from "../../lib/base/mod.ts";
 import { Random, Timeline } from "../../lib/base/sim/mod.ts";
-import { type Caller, ROUND_TRIP_MS, type Surroundings } from "./callers.ts";
+import { type Caller, type Environment, ROUND_TRIP_MS } from "./callers.ts";
 import type { Scenario } from "./scenarios.ts";
 import { ALLOCATED_CORES, type Job, SimulatedServer } from "./server.ts";
 
@@ -34,7 +34,7 @@ export interface Figures {
 /** Runs one scenario. With one seed, all kinds of callers meet the same calls and the same neighbours. */
 export function simulate(
   scenario: Scenario,
-  makeCaller: (around: Surroundings) => Caller,
+  makeCaller: (around: Environment) => Caller,
   { count, warmUpMs, measureMs, seed }: Size,
 ): Figures {
   const timeline = new Timeline();

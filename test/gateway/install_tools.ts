@@ -4,7 +4,7 @@
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { provide, providePython, run } from "../harness/provide_tool.ts";
+import { installPythonPackages, installTool, run } from "../harness/install_tool.ts";
 import { TOOLS_FOLDER } from "./clients/tools_folder.ts";
 
 const DEBIAN_PACKAGES = ["prometheus", "haproxy", "nginx", "bind9-dnsutils"];
@@ -38,7 +38,7 @@ async function buildGo(folder: string): Promise<void> {
 
 const goFiles = [...new Bun.Glob("**/*").scanSync({ cwd: GO_MODULE, absolute: true })].sort();
 await Promise.all([
-  provide(join(TOOLS_FOLDER, "debian"), "apt-get", DEBIAN_PACKAGES, unpackDebian),
-  providePython(join(TOOLS_FOLDER, "python"), REQUIREMENTS),
-  provide(join(TOOLS_FOLDER, "go"), "go", goFiles.map((path) => readFileSync(path, "utf8")), buildGo),
+  installTool(join(TOOLS_FOLDER, "debian"), "apt-get", DEBIAN_PACKAGES, unpackDebian),
+  installPythonPackages(join(TOOLS_FOLDER, "python"), REQUIREMENTS),
+  installTool(join(TOOLS_FOLDER, "go"), "go", goFiles.map((path) => readFileSync(path, "utf8")), buildGo),
 ]);

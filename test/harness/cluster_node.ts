@@ -10,10 +10,10 @@ import {
 } from "../../lib/service/agent_api/mod.ts";
 import { createClient } from "../../lib/rpc/mod.ts";
 import { COMMAND, CommandMachine } from "./command_machine.ts";
-import { processesOf } from "./end_home.ts";
-import type { LanHost } from "./lan.ts";
+import { processesOf } from "./kill_home_processes.ts";
+import type { LanHost } from "./emulated_lan.ts";
 import type { CommandOptions } from "./machine.ts";
-import type { Running } from "./running.ts";
+import type { Running } from "./running_process.ts";
 import type { Finished } from "./run_to_end.ts";
 import { until } from "./until.ts";
 
@@ -117,7 +117,7 @@ export class ClusterNode extends CommandMachine {
   }
 
   /**
-   * What the agent says, asked from this process: a command for each look would take the processor from what a test waits
+   * What the agent says, asked from this process: a command for each poll would take the processor from what a test waits
    * for. Where no agent answers, a command asks, which waits for one that starts.
    */
   async ask<T>(method: string, ...args: string[]): Promise<T> {

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { BINARY, type CommandOptions, Machine } from "./machine.ts";
 import { type Finished, runToEnd } from "./run_to_end.ts";
-import type { Running } from "./running.ts";
+import type { Running } from "./running_process.ts";
 
 const ROOT = join(import.meta.dir, "../..");
 

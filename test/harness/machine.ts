@@ -1,8 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { endHome } from "./end_home.ts";
-import { Running } from "./running.ts";
+import { killHomeProcesses } from "./kill_home_processes.ts";
+import { Running } from "./running_process.ts";
 import { type Finished, runToEnd } from "./run_to_end.ts";
 
 /** The binary under test: dist/cell, or what CELL_BINARY names. */
@@ -80,7 +80,7 @@ export class Machine implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#running.map((running) => running.kill()));
-    await endHome(this.home);
+    await killHomeProcesses(this.home);
     rmSync(this.folder, { recursive: true, force: true });
   }
 }

@@ -5,9 +5,9 @@
 export { TestCluster } from "./cluster.ts";
 export { ClusterNode, type ClusterNodeOptions } from "./cluster_node.ts";
 export { COMMAND, CommandMachine } from "./command_machine.ts";
-export { endHome, processesOf } from "./end_home.ts";
+export { killHomeProcesses, processesOf } from "./kill_home_processes.ts";
 export { BINARY, type CommandOptions, Machine } from "./machine.ts";
-export { Lan, type LanHost, whyNoLan, whyNoRouter } from "./lan.ts";
-export { Running } from "./running.ts";
+export { Lan, type LanHost, whyNoLan, whyNoRouter } from "./emulated_lan.ts";
+export { Running } from "./running_process.ts";
 export { type Finished } from "./run_to_end.ts";
 export { until } from "./until.ts";

@@ -1,4 +1,4 @@
-import { Running, type RunningOptions } from "./running.ts";
+import { Running, type RunningOptions } from "./running_process.ts";
 
 /** How a finished command ended. */
 export interface Finished {

@@ -1,5 +1,5 @@
 /**
- * The pause between two looks at a condition. It grows to a share of the time waited: a look may start a process, and looks
+ * The pause between two polls of a condition. It grows to a share of the time waited: a poll may start a process, and polls
  * without a pause take the processor from what is waited for.
  */
 const PAUSE_MS_MIN = 10;

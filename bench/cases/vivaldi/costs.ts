@@ -91,14 +91,14 @@ function ranker(places: readonly Coordinate[], count: number): () => number {
     { node: `node-${node}`, nodeId: nodeId(node), isSelf: node === 0, coordinate, measuredMs: null }
   ));
   const self = { id: nodeId(0), isSelf: true } as Member;
-  const atlas = new CoordinateSnapshot([self], { ...NO_COORDINATES, nodes });
+  const snapshot = new CoordinateSnapshot([self], { ...NO_COORDINATES, nodes });
   const instances = Array.from(
     { length: INSTANCES },
     (_, index) => ({ nodeId: nodeId(Math.floor(index * NODES / INSTANCES)) } as CatalogInstance),
   );
   return () => {
     const beganAt = performance.now();
-    atlas.nearest(instances, self, count);
+    snapshot.nearest(instances, self, count);
     return performance.now() - beganAt;
   };
 }

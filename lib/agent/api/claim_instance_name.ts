@@ -21,6 +21,6 @@ export async function claimInstanceName(
     throw new CellError("FAILED_PRECONDITION", `taking the name ${formatInstanceId(id)}: the caller is not its worker`);
   }
   supervisor.apply(core.onWorkerKnown(id, launcherPid!, pid, supervisor.now()));
-  await started.lendName({ release, species });
+  await started.claimNameFor({ release, species });
   return pid;
 }

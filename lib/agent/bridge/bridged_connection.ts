@@ -28,12 +28,12 @@ export class BridgedConnection {
   readonly #calls = new Set<number>();
   #isDraining = false;
   #doubt: ReturnType<typeof setTimeout> | undefined;
-  readonly #lineWatch: DeadPeerDetector | undefined;
+  readonly #deadPeerDetector: DeadPeerDetector | undefined;
   /** When the first ping came since the client's last frame. */
   #pingedAtMs: number | undefined;
 
   constructor(private readonly client: Link, private readonly instance: Link) {
-    this.#lineWatch = instance.readTcpState && new DeadPeerDetector(this, instance);
+    this.#deadPeerDetector = instance.readTcpState && new DeadPeerDetector(this, instance);
     const { promise, resolve } = Promise.withResolvers<void>();
     this.closed = promise;
     const { messageBytesMax } = DEFAULT_LIMITS;
@@ -120,7 +120,7 @@ export class BridgedConnection {
       }
       if (this.#newestCallId === 0 || isNewerCall(frame.callId, this.#newestCallId)) this.#newestCallId = frame.callId;
       this.#calls.add(frame.callId);
-      this.#lineWatch?.onCall();
+      this.#deadPeerDetector?.onCall();
     }
     this.#pingedAtMs = undefined;
     copy(frame, this.client, this.instance);
@@ -133,7 +133,7 @@ export class BridgedConnection {
       this.#doubt = undefined;
     }
     if (frame.kind === Kind.pong && frame.low === OWN_PING.low && frame.high === OWN_PING.high) return;
-    if (frame.kind === Kind.ping && this.#lineWatch !== undefined) this.#standIn(frame);
+    if (frame.kind === Kind.ping && this.#deadPeerDetector !== undefined) this.#standIn(frame);
     if (frame.kind === Kind.goaway) this.#hasSentGoaway = true;
     copy(frame, this.instance, this.client);
     if (LAST_KINDS.has(frame.kind)) this.#onCallEnded(frame.callId);
@@ -160,7 +160,7 @@ export class BridgedConnection {
   /** The goaway tells the client why, and which of its requests never left this machine. */
   #onInstanceGone(error: CellError | undefined): void {
     clearTimeout(this.#doubt);
-    this.#lineWatch?.stop();
+    this.#deadPeerDetector?.stop();
     this.#goaway("draining", `the connection to its node was lost${error === undefined ? "" : `: ${error.message}`}`);
     this.client.close();
   }

@@ -111,7 +111,7 @@ export class ProcessManager {
   }
 
   /** The instance, if `pid` is its sandboxed worker. From now on `pidOf` gives that pid. */
-  identifyWorker(id: InstanceId, pid: number): Pick<WorkerProcesses, "lendName"> | undefined {
+  identifyWorker(id: InstanceId, pid: number): Pick<WorkerProcesses, "claimNameFor"> | undefined {
     const started = this.#workerOf(id);
     if (started?.isConfined !== true || !started.meet(pid)) return undefined;
     // The launcher may have forked before it got the value.

@@ -106,7 +106,7 @@ export class WorkerProcesses {
   }
 
   /** Makes the worker's lock that of the instance. Throws ALREADY_EXISTS like `claimInstance`. */
-  async lendName(origin: InstanceOrigin): Promise<void> {
+  async claimNameFor(origin: InstanceOrigin): Promise<void> {
     await publishName(this.id.service, this.id.number, origin, this.pid, this.plan!.ownFolder);
   }
 

@@ -4,7 +4,7 @@ interface Closable {
 }
 
 /** A link that has been released at least once. */
-interface Lingering {
+interface UnreferencedLink {
   readonly lingerMs: number;
   /** Undefined while the link is held. */
   releasedAtMs: number | undefined;
@@ -18,7 +18,7 @@ interface Lingering {
  * A lone caller holds and releases its link for every call. So a timer runs on meanwhile, and looks at the link when it fires.
  */
 class UnrefLinger {
-  private readonly links = new Map<Closable, Lingering>();
+  private readonly links = new Map<Closable, UnreferencedLink>();
   private listenerCount = 0;
 
   hold(link: Closable): void {
@@ -48,12 +48,12 @@ class UnrefLinger {
     for (const [link, entry] of this.links) this.checkAfter(entry.lingerMs, link, entry);
   }
 
-  private checkAfter(waitMs: number, link: Closable, entry: Lingering): void {
+  private checkAfter(waitMs: number, link: Closable, entry: UnreferencedLink): void {
     clearTimeout(entry.timer);
     entry.timer = setTimeout(() => this.check(link, entry), waitMs).unref();
   }
 
-  private check(link: Closable, entry: Lingering): void {
+  private check(link: Closable, entry: UnreferencedLink): void {
     entry.timer = undefined;
     if (entry.releasedAtMs === undefined || this.listenerCount > 0) return;
     const leftMs = entry.releasedAtMs + entry.lingerMs - performance.now();

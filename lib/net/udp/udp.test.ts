@@ -9,7 +9,7 @@ const HOST = "127.0.0.1";
 
 async function open(kind: UdpKind, options: Partial<DatagramOptions> = {}) {
   const heard: { text: string; port: number; host: string }[] = [];
-  const bell = new Notifier();
+  const notifier = new Notifier();
   const socket = await openDatagramSocket({
     host: HOST,
     port: 0,
@@ -17,7 +17,7 @@ async function open(kind: UdpKind, options: Partial<DatagramOptions> = {}) {
     floodMin: Infinity,
     onDatagram(datagram, port, host) {
       heard.push({ text: Buffer.from(datagram).toString(), port, host });
-      bell.notify();
+      notifier.notify();
     },
     ...options,
   });
@@ -26,7 +26,7 @@ async function open(kind: UdpKind, options: Partial<DatagramOptions> = {}) {
     heard,
     say: (text: string, port: number, host = HOST) => socket.send(Buffer.from(text), port, host),
     async texts(count: number): Promise<string[]> {
-      while (heard.length < count) await bell.after(bell.count);
+      while (heard.length < count) await notifier.after(notifier.count);
       return heard.map(({ text }) => text);
     },
     [Symbol.dispose]: () => socket.close(),

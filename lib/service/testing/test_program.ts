@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { compiledProgram } from "../../../test/harness/compiled_program.ts";
-import { Running } from "../../../test/harness/running.ts";
+import { Running } from "../../../test/harness/running_process.ts";
 import type { TestHome } from "./test_home.ts";
 
 const FLAGS = ["--compile", "--bytecode", "--minify", "--format=esm", "--splitting"];

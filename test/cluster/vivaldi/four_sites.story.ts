@@ -16,11 +16,11 @@ const why = whyNoWan();
 async function untilSettled(home: ClusterNode): Promise<void> {
   let ratios: number[] = [];
   await until(async () => {
-    const atlas = new CoordinateSnapshot(await home.members(), await home.ask<Coordinates>("coordinates"));
-    if (atlas.placed.length < SITES.length) return false;
-    const members = SITES.map((site) => atlas.member(site));
+    const snapshot = new CoordinateSnapshot(await home.members(), await home.ask<Coordinates>("coordinates"));
+    if (snapshot.placed.length < SITES.length) return false;
+    const members = SITES.map((site) => snapshot.member(site));
     ratios = members.flatMap((from, a) =>
-      members.slice(0, a).map((to, b) => atlas.estimate(from, to).rttMs / RTTS_MS[a]![b]!)
+      members.slice(0, a).map((to, b) => snapshot.estimate(from, to).rttMs / RTTS_MS[a]![b]!)
     );
     return ratios.every((ratio) => ratio > 0.8 && ratio < 1.5);
   }, () => `the estimates to fit the matrix; their ratios to it are ${ratios}`);

@@ -3,7 +3,7 @@ import { expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { lacksTools } from "../../../lib/base/testing/mod.ts";
-import { run } from "../../harness/provide_tool.ts";
+import { run } from "../../harness/install_tool.ts";
 import { sampleFolder } from "./models/sample_folder.ts";
 
 const SLOW_MS = 120_000;

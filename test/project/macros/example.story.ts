@@ -3,7 +3,7 @@ import { cpSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { lacksTools } from "../../../lib/base/testing/mod.ts";
 import { Machine } from "../../harness/mod.ts";
-import { run } from "../../harness/provide_tool.ts";
+import { run } from "../../harness/install_tool.ts";
 import { PYTHON } from "./install_tools.ts";
 
 const EXAMPLE = join(import.meta.dir, "../../../examples/macros");

@@ -1,6 +1,6 @@
 /** Installs Pydantic, mypy and a validator of JSON Schema for the stories of macros. */
 import { join } from "node:path";
-import { providePython } from "../../harness/provide_tool.ts";
+import { installPythonPackages } from "../../harness/install_tool.ts";
 
 const FOLDER = join(import.meta.dir, "../../../node_modules/.cache/cell-macros");
 
@@ -10,4 +10,4 @@ export const PYTHON: string = join(FOLDER, "bin/python");
 /** Lets mypy read Pydantic only once. */
 export const MYPY_CACHE: string = join(FOLDER, "mypy-cache");
 
-if (import.meta.main) await providePython(FOLDER, join(import.meta.dir, "models/requirements.txt"));
+if (import.meta.main) await installPythonPackages(FOLDER, join(import.meta.dir, "models/requirements.txt"));

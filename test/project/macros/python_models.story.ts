@@ -5,7 +5,7 @@ import { seededRandom } from "../../../lib/base/mod.ts";
 import { lacksTools } from "../../../lib/base/testing/mod.ts";
 import { fromJson, parseJson, toJson } from "../../../lib/schema/json/mod.ts";
 import { type MacroInput, randomValue } from "../../../lib/schema/mod.ts";
-import { run } from "../../harness/provide_tool.ts";
+import { run } from "../../harness/install_tool.ts";
 import { MYPY_CACHE, PYTHON } from "./install_tools.ts";
 import { PATTERNS, samplesFor } from "./models/samples.ts";
 import { sampleFolder } from "./models/sample_folder.ts";

@@ -3,7 +3,7 @@ import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
 import { countUp, untilVoting } from "./store_members.ts";
 import { AFTER_STOP, IN_PLACE, install, untilHealthy } from "./upgrade.ts";
-import { deployVault, setPassword, viewOn } from "./vault.ts";
+import { deployVault, setPassword, viewOn } from "./secret_service_fixture.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);
 

@@ -17,7 +17,7 @@ export interface LimitFacts {
 }
 
 const UNIT = "run the agent in a systemd unit with `Delegate=yes` (docs/operations.md)";
-const OBSTACLES: { readonly [obstacle in DelegationProblem]: readonly [found: string, advice: string] } = {
+const DIAGNOSES: { readonly [problem in DelegationProblem]: readonly [found: string, advice: string] } = {
   absent: ["no cgroup v2", 'boot with `systemd.unified_cgroup_hierarchy=1` (OpenRC: `rc_cgroup_mode="unified"`)'],
   "read-only": ["the agent cannot write its control group", `${UNIT}; give a container a writable cgroup`],
   shared: ["the agent shares its control group with other programs", UNIT],
@@ -55,7 +55,7 @@ function causeOf(
   missing: readonly string[],
 ): readonly [string, string] {
   if (!hasAgent && problem !== "absent") return ["an agent started from here gets no full control group", UNIT];
-  if (problem !== undefined) return OBSTACLES[problem];
+  if (problem !== undefined) return DIAGNOSES[problem];
   const cure = "a user's unit gets a controller only if `user@.service` has `Delegate=memory cpu pids`";
   return [`the agent's control group lacks ${missing.join(" and ")}`, cure];
 }

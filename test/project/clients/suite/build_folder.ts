@@ -2,7 +2,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { answerWithin, MINUTE } from "../../../../lib/base/mod.ts";
 import { modelOf } from "../../../../lib/project/codegen/mod.ts";
-import { Running } from "../../../harness/running.ts";
+import { Running } from "../../../harness/running_process.ts";
 import { type BuildFolder, CLIENTS } from "./driver.ts";
 import { ROOT, type Services } from "./services.ts";
 
@@ -46,9 +46,7 @@ export function buildFolderFor(
       const exit = await answerWithin(running.exited(), RUN_MS_MAX);
       if (exit === 0) return running.stdout;
       await running.kill();
-      const outcome = exit === undefined
-        ? `did not end within ${RUN_MS_MAX} ms`
-        : `exited with ${exit}`;
+      const outcome = exit === undefined ? `did not end within ${RUN_MS_MAX} ms` : `exited with ${exit}`;
       throw new Error(
         `${command.join(" ")} ${outcome}\n${running.stdout}${running.stderr}`,
       );

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseSchema, type Schema } from "../../../../lib/schema/mod.ts";
-import { endHome, Machine, TestCluster, until } from "../../../harness/mod.ts";
+import { killHomeProcesses, Machine, TestCluster, until } from "../../../harness/mod.ts";
 import { NAMES_SCHEMA } from "../services/names.ts";
 import { VECTORS_SCHEMA } from "../services/vectors.ts";
 import type { ClientName } from "./driver.ts";
@@ -109,8 +109,7 @@ export class Services implements AsyncDisposable {
   async #startPair(): Promise<string> {
     // With the patient timings of "wan", no node is taken for dead while compilers keep the machine busy.
     const options = { network: ['preset = "wan"'] };
-    const pair =
-      await (this.#pair = TestCluster.start({ here: options, there: options }));
+    const pair = await (this.#pair = TestCluster.start({ here: options, there: options }));
     await pair.node("there").deploy("suite", readFileSync(FILES.suite, "utf8"));
     const here = pair.node("here");
     await until(
@@ -123,7 +122,7 @@ export class Services implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     // A cluster that failed to start has removed itself.
     await this.#pair?.then((pair) => pair[Symbol.asyncDispose](), () => {});
-    await endHome(this.longHome);
+    await killHomeProcesses(this.longHome);
     await this.machine[Symbol.asyncDispose]();
   }
 }

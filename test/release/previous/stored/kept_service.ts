@@ -1,5 +1,5 @@
 import { expect } from "bun:test";
-import { deployVault, setPassword, viewOn } from "../vault.ts";
+import { deployVault, setPassword, viewOn } from "../secret_service_fixture.ts";
 import type { StoredThing } from "./stored_thing.ts";
 
 const PASSWORD = "sesame = ö";

@@ -6,15 +6,15 @@ import { until } from "./until.ts";
  * Ends every process that belongs to a $CELL_HOME: agents and their workers are nobody's children, so they are found by
  * the home that they were started with. The kernel shows that in /proc; elsewhere by the locks that name their pids.
  */
-export async function endHome(home: string): Promise<void> {
+export async function killHomeProcesses(home: string): Promise<void> {
   // An agent that is killed starts nothing more. A worker that was just started may not be in the list yet, and a program that
   // takes the place of another has no environment for a moment: once is not enough.
-  let emptyLooks = 0;
+  let emptyPolls = 0;
   await until(() => {
     const pids = processesOf(home);
     for (const pid of pids) kill(pid);
-    emptyLooks = pids.length === 0 ? emptyLooks + 1 : 0;
-    return emptyLooks === 2;
+    emptyPolls = pids.length === 0 ? emptyPolls + 1 : 0;
+    return emptyPolls === 2;
   }, `the processes of ${home} to end`);
 }
 

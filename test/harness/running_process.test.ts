@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Running } from "./running.ts";
+import { Running } from "./running_process.ts";
 
 test("what processes print is there although the runner waits for promises as it comes", async () => {
   const folder = mkdtempSync(join(tmpdir(), "cell-running-"));

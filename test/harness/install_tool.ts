@@ -11,7 +11,7 @@ export async function run(command: string[], cwd: string): Promise<string> {
 }
 
 /** Makes a tool in a folder, unless it was made from the same `inputs`. Without `program` it is left out. */
-export async function provide(
+export async function installTool(
   path: string,
   program: string,
   inputs: string[],
@@ -36,8 +36,8 @@ export async function provide(
 }
 
 /** Makes a Python environment with the packages that a file of requirements names. */
-export function providePython(path: string, requirements: string): Promise<void> {
-  return provide(path, "python3", [readFileSync(requirements, "utf8")], async (folder) => {
+export function installPythonPackages(path: string, requirements: string): Promise<void> {
+  return installTool(path, "python3", [readFileSync(requirements, "utf8")], async (folder) => {
     await run(["python3", "-m", "venv", folder], folder);
     await run([join(folder, "bin/python"), "-m", "pip", "install", "--quiet", "--requirement", requirements], folder);
   });
