@@ -40,16 +40,14 @@
  * with its process. No call to a service passes through this module, except those that are relayed.
  */
 export {
-  type ArtifactHost,
   type ArtifactPeer,
   type Condition,
   type EventAsker,
   type EventListener,
-  type FleetListener,
   type LocalNode,
   SEALED_FILE_BYTES_MAX,
 } from "./peer_api/mod.ts";
 export { Cluster } from "./lifecycle/mod.ts";
 export { ClusterService } from "./agent_methods/mod.ts";
-export type { EventTransport, FleetTransport } from "./network/mod.ts";
+export type { EventTransport } from "./network/mod.ts";
 export { AuthorityService } from "./authorities/mod.ts";

@@ -13,7 +13,7 @@
  * `cell test` has the runtime's test runner preload the same module "cell" that `cell new` writes for Node. `schema_source.ts`
  * gets the schema of whatever a user names: a file, a schema document or a running service.
  *
- * This file exports only what new, check and test need, and `schemaOf`. Import `package/`, `macros/` and `codegen/` through their
+ * This file exports only what the commands new, check and test need, and `schemaOf`. Import `package/`, `macros/` and `codegen/` through their
  * own `mod.ts`, so that a worker, which opens a package, does not load the rest.
  *
  * **Invariants.** New, check and test never overwrite what a user wrote; `macros/` states its own rule. A file whose
@@ -21,6 +21,6 @@
  */
 export { checkFiles, type CheckReport, type Problem } from "./check/mod.ts";
 export { createService } from "./create_service.ts";
-export { projectFolder, recordServices, setUpEditorTypes } from "./workspace/mod.ts";
+export { recordServices } from "./workspace/mod.ts";
 export { isFile, schemaOf, type SchemaSource } from "./schema_source.ts";
 export { testCommand } from "./test_command.ts";

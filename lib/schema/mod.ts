@@ -22,17 +22,8 @@
  * This file exports nothing of the last two: import them through their own `mod.ts`.
  */
 export { type Change, compareMethods, compareSchemas } from "./compatibility/mod.ts";
-export { type Codec, compileCheck, compileCodec, compileMethod, type MethodCodec, unknownCodec } from "./codec/mod.ts";
-export {
-  type Alternative,
-  type Decision,
-  nilMeaning,
-  Row,
-  rowOfPart,
-  type Test,
-  type UnionPlan,
-  unionPlan,
-} from "./unions/mod.ts";
+export { type Codec, compileCodec, compileMethod, type MethodCodec, unknownCodec } from "./codec/mod.ts";
+export { type Decision, nilMeaning, Row, type Test, type UnionPlan, unionPlan } from "./unions/mod.ts";
 export {
   canonicalMethod,
   finishSchema,
@@ -46,7 +37,6 @@ export * from "./events/mod.ts";
 export {
   type Annotations,
   type Definitions,
-  type ItemBounds,
   type MacroAnswer,
   type MacroInput,
   type Method,
