@@ -1,12 +1,7 @@
 import { expect, test } from "bun:test";
 import { until } from "../harness/mod.ts";
 import { factsOf } from "../agent/harness/mod.ts";
-import {
-  sharedMappingsOf,
-  ShmMachine,
-  TRANSPORTS,
-  untilIdle,
-} from "./harness/mod.ts";
+import { sharedMappingsOf, ShmMachine, TRANSPORTS, untilIdle } from "./harness/mod.ts";
 import type { LoadReport } from "./processes/call_load.ts";
 
 /** A peer that is stopped (SIGSTOP, a debugger, a suspended container) is not dead: it goes on where it was. */
@@ -19,15 +14,10 @@ test.each(TRANSPORTS)(
     const target = await machine.run("target", "target");
     const frozen = await machine.run("caller", "frozen");
     await machine.run("caller", "witness");
-    const [control, witness] = [
-      await machine.control("frozen"),
-      await machine.control("witness"),
-    ];
+    const [control, witness] = [await machine.control("frozen"), await machine.control("witness")];
     await witness.call("open", ["target", 2]);
     await control.call("beginLoad", [["target"]]);
-    const answered = async () =>
-      (await control.call("report", []) as LoadReport)
-        .answered["safe target"] ?? 0;
+    const answered = async () => (await control.call("report", []) as LoadReport).answered["safe target"] ?? 0;
     for (let round = 0; round < 5; round++) {
       const goal = await answered() + 10;
       await until(async () => await answered() >= goal, "the load to go on");
@@ -52,20 +42,13 @@ test.each(TRANSPORTS)(
     expect(await control.call("callEach", [50])).toBe(50);
     for (let round = 0; round < 3; round++) {
       target.signal("SIGSTOP");
-      await until(
-        () => factsOf(target.pid)?.state === "T",
-        "the server to stop",
-      );
+      await until(() => factsOf(target.pid)?.state === "T", "the server to stop");
       // Small calls by the hundred, and more bytes than any ring or socket takes.
       const [small, large] = await Promise.all([
         control.call("tryCalls", [600, TIMEOUT_MS]) as Promise<string[]>,
-        control.call("tryEchoes", [4, 4 * 2 ** 20, TIMEOUT_MS]) as Promise<
-          string[]
-        >,
+        control.call("tryEchoes", [4, 4 * 2 ** 20, TIMEOUT_MS]) as Promise<string[]>,
       ]);
-      expect(new Set([...small, ...large])).toEqual(
-        new Set(["DEADLINE_EXCEEDED"]),
-      );
+      expect(new Set([...small, ...large])).toEqual(new Set(["DEADLINE_EXCEEDED"]));
       await untilIdle(caller.pid);
       target.signal("SIGCONT");
       expect(await control.call("callEach", [50])).toBe(50);

@@ -5,18 +5,8 @@ import { join } from "node:path";
 import { inSoak } from "../../../lib/base/testing/mod.ts";
 import { dialUnix } from "../../../lib/net/mod.ts";
 import { createClient } from "../../../lib/rpc/mod.ts";
-import {
-  type ClusterNode,
-  CommandMachine,
-  TestCluster,
-  until,
-} from "../../harness/mod.ts";
-import {
-  failuresDuring,
-  PATIENT,
-  untilKept,
-  untilNodeSpecsKnown,
-} from "./hello_fixture.ts";
+import { type ClusterNode, CommandMachine, TestCluster, until } from "../../harness/mod.ts";
+import { failuresDuring, PATIENT, untilKept, untilNodeSpecsKnown } from "./hello_fixture.ts";
 
 /** Each instance notes its start in one file for all nodes, and which of the earlier ones live at that moment. */
 const sourceOf = (version: number) =>
@@ -61,12 +51,9 @@ beforeAll(async () => {
 afterAll(() => cluster?.[Symbol.asyncDispose]());
 
 const starts = (): Start[] =>
-  readFileSync(startsFile, "utf8").split("\n").filter(Boolean).map((line) =>
-    JSON.parse(line)
-  );
+  readFileSync(startsFile, "utf8").split("\n").filter(Boolean).map((line) => JSON.parse(line));
 const last = (): Start => starts().at(-1)!;
-const holder = (): ClusterNode =>
-  cluster.nodes.find(({ home }) => home === last().home)!;
+const holder = (): ClusterNode => cluster.nodes.find(({ home }) => home === last().home)!;
 
 /** Waits for an instance on another node than `before`'s; it has a greater fence, and no instance has met an earlier one. */
 async function expectTakeover(before: Start): Promise<void> {
@@ -76,72 +63,44 @@ async function expectTakeover(before: Start): Promise<void> {
 }
 
 test("without a store exactly-one is refused, with the command that makes one", async () => {
-  const refused = await ann.cell([
-    "deploy",
-    "hello.ts",
-    "--keep",
-    "exactly-one",
-  ]);
-  expect(refused).toMatchObject({
-    exit: 1,
-    stderr: expect.stringContaining("cell deploy consensus"),
-  });
+  const refused = await ann.cell(["deploy", "hello.ts", "--keep", "exactly-one"]);
+  expect(refused).toMatchObject({ exit: 1, stderr: expect.stringContaining("cell deploy consensus") });
   expect(await ann.ask("kept", "hello")).toBeNull();
 });
 
 test("one instance runs, with the fence of the key in the store", async () => {
   await ann.ok(["deploy", "consensus", "--instances", "3"]);
-  await ann.ok([
-    "deploy",
-    "hello.ts",
-    "--keep",
-    "exactly-one",
-    "--env",
-    `STARTS=${startsFile}`,
-  ]);
+  await ann.ok(["deploy", "hello.ts", "--keep", "exactly-one", "--env", `STARTS=${startsFile}`]);
   const key = await ann.json<{ value: string; create_revision: number }>([
     "kv",
     "get",
     "cell/exactly-one/hello",
     "--json",
   ]);
-  expect(key).toMatchObject({
-    value: holder().name,
-    create_revision: last().fence,
-  });
+  expect(key).toMatchObject({ value: holder().name, create_revision: last().fence });
   expect(await holder().call<number>("hello", "greet")).toBe(1);
 });
 
 test("the store counts the agent's calls under its name, not as those of a shell", async () => {
   await using machine = new CommandMachine();
   machine.write("one.ts", "export const greet = (): number => 1;");
-  const deployed = await machine.bash(
-    "cell up && cell deploy consensus && cell deploy one.ts --keep exactly-one",
-  );
+  const deployed = await machine.bash("cell up && cell deploy consensus && cell deploy one.ts --keep exactly-one");
   expect(deployed).toMatchObject({ exit: 0 });
-  const member = createClient(
-    await dialUnix(join(machine.home, "run/consensus@1.sock")),
-  );
+  const member = createClient(await dialUnix(join(machine.home, "run/consensus@1.sock")));
   const { totals } = await member.stats("totals").finally(() => member.close());
   expect(totals?.callers.map(({ service }) => service)).toContain("nucleus");
 });
 
 test("a number of instances does not end the promise", async () => {
   const refused = await ann.cell(["deploy", "hello.ts", "--instances", "3"]);
-  expect(refused).toMatchObject({
-    exit: 1,
-    stderr: expect.stringContaining("--keep 3 gives the promise up"),
-  });
+  expect(refused).toMatchObject({ exit: 1, stderr: expect.stringContaining("--keep 3 gives the promise up") });
   await ann.ok(["deploy", "hello.ts", "--instances", "1"]);
   expect(await ann.ask("kept", "hello")).toMatchObject({ keep: "exactly-one" });
 });
 
 test("a new release and a move end the old instance first, and callers wait for the new one", async () => {
   const first = holder();
-  const [to, caller] = cluster.nodes.filter((node) => node !== first) as [
-    ClusterNode,
-    ClusterNode,
-  ];
+  const [to, caller] = cluster.nodes.filter((node) => node !== first) as [ClusterNode, ClusterNode];
   const failures = await failuresDuring(caller, async () => {
     await ann.ok(["deploy", "v2.ts", "--name", "hello"]);
     expect(await first.call<number>("hello", "greet")).toBe(2);
@@ -155,8 +114,7 @@ test("a new release and a move end the old instance first, and callers wait for 
 
 test("an agent that executes its binary anew goes on with the lease", async () => {
   const [before, node] = [last(), holder()];
-  const permit = () =>
-    readFileSync(join(node.home, "run", "hello.permit")).toHex();
+  const permit = () => readFileSync(join(node.home, "run", "hello.permit")).toHex();
   await node.ok(["restart", "nucleus"]);
   const inherited = permit();
   await until(() => permit() !== inherited, "a renewal");
@@ -164,23 +122,19 @@ test("an agent that executes its binary anew goes on with the lease", async () =
   expect(last()).toMatchObject({ home: before.home, fence: before.fence });
 });
 
-inSoak(
-  "a node that goes down gives its lease back, and gets the instance again when it returns",
-  async () => {
-    const [before, node] = [last(), holder()];
-    const other = cluster.nodes.find((one) => one !== node)!;
-    await node.ok(["down"]);
-    expect((await other.cell(["kv", "get", "cell/exactly-one/hello"])).stdout)
-      .not.toContain(node.name);
-    await expectTakeover(before);
-    const replacement = last();
-    await node.up();
-    await cluster.untilAgreed();
-    await expectTakeover(replacement);
-    expect(holder()).toBe(node);
-    await untilKept(node, ({ up }) => up === 1, "the instance");
-  },
-);
+inSoak("a node that goes down gives its lease back, and gets the instance again when it returns", async () => {
+  const [before, node] = [last(), holder()];
+  const other = cluster.nodes.find((one) => one !== node)!;
+  await node.ok(["down"]);
+  expect((await other.cell(["kv", "get", "cell/exactly-one/hello"])).stdout).not.toContain(node.name);
+  await expectTakeover(before);
+  const replacement = last();
+  await node.up();
+  await cluster.untilAgreed();
+  await expectTakeover(replacement);
+  expect(holder()).toBe(node);
+  await untilKept(node, ({ up }) => up === 1, "the instance");
+});
 
 test("the kernel ends a stopped worker whose agent is dead, before another node takes over", async () => {
   const [before, node] = [last(), holder()];
@@ -194,42 +148,21 @@ test("the kernel ends a stopped worker whose agent is dead, before another node 
 test("without a majority the instance ends, nothing takes over, and health --all says so", async () => {
   const [before, node] = [last(), holder()];
   await untilKept(node, ({ up }) => up === 1, "the instance");
-  await cluster.nodes.find((other) =>
-    other !== node && other.pids().length > 0
-  )!.kill();
+  await cluster.nodes.find((other) => other !== node && other.pids().length > 0)!.kill();
   await until(() => !existsSync(`/proc/${before.pid}`), "the instance to end");
-  const kept = await untilKept(
-    node,
-    ({ problems }) => problems.join().includes("no majority"),
-    "the missing majority",
-  );
+  const kept = await untilKept(node, ({ problems }) => problems.join().includes("no majority"), "the missing majority");
   expect(kept.up).toBe(0);
   const health = await node.cell(["health", "--all"]);
-  expect(health).toMatchObject({
-    exit: 1,
-    stdout: expect.stringMatching(/hello.*no majority of the Raft store/),
-  });
+  expect(health).toMatchObject({ exit: 1, stdout: expect.stringMatching(/hello.*no majority of the Raft store/) });
   expect(last()).toEqual(before);
 });
 
 test("a node without a member of the store gets a lease, too", async () => {
-  await using pair = await TestCluster.start({
-    dan: { network: PATIENT },
-    eve: { network: PATIENT },
-  });
+  await using pair = await TestCluster.start({ dan: { network: PATIENT }, eve: { network: PATIENT } });
   const dan = pair.node("dan");
   await untilNodeSpecsKnown(pair.nodes);
   await dan.ok(["deploy", "consensus"]);
   dan.write("hello.ts", "export const greet = (): number => 1;");
-  await dan.ok([
-    "deploy",
-    "hello.ts",
-    "--keep",
-    "exactly-one",
-    "--where",
-    "node=eve",
-  ]);
-  expect((await dan.ok(["kv", "get", "cell/exactly-one/hello"])).stdout).toBe(
-    "eve\n",
-  );
+  await dan.ok(["deploy", "hello.ts", "--keep", "exactly-one", "--where", "node=eve"]);
+  expect((await dan.ok(["kv", "get", "cell/exactly-one/hello"])).stdout).toBe("eve\n");
 });

@@ -4,10 +4,7 @@
  */
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import {
-  releasedBinary,
-  whyNoReleasedBinary,
-} from "../../release/previous/released_binary.ts";
+import { releasedBinary, whyNoReleasedBinary } from "../../release/previous/released_binary.ts";
 import {
   CALM,
   chosenNodes,
@@ -34,19 +31,10 @@ beforeAll(async () => {
   cluster = await TestCluster.start({
     ann: { region: "eu", node: SSD, network: PATIENT },
     bob: { region: "us", node: SSD, network: PATIENT },
-    cid: {
-      region: "us",
-      node: ['labels = { disk = "hdd" }', CALM],
-      network: ['preset = "wan"'],
-    },
+    cid: { region: "us", node: ['labels = { disk = "hdd" }', CALM], network: ['preset = "wan"'] },
     old: { network: PATIENT, command: [await releasedBinary()] },
   });
-  [ann, bob, cid, old] = cluster.nodes as [
-    ClusterNode,
-    ClusterNode,
-    ClusterNode,
-    ClusterNode,
-  ];
+  [ann, bob, cid, old] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode, ClusterNode];
   await untilNodeSpecsKnown([ann, bob, cid]);
   ann.write(
     "shop/cell.toml",
@@ -57,42 +45,24 @@ beforeAll(async () => {
 
 afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-story(
-  "doctor names the nodes whose preset differs, and those that run other code of one name",
-  async () => {
-    await bob.deploy("hello", helloSource("by hand"));
-    await cid.deploy("hello", helloSource("by hand, later"));
-    // The doctor passes over a node that takes more than two seconds to answer.
-    const stdout = await until(async () => {
-      const { stdout } = await ann.cell(["doctor"]);
-      return /^warn +presets/m.test(stdout) && /^warn +same code/m.test(stdout)
-        ? stdout
-        : undefined;
-    }, "two warnings of the doctor");
-    expect(stdout).toMatch(
-      /^warn +presets +the preset differs: "lan" on ann and bob; "wan" on cid$/m,
-    );
-    expect(stdout).toMatch(
-      /^warn +same code +hello runs an older release on bob than on cid$/m,
-    );
-  },
-);
+story("doctor names the nodes whose preset differs, and those that run other code of one name", async () => {
+  await bob.deploy("hello", helloSource("by hand"));
+  await cid.deploy("hello", helloSource("by hand, later"));
+  // The doctor passes over a node that takes more than two seconds to answer.
+  const stdout = await until(async () => {
+    const { stdout } = await ann.cell(["doctor"]);
+    return /^warn +presets/m.test(stdout) && /^warn +same code/m.test(stdout) ? stdout : undefined;
+  }, "two warnings of the doctor");
+  expect(stdout).toMatch(/^warn +presets +the preset differs: "lan" on ann and bob; "wan" on cid$/m);
+  expect(stdout).toMatch(/^warn +same code +hello runs an older release on bob than on cid$/m);
+});
 
 story("when no node fits, the error has the reason of each", async () => {
-  const { exit, stderr } = await ann.cell([
-    "deploy",
-    "shop",
-    "--where",
-    "disk=nvme",
-  ]);
+  const { exit, stderr } = await ann.cell(["deploy", "shop", "--where", "disk=nvme"]);
   expect(exit).toBe(1);
-  for (const name of ["ann", "bob", "cid"]) {
-    expect(stderr).toMatch(new RegExp(`${name}.*disk=nvme`));
-  }
+  for (const name of ["ann", "bob", "cid"]) expect(stderr).toMatch(new RegExp(`${name}.*disk=nvme`));
   expect(stderr).toMatch(/\bold\b.*(old|version)/);
-  expect(await ann.json(["status", "--all", "--json"])).toMatchObject({
-    services: [],
-  });
+  expect(await ann.json(["status", "--all", "--json"])).toMatchObject({ services: [] });
 });
 
 story(
@@ -100,56 +70,27 @@ story(
   async () => {
     const { stderr } = await ann.ok(["deploy", "shop", "--env", "MARK=!"]);
     expect(stderr).toContain("hello is kept: release 1, 2 of 2 up");
-    expect(stderr).toContain(
-      "hello: taken over from a deployment by hand on bob",
-    );
-    await untilKept(
-      ann,
-      ({ notes }) =>
-        notes.includes("taken over from a deployment by hand on bob, cid"),
-      "both",
-    );
-    expect(stderr).toContain(
-      "old gets no replica: its cell is too old for kept services",
-    );
+    expect(stderr).toContain("hello: taken over from a deployment by hand on bob");
+    await untilKept(ann, ({ notes }) => notes.includes("taken over from a deployment by hand on bob, cid"), "both");
+    expect(stderr).toContain("old gets no replica: its cell is too old for kept services");
     await untilRunning(old, ["ann:1", "bob:1"]);
     expect(await old.call("hello", "greet")).toBe("one!");
-    expect((await cid.ok(["status", "--all"])).stdout).toMatch(
-      /^old .* too old for kept services$/m,
-    );
+    expect((await cid.ok(["status", "--all"])).stdout).toMatch(/^old .* too old for kept services$/m);
   },
 );
 
 story("no call is lost by a roll-out, a join, a move and a drain", async () => {
-  const dee = new ClusterNode("dee", {
-    region: "us",
-    node: SSD,
-    network: PATIENT,
-  });
+  const dee = new ClusterNode("dee", { region: "us", node: SSD, network: PATIENT });
   cluster.nodes.push(dee);
   const failures = await failuresDuring(cid, async () => {
-    await bob.ok([
-      "swap",
-      "hello",
-      bob.write("v2.ts", helloSource("two")),
-      "--observe",
-      "200ms",
-    ]);
+    await bob.ok(["swap", "hello", bob.write("v2.ts", helloSource("two")), "--observe", "200ms"]);
     await dee.up();
     await dee.join(await ann.token());
     await untilNodeSpecsKnown([ann, bob, cid, dee]);
-    const [, from = ""] = chosenNodes(
-      await untilKept(
-        ann,
-        ({ holders }) => holders.length === 2,
-        "two holders",
-      ),
-    );
+    const [, from = ""] = chosenNodes(await untilKept(ann, ({ holders }) => holders.length === 2, "two holders"));
     const to = from === "bob" ? "dee" : "bob";
     await untilRunning(ann, ["ann:2", `${from}:2`]);
-    expect((await ann.ok(["move", "hello", from, to])).stderr).toContain(
-      `hello has moved from ${from} to ${to}`,
-    );
+    expect((await ann.ok(["move", "hello", from, to])).stderr).toContain(`hello has moved from ${from} to ${to}`);
     await untilRunning(ann, ["ann:2", `${to}:2`]);
     expect(await cluster.node(to).call("hello", "greet")).toBe("two!");
     await cid.ok(["drain", "ann"]);
@@ -158,62 +99,31 @@ story("no call is lost by a roll-out, a join, a move and a drain", async () => {
   expect(failures).toEqual([]);
 });
 
-story(
-  "data stays on its node: move and drain refuse without --leave-data",
-  async () => {
-    await ann.ok(["drain", "ann", "--undo"]);
-    await ann.ok(["scale", "hello", "1"]);
-    const [from = ""] = chosenNodes(
-      await untilKept(ann, ({ holders }) => holders.length === 1, "one holder"),
-    );
-    const to = from === "ann" ? "bob" : "ann";
-    cluster.node(from).write("home/data/hello/notes.txt", "milk");
-    for (const args of [["move", "hello", from, to], ["drain", from]]) {
-      expect(await ann.cell(args)).toMatchObject({
-        exit: 1,
-        stderr: expect.stringContaining("--leave-data"),
-      });
-    }
-    expect((await ann.ok(["move", "hello", from, to, "--leave-data"])).stderr)
-      .toContain(`its files stay on ${from}`);
-    await untilRunning(ann, [`${to}:2`]);
-    expect(
-      await Bun.file(`${cluster.node(from).home}/data/hello/notes.txt`).text(),
-    ).toBe("milk");
-  },
-);
+story("data stays on its node: move and drain refuse without --leave-data", async () => {
+  await ann.ok(["drain", "ann", "--undo"]);
+  await ann.ok(["scale", "hello", "1"]);
+  const [from = ""] = chosenNodes(await untilKept(ann, ({ holders }) => holders.length === 1, "one holder"));
+  const to = from === "ann" ? "bob" : "ann";
+  cluster.node(from).write("home/data/hello/notes.txt", "milk");
+  for (const args of [["move", "hello", from, to], ["drain", from]]) {
+    expect(await ann.cell(args)).toMatchObject({ exit: 1, stderr: expect.stringContaining("--leave-data") });
+  }
+  expect((await ann.ok(["move", "hello", from, to, "--leave-data"])).stderr).toContain(`its files stay on ${from}`);
+  await untilRunning(ann, [`${to}:2`]);
+  expect(await Bun.file(`${cluster.node(from).home}/data/hello/notes.txt`).text()).toBe("milk");
+});
 
-story(
-  "a move to a node that does not fit, and a drain without room, are refused with the reasons",
-  async () => {
-    await ann.ok(["deploy", "shop", "--keep", "1", "--where", "region=eu"]);
-    const move = await ann.cell(["move", "hello", "ann", "cid"]);
-    expect(move).toMatchObject({
-      exit: 1,
-      stderr: expect.stringMatching(/cid.*region=eu/),
-    });
-    const drain = await bob.cell(["drain", "ann", "--leave-data"]);
-    expect(drain).toMatchObject({
-      exit: 1,
-      stderr: expect.stringMatching(/bob.*region=eu[^]*cid.*region=eu/),
-    });
-  },
-);
+story("a move to a node that does not fit, and a drain without room, are refused with the reasons", async () => {
+  await ann.ok(["deploy", "shop", "--keep", "1", "--where", "region=eu"]);
+  const move = await ann.cell(["move", "hello", "ann", "cid"]);
+  expect(move).toMatchObject({ exit: 1, stderr: expect.stringMatching(/cid.*region=eu/) });
+  const drain = await bob.cell(["drain", "ann", "--leave-data"]);
+  expect(drain).toMatchObject({ exit: 1, stderr: expect.stringMatching(/bob.*region=eu[^]*cid.*region=eu/) });
+});
 
-story(
-  "the node of 5e40779 is managed by hand as before, and cannot be drained",
-  async () => {
-    await ann.ok([
-      "deploy",
-      ann.write("plain.ts", helloSource("plain")),
-      "--on",
-      "old",
-    ]);
-    await ann.ok(["stop", "plain", "--on", "old"]);
-    const released = await ann.cell(["drain", "old"]);
-    expect(released).toMatchObject({
-      exit: 1,
-      stderr: expect.stringContaining("the agent of old is too old"),
-    });
-  },
-);
+story("the node of 5e40779 is managed by hand as before, and cannot be drained", async () => {
+  await ann.ok(["deploy", ann.write("plain.ts", helloSource("plain")), "--on", "old"]);
+  await ann.ok(["stop", "plain", "--on", "old"]);
+  const released = await ann.cell(["drain", "old"]);
+  expect(released).toMatchObject({ exit: 1, stderr: expect.stringContaining("the agent of old is too old") });
+});

@@ -1,8 +1,5 @@
 /** The service that the stories of kept services deploy, a caller of it, and the conditions that they wait for. */
-import type {
-  FleetStatus,
-  KeptService,
-} from "../../../lib/service/agent_api/mod.ts";
+import type { FleetStatus, KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, until } from "../../harness/mod.ts";
 
 /** Gossip with the timings of a LAN takes no node of a busy machine for dead. */
@@ -21,9 +18,7 @@ export function helloSource(word: string): string {
 }
 
 /** A version that ends as it starts. */
-export const CRASHING_SOURCE = `${
-  helloSource("bad")
-}throw new Error("no database");\n`;
+export const CRASHING_SOURCE = `${helloSource("bad")}throw new Error("no database");\n`;
 
 /** Eight callers make about 1,000 calls a second. The method is not idempotent, so no call that has begun is made again. */
 const CALLER_SOURCE = `import { connect } from "cell";
@@ -42,19 +37,12 @@ export function count(): { answered: number; failures: string[] } {
 `;
 
 /** Calls hello from `node` while `change` runs, and some time before and after. Returns the first failures. */
-export async function failuresDuring(
-  node: ClusterNode,
-  change: () => Promise<void>,
-): Promise<string[]> {
+export async function failuresDuring(node: ClusterNode, change: () => Promise<void>): Promise<string[]> {
   const caller = await node.serve("caller.ts", CALLER_SOURCE);
-  const count = () =>
-    node.call<{ answered: number; failures: string[] }>("caller", "count");
+  const count = () => node.call<{ answered: number; failures: string[] }>("caller", "count");
   const more = async (): Promise<void> => {
     const { answered } = await count();
-    await until(
-      async () => (await count()).answered > answered + 100,
-      "a hundred more answers",
-    );
+    await until(async () => (await count()).answered > answered + 100, "a hundred more answers");
   };
   try {
     await more();
@@ -80,31 +68,20 @@ export async function untilKept(
 }
 
 /** Waits until the catalog of `node` has exactly these instances of hello, each written as `NODE:RELEASE`. */
-export async function untilRunning(
-  node: ClusterNode,
-  expected: readonly string[],
-): Promise<void> {
+export async function untilRunning(node: ClusterNode, expected: readonly string[]): Promise<void> {
   let found = "";
   await until(async () => {
-    found = (await node.discover("hello")).map(({ node, release }) =>
-      `${node}:${release}`
-    ).sort().join(" ");
+    found = (await node.discover("hello")).map(({ node, release }) => `${node}:${release}`).sort().join(" ");
     return found === expected.toSorted().join(" ");
   }, () => `${node.name} to discover ${expected.join(" ")}, not ${found}`);
 }
 
 /** Waits until each of `nodes` has the records of all of them. */
-export async function untilNodeSpecsKnown(
-  nodes: readonly ClusterNode[],
-): Promise<void> {
+export async function untilNodeSpecsKnown(nodes: readonly ClusterNode[]): Promise<void> {
   for (const observer of nodes) {
     await until(async () => {
-      const known = (await observer.ask<FleetStatus>("fleet")).nodes.filter((
-        { canKeep },
-      ) => canKeep);
-      return nodes.every(({ name }) =>
-        known.some((node) => node.name === name)
-      );
+      const known = (await observer.ask<FleetStatus>("fleet")).nodes.filter(({ canKeep }) => canKeep);
+      return nodes.every(({ name }) => known.some((node) => node.name === name));
     }, `${observer.name} to know the labels of all nodes`);
   }
 }

@@ -1,13 +1,7 @@
 /** The shortest story of a kept service on real agents. The `*.story.ts` beside it have the faults. */
 import { expect, test } from "bun:test";
 import { type ClusterNode, TestCluster } from "../../harness/mod.ts";
-import {
-  CALM,
-  helloSource,
-  PATIENT,
-  untilNodeSpecsKnown,
-  untilRunning,
-} from "./hello_fixture.ts";
+import { CALM, helloSource, PATIENT, untilNodeSpecsKnown, untilRunning } from "./hello_fixture.ts";
 
 test("a kept service runs on both nodes, is rolled out from the other one, and leaves a drained node", async () => {
   const options = { node: [CALM], network: PATIENT };

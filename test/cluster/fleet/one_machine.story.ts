@@ -2,10 +2,7 @@
 import { afterAll, expect, test } from "bun:test";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type {
-  FleetStatus,
-  InstanceStatus,
-} from "../../../lib/service/agent_api/mod.ts";
+import type { FleetStatus, InstanceStatus } from "../../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import {
   CRASHING_SOURCE,
@@ -19,10 +16,7 @@ import {
 // Placement prefers bob for nearly every name.
 const cluster = TestCluster.ofHomes({
   ann: { network: PATIENT, node: ["capacity = 0.001"] },
-  bob: {
-    network: [...PATIENT, 'managers = ["ann"]'],
-    node: ["capacity = 1000"],
-  },
+  bob: { network: [...PATIENT, 'managers = ["ann"]'], node: ["capacity = 1000"] },
 });
 const [ann, bob] = cluster.nodes as [ClusterNode, ClusterNode];
 
@@ -39,51 +33,25 @@ test("a machine that keeps nothing has no file and no key for it", async () => {
   await ann.deploy("hello", helloSource("one"), ["--env", "MARK=!"]);
   await ann.deploy("hello", helloSource("two"), QUICKLY);
   expect(await ann.ask<null>("kept", "hello")).toBeNull();
-  expect(
-    ["fleet.records", "keys/seal.key"].filter((name) =>
-      existsSync(`${ann.home}/${name}`)
-    ),
-  ).toEqual([]);
+  expect(["fleet.records", "keys/seal.key"].filter((name) => existsSync(`${ann.home}/${name}`))).toEqual([]);
 });
 
 test("a first release that fails leaves the deployment by hand, and commands mean that one", async () => {
   await ann.deploy("shop", helloSource("shop"), ["--instances", "2"]);
   const bad = ann.write("bad.ts", CRASHING_SOURCE);
-  const { exit, stderr } = await ann.cell([
-    "deploy",
-    bad,
-    "--name",
-    "shop",
-    "--keep",
-    "1",
-  ]);
-  expect([exit, stderr]).toEqual([
-    1,
-    expect.stringContaining("its deployment by hand stays on ann"),
-  ]);
-  expect(
-    (await ann.status()).services.find(({ name }) => name === "shop")!.replicas,
-  ).toBe(2);
+  const { exit, stderr } = await ann.cell(["deploy", bad, "--name", "shop", "--keep", "1"]);
+  expect([exit, stderr]).toEqual([1, expect.stringContaining("its deployment by hand stays on ann")]);
+  expect((await ann.status()).services.find(({ name }) => name === "shop")!.replicas).toBe(2);
   await ann.ok(["rm", "shop"]);
-  expect((await ann.status()).services.map(({ name }) => name)).toEqual([
-    "hello",
-  ]);
+  expect((await ann.status()).services.map(({ name }) => name)).toEqual(["hello"]);
   expect((await ann.ask<FleetStatus>("fleet")).services).toEqual([]);
 });
 
 test("without a network it takes over release 2 as release 1, with its variables", async () => {
-  const { stderr } = await ann.deploy("hello", helloSource("three"), [
-    "--keep",
-    "1",
-    ...QUICKLY,
-  ]);
+  const { stderr } = await ann.deploy("hello", helloSource("three"), ["--keep", "1", ...QUICKLY]);
   expect(stderr).toContain("hello is kept: release 1, 1 of 1 up");
   expect(await ann.call<string>("hello", "greet")).toBe("three!");
-  expect(
-    (await ann.ask<InstanceStatus[]>("instances")).map(({ release }) =>
-      release
-    ),
-  ).toEqual([1]);
+  expect((await ann.ask<InstanceStatus[]>("instances")).map(({ release }) => release)).toEqual([1]);
   await untilRunning(ann, ["ann:1"]);
   expect((await ann.cluster()).network).toBe(false);
 });
@@ -92,11 +60,7 @@ test("a new agent adopts the instance, and after a power cut the first call is a
   const pids = await pidsOf(ann);
   await ann.killAgent();
   await ann.up();
-  await untilKept(
-    ann,
-    ({ problems, up }) => problems.length === 0 && up === 1,
-    "the adopted instance",
-  );
+  await untilKept(ann, ({ problems, up }) => problems.length === 0 && up === 1, "the adopted instance");
   expect(await pidsOf(ann)).toEqual(pids);
   await ann.kill();
   await ann.up();
@@ -105,12 +69,7 @@ test("a new agent adopts the instance, and after a power cut the first call is a
 
 test("a restore brings back a service that was removed since the backup", async () => {
   const file = `${ann.home}.backup`;
-  for (
-    const line of [["backup", file], ["rm", "hello"], ["down"], [
-      "restore",
-      file,
-    ]]
-  ) await ann.ok(line);
+  for (const line of [["backup", file], ["rm", "hello"], ["down"], ["restore", file]]) await ann.ok(line);
   await ann.up();
   await untilKept(ann, ({ up }) => up === 1, "the restored service");
   expect(await ann.call<string>("hello", "greet")).toBe("three!");
@@ -121,15 +80,12 @@ test("a node that joins gets the records, and does not take a service with data"
   await bob.up();
   await bob.join(await ann.token());
   await untilNodeSpecsKnown(cluster.nodes);
-  const isSettled = (
-    { holders }: { holders: { node: string; hasData: boolean }[] },
-  ) =>
+  const isSettled = ({ holders }: { holders: { node: string; hasData: boolean }[] }) =>
     holders.length === 1 && holders[0]!.node === "ann" && holders[0]!.hasData;
   await untilKept(bob, isSettled, "hello on ann alone");
   await untilRunning(bob, ["ann:1"]);
   for (const node of cluster.nodes) {
-    expect(Object.values((await node.ask<FleetStatus>("fleet")).refused))
-      .toEqual([0, 0, 0, 0, 0, 0]);
+    expect(Object.values((await node.ask<FleetStatus>("fleet")).refused)).toEqual([0, 0, 0, 0, 0, 0]);
   }
 });
 
@@ -139,10 +95,7 @@ test("a move sees a file that was written a moment ago", async () => {
   expect(existsSync(`${ann.home}/logs/hello@1.log`)).toBe(true);
   bob.write("home/data/hello/notes.txt", "new");
   const { exit, stderr } = await ann.cell(["move", "hello", "bob", "ann"]);
-  expect([exit, stderr]).toEqual([
-    1,
-    expect.stringContaining("it has files in data/"),
-  ]);
+  expect([exit, stderr]).toEqual([1, expect.stringContaining("it has files in data/")]);
 });
 
 test("the agent's older methods mean the cluster", async () => {
@@ -155,31 +108,18 @@ test("the agent's older methods mean the cluster", async () => {
 });
 
 test("a release that fails on the second node takes the first one back to the number that it had", async () => {
-  const source = `if (process.env.CELL_HOME === ${
-    JSON.stringify(ann.home)
-  }) await import("./crashes.ts");\n`;
+  const source = `if (process.env.CELL_HOME === ${JSON.stringify(ann.home)}) await import("./crashes.ts");\n`;
   ann.write("crashes.ts", CRASHING_SOURCE);
-  const { exit, stderr } = await ann.cell([
-    "deploy",
-    ann.write("hello.ts", source + helloSource("four")),
-    ...QUICKLY,
-  ]);
-  expect([exit, stderr]).toEqual([
-    1,
-    expect.stringContaining("release 2 was undone on all nodes"),
-  ]);
+  const { exit, stderr } = await ann.cell(["deploy", ann.write("hello.ts", source + helloSource("four")), ...QUICKLY]);
+  expect([exit, stderr]).toEqual([1, expect.stringContaining("release 2 was undone on all nodes")]);
   await untilRunning(ann, ["ann:1", "bob:1"]);
-  expect((await bob.status()).services[0]!.releases.map(({ number }) => number))
-    .toEqual([1]);
+  expect((await bob.status()).services[0]!.releases.map(({ number }) => number)).toEqual([1]);
   expect(await bob.call<string>("hello", "greet")).toBe("three!");
 });
 
 test("on a node that has left, the service goes on and belongs to that node", async () => {
   await bob.ok(["leave"]);
-  await until(
-    async () => await bob.ask("kept", "hello") === null,
-    "bob to keep nothing",
-  );
+  await until(async () => await bob.ask("kept", "hello") === null, "bob to keep nothing");
   await bob.kill();
   await bob.up();
   expect(await bob.call<string>("hello", "greet")).toBe("three!");
@@ -189,41 +129,20 @@ test("on a node that has left, the service goes on and belongs to that node", as
 });
 
 test("a renamed node says who it was, and the removal of that node ends the wait for it", async () => {
-  await using pair = await TestCluster.start({
-    dan: { network: PATIENT },
-    eve: { network: PATIENT },
-  });
+  await using pair = await TestCluster.start({ dan: { network: PATIENT }, eve: { network: PATIENT } });
   const [dan, eve] = [pair.node("dan"), pair.node("eve")];
   await untilNodeSpecsKnown(pair.nodes);
   // With fewer replicas, the random ids of the three nodes would decide whether the earlier one is chosen.
-  await dan.deploy("hello", helloSource("one"), [
-    "--keep",
-    "3",
-    "--replace-after",
-    "never",
-  ]);
+  await dan.deploy("hello", helloSource("one"), ["--keep", "3", "--replace-after", "never"]);
   await eve.ok(["leave"]);
   await eve.ok(["down"]);
   const settings = join(eve.home, "node.toml");
-  writeFileSync(
-    settings,
-    readFileSync(settings, "utf8").replace('"eve"', '"fay"'),
-  );
+  writeFileSync(settings, readFileSync(settings, "utf8").replace('"eve"', '"fay"'));
   await eve.up();
   const { stderr } = await eve.ok(["join", await dan.token()]);
   const [, earlier] = /cell members remove (\w+)/.exec(stderr) ?? [];
   expect(earlier).toBeDefined();
-  await untilKept(
-    dan,
-    ({ problems }) => problems.join().includes("eve is missing"),
-    "the earlier node",
-  );
-  expect((await dan.ok(["members", "remove", earlier!])).stderr).not.toContain(
-    "warning",
-  );
-  await untilKept(
-    dan,
-    ({ problems, up }) => problems.length === 0 && up === 3,
-    "nothing missing",
-  );
+  await untilKept(dan, ({ problems }) => problems.join().includes("eve is missing"), "the earlier node");
+  expect((await dan.ok(["members", "remove", earlier!])).stderr).not.toContain("warning");
+  await untilKept(dan, ({ problems, up }) => problems.length === 0 && up === 3, "nothing missing");
 });

@@ -2,22 +2,12 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import type {
-  FleetStatus,
-  SecretStatus,
-} from "../../../lib/service/agent_api/mod.ts";
+import type { FleetStatus, SecretStatus } from "../../../lib/service/agent_api/mod.ts";
 import { inSoak } from "../../../lib/base/testing/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import {
-  helloSource,
-  PATIENT,
-  untilKept,
-  untilNodeSpecsKnown,
-} from "./hello_fixture.ts";
+import { helloSource, PATIENT, untilKept, untilNodeSpecsKnown } from "./hello_fixture.ts";
 
-const FAILING = `${
-  helloSource("bad")
-}throw new Error("cannot connect to " + process.env.MARK);\n`;
+const FAILING = `${helloSource("bad")}throw new Error("cannot connect to " + process.env.MARK);\n`;
 const QUICKLY = ["--name", "hello", "--observe", "100ms"];
 
 let cluster: TestCluster;
@@ -36,62 +26,30 @@ beforeAll(async () => {
 
 afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-const secretsAt = (node: ClusterNode) =>
-  node.ask<SecretStatus[]>("secrets", "hello");
-const keepOnAnn = (
-  file: string,
-) => ["deploy", file, "--keep", "1", "--where", "node=ann", ...QUICKLY];
+const secretsAt = (node: ClusterNode) => node.ask<SecretStatus[]>("secrets", "hello");
+const keepOnAnn = (file: string) => ["deploy", file, "--keep", "1", "--where", "node=ann", ...QUICKLY];
 
 test("secrets that are set at once all wait, also after a first release has failed", async () => {
-  await Promise.all(
-    ["A", "B", "MARK"].map((name) =>
-      ann.ask("setSecret", "hello", name, "Hunter2")
-    ),
-  );
+  await Promise.all(["A", "B", "MARK"].map((name) => ann.ask("setSecret", "hello", name, "Hunter2")));
   expect(await ann.cell(keepOnAnn("bad.ts")))
-    .toMatchObject({
-      exit: 1,
-      stderr: expect.stringContaining("cannot connect to Hunter2"),
-    });
+    .toMatchObject({ exit: 1, stderr: expect.stringContaining("cannot connect to Hunter2") });
   await ann.ok(keepOnAnn("good.ts"));
-  expect((await secretsAt(ann)).map(({ name }) => name).sort()).toEqual([
-    "A",
-    "B",
-    "MARK",
-  ]);
+  expect((await secretsAt(ann)).map(({ name }) => name).sort()).toEqual(["A", "B", "MARK"]);
 });
 
 test("a failed deploy keeps the secret that was just changed, and its last lines stay on their node", async () => {
   await ann.ask("setSecret", "hello", "MARK", "Hunter3");
   expect(await ann.cell(["deploy", "bad.ts", ...QUICKLY]))
-    .toMatchObject({
-      exit: 1,
-      stderr: expect.stringContaining("cannot connect to Hunter3"),
-    });
+    .toMatchObject({ exit: 1, stderr: expect.stringContaining("cannot connect to Hunter3") });
   expect(await ann.call<string>("hello", "greet")).toBe("is Hunter3");
-  const kept = await untilKept(
-    bob,
-    ({ undone }) => undone?.release === 4,
-    "the undone release",
-  );
+  const kept = await untilKept(bob, ({ undone }) => undone?.release === 4, "the undone release");
   expect(JSON.stringify(kept)).not.toContain("Hunter");
 });
 
 test("a deploy says that a node holds no copy of its package, and that node does not fetch one", async () => {
-  const { stdout, stderr } = await bob.ok([
-    "deploy",
-    "good.ts",
-    "--name",
-    "other",
-    "--keep",
-    "1",
-    "--json",
-  ]);
-  expect(existsSync(join(ann.home, "packages", JSON.parse(stdout).package)))
-    .toBe(false);
-  expect(stderr).toMatch(
-    /warning: other: its package is on 1 of 2 nodes.*\n {2}ann: .*not among the managers/,
-  );
+  const { stdout, stderr } = await bob.ok(["deploy", "good.ts", "--name", "other", "--keep", "1", "--json"]);
+  expect(existsSync(join(ann.home, "packages", JSON.parse(stdout).package))).toBe(false);
+  expect(stderr).toMatch(/warning: other: its package is on 1 of 2 nodes.*\n {2}ann: .*not among the managers/);
 });
 
 test("a new service does not get the secrets of a removed one", async () => {
@@ -113,25 +71,17 @@ inSoak(
     await ann.up();
     await until(async () => {
       const { services } = await ann.ask<FleetStatus>("fleet");
-      return services.some(({ name, conflicts }) =>
-        name === "shop" && conflicts.length > 0
-      );
+      return services.some(({ name, conflicts }) => name === "shop" && conflicts.length > 0);
     }, "ann to hear of the records of bob");
     await ann.ok([...keep, "--where", "node=ann"]);
     expect(await ann.call<string>("shop", "greet")).toBe("is Hunter4");
-    expect(await ann.ask("secrets", "shop")).toMatchObject([{
-      name: "MARK",
-      readers: ["ann"],
-    }]);
+    expect(await ann.ask("secrets", "shop")).toMatchObject([{ name: "MARK", readers: ["ann"] }]);
   },
 );
 
 test("the file of a recovery key stays when the key has become a holder in spite of an error", async () => {
   mkdirSync(join(ann.home, `keys/roots-${(await ann.cluster()).cluster}.bin`));
   expect(await ann.cell(["members", "recovery", "key.txt"]))
-    .toMatchObject({
-      exit: 1,
-      stderr: expect.stringContaining("may have become a holder"),
-    });
+    .toMatchObject({ exit: 1, stderr: expect.stringContaining("may have become a holder") });
   expect(existsSync(join(ann.folder, "key.txt"))).toBe(true);
 });

@@ -29,10 +29,7 @@ const DECODER = /\bnew TextDecoder\b/g;
  * Loads the module at `path` with all that it imports, rewritten so that `watcher` stands in front of every read of a
  * message. It shares nothing with the same modules as they are.
  */
-export async function importWatched<Module>(
-  path: string,
-  watcher: Watcher,
-): Promise<Module> {
+export async function importWatched<Module>(path: string, watcher: Watcher): Promise<Module> {
   const reads = { read: 0, range: 0, text: 0 };
   const name = `watcher${Math.random().toString(36).slice(2)}`;
   const { outputs } = await Bun.build({
@@ -47,58 +44,25 @@ export async function importWatched<Module>(
         }, async ({ path }) => {
           const source = await Bun.file(path).text();
           const contents = source
-            .replace(
-              READ,
-              (
-                _,
-                bytes,
-                index,
-              ) => (reads.read++,
-                `globalThis.${name}.read(${bytes}, ${index})`),
-            )
-            .replace(
-              RANGE,
-              (
-                _,
-                fn,
-                bytes,
-              ) => (reads.range++, `globalThis.${name}.call(${fn}, ${bytes}, `),
-            )
-            .replace(
-              VIEW,
-              (
-                _,
-                bytes,
-              ) => (reads.range++, `globalThis.${name}.view(${bytes}, `),
-            )
-            .replace(
-              BUFFER,
-              () => (reads.text++, `globalThis.${name}.bufferPrototype`),
-            )
-            .replace(
-              DECODER,
-              () => (reads.text++, `new globalThis.${name}.TextDecoder`),
-            );
+            .replace(READ, (_, bytes, index) => (reads.read++, `globalThis.${name}.read(${bytes}, ${index})`))
+            .replace(RANGE, (_, fn, bytes) => (reads.range++, `globalThis.${name}.call(${fn}, ${bytes}, `))
+            .replace(VIEW, (_, bytes) => (reads.range++, `globalThis.${name}.view(${bytes}, `))
+            .replace(BUFFER, () => (reads.text++, `globalThis.${name}.bufferPrototype`))
+            .replace(DECODER, () => (reads.text++, `new globalThis.${name}.TextDecoder`));
           return { contents, loader: "ts" };
         });
       },
     }],
   });
   if (reads.read < 50 || reads.range < 5 || reads.text < 3) {
-    throw new Error(
-      `only ${JSON.stringify(reads)} looks at messages were found`,
-    );
+    throw new Error(`only ${JSON.stringify(reads)} reads at messages were found`);
   }
   (globalThis as { [name: string]: unknown })[name] = {
     read(bytes: Uint8Array, index: number): number | undefined {
       watcher.onRead(bytes, index);
       return bytes[index];
     },
-    call(
-      fn: (...args: unknown[]) => unknown,
-      bytes: Uint8Array,
-      ...args: unknown[]
-    ): unknown {
+    call(fn: (...args: unknown[]) => unknown, bytes: Uint8Array, ...args: unknown[]): unknown {
       const [start, end] = args.slice(-2) as [number, number];
       watcher.onRange(bytes, start, end);
       return fn.call(bytes, ...args);
@@ -111,11 +75,7 @@ export async function importWatched<Module>(
       ...(Buffer.prototype as unknown as NativeText),
       utf8Slice(this: Uint8Array, start: number, end: number): string {
         watcher.onText(this);
-        return (Buffer.prototype as unknown as NativeText).utf8Slice.call(
-          this,
-          start,
-          end,
-        );
+        return (Buffer.prototype as unknown as NativeText).utf8Slice.call(this, start, end);
       },
     },
     TextDecoder: class extends TextDecoder {

@@ -1,18 +1,11 @@
 import { expect } from "bun:test";
 import type { RemoteService } from "../../../lib/rpc/routing/mod.ts";
-import {
-  createSharedMemory,
-  type SharedMemory,
-} from "../../../lib/host/sys/mod.ts";
+import { createSharedMemory, type SharedMemory } from "../../../lib/host/sys/mod.ts";
 import { type Running, until } from "../../harness/mod.ts";
 import { privateBytesOf } from "../../agent/harness/mod.ts";
 import { untilIdle } from "./wait_until_idle.ts";
 import { HostileClient } from "./hostile_client.ts";
-import {
-  descriptorsOf,
-  sharedDescriptorsOf,
-  sharedMappingsOf,
-} from "./process_memory.ts";
+import { descriptorsOf, sharedDescriptorsOf, sharedMappingsOf } from "./process_memory.ts";
 import { segmentBytes } from "./segment_corrupter.ts";
 import { ShmMachine } from "./shm_machine.ts";
 
@@ -64,12 +57,7 @@ export class AttackedServer {
     const { ringBytesMax } = challenge;
     const memory = createSharedMemory(segmentBytes(ringBytesMax));
     memory.allocate(0, segmentBytes(ringBytesMax));
-    client.say({
-      step: "offer",
-      proof: client.proof(challenge),
-      memory: memory.handle,
-      ringBytesMax,
-    });
+    client.say({ step: "offer", proof: client.proof(challenge), memory: memory.handle, ringBytesMax });
     expect(await client.answer()).toBe("accept");
     client.say({ step: "switch" });
     return { client, memory };
@@ -85,9 +73,7 @@ export class AttackedServer {
       "the server's descriptors to be given back",
     );
     await untilIdle(pid);
-    expect(privateBytesOf(pid) - this.#bytesBefore).toBeLessThan(
-      GROWTH_BYTES_MAX,
-    );
+    expect(privateBytesOf(pid) - this.#bytesBefore).toBeLessThan(GROWTH_BYTES_MAX);
   }
 
   /** Waits until the server has the memory of the witness's connections alone. */
@@ -95,8 +81,7 @@ export class AttackedServer {
     const { pid } = this.target;
     await until(async () => {
       await this.#targetControl.call("collect", []);
-      return sharedDescriptorsOf(pid).length === WITNESSES &&
-        sharedMappingsOf(pid) === WITNESSES;
+      return sharedDescriptorsOf(pid).length === WITNESSES && sharedMappingsOf(pid) === WITNESSES;
     }, "the memory of all others to be given back");
   }
 }

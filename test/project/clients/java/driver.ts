@@ -6,59 +6,29 @@ import type { BuildFolder, Driver } from "../suite/driver.ts";
 const FORMATTER_VERSION = "1.28.0";
 /** These virtual machines run for seconds: the optimizing compiler would cost more than it saves. */
 const SHORT_RUN = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"];
-const JAVAC = [
-  "javac",
-  ...SHORT_RUN.map((flag) => `-J${flag}`),
-  "--release",
-  "17",
-  "-Xlint:all",
-  "-Werror",
-];
+const JAVAC = ["javac", ...SHORT_RUN.map((flag) => `-J${flag}`), "--release", "17", "-Xlint:all", "-Werror"];
 
 function sourcesIn(folder: string): string[] {
-  return readdirSync(folder).filter((file) => file.endsWith(".java")).map((
-    file,
-  ) => join(folder, file));
+  return readdirSync(folder).filter((file) => file.endsWith(".java")).map((file) => join(folder, file));
 }
 
-async function checkFormat(
-  { toolsFolder, run }: BuildFolder,
-  sources: readonly string[],
-): Promise<void> {
-  const jar = join(
-    toolsFolder,
-    `google-java-format-${FORMATTER_VERSION}-all-deps.jar`,
-  );
+async function checkFormat({ toolsFolder, run }: BuildFolder, sources: readonly string[]): Promise<void> {
+  const jar = join(toolsFolder, `google-java-format-${FORMATTER_VERSION}-all-deps.jar`);
   if (!existsSync(jar)) {
     await run([
-      ...[
-        "mvn",
-        "--batch-mode",
-        "--quiet",
-        "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy",
-      ],
+      ...["mvn", "--batch-mode", "--quiet", "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy"],
       `-Dartifact=com.google.googlejavaformat:google-java-format:${FORMATTER_VERSION}:jar:all-deps`,
       `-DoutputDirectory=${toolsFolder}`,
     ]);
   }
-  await run([
-    "java",
-    ...SHORT_RUN,
-    "-jar",
-    jar,
-    "--dry-run",
-    "--set-exit-if-changed",
-    ...sources,
-  ]);
+  await run(["java", ...SHORT_RUN, "-jar", jar, "--dry-run", "--set-exit-if-changed", ...sources]);
 }
 
 /** Java. Two clients share a package, and two have none. */
 export const driver: Driver = {
   language: "java",
   tools: ["java", "javac", "mvn"],
-  ownCases: readFileSync(join(import.meta.dir, "OwnCases.java"), "utf8").match(
-    /(?<=void )test\w+/g,
-  )!,
+  ownCases: readFileSync(join(import.meta.dir, "OwnCases.java"), "utf8").match(/(?<=void )test\w+/g)!,
   async build(buildFolder) {
     const { folder, root, generate, run } = buildFolder;
     const clients = await Promise.all([
@@ -67,36 +37,15 @@ export const driver: Driver = {
       generate("vectors", "VectorsClient.java"),
       generate("names", "NamesClient.java"),
     ]);
-    const [program, runtime] = [
-      sourcesIn(import.meta.dir),
-      sourcesIn(join(root, "lib/project/codegen/java/runtime")),
-    ];
+    const [program, runtime] = [sourcesIn(import.meta.dir), sourcesIn(join(root, "lib/project/codegen/java/runtime"))];
     // In this locale JDK 17 reads sources and names files in ASCII.
     const env = { LC_ALL: "C" };
-    await run([
-      ...JAVAC,
-      "-Xdoclint:all,-missing",
-      "-d",
-      "classes",
-      ...clients,
-      ...program,
-    ], { env });
+    await run([...JAVAC, "-Xdoclint:all,-missing", "-d", "classes", ...clients, ...program], { env });
     return {
-      programs: [{
-        command: [
-          "java",
-          ...SHORT_RUN,
-          "-cp",
-          join(folder, "classes"),
-          "Program",
-        ],
-        env,
-      }],
+      programs: [{ command: ["java", ...SHORT_RUN, "-cp", join(folder, "classes"), "Program"], env }],
       checks: {
-        "javac of the runtime alone": () =>
-          run([...JAVAC, "-d", "runtime", ...runtime], { env }),
-        "google-java-format": () =>
-          checkFormat(buildFolder, [...runtime, ...program]),
+        "javac of the runtime alone": () => run([...JAVAC, "-d", "runtime", ...runtime], { env }),
+        "google-java-format": () => checkFormat(buildFolder, [...runtime, ...program]),
       },
     };
   },

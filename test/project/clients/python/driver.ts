@@ -13,26 +13,10 @@ const SOURCES = ["program.py", "own_cases.py"];
 const KEYWORDS_SCHEMA = finishSchema({
   name: "keywords",
   methods: {
-    send: t.method([
-      t.object({
-        "from": t.string,
-        "from_": t.string,
-        "content-type": t.string,
-      }),
-    ], t.string),
-    find: t.method(
-      [{ type: t.object({ "limit?": t.string }), optional: true }],
-      t.string,
-    ),
+    send: t.method([t.object({ "from": t.string, "from_": t.string, "content-type": t.string })], t.string),
+    find: t.method([{ type: t.object({ "limit?": t.string }), optional: true }], t.string),
     page: t.method(
-      [{
-        type: t.object({
-          "kind": t.literal("a"),
-          "after": t.string,
-          "to?": t.string,
-        }),
-        optional: true,
-      }],
+      [{ type: t.object({ "kind": t.literal("a"), "after": t.string, "to?": t.string }), optional: true }],
       t.string,
     ),
   },
@@ -42,26 +26,12 @@ const KEYWORDS_SCHEMA = finishSchema({
 /** The Python of an environment that has the pinned tools. */
 async function withTools({ toolsFolder, run }: BuildFolder): Promise<string> {
   const environment = join(toolsFolder, "environment");
-  const [python, installed] = [
-    join(environment, "bin/python"),
-    join(environment, "installed"),
-  ];
-  const wanted = readFileSync(REQUIREMENTS, "utf8") +
-    await run(["python3", "-VV"]);
-  if (existsSync(installed) && readFileSync(installed, "utf8") === wanted) {
-    return python;
-  }
+  const [python, installed] = [join(environment, "bin/python"), join(environment, "installed")];
+  const wanted = readFileSync(REQUIREMENTS, "utf8") + await run(["python3", "-VV"]);
+  if (existsSync(installed) && readFileSync(installed, "utf8") === wanted) return python;
   rmSync(environment, { recursive: true, force: true });
   await run(["python3", "-m", "venv", environment]);
-  await run([
-    python,
-    "-m",
-    "pip",
-    "install",
-    "--quiet",
-    "--requirement",
-    REQUIREMENTS,
-  ]);
+  await run([python, "-m", "pip", "install", "--quiet", "--requirement", REQUIREMENTS]);
   writeFileSync(installed, wanted);
   return python;
 }
@@ -70,28 +40,15 @@ async function withTools({ toolsFolder, run }: BuildFolder): Promise<string> {
 export const driver: Driver = {
   language: "python",
   tools: ["python3"],
-  ownCases: [
-    ...readFileSync(join(import.meta.dir, "own_cases.py"), "utf8").matchAll(
-      /^def check_(\w+)/gm,
-    ),
-  ]
+  ownCases: [...readFileSync(join(import.meta.dir, "own_cases.py"), "utf8").matchAll(/^def check_(\w+)/gm)]
     .map(([, name]) => name!),
   async build(buildFolder) {
     const { root, run, toolsFolder } = buildFolder;
     const python = await withTools(buildFolder);
     const clients: string[] = [];
-    for (const client of CLIENTS) {
-      clients.push(await buildFolder.generate(client, `${client}_client.py`));
-    }
-    clients.push(
-      buildFolder.write(
-        "keywords_client.py",
-        generateClient(KEYWORDS_SCHEMA, pythonLanguage).text,
-      ),
-    );
-    const sources = SOURCES.map((file) =>
-      buildFolder.write(file, readFileSync(join(import.meta.dir, file), "utf8"))
-    );
+    for (const client of CLIENTS) clients.push(await buildFolder.generate(client, `${client}_client.py`));
+    clients.push(buildFolder.write("keywords_client.py", generateClient(KEYWORDS_SCHEMA, pythonLanguage).text));
+    const sources = SOURCES.map((file) => buildFolder.write(file, readFileSync(join(import.meta.dir, file), "utf8")));
     const generator = join(root, "lib/project/codegen/python");
     const ruff = (...args: string[]) =>
       run([
@@ -118,20 +75,13 @@ export const driver: Driver = {
     return {
       programs: [
         // -S leaves out every installed package.
-        {
-          label: "blocking",
-          command: [python, "-S", "-W", "error", sources[0]!, "blocking"],
-        },
-        {
-          label: "asyncio, msgpack",
-          command: [python, "-W", "error", sources[0]!, "asyncio"],
-        },
+        { label: "blocking", command: [python, "-S", "-W", "error", sources[0]!, "blocking"] },
+        { label: "asyncio, msgpack", command: [python, "-W", "error", sources[0]!, "asyncio"] },
       ],
       checks: {
         "ruff format": () => ruff("format", "--check"),
         "ruff check": () => ruff("check"),
-        "mypy --strict": () =>
-          run([...mypy, ...clients, ...sources, join(generator, "runtime")]),
+        "mypy --strict": () => run([...mypy, ...clients, ...sources, join(generator, "runtime")]),
       },
     };
   },

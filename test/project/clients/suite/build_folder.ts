@@ -10,33 +10,18 @@ import { ROOT, type Services } from "./services.ts";
 const RUN_MS_MAX = 8 * MINUTE;
 
 /** A folder in which a language builds its program. */
-export function buildFolderFor(
-  language: string,
-  services: Services,
-): BuildFolder {
+export function buildFolderFor(language: string, services: Services): BuildFolder {
   const folder = join(services.machine.folder, language);
   const toolsFolder = join(ROOT, "node_modules/.cache/cell-clients", language);
-  for (const path of [folder, toolsFolder]) {
-    mkdirSync(path, { recursive: true });
-  }
+  for (const path of [folder, toolsFolder]) mkdirSync(path, { recursive: true });
   return {
     folder,
     root: ROOT,
     toolsFolder,
-    models: Object.fromEntries(
-      CLIENTS.map((name) => [name, modelOf(services.schemas[name])]),
-    ) as BuildFolder["models"],
+    models: Object.fromEntries(CLIENTS.map((name) => [name, modelOf(services.schemas[name])])) as BuildFolder["models"],
     async generate(client, file, ...flags) {
       const path = join(folder, file);
-      await services.cell([
-        "generate",
-        `${client}.json`,
-        "--language",
-        language,
-        "--output",
-        path,
-        ...flags,
-      ]);
+      await services.cell(["generate", `${client}.json`, "--language", language, "--output", path, ...flags]);
       return path;
     },
     write: (file, text) => services.machine.write(join(language, file), text),
@@ -47,9 +32,7 @@ export function buildFolderFor(
       if (exit === 0) return running.stdout;
       await running.kill();
       const outcome = exit === undefined ? `did not end within ${RUN_MS_MAX} ms` : `exited with ${exit}`;
-      throw new Error(
-        `${command.join(" ")} ${outcome}\n${running.stdout}${running.stderr}`,
-      );
+      throw new Error(`${command.join(" ")} ${outcome}\n${running.stdout}${running.stderr}`);
     },
   };
 }

@@ -8,10 +8,7 @@ import type { Services } from "./services.ts";
 import type { Answer, ClientProcess } from "./client_process.ts";
 
 /** A case: its name, and what it does. It throws when it fails. */
-export type Case = readonly [
-  name: string,
-  run: (context: CaseContext) => Promise<unknown>,
-];
+export type Case = readonly [name: string, run: (context: CaseContext) => Promise<unknown>];
 
 /** What a case has: a language's program, the real services, and scripted servers in a home of its own. */
 export class CaseContext implements AsyncDisposable {
@@ -26,18 +23,13 @@ export class CaseContext implements AsyncDisposable {
   }
 
   /** Makes a client the program's current one. Without a home it calls the real service. */
-  async open(
-    client: ClientName,
-    options: { home?: string; service?: string } = {},
-  ): Promise<void> {
+  async open(client: ClientName, options: { home?: string; service?: string } = {}): Promise<void> {
     await this.program.do({ do: "open", client, ...options });
   }
 
   /** Starts a scripted server in the case's home. */
   async serve(schema: Schema, script?: Script): Promise<ScriptedServer> {
-    return this.#servers.use(
-      await ScriptedServer.start(this.home, schema, script),
-    );
+    return this.#servers.use(await ScriptedServer.start(this.home, schema, script));
   }
 
   /** Starts a scripted server, and opens its client. */
@@ -53,16 +45,9 @@ export class CaseContext implements AsyncDisposable {
   }
 
   /** Opens a stream and takes items. `more` are further keys of the command. */
-  take(
-    count: number,
-    method: string,
-    args: string,
-    more: Record<string, string | number> = {},
-  ): Promise<Answer> {
+  take(count: number, method: string, args: string, more: Record<string, string | number> = {}): Promise<Answer> {
     const answer = this.program.ask({ do: "stream", method, args, ...more })
-      .then((opened) =>
-        opened.error ? opened : this.program.ask({ do: "take", count })
-      );
+      .then((opened) => opened.error ? opened : this.program.ask({ do: "take", count }));
     answer.catch(() => {});
     return answer;
   }

@@ -42,28 +42,17 @@ export function testClient(driver: Driver): void {
       services = new Services();
       await services.start();
       build = await driver.build(buildFolderFor(language, services));
-      programs = build.programs.map((program) =>
-        new ProgramUnderTest(program, services)
-      );
+      programs = build.programs.map((program) => new ProgramUnderTest(program, services));
     }, BUILD_MS_MAX);
 
     afterAll(async () => {
       await using _ = services;
       for (const program of programs) await program.kill();
       const { KEEP } = process.env;
-      if (KEEP) {
-        cpSync(join(services.machine.folder, language), join(KEEP, language), {
-          recursive: true,
-        });
-      }
+      if (KEEP) cpSync(join(services.machine.folder, language), join(KEEP, language), { recursive: true });
     });
 
-    const own = ownCases.map((
-      name,
-    ): Case => [
-      `own case: ${name}`,
-      ({ program }) => program.do({ do: "own", name }),
-    ]);
+    const own = ownCases.map((name): Case => [`own case: ${name}`, ({ program }) => program.do({ do: "own", name })]);
     for (const [name, run] of [...COMMON_CASES, ...own]) {
       test(name, async () => {
         for (const program of programs) await program.run(run);
@@ -76,20 +65,12 @@ export function testClient(driver: Driver): void {
 
     test("formatters and linters accept the code", async () => {
       for (const [name, check] of Object.entries(build.checks)) {
-        await check().catch((error: Error) =>
-          Promise.reject(
-            new Error(`${name}: ${error.message}`, { cause: error }),
-          )
-        );
+        await check().catch((error: Error) => Promise.reject(new Error(`${name}: ${error.message}`, { cause: error })));
       }
     }, BUILD_MS_MAX);
 
     test("the guide's example runs", async () => {
-      await runGuideExample(
-        language,
-        buildFolderFor(language, services),
-        services.machine.home,
-      );
+      await runGuideExample(language, buildFolderFor(language, services), services.machine.home);
     }, BUILD_MS_MAX);
   });
 }

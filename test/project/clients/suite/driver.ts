@@ -44,16 +44,9 @@ export interface BuildFolder {
   readonly toolsFolder: string;
   readonly models: Readonly<Record<ClientName, Model>>;
   /** Runs `cell generate` for a client. `file` is relative to `folder`; returns its whole path. */
-  generate(
-    client: ClientName,
-    file: string,
-    ...flags: string[]
-  ): Promise<string>;
+  generate(client: ClientName, file: string, ...flags: string[]): Promise<string>;
   /** Writes a file below `folder`; returns its whole path. */
   write(file: string, text: string): string;
   /** Runs a command in `folder` and returns its standard output. Throws with all its output unless it exits with 0. */
-  run(
-    command: readonly string[],
-    options?: { cwd?: string; env?: Readonly<Record<string, string>> },
-  ): Promise<string>;
+  run(command: readonly string[], options?: { cwd?: string; env?: Readonly<Record<string, string>> }): Promise<string>;
 }

@@ -12,18 +12,13 @@ export class ProgramUnderTest {
   #running: ClientProcess;
   #hangs = 0;
 
-  constructor(
-    private readonly program: Program,
-    private readonly services: Services,
-  ) {
+  constructor(private readonly program: Program, private readonly services: Services) {
     this.#running = this.#start();
   }
 
   /** Runs a case. Its error has the program's label and standard error added. */
   async run(runCase: Case[1]): Promise<void> {
-    if (this.#hangs === HANGS_MAX) {
-      throw new Error(`not run: the program has hung ${HANGS_MAX} times`);
-    }
+    if (this.#hangs === HANGS_MAX) throw new Error(`not run: the program has hung ${HANGS_MAX} times`);
     await using context = new CaseContext(this.#running, this.services);
     try {
       await runCase(context);
@@ -34,14 +29,8 @@ export class ProgramUnderTest {
       const stderr = await this.#running.kill();
       this.#running = this.#start();
       const { message } = error as Error;
-      const lines = [
-        this.program.label,
-        message,
-        message.includes(stderr) ? undefined : stderr,
-      ];
-      throw new Error(lines.filter((line) => line !== undefined).join("\n"), {
-        cause: error,
-      });
+      const lines = [this.program.label, message, message.includes(stderr) ? undefined : stderr];
+      throw new Error(lines.filter((line) => line !== undefined).join("\n"), { cause: error });
     }
   }
 

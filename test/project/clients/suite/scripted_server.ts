@@ -4,22 +4,12 @@ import { createServer, type Server, type Socket } from "node:net";
 import { join } from "node:path";
 import type { Schema } from "../../../../lib/schema/mod.ts";
 import { tryLockExclusive } from "../../../../lib/host/sys/mod.ts";
-import {
-  Flag,
-  HEADER_BYTES,
-  Kind,
-  type Metadata,
-  readMetadata,
-} from "../../../../lib/net/wire/mod.ts";
+import { Flag, HEADER_BYTES, Kind, type Metadata, readMetadata } from "../../../../lib/net/wire/mod.ts";
 import { hex } from "./hex_values.ts";
 import { waitWithTimeout } from "./wait_with_timeout.ts";
 
 /** The reserved methods that a client uses. */
-export const Reserved = {
-  hello: 0xffff,
-  schema: 0xfffe,
-  negotiate: 0xfffd,
-} as const;
+export const Reserved = { hello: 0xffff, schema: 0xfffe, negotiate: 0xfffd } as const;
 
 /** A frame from the client. */
 export interface Received {
@@ -44,16 +34,8 @@ export interface Script {
 }
 
 /** The bytes of a frame. */
-export function frame(
-  kind: number,
-  callId: number,
-  payload = "",
-  flags = 0,
-): Buffer {
-  const bytes = Buffer.concat([
-    Buffer.alloc(HEADER_BYTES),
-    Buffer.from(payload, "hex"),
-  ]);
+export function frame(kind: number, callId: number, payload = "", flags = 0): Buffer {
+  const bytes = Buffer.concat([Buffer.alloc(HEADER_BYTES), Buffer.from(payload, "hex")]);
   bytes.writeUInt32LE(bytes.length - HEADER_BYTES, 0);
   bytes.set([kind, flags], 4);
   bytes.writeUInt32LE(callId, 8);
@@ -61,12 +43,7 @@ export function frame(
 }
 
 /** Answers a request with a frame. */
-export function reply(
-  { socket, callId }: Received,
-  kind: number,
-  payload = "",
-  flags = 0,
-): void {
+export function reply({ socket, callId }: Received, kind: number, payload = "", flags = 0): void {
   socket.write(frame(kind, callId, payload, flags));
 }
 
@@ -83,14 +60,8 @@ export class ScriptedServer implements AsyncDisposable {
   readonly #lock: number;
   #arrived = (): void => {};
 
-  private constructor(
-    home: string,
-    schema: Schema,
-    { hello, instance }: Script,
-  ) {
-    const name = instance === undefined
-      ? schema.name
-      : `${schema.name}@${instance.number}`;
+  private constructor(home: string, schema: Schema, { hello, instance }: Script) {
+    const name = instance === undefined ? schema.name : `${schema.name}@${instance.number}`;
     const fields = {
       protocol: 1,
       service: schema.name,
@@ -110,20 +81,12 @@ export class ScriptedServer implements AsyncDisposable {
     this.#path = join(home, "run", name);
     this.#lock = openSync(`${this.#path}.lock`, "w", 0o600);
     tryLockExclusive(this.#lock);
-    const origin = instance &&
-      { species: fields.species, release: instance.release };
-    writeSync(
-      this.#lock,
-      `${JSON.stringify({ pid: process.pid, ...origin })}\n`,
-    );
+    const origin = instance && { species: fields.species, release: instance.release };
+    writeSync(this.#lock, `${JSON.stringify({ pid: process.pid, ...origin })}\n`);
   }
 
   /** Listens in a home under the schema's name. */
-  static async start(
-    home: string,
-    schema: Schema,
-    script: Script = {},
-  ): Promise<ScriptedServer> {
+  static async start(home: string, schema: Schema, script: Script = {}): Promise<ScriptedServer> {
     const server = new ScriptedServer(home, schema, script);
     await once(server.#server.listen(`${server.#path}.sock`), "listening");
     return server;
@@ -134,10 +97,7 @@ export class ScriptedServer implements AsyncDisposable {
     for (;;) {
       const index = this.unread.findIndex((received) => received.kind === kind);
       if (index >= 0) return this.unread.splice(index, 1)[0]!;
-      await waitWithTimeout(
-        new Promise<void>((resolve) => this.#arrived = resolve),
-        `a frame of kind ${kind}`,
-      );
+      await waitWithTimeout(new Promise<void>((resolve) => this.#arrived = resolve), `a frame of kind ${kind}`);
     }
   }
 
@@ -152,10 +112,7 @@ export class ScriptedServer implements AsyncDisposable {
     let buffered: Buffer = Buffer.alloc(0);
     socket.on("error", () => {}).on("data", (chunk: Buffer) => {
       buffered = Buffer.concat([buffered, chunk]);
-      while (
-        buffered.length >= HEADER_BYTES &&
-        buffered.length >= HEADER_BYTES + buffered.readUInt32LE(0)
-      ) {
+      while (buffered.length >= HEADER_BYTES && buffered.length >= HEADER_BYTES + buffered.readUInt32LE(0)) {
         const end = HEADER_BYTES + buffered.readUInt32LE(0);
         const metadata = {} as Metadata;
         const start = buffered[5] === Flag.metadata
@@ -178,12 +135,8 @@ export class ScriptedServer implements AsyncDisposable {
 
   #receive(received: Received): void {
     const reserved = received.kind === Kind.request ? received.method : 0;
-    if (reserved === Reserved.hello) {
-      return reply(received, Kind.response, this.#hello);
-    }
-    if (reserved === Reserved.schema) {
-      return reply(received, Kind.response, hex(this.#schema));
-    }
+    if (reserved === Reserved.hello) return reply(received, Kind.response, this.#hello);
+    if (reserved === Reserved.schema) return reply(received, Kind.response, hex(this.#schema));
     this.unread.push(received);
     this.#arrived();
   }

@@ -10,10 +10,7 @@ import { waitWithTimeout } from "./wait_with_timeout.ts";
 /** The repository. */
 export const ROOT = join(import.meta.dir, "../../../..");
 
-const FILES = {
-  types: join(ROOT, "examples/types.ts"),
-  suite: join(ROOT, "test/project/clients/services/suite.ts"),
-};
+const FILES = { types: join(ROOT, "examples/types.ts"), suite: join(ROOT, "test/project/clients/services/suite.ts") };
 
 /** Longer than the address of a socket can be. */
 const LONG_HOME_LENGTH = 150;
@@ -21,16 +18,8 @@ const LONG_HOME_LENGTH = 150;
 /** The schema of examples/types.ts, whose methods are cases. */
 export async function readTypesSchema(): Promise<Schema> {
   await using machine = new Machine();
-  const { exit, stdout, stderr } = await machine.cell([
-    "describe",
-    FILES.types,
-    "--json",
-  ]);
-  if (exit !== 0) {
-    throw new Error(
-      `cell describe ${FILES.types} exited with ${exit}\n${stderr}`,
-    );
-  }
+  const { exit, stdout, stderr } = await machine.cell(["describe", FILES.types, "--json"]);
+  if (exit !== 0) throw new Error(`cell describe ${FILES.types} exited with ${exit}\n${stderr}`);
   return parseSchema(JSON.parse(stdout));
 }
 
@@ -39,10 +28,7 @@ export class Services implements AsyncDisposable {
   readonly machine = new Machine();
   /** A home with a node agent. */
   readonly longHome = `${this.machine.folder}/`.padEnd(LONG_HOME_LENGTH, "h");
-  readonly schemas = { vectors: VECTORS_SCHEMA, names: NAMES_SCHEMA } as Record<
-    ClientName,
-    Schema
-  >;
+  readonly schemas = { vectors: VECTORS_SCHEMA, names: NAMES_SCHEMA } as Record<ClientName, Schema>;
   #agent: Promise<unknown> | undefined;
   #deployed = 0;
   #pair: Promise<TestCluster> | undefined;
@@ -50,13 +36,10 @@ export class Services implements AsyncDisposable {
 
   /** Runs `hello`, `types` and `suite`, and writes each client's schema to `NAME.json`. */
   async start(): Promise<void> {
-    await this.machine.start(["run", join(ROOT, "examples/hello.ts")])
-      .serving();
+    await this.machine.start(["run", join(ROOT, "examples/hello.ts")]).serving();
     for (const name of ["types", "suite"] as const) {
       await this.machine.start(["run", FILES[name]]).serving();
-      this.schemas[name] = parseSchema(
-        JSON.parse(await this.cell(["describe", name, "--json"])),
-      );
+      this.schemas[name] = parseSchema(JSON.parse(await this.cell(["describe", name, "--json"])));
     }
     for (const [name, schema] of Object.entries(this.schemas)) {
       this.machine.write(`${name}.json`, JSON.stringify(schema));
@@ -64,40 +47,23 @@ export class Services implements AsyncDisposable {
   }
 
   /** Runs a command that must succeed, and returns its output. */
-  async cell(
-    args: string[],
-    home: string = this.machine.home,
-  ): Promise<string> {
+  async cell(args: string[], home: string = this.machine.home): Promise<string> {
     const finished = this.machine.cell(args, { env: { CELL_HOME: home } });
-    const { exit, stdout, stderr } = await waitWithTimeout(
-      finished,
-      `cell ${args.join(" ")} to end`,
-    );
-    if (exit !== 0) {
-      throw new Error(`cell ${args.join(" ")} exited with ${exit}\n${stderr}`);
-    }
+    const { exit, stdout, stderr } = await waitWithTimeout(finished, `cell ${args.join(" ")} to end`);
+    if (exit !== 0) throw new Error(`cell ${args.join(" ")} exited with ${exit}\n${stderr}`);
     return stdout;
   }
 
   /** A file with the service `suite` and more source behind it. */
   suiteWith(file: string, more: string): string {
-    return this.machine.write(
-      file,
-      `${readFileSync(FILES.suite, "utf8")}\n${more}\n`,
-    );
+    return this.machine.write(file, `${readFileSync(FILES.suite, "utf8")}\n${more}\n`);
   }
 
   /** Deploys `suite` in the long home under a new name, which it returns. */
   async deploy(...flags: string[]): Promise<string> {
     await (this.#agent ??= this.cell(["up"], this.longHome));
     const name = `deployed-${++this.#deployed}`;
-    await this.cell([
-      "deploy",
-      this.suiteWith("first.ts", ""),
-      "--name",
-      name,
-      ...flags,
-    ], this.longHome);
+    await this.cell(["deploy", this.suiteWith("first.ts", ""), "--name", name, ...flags], this.longHome);
     return name;
   }
 
@@ -112,10 +78,7 @@ export class Services implements AsyncDisposable {
     const pair = await (this.#pair = TestCluster.start({ here: options, there: options }));
     await pair.node("there").deploy("suite", readFileSync(FILES.suite, "utf8"));
     const here = pair.node("here");
-    await until(
-      async () => (await here.discover("suite")).length > 0,
-      "the other node to know suite",
-    );
+    await until(async () => (await here.discover("suite")).length > 0, "the other node to know suite");
     return here.home;
   }
 

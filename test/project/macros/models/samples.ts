@@ -7,49 +7,28 @@ import { readService } from "../../../../lib/schema/typescript/mod.ts";
 import { NAMES_SCHEMA } from "../../clients/services/names.ts";
 
 /** The input for a type with these properties. Names that end with "?" are optional. */
-export function inputOf(
-  name: string,
-  properties: Parameters<typeof t.object>[0],
-  options = {},
-): MacroInput {
+export function inputOf(name: string, properties: Parameters<typeof t.object>[0], options = {}): MacroInput {
   const type = t.object(properties);
   if (type.kind !== "object") throw new Error("expected an object");
   return { name, type, types: {}, options };
 }
 
 /** A type with one optional property for each method: its first parameter. */
-function sampleOf(
-  name: string,
-  { methods, types }: Schema,
-  without: readonly string[] = [],
-): MacroInput {
-  const kept = Object.entries(methods).filter(([method]) =>
-    !without.includes(method)
-  );
+function sampleOf(name: string, { methods, types }: Schema, without: readonly string[] = []): MacroInput {
+  const kept = Object.entries(methods).filter(([method]) => !without.includes(method));
   return {
-    ...inputOf(
-      name,
-      Object.fromEntries(
-        kept.map(([method, { params }]) => [`${method}?`, params[0]!.type]),
-      ),
-    ),
+    ...inputOf(name, Object.fromEntries(kept.map(([method, { params }]) => [`${method}?`, params[0]!.type]))),
     types,
   };
 }
 
 async function read(name: string, file: string): Promise<MacroInput> {
   const options = { name: "sample", remoteDeclarations: () => undefined };
-  return sampleOf(
-    name,
-    (await readService(join(import.meta.dir, file), options)).schema,
-  );
+  return sampleOf(name, (await readService(join(import.meta.dir, file), options)).schema);
 }
 
 /** Every type of examples/types.ts. */
-const CATALOGUE: MacroInput = await read(
-  "Catalogue",
-  "../../../../examples/types.ts",
-);
+const CATALOGUE: MacroInput = await read("Catalogue", "../../../../examples/types.ts");
 
 /** The types of edge_case_types.ts. */
 const CORNERS: MacroInput = await read("Corners", "edge_case_types.ts");
@@ -62,22 +41,14 @@ export const PATTERNS: readonly string[] = String.raw`
 
 const patterns = inputOf(
   "Patterns",
-  Object.fromEntries(
-    PATTERNS.map((pattern, index) => [`p${index}?`, t.stringOf({ pattern })]),
-  ),
+  Object.fromEntries(PATTERNS.map((pattern, index) => [`p${index}?`, t.stringOf({ pattern })])),
 );
 
 /** All samples that a macro takes. The last three have parts of the same names, and share a package in the tests. */
 export function samplesFor(macro: string): MacroInput[] {
-  const unnameable = macro === "go"
-    ? ["properties", "optionalProperties", "tags"]
-    : [];
-  const order = inputOf("Order", {
-    item: t.object({ kind: t.union(t.literal("a"), t.literal("b")) }),
-  });
-  const orderItem = inputOf("OrderItem", {
-    kind: t.union(t.literal("a"), t.literal("b")),
-  });
+  const unnameable = macro === "go" ? ["properties", "optionalProperties", "tags"] : [];
+  const order = inputOf("Order", { item: t.object({ kind: t.union(t.literal("a"), t.literal("b")) }) });
+  const orderItem = inputOf("OrderItem", { kind: t.union(t.literal("a"), t.literal("b")) });
   return [
     CATALOGUE,
     CORNERS,
@@ -91,10 +62,5 @@ export function samplesFor(macro: string): MacroInput[] {
 
 /** The files that a macro writes for its samples, by path. */
 export function sampleFiles(macro: string): { [path: string]: string } {
-  return Object.assign(
-    {},
-    ...samplesFor(macro).map((input) =>
-      loadBuiltInMacro(macro)!.expand(input).files
-    ),
-  );
+  return Object.assign({}, ...samplesFor(macro).map((input) => loadBuiltInMacro(macro)!.expand(input).files));
 }
