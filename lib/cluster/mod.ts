@@ -19,7 +19,7 @@
  * **The network is off until somebody asks for it.** A single machine opens no port and makes no certificate. `lifecycle/`
  * turns the network on and off, and `network/` is what runs while it is on.
  *
- * The parts. Each imports only parts above it in this list.
+ * **The parts.** Each imports only parts above it in this list.
  *
  *     gossip/             members, failure detection and the catalog, over datagrams
  *     peer_api/           the methods between agents, as they are on the wire

@@ -13,11 +13,11 @@
  * `cell test` has the runtime's test runner preload the same module "cell" that `cell new` writes for Node. `schema_source.ts`
  * gets the schema of whatever a user names: a file, a schema document or a running service.
  *
- * This file exports only what the commands new, check and test need, and `schemaOf`. Import `package/`, `macros/` and `codegen/` through their
- * own `mod.ts`, so that a worker, which opens a package, does not load the rest.
+ * This file exports only what the commands new, check and test need, and `schemaOf`. Import `package/`, `macros/` and
+ * `codegen/` through their own `mod.ts`, so that a worker, which opens a package, does not load the rest.
  *
- * **Invariants.** New, check and test never overwrite what a user wrote; `macros/` states its own rule. A file whose
- * content would not change is not touched, so that editors do not check again for nothing.
+ * **Invariants.** `cell new`, `cell check` and `cell test` never overwrite what a user wrote; `macros/` states its own rule.
+ * A file whose content would not change is not touched, so that editors do not check again for nothing.
  */
 export { checkFiles, type CheckReport, type Problem } from "./check/mod.ts";
 export { createService } from "./create_service.ts";

@@ -13,11 +13,12 @@
  * the entries to write, the messages to send and the entries to apply. The core holds a message back until the write that
  * it depends on is durable, so a driver cannot send it too early.
  *
- * **The store is three modules.** This one orders commands and does not read them. `lib/store/kv` applies them to keys and
+ * **The store has three layers.** This module orders commands and does not read them. `lib/store/kv` applies them to keys and
  * values. `lib/store` drives both, with a disk and with connections between the members.
  *
  * **Only the store uses Raft**, and `exactly-one` through it. Raft stops without a majority, so two machines would stop
- * when one dies. Membership (`lib/cluster/gossip`), kept services (`lib/cluster/fleet`) and events (`lib/events`) therefore do without it.
+ * when one dies. Membership (`lib/cluster/gossip`), kept services (`lib/cluster/fleet`) and events (`lib/events`)
+ * therefore do without it.
  */
 export * from "./core/mod.ts";
 export {

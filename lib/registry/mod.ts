@@ -17,7 +17,7 @@
  *     install/  installs a release with its dependencies
  *     publish/  signs and pushes the lines of this machine's author
  *
- * `search_services.ts` and `verify_release.ts` stand on top: they are `cell registry search` and `cell registry verify`.
+ * `search_services.ts` and `verify_release.ts` use these parts for `cell registry search` and `cell registry verify`.
  *
  * **Files in the home:**
  *

@@ -9,7 +9,7 @@ import { assertSigned, bytesIfThere, signedSources } from "./authors/mod.ts";
 /** A signed source that gives the signed package. */
 export interface Verification {
   readonly source: PackageSource;
-  /** The name of its provider. */
+  /** The name of the mirror or peer that delivered the source. */
   readonly from: string;
   /** One line for each provider before it that failed, or had another source. */
   readonly warnings: readonly string[];

@@ -1,5 +1,5 @@
 /**
- * The autoscaler's driver in the agent. `lib/agent/autoscaler/core` decides; this module gives it the reports of the
+ * The autoscaler's driver in the agent. `lib/agent/autoscaler/core` decides; this driver gives it the reports of the
  * workers and the headroom of the machine, and hands its number to the supervisor.
  *
  * **Only the rules are stored** (`rule_store.ts`), never the number that the load has led to. After a restart the agent keeps

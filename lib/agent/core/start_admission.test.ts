@@ -8,7 +8,7 @@ const waiting = (number: number, startAt: number, isAwaited = false, isUrgent = 
   isUrgent,
 });
 
-test("as many start as there is headroom for, who came first first", () => {
+test("as many start as there is headroom for, in the order in which they came", () => {
   const candidates = [waiting(1, 30), waiting(2, 10), waiting(3, 20)];
   expect(numbersOf(admit(candidates, 6, 8))).toEqual([2, 3]);
   expect(admit(candidates, 8, 8)).toEqual([]);

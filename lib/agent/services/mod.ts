@@ -1,7 +1,7 @@
 /**
  * Deploys services on this node and reports their status.
  *
- * `LocalServices` bundles the store, the supervisor and the roles (`local_roles.ts`), and runs the changes of one service
+ * `LocalServices` bundles `state.db`, the supervisor and the roles (`local_roles.ts`), and runs the changes of one service
  * one after the other. `deploy_plan.ts` decides what a deploy comes to, and `deploy_release.ts` stores that plan and then
  * tells the supervisor. `service_status.ts` turns the core's views into the answers that callers of the agent see.
  */

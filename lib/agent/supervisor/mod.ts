@@ -1,7 +1,7 @@
 /**
  * The driver of the core: it keeps the workers of this node running.
  *
- * **The core decides, this module acts.** `Supervisor` tells the core (`lib/agent/core`) what happens. The core is a state
+ * **The core decides, the supervisor acts.** `Supervisor` tells the core (`lib/agent/core`) what happens. The core is a state
  * machine without I/O, and answers what to do: start, drain, kill, ping, promote. `Supervisor` has one timer and one
  * queue, and `lib/agent/process` deals with the operating system. The other files track who waits for a service
  * (`activation_waiters.ts`, `progress_followers.ts`) and find out why a worker failed (`port_conflict.ts`,

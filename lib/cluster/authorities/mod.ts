@@ -2,7 +2,7 @@
  * The agent's part in having several roots: nodes and recovery keys that admit, remove and renew as the founder does.
  * `lib/net/roots` has the rules, `lib/net/identity` the signatures.
  *
- * The founder can promote other nodes. Survivors without any authority leave, and found a new cluster with their next token.
+ * The founder can promote other nodes. If no authority is left, the nodes leave, and the next token founds a new cluster.
  *
  * **Promoting** (`promotions.ts`). The node makes a key of its own and shows the public half. An authority signs the grant. A
  * copy of the founder's key was turned down: it could never be taken back. The first grant waits until all agents and workers

@@ -137,7 +137,7 @@ export class Fleet implements FleetListener {
     throw new CellError("UNAVAILABLE", "comparing records: this node is not ready", { retryable: true });
   }
 
-  /** Has a service reconciled soon: something has changed of it on this node. */
+  /** Schedules the reconciliation of a service, because something about it has changed on this node. */
   requestReconcile(service: string): void {
     if (this.#session?.core.records.table.subjects.has(service)) this.#session.core.requestReconcile(service);
   }

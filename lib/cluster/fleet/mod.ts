@@ -18,7 +18,8 @@
  * writer or its deputy then signs the outcome into the code record (`core/record_endorser.ts`), and later failures undo nothing.
  *
  * **Invariants**, checked in the simulation:
- * - A node carries out a record only if its author and its signer are among its managers. Otherwise it leaves the service as it is.
+ * - A node carries out a record only if its author and its signer are among its managers. Otherwise it leaves the service
+ *   as it is.
  * - An instance ends as surplus only after every chosen node has reported its own as up.
  * - A node that starts runs no release before it has listened for newer records.
  * - A change is on the writer's disk before any node or the caller hears of it.

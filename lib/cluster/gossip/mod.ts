@@ -33,7 +33,7 @@
  * seen are dialed once a minute, so two halves that have forgotten each other become one again.
  *
  * **Addresses are hints.** The sender of a datagram is named inside, sealed. The address that it seems to come from
- * chooses among those that the sender has signed (`Routes`). A silent address gives way to the next. A member that is
+ * chooses among those that the sender has signed (`RouteTable`). A silent address gives way to the next. A member that is
  * heard at none of them is behind a router: it is answered where it speaks from, and pinged to keep that mapping alive.
  *
  * **Keys** are renewed daily by the member with the smallest id, by others if it does not, and by the node that revokes
@@ -41,14 +41,14 @@
  * that turns up unannounced at a member's address is fetched from there, once in ten seconds, because the address may
  * be forged.
  *
- * **Coordinates** are computed elsewhere (`lib/cluster/coordinates`). This module times the pings, and carries two kinds
+ * **Coordinates** are computed elsewhere (`lib/cluster/coordinates`). Gossip times the pings, and carries two kinds
  * of bytes that it does not read: a sample with each answer to a ping, and broadcasts of published coordinates. Older
  * versions ignore both.
  *
  * **Clocks** that differ by more than the tolerance part two nodes. A node that ignores a hello for that reason says
  * hello to the sender now and then, and is ignored in turn: so both can tell their owners (`ClockSkews`).
  *
- * **Revocation** is a statement signed by the authority. It travels as a broadcast and in every exchange, the owner keeps it
+ * **Revocation** is a statement signed by an authority. It travels as a broadcast and in every exchange, the owner keeps it
  * across restarts, and it comes first in a message. The receiver forgets the node and its entries, refuses its
  * datagrams and records, closes its connections (`onRevoked`), and gets a key that the node does not know.
  *

@@ -6,7 +6,7 @@
  * seconds that the published facts of this node still hold: its instances, its addresses, its clock.
  *
  * **Removing a node** is a statement that an authority signs and gossip spreads. Every agent that hears it closes what
- * is open to that node at once, and so does every process of its node, which is told with a new certificate. A node
+ * is open to that node at once, and so do the processes beside that agent, which learn of it with a new certificate. A node
  * that hears of its own removal turns its network off.
  */
 export { ClockJumpDetector } from "./clock_jump_detector.ts";

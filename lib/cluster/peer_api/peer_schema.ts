@@ -106,7 +106,7 @@ export interface JoinApi {
 
 /**
  * A machine says by this byte behind the secret that it understands several roots. The schema of joining cannot get a property
- * for it: unauthenticated peers do not negotiate, so released machines would no longer join.
+ * for it: unauthenticated peers do not negotiate, so machines of 5e40779 would no longer join.
  */
 export const KNOWS_ROOTS = 1;
 

@@ -93,7 +93,7 @@ export class KnownMembers {
     }));
   }
 
-  /** HOST:GOSSIPPORT/NODEPORT of all of them. Their gossip ports are not known: whoever is dialed is asked by the other. */
+  /** HOST:GOSSIPPORT/NODEPORT of all of them. Their gossip ports are not known, so each is reached by its node port. */
   contacts(): string[] {
     return [...this.#members.values()].flatMap(({ address }) => {
       const at = parseHostPort(address);

@@ -93,7 +93,7 @@ export class InstanceWatchers {
     };
   }
 
-  /** Makes sure that the view is no older than notification number `seen`, nor too old. */
+  /** Refreshes the view if it was made before notification number `seen`, or has expired. */
   #refresh(view: View, service: string | undefined, seen: number): Promise<void> {
     const isNew = view.seen >= seen && performance.now() - view.refreshedAtMs < WATCH_POLL_MS / 2;
     if (view.refresh !== undefined && isNew) return view.refresh;

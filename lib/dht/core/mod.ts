@@ -1,6 +1,7 @@
 /**
  * Kademlia (Maymounkov and Mazières, 2002) in the dialect of BitTorrent's Mainline DHT, without I/O. A `DhtNode` takes packets
- * and the time, and hands packets to its `DhtWorld`. The same code runs behind a socket and, ten thousand times, in the simulator.
+ * and the time, and hands packets to its `DhtWorld`. The same code runs behind a socket and, ten thousand times, in the
+ * simulator.
  *
  *     wire       binary_string  bencode  krpc  compact_address              BEP 3, 5, 32, 43
  *     ids        xor_distance  secure_node_id  external_address_votes       BEP 42

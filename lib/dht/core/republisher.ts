@@ -92,7 +92,7 @@ export class Republisher {
     if ("item" in kept) {
       const target = targetOf(kept.item, node.cryptography);
       findItem(node, { target, salt: saltOf(kept.item), purpose: "write" }, node.nowMs, (found) => {
-        // Another owner of the key may have written since. Then that item is the one to keep.
+        // Another writer with this key may have written since. Then that item is the one to keep.
         const item = found.item !== undefined && isNewer(found.item, kept.item) ? found.item : kept.item;
         job.kept = { item };
         if (!this.#maySkip(job, item, found)) return putItem(node, found, { item }, node.nowMs, onWritten);

@@ -122,7 +122,7 @@ export class TableRefresher {
     }
   }
 
-  /** The nodes of this family in an answer. Those of the other family are a bootstrap node for the sibling (BEP 32). */
+  /** The nodes of this family in an answer. Those of the other family are bootstrap nodes for the sibling (BEP 32). */
   #toldBy(address: Address, { values }: Reply): Contact[] {
     const named = (family: 4 | 6) =>
       contactsIn(values, family).filter((one) => mayTell(address, one.address)).slice(0, K);

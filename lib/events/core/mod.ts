@@ -1,6 +1,6 @@
 /**
- * Decides where and when each event runs. The core has no I/O, no clock and no chance of its own: `EventHost` gives them, in the
- * agent and in the simulation (`testing/`).
+ * Decides where and when each event runs. The core has no I/O, no clock and no randomness of its own: `EventHost` gives them,
+ * in the agent and in the simulation (`testing/`).
  *
  * **The publisher's side.** `JobTracker` makes one job of an event for each handler, and takes it through retries to
  * done or dead. A `Backlog` keeps the jobs of one key in order. `Dispatcher` sends ready jobs: with a key to the owner
@@ -15,7 +15,8 @@
  * **Invariants**, checked in `delivery_simulation.test.ts`:
  * - Every acknowledged event is handled or dead, for each handler that its node knew.
  * - An event starts only after the earlier ones of its key and node are done or dead. An instance never sees them go backwards.
- * - After a change of `shardBy` or `ranges`, an event starts only after all that its node has keyed the earlier way (`shards.test.ts`).
+ * - After a change of `shardBy` or `ranges`, an event starts only after all events that its node has keyed the earlier way
+ *   (`shards.test.ts`).
  * - An instance never runs two events of one key, more than `WINDOW` events, or more than `maxConcurrency` of a handler.
  * - While all nodes know and reach each other, the whole cluster runs one event of a key at a time.
  */

@@ -19,7 +19,7 @@ export const LIST_BYTES_MAX = 8 * MIB;
 /** Certificates of a demoted root count for this long at most: none that it made before lasts longer. */
 export const MEMBERS_GRACE_MS = 90 * 24 * 60 * MINUTE;
 
-/** Headroom that grants and votes leave, so that an authority cannot fill the list against its own demotion. */
+/** The places that grants and votes leave free, so that an authority cannot fill the list against its own demotion. */
 const DEMOTIONS_RESERVED = 2 * ROOTS_MAX;
 
 /** Why a statement is not taken. */

@@ -1,7 +1,7 @@
 /**
  * TLS 1.3 over TCP, or over any pipe of bytes. Calls go this way between near machines and where UDP is blocked, a
- * machine joins this way, and an instance is reached this way through a relay. Certificates, frames and link are those of every other
- * transport (`lib/net/identity`, `lib/net/wire`, `Link`).
+ * machine joins this way, and an instance is reached this way through a relay. Certificates, frames and link are
+ * those of every other transport (`lib/net/identity`, `lib/net/wire`, `Link`).
  *
  * **Letting in.** Both sides let the stack accept any certificate. They rely on it for secrecy, and for the proof that
  * the peer holds the key of the certificate it shows. `verifyIdentity` checks what the certificate says, in the

@@ -59,8 +59,8 @@ export class Leader {
   }
 
   /**
-   * Takes commands into the log and gives the index of the first. Throws if there is no headroom for more, or for one of
-   * them.
+   * Takes commands into the log and gives the index of the first. Throws while leadership is handed over, if the log or its
+   * uncommitted part is full, or if a command is too long.
    */
   propose(commands: readonly Uint8Array[]): number {
     if (this.handover.isUnderWay) {

@@ -3,8 +3,8 @@
  * through the agents, and to unauthenticated peers over HTTP (`item_server.ts`, `announce_to_dht.ts`).
  *
  * A `PeerSource` is such a node as the fetching side sees it. `find_peers.ts` lists those of the cluster (`cluster_peers.ts`) and
- * of the DHT (`dht_peers.ts`). All peers and mirrors that have a package race (`download_race.ts`), and `fetch_package.ts` checks
- * the winner's copy against the signed release.
+ * of the DHT (`dht_peers.ts`). All peers and mirrors that have a package race to deliver it (`download_race.ts`), and
+ * `fetch_package.ts` checks the winner's copy against the signed release.
  */
 export { announceToDht } from "./announce_to_dht.ts";
 export { hasAgent } from "./cluster_peers.ts";

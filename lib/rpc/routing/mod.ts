@@ -2,7 +2,7 @@
  * Chooses the instance of a service that gets a call, and retries a call that fails. `docs/routing.md` has the rules as
  * users see them.
  *
- * **Callers balance for themselves.** A `Directory` lists the instances; this module does not know where from.
+ * **Callers balance for themselves.** A `Directory` lists the instances; this part does not know where from.
  * `ServiceClient` is the client of one name. Its `pool/` connects to some instances, and `core/` picks one for each call
  * and learns from the outcome. `retry/` makes calls again, and `errors/` makes and classifies their errors. Turned
  * down: a balancer process, and connections that the agent hands out. Both would stand in the way of every call, or of

@@ -18,7 +18,7 @@
  * services), and tags such as `{"$date": ...}`, which nobody wants to type or read.
  *
  * Reading converts values and leaves checking to the codec, which sees every value anyway, so one place words the
- * errors. This module refuses only values that it cannot convert, with a path in the same form (`args[0].at: expected
+ * errors. This part refuses only values that it cannot convert, with a path in the same form (`args[0].at: expected
  * ..., found ...`).
  *
  * **Invariants.** Reading a written value gives an equal value. Three exceptions: in `unknown`, and in unions that take

@@ -3,7 +3,7 @@
  * caller. A sandboxed worker cannot see its callers, and asks the agent (`peer_lookup.ts`). `sandbox_gate.ts` limits what
  * sandboxed callers may do.
  *
- * **Access.** `[cell.access]` in `cell.toml` says which services may call (`authorize.ts`). A caller on another node is
+ * **The access list.** `[cell.access]` in `cell.toml` says which services may call (`authorize.ts`). A caller on another node is
  * the service in its certificate. A process of this machine is the service whose lock it holds or that has started it.
  * Turned down: believing what a caller says of itself, and a secret for each process, because processes of one user can
  * read each other's memory.

@@ -2,7 +2,7 @@
  * The API of the node agent (`lib/agent`): its methods and their types, for its callers and for the agent itself.
  *
  * The agent is a service like any other: it has a schema, a socket, and a name (`nucleus`) that is a lock. So
- * `cell call nucleus status` works without this module, and so does a client in any language. Our own commands and workers are
+ * `cell call nucleus status` works without this part, and so does a client in any language. Our own commands and workers are
  * compiled against the schema, so that an agent and a command of different versions refuse only what does not fit.
  *
  * **One declaration.** The interfaces in `api.ts` and `cluster_api.ts` say what a method takes and gives,

@@ -1,10 +1,10 @@
 /**
  * Service discovery. `chooseDirectory` gives a client its `Directory`: `LocalDirectory` for this machine,
- * `BridgedDirectory` for a runtime that has only Unix sockets, or one of `network/` or `federation/`. `listInstances`
+ * `BridgedDirectory` for a runtime that has only Unix sockets, or one from `../network/` or `../federation/`. `listInstances`
  * lists all that runs on this machine.
  *
  * **Finding a service.** A client lists the instances of a name through a `Directory`, chooses one of them (`lib/rpc/routing`)
- * and calls it directly. `network/` adds the instances of other nodes.
+ * and calls it directly. `../network/` adds the instances of other nodes.
  * - A name that is held but accepts no connections belongs to a service that is starting. The client waits, within its
  *   deadline.
  * - When nobody runs the service, the client asks the node agent to start an instance, once for all callers that wait

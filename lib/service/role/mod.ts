@@ -1,5 +1,5 @@
 /**
- * Roles are the built-in services, such as the store, the DHT and the gateway. The agent is one. For every other role,
+ * Roles are the built-in services, such as the store, the DHT and the gateway. The agent is a role, too. For every other role,
  * `cell ROLE` plays it in the foreground, `cell deploy ROLE` has the agent keep it running, and its methods are called
  * like those of any service.
  *
@@ -15,9 +15,9 @@
  * writes it to a `role_schema.json`, which the table loads. Field names of methods are words with underscores, as in
  * `store({ key, value, ttl_secs })`: clients in six languages see them.
  *
- * **A deployed role is a package** (`lib/project/package/role_package.ts`) that names the role. So releases, settings, swaps, backups and
- * other nodes need to know nothing of roles. Turned down: a table of their own in `state.db`, which 5e40779 refuses to
- * open, and a file beside it, which every command would have to read as well.
+ * **A deployed role is a package** (`lib/project/package/role_package.ts`) that names the role. So releases, settings,
+ * swaps, backups and other nodes need to know nothing of roles. Turned down: a table of their own in `state.db`, which
+ * 5e40779 refuses to open, and a file beside it, which every command would have to read as well.
  *
  * **Order.** The name is taken before `start`, so that what a role finds in the home is its own; calls arrive after it. At the
  * end `stop` comes first, while calls are still answered, then the service drains and the name is given up, and `drained`

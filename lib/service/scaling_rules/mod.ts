@@ -1,5 +1,5 @@
 /**
- * The scaling rules as people write them, and their bounds. A module of its own, so that the reader of `cell.toml` does not load
+ * The scaling rules as people write them, and their bounds. A part of its own, so that the reader of `cell.toml` does not load
  * the autoscaler.
  */
 export {

@@ -1,6 +1,6 @@
 /**
  * The client of the replicated store (`lib/store`), for the commands `cell kv`, `cell lock` and `cell consensus`.
- * The store answers calls like any service. This module hides the failure of a member, because a shell sees only one exit
+ * The store answers calls like any service. The client hides the failure of a member, because a shell sees only one exit
  * code.
  *
  * **A write happens once** (`StoreClient`). When the member that was called dies, nobody knows whether it has passed

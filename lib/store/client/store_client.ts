@@ -185,7 +185,7 @@ export function isSilence(error: unknown): boolean {
   return code === "NOT_FOUND" && (data as { started?: boolean } | undefined)?.started === false;
 }
 
-/** Whether a member has no headroom on its disk, or for one more call: others may have some. */
+/** Whether a member has refused because its disk or its queue of calls is full. Another member may accept. */
 function isFull(error: unknown): boolean {
   const { code, retryable } = toCellError(error);
   return code === "RESOURCE_EXHAUSTED" && retryable;

@@ -9,9 +9,9 @@
  * nodes always on the same one (`bootstrap_node.ts`). A snapshot becomes a store before any member runs
  * (`bootstrap_from_snapshot.ts`), since agents write to an empty one at once.
  *
- * **A member goes only when the others can do without it.** `cell rm` and `cell leave` have it removed from the store first, and end
- * nothing if that is refused. Turned down: removing the members of nodes that have said goodbye to the cluster. A machine that is
- * switched off does that, too, and its disk still counts.
+ * **A member goes only when the others can do without it.** `cell rm` and `cell leave` have it removed from the store first,
+ * and end nothing if that is refused. Turned down: removing the members of nodes that have said goodbye to the cluster.
+ * A machine that is switched off does that, too, and its disk still counts.
  */
 export { bootstrapFromSnapshot, loadSnapshot } from "./bootstrap_from_snapshot.ts";
 export { admitStore, bootstrapStore, settleStore } from "./bootstrap_store.ts";

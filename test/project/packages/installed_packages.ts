@@ -9,8 +9,8 @@ const UNREACHABLE =
   /^npm error (?:code|errno) (E(?:AI_AGAIN|NOTFOUND|CONNREFUSED|CONNRESET|HOSTUNREACH|NETUNREACH|TIMEDOUT))/m;
 
 /**
- * The `node_modules` of the package.json in `project`, by default beside this file. They are installed once for each lock file. Where npm reaches
- * no registry there is a reason instead; CI has to reach one.
+ * The `node_modules` of the package.json in `project`, by default beside this file. They are installed once for each lock file.
+ * Where npm reaches no registry there is a reason instead; CI has to reach one.
  */
 export async function installedPackages(project = import.meta.dir): Promise<{ modules: string } | { why: string }> {
   const lock = readFileSync(join(project, "package-lock.json"));

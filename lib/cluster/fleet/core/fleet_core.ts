@@ -147,7 +147,7 @@ export class FleetCore {
     this.options.wake();
   }
 
-  /** Has a service reconciled soon: something has changed of it on this node. */
+  /** Schedules the reconciliation of a service, because something about it has changed on this node. */
   requestReconcile(service: string): void {
     this.#due.add(service);
     this.options.wake();

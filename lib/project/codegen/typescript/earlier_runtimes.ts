@@ -5,7 +5,8 @@ const RUNTIME_START = "\nfunction runtimeCode(): string {\n";
 
 /**
  * The SHA-256 of the runtimes that earlier releases bundled into clients, and that behave like today's. The bundle has Cell's
- * own paths and names in it, so its text changes when a file of Cell is renamed. Remove a hash when its clients lack a repair.
+ * own paths and names in it, so its text changes when a file of Cell is renamed. Remove a hash as soon as the runtime gets a
+ * fix that those clients lack.
  */
 const EQUIVALENT_RUNTIMES: ReadonlySet<string> = new Set([
   // Commit fdf4ef19.
