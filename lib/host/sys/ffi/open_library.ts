@@ -1,8 +1,10 @@
 import { CellError } from "../../../base/mod.ts";
 import { currentPlatform } from "./platform_table.ts";
 
-/** C functions by name, as bun:ffi describes them. */
-export type Signatures = { readonly [name: string]: import("bun:ffi").FFIFunction };
+/** The signature of each of `Functions`, as bun:ffi describes it. A platform may leave out the functions that it lacks. */
+type Signatures<Functions> = {
+  readonly [name in Exclude<keyof Functions, keyof Errno>]?: import("bun:ffi").FFIFunction;
+};
 
 /** Which every opened library has beside its functions. */
 export interface Errno {
@@ -14,7 +16,10 @@ export interface Errno {
  * Opens C functions in the first of `libraries` that has them all. Ask only for what is going to be called together: one
  * that is missing makes them all fail.
  */
-export function openLibrary<Functions>(libraries: readonly string[], signatures: Signatures): Functions & Errno {
+export function openLibrary<Functions>(
+  libraries: readonly string[],
+  signatures: Signatures<Functions>,
+): Functions & Errno {
   // Required here and not imported above, so that nothing is loaded in a process that never asks.
   const ffi = require("bun:ffi") as typeof import("bun:ffi");
   const { errnoLocation } = currentPlatform();

@@ -8,7 +8,7 @@ const NANOSECONDS_PER_MS = 1_000_000;
 
 interface ClockFunctions {
   clock_gettime(clock: number, time: BigInt64Array): number;
-  timer(seconds: number): number;
+  alarm(seconds: number): number;
 }
 
 interface TimerFunctions {
@@ -39,7 +39,7 @@ export function dieAt(atMs: number): void {
 function makeTimer(): (atMs: number) => void {
   const { timerLibraries, bootClock } = currentPlatform();
   if (timerLibraries === undefined) {
-    return (atMs) => void clock().timer(Math.max(1, Math.floor((atMs - bootMs()) / SECOND)));
+    return (atMs) => void clock().alarm(Math.max(1, Math.floor((atMs - bootMs()) / SECOND)));
   }
   const functions = openLibrary<TimerFunctions>(timerLibraries, {
     timer_create: { args: ["int", "ptr", "ptr"], returns: "int" },
