@@ -5,5 +5,7 @@ deno="$(dirname "$0")/../node_modules/.bin/deno"
 if "$deno" --version >/dev/null 2>&1; then
   DENO_NO_UPDATE_CHECK=1 exec "$deno" "$@"
 fi
-echo "deno does not run on this machine: 'deno $1' is skipped" >&2
-[ -z "${CI:-}" ]
+echo "deno does not run on this machine: 'deno $1' did not run" >&2
+# 77 is the usual exit code of a skipped check.
+[ "${CI:-}" = true ] || exit 77
+exit 1

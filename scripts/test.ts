@@ -1,5 +1,5 @@
 /**
- * Runs tests, and ends with one line that counts them: `N passed, N failed`. The exit code agrees with that line.
+ * Runs tests, and ends with one line that counts them: `N passed, N failed`. It exits with 0 if some test passed and none failed.
  *
  *     bun scripts/test.ts short [PATH...]    every `*.test.ts`; without a path, the checks of types, format and lint as well
  *     bun scripts/test.ts long [PATH...]     every `*.story.ts`, and the further seeds of the simulations
@@ -8,7 +8,7 @@
  * A path is a folder or a file. ONLY=word runs only the tests with that word in their title. Only `all` and CI=true install
  * system packages; otherwise a test that lacks one is skipped, and the last lines say how to get it.
  */
-import { mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { MISSING_FILE_VARIABLE } from "../lib/base/testing/missing_tools.ts";
@@ -23,31 +23,30 @@ if (length !== "short" && length !== "long" && length !== "all") fail("usage: te
 process.chdir(join(import.meta.dir, ".."));
 
 const startedAtMs = performance.now();
-const { tests, stories, simulations } = selectTests(length, paths);
-if (tests.length + stories.length + simulations.length === 0) {
-  const other = length === "long" ? "make test runs the *.test.ts" : "make test-long runs the *.story.ts";
-  fail(`no ${length === "long" ? "long " : ""}tests in ${paths.join(", ")}; ${other}`);
+for (const path of paths) {
+  if (!existsSync(path)) fail(`${path}: no such file or folder`);
+  if (Object.values(selectTests(length, [path])).flat().length === 0) {
+    fail(`${path}: no tests for this target; make test runs *.test.ts, and make test-long runs *.story.ts`);
+  }
 }
+const { tests, stories, simulations } = selectTests(length, paths);
 
 const reports = mkdtempSync(join(tmpdir(), "cell-report-"));
 const missingFile = join(reports, "missing");
-const environment = { [MISSING_FILE_VARIABLE]: missingFile };
+process.env[MISSING_FILE_VARIABLE] = missingFile;
 const outcomes: Outcome[] = [];
 try {
   if (length === "all" || process.env["CI"] === "true") installSystemPackages();
   for (const installer of installersOf(stories)) {
     // A failure is printed here, and the stories that lack the tool then skip or fail.
-    Bun.spawnSync([process.execPath, installer], {
-      env: { ...process.env, ...environment },
-      stdio: ["ignore", "inherit", "inherit"],
-    });
+    Bun.spawnSync([process.execPath, installer], { env: process.env, stdio: ["ignore", "inherit", "inherit"] });
   }
-  if (length !== "long" && paths.length === 0) outcomes.push(...CHECKS.map(runCheck));
-  if (tests.length > 0) outcomes.push(runTests(tests, reports, environment));
-  if (simulations.length > 0) outcomes.push(runTests(simulations, reports, { ...environment, CELL_LONG: "1" }));
+  if (length !== "long" && paths.length === 0 && !process.env["ONLY"]) outcomes.push(...CHECKS.map(runCheck));
+  if (tests.length > 0) outcomes.push(runTests(tests, reports));
+  if (simulations.length > 0) outcomes.push(runTests(simulations, reports, { CELL_LONG: "1" }));
   // One folder at a time, so that compilers and emulators do not starve the stories that depend on timing.
   for (const files of Map.groupBy(stories, (story) => dirname(story)).values()) {
-    outcomes.push(runTests(files, reports, environment));
+    outcomes.push(runTests(files, reports));
   }
   for (const line of adviceOnMissing(missingFile)) console.log(line);
 } finally {
@@ -57,7 +56,7 @@ try {
 const { passed, failed, skipped } = total(outcomes);
 console.log(`${skipped} skipped, ${((performance.now() - startedAtMs) / 1000).toFixed(0)} s`);
 console.log(`${passed} passed, ${failed} failed`);
-process.exit(failed === 0 && passed + skipped > 0 ? 0 : 1);
+process.exit(failed === 0 && passed > 0 ? 0 : 1);
 
 function fail(message: string): never {
   console.error(message);

@@ -14,7 +14,7 @@ const LIMIT_MS = HOUR * Number(process.env["CELL_SOAK"] ?? 0) || 2 * MINUTE;
 const COMMAND = [process.execPath, "test", `--timeout=${LIMIT_MS}`, `--parallel=${FILES_AT_ONCE}`, "--no-isolate"];
 
 /** Runs Bun's test runner over these files, and counts the tests in its JUnit report, which it writes into `folder`. */
-export function runTests(files: readonly string[], folder: string, environment: Record<string, string>): Outcome {
+export function runTests(files: readonly string[], folder: string, environment: Record<string, string> = {}): Outcome {
   const report = join(folder, "junit.xml");
   rmSync(report, { force: true });
   const { ONLY } = process.env;

@@ -1,4 +1,5 @@
 /** The checks of types, format and lint. `bun scripts/test_runner/checks.ts` runs them alone. */
+import { skipsWithout } from "../../lib/base/testing/missing_tools.ts";
 import type { Outcome } from "./outcome.ts";
 
 /** A command that counts as one test. It runs in the root of the project. */
@@ -6,6 +7,9 @@ export interface Check {
   readonly title: string;
   readonly command: readonly string[];
 }
+
+/** The exit code of scripts/deno.sh where Deno does not run. */
+const SKIPPED_EXIT_CODE = 77;
 
 const typeCheck = (project: string): string[] => [process.execPath, "check", "-p", project];
 
@@ -21,7 +25,11 @@ export const CHECKS: readonly Check[] = [
 
 /** Runs a check and prints its result, with the command's output if it failed. */
 export function runCheck({ title, command }: Check): Outcome {
-  const { success, stdout, stderr } = Bun.spawnSync([...command], { stdio: ["ignore", "pipe", "pipe"] });
+  const { success, exitCode, stdout, stderr } = Bun.spawnSync([...command], { stdio: ["ignore", "pipe", "pipe"] });
+  if (exitCode === SKIPPED_EXIT_CODE && skipsWithout("a Deno that runs on this machine")) {
+    console.log(`skip ${title}`);
+    return { passed: 0, failed: 0, skipped: 1 };
+  }
   console.log(`${success ? "ok  " : "FAIL"} ${title}`);
   if (!success) console.log(`${stdout}${stderr}`);
   return { passed: success ? 1 : 0, failed: success ? 0 : 1, skipped: 0 };

@@ -21,8 +21,6 @@ const INSTALLER = "install_tools.ts";
 /** The tests in these folders and files, or in the whole project without any. A file that is named always runs. */
 export function selectTests(length: "short" | "long" | "all", paths: readonly string[]): Selection {
   const given = paths.length > 0 ? paths.map((path) => relative(".", path) || ".") : FOLDERS;
-  const absent = given.filter((path) => !existsSync(path));
-  if (absent.length > 0) throw new Error(`no such file or folder: ${absent.join(", ")}`);
   const files = [...new Set(given.flatMap(filesIn))].sort();
   const unitTests = files.filter((file) => file.endsWith(".test.ts"));
   const simulations = length === "short" ? [] : unitTests.filter(hasFurtherSeeds);

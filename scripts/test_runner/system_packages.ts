@@ -1,6 +1,6 @@
 /** The programs and files that tests need beyond npm, and the Debian packages that have them. */
 import { existsSync, readFileSync } from "node:fs";
-import { isPresent } from "../../lib/base/testing/missing_tools.ts";
+import { isPresent, PYTHON_VENV } from "../../lib/base/testing/missing_tools.ts";
 
 /** Each package, with the names by which tests ask for it (`lacksTools`). */
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {
@@ -20,7 +20,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "nftables": ["nft"],
   "openssh-client": ["ssh"],
   "openssh-server": ["/usr/sbin/sshd"],
-  "python3-venv": ["python3"],
+  "python3-venv": ["python3", PYTHON_VENV],
   "qemu-user-static": ["/usr/bin/qemu-aarch64-static"],
   "rust-clippy": ["clippy-driver"],
   "rustc": ["rustc"],

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { skipsWithout } from "../../lib/base/testing/mod.ts";
+import { noteMissing, skipsWithout } from "../../lib/base/testing/mod.ts";
 import { BINARY } from "./machine.ts";
 
 /** Network namespaces of the tests have names that nobody else's have. */
@@ -7,7 +7,10 @@ const PREFIX = "celltest";
 
 /** Why this process cannot make networks of its own; undefined when it can. For root with CI=true it throws instead. */
 export function whyNoLan(): string | undefined {
-  if (process.geteuid?.() !== 0) return "network namespaces need root";
+  if (process.geteuid?.() !== 0) {
+    noteMissing("root, for network namespaces");
+    return "network namespaces need root";
+  }
   if (Bun.which("ip") === null) return excuse("ip", "ip is not installed");
   const probe = `${PREFIX}-${process.pid}-probe`;
   try {

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { lacksTools } from "../../lib/base/testing/mod.ts";
+import { lacksTools, PYTHON_VENV } from "../../lib/base/testing/mod.ts";
 
 /** Runs a program to its end, and throws with its output when it fails. */
 export async function run(command: string[], cwd: string): Promise<string> {
@@ -37,7 +37,7 @@ export async function installTool(
 
 /** Makes a Python environment with the packages that a file of requirements names. */
 export function installPythonPackages(path: string, requirements: string): Promise<void> {
-  return installTool(path, "python3", [readFileSync(requirements, "utf8")], async (folder) => {
+  return installTool(path, PYTHON_VENV, [readFileSync(requirements, "utf8")], async (folder) => {
     await run(["python3", "-m", "venv", folder], folder);
     await run([join(folder, "bin/python"), "-m", "pip", "install", "--quiet", "--requirement", requirements], folder);
   });

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { noteMissing } from "../../../lib/base/testing/mod.ts";
 import { MIB } from "../../../lib/base/mod.ts";
 import { BINARY, until } from "../../harness/mod.ts";
 import { NodeMachine } from "../harness/mod.ts";
@@ -25,7 +26,7 @@ function whyNoDelegation(): string | undefined {
 }
 
 const whyNot = whyNoDelegation();
-if (whyNot !== undefined) console.warn(`skipped the limits of cgroup v2: ${whyNot}`);
+if (whyNot !== undefined) noteMissing(`a delegated control group (${whyNot})`);
 
 describe.skipIf(whyNot !== undefined)("in a delegated control group", () => {
   let machine: NodeMachine;

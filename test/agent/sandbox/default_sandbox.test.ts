@@ -2,11 +2,12 @@
 import { expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { landlockAbi } from "../../../lib/host/sys/mod.ts";
 import { NodeMachine } from "../harness/mod.ts";
-import { lacksLevel, LEVELS } from "./levels.ts";
+import { lacksLevel } from "./levels.ts";
 import { tenant } from "./tenant_service.ts";
 
-test.skipIf(LEVELS.every(lacksLevel))(
+test.skipIf(landlockAbi() <= 0 && lacksLevel("bubblewrap"))(
   "a deployed service writes its own files and cannot read the node's keys",
   async () => {
     await using machine = await NodeMachine.up();

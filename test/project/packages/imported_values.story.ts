@@ -1,6 +1,7 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { readFileSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { noteMissing } from "../../../lib/base/testing/mod.ts";
 import { Machine } from "../../harness/mod.ts";
 import { installedPackages } from "./installed_packages.ts";
 
@@ -31,10 +32,10 @@ async function readingBytes(machine: Machine, file: string): Promise<number> {
 }
 
 const packages = await installedPackages();
-const why = "why" in packages ? ` (${packages.why})` : "";
+if ("why" in packages) noteMissing(`packages from npm (${packages.why})`);
 
 for (const [name, [type, source]] of Object.entries(TYPES)) {
-  test.skipIf("why" in packages)(`a service takes and returns ${type} as its package declares it${why}`, async () => {
+  test.skipIf("why" in packages)(`a service takes and returns ${type} as its package declares it`, async () => {
     if ("why" in packages) return;
     await using machine = new Machine();
     symlinkSync(packages.modules, join(machine.folder, "node_modules"));

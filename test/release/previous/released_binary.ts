@@ -14,6 +14,7 @@ import {
   symlinkSync,
 } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { lacksTools, noteMissing } from "../../../lib/base/testing/mod.ts";
 import { tryLockExclusive } from "../../../lib/host/sys/mod.ts";
 import { until } from "../../harness/until.ts";
 
@@ -37,8 +38,11 @@ const ROOT = resolve(import.meta.dir, "../../..");
 /** Why there can be no binary of `commit` here; undefined where there is one or it can be built. CI has to have it. */
 export function whyNoReleasedBinary(commit: ReleasedCommit = "5e40779"): string | undefined {
   if (existsSync(binaryOf(commit)) || process.env["CI"] === "true") return undefined;
+  if (lacksTools("git")) return "git is not installed";
   const found = Bun.spawnSync(["git", "cat-file", "-e", `${HASHES[commit]}^{commit}`], { cwd: ROOT, stderr: "ignore" });
-  return found.success ? undefined : `this clone lacks the released commit ${commit}: git fetch --unshallow`;
+  if (found.success) return undefined;
+  noteMissing("the history of the released commits (git fetch --unshallow)");
+  return `this clone lacks the commit ${commit}`;
 }
 
 /** The path of the binary of `commit`, which is built once. Processes that need it at the same time wait for one build. */

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { PYTHON_VENV } from "../../../../lib/base/testing/mod.ts";
 import { generateClient } from "../../../../lib/project/codegen/generate_client.ts";
 import { python as pythonLanguage } from "../../../../lib/project/codegen/python/mod.ts";
 import { finishSchema } from "../../../../lib/schema/mod.ts";
@@ -39,7 +40,7 @@ async function withTools({ toolsFolder, run }: BuildFolder): Promise<string> {
 /** Python: the blocking client with the standard library alone, and the asynchronous one with `msgpack`. */
 export const driver: Driver = {
   language: "python",
-  tools: ["python3"],
+  tools: [PYTHON_VENV],
   ownCases: [...readFileSync(join(import.meta.dir, "own_cases.py"), "utf8").matchAll(/^def check_(\w+)/gm)]
     .map(([, name]) => name!),
   async build(buildFolder) {
