@@ -4,7 +4,16 @@ import { join } from "node:path";
 
 const ROOT = join(import.meta.dir, "../..");
 /** The sources of the binary. A change anywhere else does not make a build differ from its commit. */
-const SOURCES = ["main.ts", "cmd", "lib", "sdk", "package.json"];
+const SOURCES = [
+  "main.ts",
+  "cmd",
+  "lib",
+  "sdk",
+  "package.json",
+  "package-lock.json",
+  "scripts/build.ts",
+  "scripts/bytecode.order",
+];
 
 /** The commit of the sources, with "-dirty" appended if they have changes that are not committed. Null outside of a git clone. */
 export function sourceCommit(): string | null {
