@@ -65,7 +65,7 @@ test("a connection that drains closes when its last call is answered or cancelle
   await until(() => client.closed && instance.closed);
 });
 
-test("when the carrier stops, calls in flight finish and later ones are refused as not started", async () => {
+test("when the relay stops, calls in flight finish and later ones are refused as not started", async () => {
   const { promise: stopping, resolve: stop } = Promise.withResolvers<CellError>();
   const { client, instance } = bridged({ stopping });
   client.request(1, 0, GENE, []);
