@@ -59,7 +59,7 @@ export function adviceOnMissing(missingFile: string): string[] {
   const missing = [...new Set(readFileSync(missingFile, "utf8").trimEnd().split("\n"))].sort();
   const packages = Object.keys(PACKAGES).filter((name) => PACKAGES[name]!.some((tool) => missing.includes(tool)));
   return [
-    `Some tests were skipped for want of: ${missing.join(", ")}`,
+    `Some tests were skipped for want of: ${missing.join("; ")}`,
     ...packages.length > 0 ? [`On Debian and Ubuntu, to run them: sudo apt-get install ${packages.join(" ")}`] : [],
   ];
 }

@@ -8,7 +8,7 @@ const PREFIX = "celltest";
 /** Why this process cannot make networks of its own; undefined when it can. For root with CI=true it throws instead. */
 export function whyNoLan(): string | undefined {
   if (process.geteuid?.() !== 0) {
-    noteMissing("root, for network namespaces");
+    noteMissing("root (for network namespaces)");
     return "network namespaces need root";
   }
   if (Bun.which("ip") === null) return excuse("ip", "ip is not installed");
