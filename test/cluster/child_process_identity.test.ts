@@ -23,8 +23,9 @@ class Daemon {
   readonly #signal: string;
 
   constructor(private readonly node: ClusterNode, name: string) {
-    this.#answer = join(node.folder, `${name}.answer`);
-    this.#signal = join(node.folder, `${name}.signal`);
+    // Every level of the sandbox lets a service write into its own folder.
+    this.#answer = join(node.home, "data/clerk", `${name}.answer`);
+    this.#signal = join(node.home, "data/clerk", `${name}.signal`);
   }
 
   async start(): Promise<void> {
