@@ -1,10 +1,10 @@
 /**
  * The handlers of the agent's RPC methods, whose schema is in `lib/service/agent_api`.
  *
- * `AgentService` answers commands and workers about the services of this node. `InstallService` installs packages of the
+ * `AgentService` answers commands and workers about the services of this node. `RegistryInstallService` installs packages of the
  * registry, and `ScalingService` answers the methods about scaling by load. The methods that concern only kept services,
  * bridges or events are answered in `lib/agent/kept`, `lib/agent/bridge` and `lib/agent/daemon`.
  */
 export { AgentService } from "./agent_service.ts";
-export { InstallService } from "./install_service.ts";
+export { RegistryInstallService } from "./registry_install_service.ts";
 export { ScalingService } from "./scaling_service.ts";

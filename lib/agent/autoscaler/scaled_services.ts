@@ -4,7 +4,7 @@ import { type CellError, SECOND, toCellError } from "../../base/mod.ts";
 import { privateMemoryBytesOf } from "../../host/sys/mod.ts";
 import type { Effect, ScalingView, SupervisorCore } from "../core/mod.ts";
 import type { DeployedServices } from "../deployed/mod.ts";
-import { adviceOf } from "./scaling_advice.ts";
+import { adviceOf } from "./supervisor_instance_counts.ts";
 import { NodeHeadroom } from "./node_headroom.ts";
 import { effectivePolicy, type ScalingSettings } from "./effective_policy.ts";
 import { memoryRefusal } from "./rule_checks.ts";

@@ -28,7 +28,7 @@ import {
 import { initIdentity, loadIdentity } from "../../net/identity/mod.ts";
 import { FullDisk } from "../../project/package/testing/full_disk.ts";
 import { TestHome } from "../../service/testing/mod.ts";
-import { BackupWriter } from "./backup_writer.ts";
+import { ArchiveWriter } from "./archive_writer.ts";
 import { DATA } from "./stores/service_data.ts";
 import { restoreBackup, writeBackup } from "./mod.ts";
 import { isDatabase } from "./sqlite/copy_between_writes.ts";
@@ -358,7 +358,7 @@ test.skipIf(process.platform !== "linux")("a folder that turns into a link durin
   for (const path of [folder, elsewhere]) mkdirSync(path);
   writeFileSync(join(elsewhere, "secret"), "not for hello");
   const file = join(place.folder, "backup");
-  using writer = new BackupWriter(file, { node: "", createdAt: 0 });
+  using writer = new ArchiveWriter(file, { node: "", createdAt: 0 });
   for (const entry of DATA.entries(place.folder, () => {})) {
     if (entry.source === folder) {
       rmSync(folder, { recursive: true });
@@ -385,7 +385,7 @@ test.skipIf(process.platform !== "linux").each(["WAL", "DELETE"])(
       return database;
     });
     const file = join(place.folder, "backup");
-    using writer = new BackupWriter(file, { node: "", createdAt: 0 });
+    using writer = new ArchiveWriter(file, { node: "", createdAt: 0 });
     for (const entry of DATA.entries(place.folder, () => {})) {
       writer.add(entry);
       if (!String(entry.path).endsWith(".db")) continue;
@@ -449,7 +449,7 @@ test("what a service removes during a backup is left out", async () => {
   }
   const saved: string[] = [];
   const warnings: string[] = [];
-  using writer = new BackupWriter(join(place.folder, "backup"), { node: "", createdAt: 0 });
+  using writer = new ArchiveWriter(join(place.folder, "backup"), { node: "", createdAt: 0 });
   for (const entry of DATA.entries(place.folder, (problem) => warnings.push(problem))) {
     if (/\/[a-e]/.test(String(entry.path))) rmSync(entry.source, { recursive: true });
     else saved.push(String(entry.path));

@@ -11,7 +11,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { MIB } from "../../base/mod.ts";
-import type { FilePath } from "./file_path.ts";
+import type { FilePath } from "./non_utf8_paths.ts";
 
 const BLOCK_BYTES = 1 * MIB;
 const OWNER_BITS = 0o700;

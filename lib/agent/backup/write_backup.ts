@@ -5,10 +5,10 @@ import { home, readNodeFile } from "../../host/home/mod.ts";
 import { syncPath } from "../../host/sys/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
 import { FIRST_LINE_PATTERN } from "./backup_format.ts";
-import { BackupWriter } from "./backup_writer.ts";
+import { ArchiveWriter } from "./archive_writer.ts";
 import { DATA } from "./stores/service_data.ts";
 import { EVENTS } from "./stores/events.ts";
-import { unreadable } from "./file_path.ts";
+import { unreadable } from "./non_utf8_paths.ts";
 import { KEYS, signingKeysAtStake } from "./stores/keys.ts";
 import { StagingFolder } from "./staging_folder.ts";
 import { assertNoPendingRestore } from "./replace_home.ts";
@@ -54,7 +54,7 @@ export async function writeBackup(
     const complete = join(folder, "backup");
     const warnings: string[] = [];
     {
-      using writer = new BackupWriter(complete, { node: nodeName(), createdAt: Date.now() });
+      using writer = new ArchiveWriter(complete, { node: nodeName(), createdAt: Date.now() });
       for (const store of STORES.filter((one) => !left.includes(one))) {
         for (const entry of store.entries(folder, (problem) => warnings.push(problem))) {
           try {

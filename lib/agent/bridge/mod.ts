@@ -2,7 +2,7 @@
  * `reach(service)`: a Unix socket for any service of the cluster, for clients that know no other transport.
  *
  * Generated clients use their standard library only. Rust and C have no TLS there, and certificates change every half hour.
- * So the agent answers with a path (`bridge_service.ts`). For an instance of this machine it is the instance's own socket.
+ * So the agent answers with a path (`reach_rpc_handler.ts`). For an instance of this machine it is the instance's own socket.
  * For another node it is the socket of a **bridge**: a small process that holds the certificate, connects each of its
  * clients to the nearest instance, and copies frames both ways (`bridged_connection.ts`).
  *
@@ -20,5 +20,5 @@
  * Turned down (decision 0060): copying frames in the agent, and TLS in every client.
  */
 export { BridgeProcesses } from "./bridge_processes.ts";
-export { BridgeService } from "./bridge_service.ts";
+export { ReachRpcHandler } from "./reach_rpc_handler.ts";
 export { runBridge } from "./run_bridge.ts";

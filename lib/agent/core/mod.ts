@@ -68,4 +68,4 @@ export { START_TIMEOUT_MS } from "./core_options.ts";
 export type { FoundInstance } from "./slot_table.ts";
 export type { ScalingAdvice, ServiceSpec, SwapMode } from "./service_spec.ts";
 export { SupervisorCore } from "./supervisor_core.ts";
-export type { InstanceView, ScalingView, ServiceView } from "./status_views.ts";
+export type { InstanceView, ScalingView, ServiceView } from "./status_view_types.ts";

@@ -1,7 +1,7 @@
 import { QUICK_FAILURE_MS } from "./crash_loop.ts";
 import type { ServiceReconciler } from "./service_reconciler.ts";
 import type { Slot } from "./slot.ts";
-import type { ScalingView } from "./status_views.ts";
+import type { ScalingView } from "./status_view_types.ts";
 
 /** The facts of a service that the autoscaler needs. */
 export function scalingView({ desired, slots, downtime, trial }: ServiceReconciler, now: number): ScalingView {

@@ -1,9 +1,9 @@
-import { ReplicaLimit } from "./replica_limit.ts";
+import { ResourceConflictLimit } from "./resource_conflict_limit.ts";
 import { dueOf, nextDeadlineAt } from "./slot_deadlines.ts";
 import type { ExitStatus } from "./effect.ts";
 import type { CallCounts } from "./error_rate.ts";
 import { endReason } from "./exit_reason.ts";
-import { Downtime } from "./downtime.ts";
+import { RolloutDowntime } from "./rollout_downtime.ts";
 import { idleSurplus } from "./idle_surplus.ts";
 import { retryMessage } from "./retry_message.ts";
 import { planReplacement, slotsToRetire } from "./replacement_plan.ts";
@@ -14,7 +14,7 @@ import type { ScalingAdvice, ServiceSpec } from "./service_spec.ts";
 import { hasPredecessor, slotsToProceed } from "./stop_first_swap.ts";
 import { CandidateTrial } from "./candidate_trial.ts";
 import type { StepContext } from "./step_context.ts";
-import type { LoadReport } from "./status_views.ts";
+import type { LoadReport } from "./status_view_types.ts";
 import { DesiredState } from "./desired_state.ts";
 
 /**
@@ -25,8 +25,8 @@ export class ServiceReconciler {
   readonly desired = new DesiredState();
   readonly slots: SlotTable;
   readonly trial: CandidateTrial;
-  readonly downtime = new Downtime();
-  readonly #replicaLimit = new ReplicaLimit();
+  readonly downtime = new RolloutDowntime();
+  readonly #replicaLimit = new ResourceConflictLimit();
   /** Somebody waits for an instance. */
   isAwaited = false;
   /** Why the last one that somebody waited for did not come up. */

@@ -1,6 +1,6 @@
 import type { ServiceReconciler } from "./service_reconciler.ts";
 import type { Slot } from "./slot.ts";
-import type { ServiceView } from "./status_views.ts";
+import type { ServiceView } from "./status_view_types.ts";
 
 /** A service in a few words. */
 export function serviceView(service: ServiceReconciler): ServiceView {

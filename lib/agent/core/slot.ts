@@ -13,7 +13,7 @@ import {
 import { Liveness } from "./liveness.ts";
 import type { SlotPhase } from "./slot_phase.ts";
 import type { StepContext } from "./step_context.ts";
-import type { LoadReport } from "./status_views.ts";
+import type { LoadReport } from "./status_view_types.ts";
 
 /** A process that SIGKILL has not ended waits in the kernel for a disk or a network; it is tried again this often. */
 export const KILL_RETRY_MS = 5 * SECOND;

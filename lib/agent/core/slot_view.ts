@@ -1,5 +1,5 @@
 import type { Slot } from "./slot.ts";
-import type { InstanceView } from "./status_views.ts";
+import type { InstanceView } from "./status_view_types.ts";
 
 /** An instance, for whoever asks. */
 export function slotView(slot: Slot): InstanceView {

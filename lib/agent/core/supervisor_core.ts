@@ -12,7 +12,7 @@ import type { FoundInstance } from "./slot_table.ts";
 import type { ScalingAdvice, ServiceSpec } from "./service_spec.ts";
 import { admit } from "./start_admission.ts";
 import { StepContext } from "./step_context.ts";
-import type { InstanceView, LoadReport, ScalingView, ServiceView } from "./status_views.ts";
+import type { InstanceView, LoadReport, ScalingView, ServiceView } from "./status_view_types.ts";
 
 /** An input that comes this much later than the time that was asked for: the agent was suspended, or its loop blocked. */
 export const SUSPENDED_MS = 1000;

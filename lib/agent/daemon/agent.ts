@@ -11,19 +11,19 @@ import {
   stateFile,
   swapsFile,
 } from "../../host/home/mod.ts";
-import { BridgeProcesses, BridgeService } from "../bridge/mod.ts";
+import { BridgeProcesses, ReachRpcHandler } from "../bridge/mod.ts";
 import type { Role, RoleHost } from "../../service/role/mod.ts";
 import { findWorkers, Supervisor } from "../supervisor/mod.ts";
 import { EventHubAdapter } from "./event_hub_adapter.ts";
-import { AgentFleet, heldBackOf } from "../kept/mod.ts";
-import { ClusterAdapter } from "./cluster_adapter.ts";
+import { FleetWiring, heldBackOf } from "../kept/mod.ts";
+import { PeerAgentAdapter } from "./peer_agent_adapter.ts";
 import { recoverRestore } from "../backup/mod.ts";
 import { START_TIMEOUT_MS } from "../core/mod.ts";
-import { AgentService, InstallService } from "../api/mod.ts";
+import { AgentService, RegistryInstallService } from "../api/mod.ts";
 import { autodeployGateway } from "./gateway_autodeploy.ts";
 import { LocalRoles, LocalServices } from "../services/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
-import { reapInheritedChildren, replaceFormerAgents, Sandboxes, sweepSandboxes } from "../process/mod.ts";
+import { evictStaleAgents, reapInheritedChildren, ReleaseSandboxes, sweepSandboxes } from "../process/mod.ts";
 import { RuleStore } from "../autoscaler/mod.ts";
 import { StateStore } from "../state/mod.ts";
 import { SwapModeStore } from "../deployed/mod.ts";
@@ -45,7 +45,7 @@ export class Agent implements Role {
   #services: LocalServices | undefined;
   #service: AgentService | undefined;
   #cluster: Cluster | undefined;
-  #kept: AgentFleet | undefined;
+  #kept: FleetWiring | undefined;
   #events: EventHubAdapter | undefined;
   readonly #bridges: BridgeProcesses;
   #isServing = false;
@@ -71,7 +71,7 @@ export class Agent implements Role {
   async start(host: RoleHost): Promise<readonly object[]> {
     this.#host = host;
     const { workerCommand, confineCommand, log } = this.options;
-    await replaceFormerAgents(home());
+    await evictStaleAgents(home());
     const settled = recoverRestore();
     if (settled !== undefined) log(`a restore of this home had been interrupted: it is ${settled.outcome}`);
     this.#home = initHome();
@@ -95,7 +95,7 @@ export class Agent implements Role {
       onEvent: (service) => this.#kept?.fleet.requestReconcile(service),
       onApplied: () => this.#events?.scheduleRefresh(),
       workerCommand,
-      sandboxes: confineCommand && new Sandboxes(confineCommand, log),
+      sandboxes: confineCommand && new ReleaseSandboxes(confineCommand, log),
       heartbeatMs,
       log,
     });
@@ -111,7 +111,7 @@ export class Agent implements Role {
     const { log, version } = this.options;
     this.#service = new AgentService(this.services, this);
     const parts: object[] = [this.#service];
-    const node = new ClusterAdapter(this.services, parts, log);
+    const node = new PeerAgentAdapter(this.services, parts, log);
     this.#cluster = new Cluster({
       keys: keysDirectory(),
       settings: this.#home!,
@@ -121,15 +121,15 @@ export class Agent implements Role {
       log,
     });
     const dependencies = { local: this.services, node: this.#service, cluster: this.#cluster, settings: this.#home! };
-    node.kept = this.#kept = new AgentFleet({ ...dependencies, heldBack, log });
-    parts.push(new InstallService({ ...dependencies, isKept: (service) => this.#kept!.fleet.isKept(service) }));
+    node.kept = this.#kept = new FleetWiring({ ...dependencies, heldBack, log });
+    parts.push(new RegistryInstallService({ ...dependencies, isKept: (service) => this.#kept!.fleet.isKept(service) }));
     const events = node.events = this.#events = new EventHubAdapter(this.services, this.#cluster, log);
     this.services.announce = () => events.announce();
     parts.unshift(...this.#kept.parts, events);
     parts.push(
       new ClusterService(this.#cluster),
       new AuthorityService(this.#cluster),
-      new BridgeService(this.#bridges),
+      new ReachRpcHandler(this.#bridges),
     );
     return parts;
   }

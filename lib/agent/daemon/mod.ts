@@ -2,9 +2,9 @@
  * The agent's own process: its start, signals, shutdown and upgrade.
  *
  * **The agent is a service.** `runNodeAgent` hosts `Agent` as a role (`lib/service/role`). `Agent` opens the state, adopts the
- * workers that run, and puts the other parts together. `ClusterAdapter` connects it with `lib/cluster`, and
+ * workers that run, and puts the other parts together. `PeerAgentAdapter` connects it with `lib/cluster`, and
  * `EventHubAdapter` with `lib/events`. It also deploys the gateway that `node.toml` asks for (`gateway_autodeploy.ts`), and
- * signs an author's weekly `alive` record for the registry (`registry_keepalive.ts`).
+ * signs an author's weekly `alive` record for the registry (`publisher_keepalive_timer.ts`).
  *
  * **An upgrade** executes the new binary in the place of the old one (`binary_upgrade.ts`).
  */

@@ -6,7 +6,7 @@ import type { RunningService } from "../../service/mod.ts";
 import { releaseSignals } from "../../host/sys/mod.ts";
 import { Agent } from "./agent.ts";
 import type { AgentOptions } from "./agent_options.ts";
-import { startRegistryKeepalive } from "./registry_keepalive.ts";
+import { startPublisherKeepalive } from "./publisher_keepalive_timer.ts";
 import { ENDING_SIGNALS, takeClaim } from "./binary_upgrade.ts";
 
 /** A shell's exit code for a process that signal n ended is 128 + n. */
@@ -41,7 +41,7 @@ export async function runNodeAgent(options: AgentOptions): Promise<void> {
     const { log } = options;
     hosted = hostRole(agent, { schema: AGENT_SCHEMA, log, ...(claim === undefined ? {} : { claim }) });
     const service = await hosted;
-    using _alive = startRegistryKeepalive(options);
+    using _alive = startPublisherKeepalive(options);
     await service.stopped;
     if (service.lost !== undefined) throw service.lost;
   } catch (error) {

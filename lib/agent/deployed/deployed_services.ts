@@ -1,6 +1,6 @@
 import type { CellError } from "../../base/mod.ts";
 import type { StateStore, StoredService } from "../state/mod.ts";
-import { markOf } from "./kept_release_mark.ts";
+import { markOf } from "./fleet_release_marker.ts";
 
 /** Releases of one service whose numbers are remembered: the instances of those before have long ended. */
 const NUMBERS_KEPT = 8;

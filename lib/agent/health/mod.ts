@@ -5,4 +5,4 @@
  */
 export { ClosedGatewayPorts } from "./closed_gateway_ports.ts";
 export { diskProblems } from "./disk_problems.ts";
-export { storeProblems } from "./store_problems.ts";
+export { storeProblems } from "./store_quorum_problems.ts";

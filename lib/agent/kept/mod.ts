@@ -1,10 +1,10 @@
 /**
  * Ties the fleet (`lib/cluster/fleet`), which places kept services on nodes, to this node's supervisor.
  *
- * `AgentFleet` puts the pieces together. `OrderExecutor` carries the fleet's orders out as local deploys, with packages
- * and sealed settings from `FleetArtifacts`. `TakeoverStore` remembers a deployment by hand until the kept release that
- * replaces it has been rolled out. `DeployChecks` validates a deploy to the cluster. `RequestRouter` sends methods such
+ * `FleetWiring` puts the pieces together. `OrderExecutor` carries the fleet's orders out as local deploys, with packages
+ * and sealed settings from `FleetArtifacts`. `ReplacedLocalDeploys` remembers a deployment by hand until the kept release that
+ * replaces it has been rolled out. `DeployChecks` validates a deploy to the cluster. `LocalCommandRedirect` sends methods such
  * as `scale` and `stop` to the cluster when they name a kept service, and `FailoverWait` holds callers back while an
  * `exactly-one` service moves to another node.
  */
-export { AgentFleet, heldBackOf } from "./agent_fleet.ts";
+export { FleetWiring, heldBackOf } from "./fleet_wiring.ts";

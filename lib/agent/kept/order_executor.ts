@@ -15,7 +15,7 @@ import type { StoredService, StoredSettings } from "../state/mod.ts";
 import { type Code, codeOf, type LocalServices, refuseTaken } from "../services/mod.ts";
 import { RecentFailures } from "./recent_failures.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT, markOf, markVariable } from "../deployed/mod.ts";
-import { hasKeptActive, type TakeoverStore } from "./takeover_store.ts";
+import { hasKeptActive, type ReplacedLocalDeploys } from "./replaced_local_deploys.ts";
 
 /** How the supervisor words a failure that is the machine's and not the code's. */
 const OF_NODE = /could not be started: |since memory was short|Instances wanted from now on/;
@@ -27,7 +27,7 @@ const PRUNE_AFTER_MS = 1 * MINUTE;
 export interface OrderExecutorOptions {
   readonly local: LocalServices;
   readonly artifacts: ArtifactsPort;
-  readonly takeovers: TakeoverStore;
+  readonly takeovers: ReplacedLocalDeploys;
   /** Services that the supervisor has not been told of since this agent began. */
   readonly heldBack: Set<string>;
   /** Resolves when the records that led to an order are on the disk. */

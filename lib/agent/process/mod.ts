@@ -6,7 +6,7 @@
  * with it, and a terminal's signals do not reach it. A child that has made a session of its own has left on purpose,
  * and is left alone. Control groups would hold everything, but need a machine that delegates them.
  *
- * **A worker runs in a sandbox** (`sandboxes.ts`). Under bubblewrap the agent's child is only a launcher, which passes on
+ * **A worker runs in a sandbox** (`release_sandboxes.ts`). Under bubblewrap the agent's child is only a launcher, which passes on
  * the worker's exit status. The kernel names the worker when it asks for its name, and it leads a session from then on.
  * Signals go to the worker (`worker_processes.ts`).
  *
@@ -23,13 +23,13 @@
  * **Invariants.** `onExit` comes once for every worker, after its group was killed. A worker gets nothing of the agent
  * but its standard files, and no environment but what is listed.
  */
-export { replaceFormerAgents } from "./former_agents.ts";
-export { countProcesses, type HeldPort, heldPorts } from "./held_ports.ts";
+export { evictStaleAgents } from "./evict_stale_agents.ts";
+export { countProcesses, type HeldPort, heldPorts } from "./instance_listening_ports.ts";
 export { awaitDrain, findOrphans, killOrphans } from "./orphans.ts";
 export { reapInheritedChildren } from "./inherited_children.ts";
 export { ping, type Pong } from "./ping.ts";
 export { ProcessManager } from "./process_manager.ts";
 export { isRunning, mayBeWorkerOf } from "./process_scan.ts";
 export { processEntry } from "../../host/sys/mod.ts";
-export { Sandboxes } from "./sandboxes.ts";
+export { ReleaseSandboxes } from "./release_sandboxes.ts";
 export { sweepSandboxes } from "./worker_processes.ts";

@@ -15,7 +15,7 @@ import type { ExitStatus, InstanceId } from "../core/mod.ts";
 import { waitForAdoptedExit } from "./adopted_worker_exit.ts";
 import { workerEnvironment } from "./worker_environment.ts";
 import { InProcessRoles } from "./in_process_roles.ts";
-import { ownPlaces, type Sandboxes } from "./sandboxes.ts";
+import { ownPlaces, type ReleaseSandboxes } from "./release_sandboxes.ts";
 import { WorkerProcesses } from "./worker_processes.ts";
 
 const LOG_MODE = 0o600;
@@ -38,7 +38,7 @@ export interface ProcessManagerOptions {
   /** SERVICE, NUMBER, RELEASE and the package's SHA-256 are appended. */
   readonly workerCommand: readonly string[];
   /** @default none: workers run bare */
-  readonly sandboxes?: Sandboxes | undefined;
+  readonly sandboxes?: ReleaseSandboxes | undefined;
   /** Roles that are played in this process. @default none: every instance is a worker */
   readonly inProcessRoles?: readonly RoleEntry[];
   log(line: string): void;

@@ -22,13 +22,13 @@
  *
  * **A log belongs to one state.** SQLite replays the log that it finds beside a database, even if it was written for
  * another file of that name. A backup that is put in place by itself would be damaged by it, or become the old state
- * again. So every change marks the first page (`wal_change_marks.ts`), and a log that does not continue the marks of its
+ * again. So every change marks the first page (`wal_mismatch_check.ts`), and a log that does not continue the marks of its
  * database is an error.
  *
  * **Invariants.** A service has at least one active release, and at most one candidate. The numbers of its releases
  * only grow while it exists. Every method is one transaction; `atomically` makes one of several.
  */
-export { assertOwnLog } from "./wal_change_marks.ts";
+export { assertOwnLog } from "./wal_mismatch_check.ts";
 export { survivingReleases } from "./surviving_releases.ts";
 export { type OpenOptions } from "./open_database.ts";
 export { StateStore } from "./state_store.ts";

@@ -3,7 +3,7 @@ import { chmodSync, linkSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { CellError, KIB, MIB, SECOND } from "../../base/mod.ts";
 import { restrictToOwner, syncPath } from "../../host/sys/mod.ts";
-import { assertOwnLog } from "./wal_change_marks.ts";
+import { assertOwnLog } from "./wal_mismatch_check.ts";
 import { verified } from "./checksum.ts";
 import { damaged, notAState, stateError } from "./state_errors.ts";
 import { checkFile, checkFolder } from "./file_checks.ts";

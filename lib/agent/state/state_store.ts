@@ -2,7 +2,7 @@ import type { Database } from "bun:sqlite";
 import { closeSync, openSync } from "node:fs";
 import { CellError, didYouMean } from "../../base/mod.ts";
 import { verified, withChecksum } from "./checksum.ts";
-import { markChange } from "./wal_change_marks.ts";
+import { markChange } from "./wal_mismatch_check.ts";
 import { stateError } from "./state_errors.ts";
 import { survivingReleases } from "./surviving_releases.ts";
 import { emptyLog, openDatabase, type OpenOptions, withoutWaiting } from "./open_database.ts";

@@ -2,7 +2,7 @@ import { MS, SECOND } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import { mentionsPort, openPorts } from "../../host/sys/mod.ts";
 import type { Effect, InstanceId, InstanceView, SupervisorCore } from "../core/mod.ts";
-import { ADDRESS_IN_USE, SWAP_ADVICE } from "./failure_error.ts";
+import { ADDRESS_IN_USE, SWAP_ADVICE } from "./instance_failure_error.ts";
 import { LINES_SEARCHED_MAX, readCrashLog } from "../crash_log/mod.ts";
 import { countProcesses, heldPorts } from "../process/mod.ts";
 import type { SwapModeStore } from "../deployed/mod.ts";

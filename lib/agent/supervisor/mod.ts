@@ -5,7 +5,7 @@
  * machine without I/O, and answers what to do: start, drain, kill, ping, promote. `Supervisor` has one timer and one
  * queue, and `lib/agent/process` deals with the operating system. The other files track who waits for a service
  * (`activation_waiters.ts`, `progress_followers.ts`) and find out why a worker failed (`port_conflict.ts`,
- * `lost_port_detector.ts`, `memory_watch.ts`).
+ * `lost_port_detector.ts`, `oom_guard.ts`).
  *
  * **Idle workers wake nobody.** They leave their heartbeats in shared memory, which one timer reads (`heartbeat_pages.ts`).
  */

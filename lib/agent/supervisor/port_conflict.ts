@@ -4,7 +4,7 @@ import { OPENING_MS } from "../../service/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 import { mentionsPort } from "../../host/sys/mod.ts";
 import type { ExitStatus, InstanceId, InstanceView, ResourceConflict, SwapMode } from "../core/mod.ts";
-import { ADDRESS_IN_USE } from "./failure_error.ts";
+import { ADDRESS_IN_USE } from "./instance_failure_error.ts";
 import { errorIn, LINES_SEARCHED_MAX, readCrashLog } from "../crash_log/mod.ts";
 import { type HeldPort, heldPorts } from "../process/mod.ts";
 

@@ -10,18 +10,18 @@ import type { FoundWorker } from "./worker_adoption.ts";
 import { DeployedServices, type SwapModeStore } from "../deployed/mod.ts";
 import { type Effect, type ExitStatus, type InstanceId, type ServiceSpec, SupervisorCore } from "../core/mod.ts";
 import { portConflictOf } from "./port_conflict.ts";
-import { failureError } from "./failure_error.ts";
+import { failureError } from "./instance_failure_error.ts";
 import { ProgressFollowers } from "./progress_followers.ts";
 import { HeartbeatPages } from "./heartbeat_pages.ts";
 import { LostPortDetector } from "./lost_port_detector.ts";
-import { MemoryWatch } from "./memory_watch.ts";
-import { ping, type Pong, ProcessManager, type Sandboxes } from "../process/mod.ts";
+import { OomGuard } from "./oom_guard.ts";
+import { ping, type Pong, ProcessManager, type ReleaseSandboxes } from "../process/mod.ts";
 import { RestartCounts } from "./restart_counts.ts";
 import { type RuleStore, ScaledServices } from "../autoscaler/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import { type StateStore, type StoredService, survivingReleases } from "../state/mod.ts";
 import { TickTimer } from "./tick_timer.ts";
-import { HeldWorkers } from "./held_workers.ts";
+import { StartPermissionWaiters } from "./start_permission_waiters.ts";
 import { recordRolloutResult, type ResultEffect } from "./record_rollout_result.ts";
 import { WorkerStats } from "./worker_stats.ts";
 
@@ -46,7 +46,7 @@ export interface SupervisorOptions {
   /** The services or their instances may have changed. */
   onApplied?(): void;
   readonly workerCommand: readonly string[];
-  readonly sandboxes: Sandboxes | undefined;
+  readonly sandboxes: ReleaseSandboxes | undefined;
   readonly heartbeatMs: number;
   log(line: string): void;
 }
@@ -64,10 +64,10 @@ export class Supervisor {
   readonly activations = new ActivationWaiters();
   readonly followers = new ProgressFollowers();
   readonly workers = new WorkerStats();
-  readonly heldWorkers = new HeldWorkers();
+  readonly heldWorkers = new StartPermissionWaiters();
   readonly pages: HeartbeatPages;
   readonly swapModes: SwapModeStore;
-  readonly sandboxes: Sandboxes | undefined;
+  readonly sandboxes: ReleaseSandboxes | undefined;
   readonly lostPorts: LostPortDetector;
   readonly scaled: ScaledServices;
   /** Services whose logs stay when they end here: nobody has removed them. */
@@ -77,7 +77,7 @@ export class Supervisor {
   #isApplying = false;
   #isEnding = false;
   readonly #timer = new TickTimer(() => this.#attempt("looking after the services", () => this.tick()));
-  readonly #memory = new MemoryWatch();
+  readonly #memory = new OomGuard();
   #onAllEnded: (() => void) | undefined;
 
   constructor(private readonly options: SupervisorOptions) {

@@ -12,7 +12,7 @@ import { assert, CellError, type Code, MS, SECOND, toCellError } from "../../bas
 import { NUCLEUS, runDirectory } from "../../host/home/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
-import { IdleHeartbeats } from "./idle_heartbeats.ts";
+import { SharedMemoryHeartbeats } from "./shared_memory_heartbeats.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";
 
 /** An agent that takes longer to answer is as good as none until the next report. */
@@ -36,7 +36,7 @@ export class AgentLink {
   #isSending = false;
   readonly #socket = join(runDirectory(), `${NUCLEUS}.sock`);
   readonly #startedAt = new Date();
-  readonly #idle = new IdleHeartbeats();
+  readonly #idle = new SharedMemoryHeartbeats();
   #client: RpcClient | undefined;
   #isRegistered = false;
   #isReporting = false;

@@ -3,8 +3,8 @@ import type { LogFile } from "../../host/logs/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import type { RunningService } from "../../service/mod.ts";
 import { AgentLink } from "./agent_link.ts";
-import { LoadMeter } from "./load_meter.ts";
-import type { LoadSampler } from "./load_sampler.ts";
+import { LoadMeter } from "./heartbeat_load_meter.ts";
+import type { LoadSampler } from "./autoscaler_load_sampler.ts";
 import { isIdleGcDue } from "./idle_gc.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";
 
@@ -85,7 +85,7 @@ class Beat implements Heartbeat {
   /** Starts, changes or ends the reports for the autoscaler, as the agent has asked. */
   async #sample(): Promise<void> {
     const metric = this.#metric = this.#agent.sampling?.metric;
-    const { LoadSampler } = await import("./load_sampler.ts");
+    const { LoadSampler } = await import("./autoscaler_load_sampler.ts");
     this.#sampler?.stop();
     if (metric === undefined || this.#isStopped) return;
     const handler = metric !== null && Object.hasOwn(this.handlers, metric) ? this.handlers[metric] : undefined;

@@ -5,7 +5,7 @@
  * It opens its package and checks every byte, takes the name of its instance, turns the code's output into its log,
  * loads the code, serves, and tells the agent. Then it reports its load at every interval. A dead agent costs one check
  * of its socket per interval, and the worker registers with a new one at the next. Calls notice neither. A report
- * without a change is no call: it goes into memory that the agent reads (`idle_heartbeats.ts`).
+ * without a change is no call: it goes into memory that the agent reads (`shared_memory_heartbeats.ts`).
  *
  * **The end.** SIGTERM drains the instance; a second one ends it at once. It ignores SIGINT, which a terminal sends to
  * every process of a group: the agent decides what it means. A failure before the service answers is a line in the log

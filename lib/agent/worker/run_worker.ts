@@ -24,7 +24,7 @@ import {
 } from "../../service/mod.ts";
 import { scopeOwnSignals } from "../../host/sys/mod.ts";
 import { awaitStartPermission, mayFinish } from "./agent_link.ts";
-import { installedPackage } from "./installed_package.ts";
+import { installedPackage } from "./installed_package_overrides.ts";
 import { captureOutput } from "./capture_output.ts";
 import { startHeartbeat } from "./heartbeat.ts";
 import { withSandboxAdvice } from "./sandbox_error_advice.ts";

@@ -3,9 +3,9 @@ import { type Demand, nextRecord } from "./demand_record.ts";
 import { DemandMeter, type MeteredInstance } from "./demand_meter.ts";
 import type { Decision, Explanation } from "./explanation.ts";
 import { burstOf, ReplicaController, TOLERANCE } from "./replica_controller.ts";
-import { CALM_MS, LISTEN_MS } from "./timing.ts";
+import { CALM_MS, LISTEN_MS } from "./timing_constants.ts";
 import { type ClusterDemand, clusterDemandOf } from "./cluster_demand.ts";
-import { ResendSchedule } from "./resend_schedule.ts";
+import { DemandResendSchedule } from "./demand_resend_schedule.ts";
 import { type Policy, sumOf } from "./scaling_policy.ts";
 import { type Member, runningOn, sharesOf } from "./node_shares.ts";
 
@@ -50,7 +50,7 @@ export class Autoscaler {
   #wanted = 0;
   /** This node's instances beyond its base after the last tick. */
   #extra: number | undefined;
-  readonly #resends = new ResendSchedule();
+  readonly #resends = new DemandResendSchedule();
   #record: Demand | undefined;
   /** The instances of each node that had a record at the last tick. */
   #heard = new Map<string, number>();

@@ -1,6 +1,6 @@
 import { MIB, SECOND } from "../../../base/mod.ts";
 import type { Demand } from "./demand_record.ts";
-import { ALARM_MS } from "./timing.ts";
+import { ALARM_MS } from "./timing_constants.ts";
 import { type Metric, METRICS, type Policy, sumOf } from "./scaling_policy.ts";
 
 /** The CPU target that the latency rule assumes where the service names none. */

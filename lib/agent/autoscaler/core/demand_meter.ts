@@ -1,6 +1,6 @@
 import { SECOND } from "../../../base/mod.ts";
 import type { Measured } from "./demand_record.ts";
-import { ALARM_MS, CALM_MS, TICK_MS, WARM_UP_MS } from "./timing.ts";
+import { ALARM_MS, CALM_MS, TICK_MS, WARM_UP_MS } from "./timing_constants.ts";
 import { type Amounts, amounts, type Metric, type Policy, sumOf } from "./scaling_policy.ts";
 
 /** A bucket of latencies: its longest duration, and its number of calls. */

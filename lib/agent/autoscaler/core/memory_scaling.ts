@@ -1,6 +1,6 @@
 import { MINUTE } from "../../../base/mod.ts";
 import type { Gauge } from "./cluster_demand.ts";
-import { STEP_MS } from "./timing.ts";
+import { STEP_MS } from "./timing_constants.ts";
 
 /** New instances have this long to fill their caches before a step is judged. */
 const TRIAL_MS = 2 * STEP_MS;

@@ -37,6 +37,6 @@ export { decodeDemand, encodeDemand } from "./demand_record.ts";
 export type { Sample } from "./demand_meter.ts";
 export type { Decision, Explanation } from "./explanation.ts";
 export { burstOf } from "./replica_controller.ts";
-export { TICK_MS } from "./timing.ts";
+export { TICK_MS } from "./timing_constants.ts";
 export { COOLDOWN_MS_DEFAULT, MAX_DEFAULT, type Policy } from "./scaling_policy.ts";
 export type { Member } from "./node_shares.ts";

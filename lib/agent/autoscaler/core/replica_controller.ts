@@ -1,5 +1,5 @@
 import { MINUTE, SECOND } from "../../../base/mod.ts";
-import { CALM_MS, HALVING_MS, STEP_MS } from "./timing.ts";
+import { CALM_MS, HALVING_MS, STEP_MS } from "./timing_constants.ts";
 import { MemoryScaling } from "./memory_scaling.ts";
 import type { ClusterDemand } from "./cluster_demand.ts";
 import { SlidingWindow } from "./sliding_window.ts";

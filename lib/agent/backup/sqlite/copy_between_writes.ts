@@ -1,6 +1,6 @@
 import { fstatSync, readSync, statSync } from "node:fs";
 import { tolerating } from "../../../base/mod.ts";
-import { GONE } from "../file_path.ts";
+import { GONE } from "../non_utf8_paths.ts";
 import { copyWithin, openWithin } from "../open_within_folder.ts";
 
 /** The change counter of a SQLite database: https://sqlite.org/fileformat.html#the_database_header */

@@ -5,7 +5,7 @@ import { home, recordsFile, scalingFile, stateFile, swapsFile, takeoversFile } f
 import { MANIFEST_FILE, verifiedPackage } from "../../../project/package/mod.ts";
 import { StateStore } from "../../state/mod.ts";
 import { unusableBackup } from "../backup_error.ts";
-import type { BackupEntry, BackupStore } from "./backup_store.ts";
+import type { BackupEntry, BackupStore } from "./store_interface.ts";
 
 const STATE = "state.db";
 const SWAPS = "swaps.json";

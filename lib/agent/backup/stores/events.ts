@@ -3,7 +3,7 @@ import { closeSync, existsSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../../../base/mod.ts";
 import { eventsFolder } from "../../../host/home/mod.ts";
-import type { BackupEntry, BackupStore } from "./backup_store.ts";
+import type { BackupEntry, BackupStore } from "./store_interface.ts";
 
 const FOLDER = "events";
 const DATABASE = "events.db";

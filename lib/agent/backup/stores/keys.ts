@@ -2,7 +2,7 @@ import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { dhtKeyFile, home, ownAuthorFile } from "../../../host/home/mod.ts";
 import { loadIdentity } from "../../../net/identity/mod.ts";
-import type { BackupStore } from "./backup_store.ts";
+import type { BackupStore } from "./store_interface.ts";
 
 const FOLDER = "keys";
 /** Processes of one machine know each other by it; each machine makes its own. */

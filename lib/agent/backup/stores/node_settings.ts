@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { home, readNodeFile } from "../../../host/home/mod.ts";
-import type { BackupStore } from "./backup_store.ts";
+import type { BackupStore } from "./store_interface.ts";
 
 const FILE = "node.toml";
 

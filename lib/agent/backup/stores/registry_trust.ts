@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { home } from "../../../host/home/mod.ts";
-import type { BackupStore } from "./backup_store.ts";
+import type { BackupStore } from "./store_interface.ts";
 
 const FOLDER = "registry";
 

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { sealedFolder } from "../../../host/home/mod.ts";
-import type { BackupStore } from "./backup_store.ts";
+import type { BackupStore } from "./store_interface.ts";
 
 const FOLDER = "sealed";
 

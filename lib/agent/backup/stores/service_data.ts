@@ -4,10 +4,10 @@ import { tolerating } from "../../../base/mod.ts";
 import { HERE_SUFFIX, home } from "../../../host/home/mod.ts";
 import { isLinkIntoPackage } from "../../../project/package/mod.ts";
 import { unusableBackup } from "../backup_error.ts";
-import type { BackupEntry, BackupStore } from "./backup_store.ts";
-import { type CheckedCopy, checkedCopy } from "../sqlite/checked_copy.ts";
+import type { BackupEntry, BackupStore } from "./store_interface.ts";
+import { type CheckedCopy, checkedCopy } from "../sqlite/locked_database_copy.ts";
 import { copyWithWal } from "../sqlite/copy_with_wal.ts";
-import { fileName, type FilePath, GONE, pathIn, unreadable } from "../file_path.ts";
+import { fileName, type FilePath, GONE, pathIn, unreadable } from "../non_utf8_paths.ts";
 import { copyBetweenWrites, isDatabase } from "../sqlite/copy_between_writes.ts";
 
 const FOLDER = "data";

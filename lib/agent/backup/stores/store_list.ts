@@ -1,4 +1,4 @@
-import type { BackupStore } from "./backup_store.ts";
+import type { BackupStore } from "./store_interface.ts";
 import { DATA } from "./service_data.ts";
 import { EVENTS } from "./events.ts";
 import { KEYS } from "./keys.ts";

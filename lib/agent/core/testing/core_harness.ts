@@ -3,7 +3,7 @@ import type { CallCounts } from "../error_rate.ts";
 import { type CoreOptions, SETTLE_MS } from "../core_options.ts";
 import type { ReleaseSpec, ServiceSpec } from "../service_spec.ts";
 import { SupervisorCore } from "../supervisor_core.ts";
-import type { LoadReport } from "../status_views.ts";
+import type { LoadReport } from "../status_view_types.ts";
 
 /** No test needs more ticks, unless ticks lead to ticks for ever. */
 const TICKS_MAX = 1_000;

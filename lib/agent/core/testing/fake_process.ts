@@ -2,7 +2,7 @@ import type { CallCounts } from "../error_rate.ts";
 import { SECOND } from "../../../base/mod.ts";
 import type { Random, Timeline } from "../../../base/sim/mod.ts";
 import type { ExitStatus, InstanceId } from "../effect.ts";
-import type { LoadReport } from "../status_views.ts";
+import type { LoadReport } from "../status_view_types.ts";
 
 /** How badly the world behaves. */
 export interface World {

@@ -1,7 +1,7 @@
 import { DEFAULTS, SETTLE_MS } from "../core_options.ts";
 import { Slot } from "../slot.ts";
 import { StepContext } from "../step_context.ts";
-import type { LoadReport } from "../status_views.ts";
+import type { LoadReport } from "../status_view_types.ts";
 
 /** What a slot shall look like. */
 export interface SlotShape {

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { bareRuntime } from "../bare_runtime.ts";
+import { plainBunSpawnOptions } from "../plain_bun_spawn_options.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
 import { controlGroups, type ProcessEntry, processEntry } from "../../../host/sys/mod.ts";
 
@@ -11,7 +11,7 @@ export const SESSIONS: Check = {
   name: "sessions",
   run: async () => {
     const child = Bun.spawn([process.execPath, "-e", "await Bun.stdin.text()"], {
-      ...bareRuntime(),
+      ...plainBunSpawnOptions(),
       detached: true,
       stdin: "pipe",
       stdout: "ignore",

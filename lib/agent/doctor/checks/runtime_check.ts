@@ -1,7 +1,7 @@
 import { closeSync, openSync } from "node:fs";
 import { arch, release, type } from "node:os";
 import { effectiveUserId, tryLockExclusive } from "../../../host/sys/mod.ts";
-import { bareRuntime } from "../bare_runtime.ts";
+import { plainBunSpawnOptions } from "../plain_bun_spawn_options.ts";
 import { type Check, fail, ok, warn } from "../finding.ts";
 
 /** The first kernel with everything that the runtime uses. */
@@ -42,7 +42,7 @@ export const LIBC: Check = {
 export const TYPE_CHECKER: Check = {
   name: "type checker",
   run: () => {
-    const checker = Bun.spawnSync([process.execPath, "--version"], bareRuntime());
+    const checker = Bun.spawnSync([process.execPath, "--version"], plainBunSpawnOptions());
     const version = checker.stdout.toString().trim();
     if (checker.success && version === Bun.version) return ok(`embedded, bun ${version}`);
     return fail(

@@ -7,16 +7,16 @@ import type { Link } from "../../net/mod.ts";
 import { packageSchema } from "../../project/package/mod.ts";
 import { roleHandlers } from "../../service/role/mod.ts";
 import { createServer, type RpcServer } from "../../rpc/mod.ts";
-import type { AgentFleet } from "../kept/mod.ts";
+import type { FleetWiring } from "../kept/mod.ts";
 import { isStopped, stoppedError } from "../supervisor/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 
 const HEALTHS: { readonly [state: string]: Health } = { up: "up", degraded: "degraded" };
 
 /** The agent as the other machines' agents need it. */
-export class ClusterAdapter implements LocalNode {
+export class PeerAgentAdapter implements LocalNode {
   /** Set before the network is turned on. */
-  kept: AgentFleet | undefined;
+  kept: FleetWiring | undefined;
   events: LocalNode["events"];
   #server: RpcServer | undefined;
 

@@ -8,7 +8,7 @@ const LABEL = "cell-heartbeats";
 const IDLE_LAG_MS_MAX = 100 * MS;
 
 /** Leaves the heartbeats that report no change in a `HeartbeatPage`, for one agent after the other. */
-export class IdleHeartbeats {
+export class SharedMemoryHeartbeats {
   #memory: SharedMemory | undefined;
   #page: HeartbeatPage | undefined;
   /** The load of the last call that this agent has answered. */

@@ -8,7 +8,7 @@ const EARLY_RESENDS = 2;
 const LATE_MS = 1 * MINUTE;
 
 /** Decides when a node sends its record. Gossip may lose one, and nothing else repairs that. */
-export class ResendSchedule {
+export class DemandResendSchedule {
   #sentAt = -Infinity;
   #left = 0;
 

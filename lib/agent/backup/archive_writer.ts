@@ -2,8 +2,8 @@ import { closeSync, fstatSync, fsyncSync, openSync, readSync, writeSync } from "
 import { tolerating } from "../../base/mod.ts";
 import { PREFIX_BYTES } from "../../project/package/mod.ts";
 import { type BackupHead, CONTENT_BYTES_MAX, type EntryHead, FIRST_LINE } from "./backup_format.ts";
-import type { BackupEntry } from "./stores/backup_store.ts";
-import { type FilePath, GONE } from "./file_path.ts";
+import type { BackupEntry } from "./stores/store_interface.ts";
+import { type FilePath, GONE } from "./non_utf8_paths.ts";
 import { openWithin } from "./open_within_folder.ts";
 
 const FILE_MODE = 0o600;
@@ -11,7 +11,7 @@ const OWNER_BITS = 0o700;
 const NOTHING = new Uint8Array(0);
 
 /** Writes a new backup, a file that only its owner can read. Its errors are those of the system. */
-export class BackupWriter implements Disposable {
+export class ArchiveWriter implements Disposable {
   readonly #fd: number;
   readonly #hash = new Bun.CryptoHasher("sha256");
   #isEmpty = true;

@@ -19,7 +19,7 @@ interface ByHand {
  * `takeovers.json` of the home: the deployments by hand that a first kept release replaces. The release may pass here and fail
  * on a later node, so each is remembered until the roll-out has ended. Changes throw as `replaceFile` and `StateStore` do.
  */
-export class TakeoverStore {
+export class ReplacedLocalDeploys {
   #entries: ReadonlyMap<string, ByHand>;
 
   constructor(private readonly path: string, private readonly local: LocalServices, log: (line: string) => void) {

@@ -12,7 +12,7 @@ export interface KeptSources {
  * The variables of a worker that starts now, from those that are stored with its release. Throws FAILED_PRECONDITION when its
  * settings do not open, or it needs a lease that this node does not have.
  */
-export function keptEnvironment(service: string, stored: Variables, sources: KeptSources): Variables {
+export function keptWorkerVariables(service: string, stored: Variables, sources: KeptSources): Variables {
   const { [SEALED_VARIABLE]: settings, [LEASED_VARIABLE]: leased, ...env } = stored;
   const opened = settings === undefined ? env : { ...env, ...sources.open(service, settings) };
   if (leased === undefined) return opened;

@@ -1,4 +1,4 @@
-import type { FilePath } from "../file_path.ts";
+import type { FilePath } from "../non_utf8_paths.ts";
 
 /** A file or folder that goes into a backup. */
 export interface BackupEntry {

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { memoryLinks } from "../../net/testing/memory_links.ts";
 import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
-import { ClusterAdapter } from "./cluster_adapter.ts";
+import { PeerAgentAdapter } from "./peer_agent_adapter.ts";
 
 /** An agent whose methods tell that they were called. */
 function world() {
@@ -13,7 +13,7 @@ function world() {
       return Promise.reject(new Error(`${name} was called`));
     }]),
   );
-  const node = new ClusterAdapter(undefined as never, [part], () => {});
+  const node = new PeerAgentAdapter(undefined as never, [part], () => {});
   const [there, here] = memoryLinks();
   node.acceptAgent(there);
   return { called, client: createClient(here, { schema: AGENT_SCHEMA, service: "nucleus" }) };

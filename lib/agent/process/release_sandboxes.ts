@@ -41,7 +41,7 @@ const RESOLVER_RENEWAL_MS = 1 * SECOND;
 export type ReleaseCode = Pick<WorkerCode, "package" | "env">;
 
 /** Gives the releases of this node their sandboxes. */
-export class Sandboxes {
+export class ReleaseSandboxes {
   readonly limiter: Limiter;
   readonly #bubblewrap: { readonly [view in SandboxView]: Confiner };
   readonly #landlock: Confiner;

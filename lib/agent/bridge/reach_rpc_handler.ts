@@ -10,7 +10,7 @@ import type { BridgeProcesses } from "./bridge_processes.ts";
 import { bestFirst } from "./best_instance.ts";
 
 /** What the agent answers `reach` with. */
-export class BridgeService implements Pick<AgentMethods, "reach"> {
+export class ReachRpcHandler implements Pick<AgentMethods, "reach"> {
   constructor(private readonly bridges: BridgeProcesses) {}
 
   async reach(service: string, species?: string): Promise<string> {

@@ -13,7 +13,7 @@ const POLL_MS = 10 * MS;
  * services or want the same ports. SIGHUP has an agent of any version executed anew: it finds the name taken and ends, and its
  * workers go on.
  */
-export async function replaceFormerAgents(home: string): Promise<void> {
+export async function evictStaleAgents(home: string): Promise<void> {
   const former = allPids().filter((pid) =>
     pid !== process.pid && commandOf(pid).includes(NUCLEUS) && holdsLostLock(pid, home, `${NUCLEUS}.lock`)
   ).map(identityOf);

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { SECOND } from "../../base/mod.ts";
 import { eachInFolder, eachOnSteadyClock } from "../../base/testing/mod.ts";
-import { MemoryWatch } from "./memory_watch.ts";
+import { OomGuard } from "./oom_guard.ts";
 
 const clock = eachOnSteadyClock();
 let root: string;
@@ -22,7 +22,7 @@ test("a worker that somebody killed is not taken for one that the kernel ended f
   };
   const killed = { code: null, signal: "SIGKILL" };
   setKills(3);
-  const watch = new MemoryWatch(root);
+  const watch = new OomGuard(root);
   expect(watch.hasEnded(killed)).toBe(false);
   setKills(5);
   expect([killed, { code: 1, signal: null }, killed, killed].map((status) => watch.hasEnded(status))).toEqual([

@@ -17,7 +17,7 @@ import { type Code, codeOf, deploy, type LocalServices, refuseTaken } from "../s
 import { SERVICES_MAX } from "./agent_service.ts";
 
 /** The parts of the agent that installing needs. */
-export interface InstallServiceOptions {
+export interface RegistryInstallServiceOptions {
   readonly local: LocalServices;
   readonly cluster: Cluster;
   /** Whether the cluster keeps a service of this name. */
@@ -25,8 +25,8 @@ export interface InstallServiceOptions {
 }
 
 /** Answers `RegistryApi`. A name belongs to one service of one author, and so do the files that it leaves in `data/`. */
-export class InstallService implements RegistryApi {
-  constructor(private readonly options: InstallServiceOptions) {}
+export class RegistryInstallService implements RegistryApi {
+  constructor(private readonly options: RegistryInstallServiceOptions) {}
 
   async install(requests: InstallRequest[]): Promise<DeployAnswer[]> {
     const { local, isKept } = this.options;

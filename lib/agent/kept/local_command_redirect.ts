@@ -18,8 +18,8 @@ type Routed = Pick<
   "deploy" | "deployCanary" | "scale" | "stop" | "restart" | "remove" | "follow" | "activate"
 >;
 
-/** The two sides that `RequestRouter` chooses between. */
-export interface RequestRouterOptions {
+/** The two sides that `LocalCommandRedirect` chooses between. */
+export interface LocalCommandRedirectOptions {
   readonly node: Routed;
   readonly others: Pick<ClusterApi, "lookup">;
   readonly failover: FailoverWait;
@@ -35,8 +35,8 @@ export interface RequestRouterOptions {
  * Sends the agent's older methods to the cluster when they name a kept service. Done on this node alone, the fleet would take
  * them back at once, so scripts and commands of any age mean the cluster.
  */
-export class RequestRouter implements Routed, Pick<AgentApi, "deployScaled"> {
-  constructor(private readonly options: RequestRouterOptions) {}
+export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScaled"> {
+  constructor(private readonly options: LocalCommandRedirectOptions) {}
 
   async deploy(request: DeployRequest): Promise<DeployAnswer> {
     if (!await this.#isKept(request.service)) return await this.options.node.deploy(request);

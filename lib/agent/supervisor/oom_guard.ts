@@ -13,7 +13,7 @@ const POLL_MS = 5 * SECOND;
  * Keeps workers from being started into a want of memory, in which the kernel would end one process after the other, and
  * knows whom it has ended.
  */
-export class MemoryWatch {
+export class OomGuard {
   #kills: number;
   /** Processes that the kernel has ended lately, and of which nobody has asked yet. */
   #unclaimed = 0;

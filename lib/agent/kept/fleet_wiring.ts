@@ -8,19 +8,19 @@ import { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 import { FleetArtifacts } from "./fleet_artifacts.ts";
 import { DeployChecks } from "./deploy_checks.ts";
-import { keptEnvironment } from "./kept_environment.ts";
+import { keptWorkerVariables } from "./worker_variables.ts";
 import { markOf } from "../deployed/mod.ts";
-import { RequestRouter } from "./request_router.ts";
+import { LocalCommandRedirect } from "./local_command_redirect.ts";
 import { OrderExecutor } from "./order_executor.ts";
 import type { LocalServices } from "../services/mod.ts";
 import { type AgentService, ScalingService } from "../api/mod.ts";
 import { ClusterScope } from "../autoscaler/mod.ts";
 import { SecretsService } from "./secrets_service.ts";
-import { TakeoverStore } from "./takeover_store.ts";
+import { ReplacedLocalDeploys } from "./replaced_local_deploys.ts";
 import { FailoverWait } from "./failover_wait.ts";
 
 /** The parts of the agent that the fleet is put together from. */
-export interface AgentFleetOptions {
+export interface FleetWiringOptions {
   readonly local: LocalServices;
   readonly node: AgentService;
   readonly cluster: Cluster;
@@ -37,16 +37,16 @@ export function heldBackOf(services: readonly StoredService[], running: readonly
 }
 
 /** Puts the fleet together with this agent's supervisor, network, artifacts and leases. */
-export class AgentFleet {
+export class FleetWiring {
   readonly fleet: Fleet;
   readonly editor: FleetEditor;
   readonly leases: LeaseManager;
   /** They answer the agent's methods, and stand before the parts that answer for this node alone. */
   readonly parts: readonly object[];
-  readonly #takeovers: TakeoverStore;
+  readonly #takeovers: ReplacedLocalDeploys;
   #artifacts: FleetArtifacts | undefined;
 
-  constructor(private readonly options: AgentFleetOptions) {
+  constructor(private readonly options: FleetWiringOptions) {
     const { local, node, cluster, settings, heldBack, log } = options;
     const artifacts = {
       prepare: (...args: Parameters<FleetArtifacts["prepare"]>) => this.artifacts.prepare(...args),
@@ -61,7 +61,7 @@ export class AgentFleet {
       log,
     });
     const flush = async () => await this.fleet.session?.file.flush();
-    const takeovers = this.#takeovers = new TakeoverStore(takeoversFile(), local, log);
+    const takeovers = this.#takeovers = new ReplacedLocalDeploys(takeoversFile(), local, log);
     const host = new OrderExecutor({ local, artifacts, takeovers, heldBack, flush, log });
     const sealKey = () => this.artifacts.key.publicKey;
     const { scaled, deployed } = local.supervisor;
@@ -96,7 +96,7 @@ export class AgentFleet {
     const isHeldBack = (name: string) => heldBack.has(name);
     const isHere = (name: string) => deployed.get(name) !== undefined;
     const others = new ClusterService(cluster);
-    const routing = new RequestRouter({ node, others, fleet, editor, service, failover, isHeldBack, isHere });
+    const routing = new LocalCommandRedirect({ node, others, fleet, editor, service, failover, isHeldBack, isHere });
     this.parts = [scaling, routing, service, new SecretsService(this)];
     local.sparedPackages = () =>
       fleet.releaseArtifacts()?.map((one) => one.package).concat(takeovers.releases().map((one) => one.package));
@@ -128,9 +128,9 @@ export class AgentFleet {
     });
   }
 
-  /** See `keptEnvironment`. */
+  /** See `keptWorkerVariables`. */
   environmentOf(service: string, stored: Variables): Variables {
-    return keptEnvironment(service, stored, {
+    return keptWorkerVariables(service, stored, {
       open: (name, settings) => this.artifacts.manager.settings.open(name, settings),
       fenceOf: (name) => this.leases.fenceOf(name),
     });

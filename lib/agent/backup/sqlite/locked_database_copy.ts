@@ -1,7 +1,7 @@
 import { Database } from "bun:sqlite";
 import { rmSync } from "node:fs";
 import { tolerating } from "../../../base/mod.ts";
-import { GONE } from "../file_path.ts";
+import { GONE } from "../non_utf8_paths.ts";
 import { copyWithin } from "../open_within_folder.ts";
 import { stampOf, textAt } from "./copy_between_writes.ts";
 

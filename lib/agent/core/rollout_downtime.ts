@@ -1,5 +1,5 @@
 /** How long nothing of a service answered because of its last change. What happens after the change is not because of it. */
-export class Downtime {
+export class RolloutDowntime {
   /** Of all times together; undefined while something has always answered. */
   lengthMs: number | undefined;
   /** A change has begun and is not done yet. */

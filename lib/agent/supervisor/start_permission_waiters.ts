@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 
 /** Workers that wait until they may run the code of their services, by pid. */
-export class HeldWorkers {
+export class StartPermissionWaiters {
   readonly #waiting = new Map<number, () => void>();
 
   /** Resolves with `proceed`. A worker that asks again waits once; one that has gone waits no more. */

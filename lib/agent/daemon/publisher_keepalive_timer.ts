@@ -7,7 +7,7 @@ import type { AgentOptions } from "./agent_options.ts";
 const CHECK_EVERY_MS = 60 * MINUTE;
 
 /** Checks now and hourly whether the registry's `alive` is due. A machine that never published loads nothing for it. */
-export function startRegistryKeepalive({ aliveCommand, log }: Pick<AgentOptions, "aliveCommand" | "log">): Disposable {
+export function startPublisherKeepalive({ aliveCommand, log }: Pick<AgentOptions, "aliveCommand" | "log">): Disposable {
   const check = async (): Promise<void> => {
     if (aliveCommand === undefined || !existsSync(ownAuthorFile())) return;
     await (await import("../../registry/mod.ts")).signAliveIfDue(aliveCommand, log);

@@ -2,7 +2,7 @@ import type { Slot } from "./slot.ts";
 import type { SlotTable } from "./slot_table.ts";
 
 /** How many instances of a release can run beside each other, where each needs something that there is only so much of. */
-export class ReplicaLimit {
+export class ResourceConflictLimit {
   /** They ran when something else was asked for. Where as many no longer can, the code is at fault and not the number. */
   #proof: Slot[] = [];
 

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { appendSystemLine } from "../../host/logs/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
-import { failureError } from "./failure_error.ts";
+import { failureError } from "./instance_failure_error.ts";
 
 test("a failure shows the log only if a process was started", async () => {
   await using _place = new TestHome();
