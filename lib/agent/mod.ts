@@ -13,28 +13,28 @@
  * survives power loss, and a full disk refuses the request and changes nothing that runs.
  *
  * **Calls do not pass through the agent.** Callers find instances by their locks. They ask the agent only where none
- * runs: to start one (`supervisor/activation_waiters.ts`), or for a way to another node (`bridge/`). While the agent is
+ * runs: to start one (`supervisor/activation_waiters.ts`), or for a way to another node (`socket_bridge/`). While the agent is
  * dead, everything goes on. The next agent adopts the workers as they are (`supervisor/worker_adoption.ts`), after a crash
  * as well as after an upgrade.
  *
  * **The parts.** Each imports only parts that stand above it in this list.
  *
- *     core/        the state machine, without I/O, that decides which processes run
- *     state/       the desired state in SQLite
- *     crash_log/   finds in an instance's log why it ended
- *     worker/      the process of one instance
- *     bridge/      a Unix socket for a service on another node
- *     backup/      saves a home in one file, and restores it
- *     doctor/      the checks of `cell doctor`
- *     health/      the problems of disk, store and gateway that `cell health` reports
- *     process/     starts, signals and finds the workers' processes
- *     deployed/    the deployed services and their settings, in memory
- *     autoscaler/  sets the number of instances by the load
- *     supervisor/  tells the core what happens, and performs its effects
- *     services/    deploys services on this node, and reports their status
- *     api/         the handlers of the agent's RPC methods
- *     kept/        ties the fleet to the supervisor
- *     daemon/      the agent's own process, which puts the other parts together
+ *     core/           the state machine, without I/O, that decides which processes run
+ *     state/          the desired state in SQLite
+ *     crash_log/      finds in an instance's log why it ended
+ *     worker/         the process of one instance
+ *     socket_bridge/  a Unix socket for a service on another node
+ *     backup/         saves a home in one file, and restores it
+ *     doctor/         the checks of `cell doctor`
+ *     health/         the problems of disk, store and gateway that `cell health` reports
+ *     process/        starts, signals and finds the workers' processes
+ *     deployed/       the deployed services and their settings, in memory
+ *     autoscaler/     sets the number of instances by the load
+ *     supervisor/     tells the core what happens, and performs its effects
+ *     services/       deploys services on this node, and reports their status
+ *     api/            the handlers of the agent's RPC methods
+ *     fleet_adapter/  ties the fleet to the supervisor
+ *     daemon/         the agent's own process, which puts the other parts together
  */
 
 export { runNodeAgent } from "./daemon/mod.ts";

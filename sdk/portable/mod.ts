@@ -4,7 +4,7 @@
  *
  * Calls take the product's own RPC client, balancer and retries. Only finding and dialing an instance differ, because Node
  * has neither locks nor FFI (`lib/service/client/portable_client.ts`).
- * It reaches other nodes through a bridge that the agent starts (`lib/agent/bridge`).
+ * It reaches other nodes through a bridge that the agent starts (`lib/agent/socket_bridge`).
  *
  * Turned down (decision 0047): a second, smaller client, which would differ in every promise about retries; and a child
  * process of the binary as a proxy, which would double the time of a call.

@@ -3,7 +3,7 @@
  *
  * `AgentService` answers commands and workers about the services of this node. `RegistryInstallService` installs packages of the
  * registry, and `ScalingService` answers the methods about scaling by load. The methods that concern only kept services,
- * bridges or events are answered in `lib/agent/kept`, `lib/agent/bridge` and `lib/agent/daemon`.
+ * bridges or events are answered in `lib/agent/fleet_adapter`, `lib/agent/socket_bridge` and `lib/agent/daemon`.
  */
 export { AgentService } from "./agent_service.ts";
 export { RegistryInstallService } from "./registry_install_service.ts";

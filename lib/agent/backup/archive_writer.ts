@@ -2,7 +2,7 @@ import { closeSync, fstatSync, fsyncSync, openSync, readSync, writeSync } from "
 import { tolerating } from "../../base/mod.ts";
 import { PREFIX_BYTES } from "../../project/package/mod.ts";
 import { type BackupHead, CONTENT_BYTES_MAX, type EntryHead, FIRST_LINE } from "./backup_format.ts";
-import type { BackupEntry } from "./stores/store_interface.ts";
+import type { BackupEntry } from "./contents/store_interface.ts";
 import { type FilePath, GONE } from "./non_utf8_paths.ts";
 import { openWithin } from "./open_within_folder.ts";
 

@@ -29,7 +29,7 @@ import { initIdentity, loadIdentity } from "../../net/identity/mod.ts";
 import { FullDisk } from "../../project/package/testing/full_disk.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { ArchiveWriter } from "./archive_writer.ts";
-import { DATA } from "./stores/service_data.ts";
+import { DATA } from "./contents/service_data.ts";
 import { restoreBackup, writeBackup } from "./mod.ts";
 import { isDatabase } from "./sqlite/copy_between_writes.ts";
 import { contentsOf, fillHome, servicesOf } from "./testing/backup_home.ts";

@@ -1,9 +1,9 @@
 /**
  * A home in one file, and back: what a machine needs to run its services again after its disk has died.
  *
- * **A list of stores** (`stores/store_list.ts`). Each store knows which names in the home are its own, how to copy one moment of
- * them while others write, and whether such a copy is whole. A new part of the home that is to survive the machine gets
- * a store of its own.
+ * **A list of stores** (`contents/store_list.ts`). Each store knows which names in the home are its own, how to copy
+ * one moment of them while others write, and whether such a copy is whole. A new part of the home that is to survive
+ * the machine gets a store of its own.
  *
  * **Some files stay on their machine.** A service may keep files whose names end in ".here": no backup has them, so
  * after a restore it can tell that its data is an old copy. The store's members need that (`lib/store`).

@@ -11,7 +11,7 @@ import {
   FIRST_LINE_PATTERN,
   HEAD_BYTES_MAX,
 } from "./backup_format.ts";
-import { STORES } from "./stores/store_list.ts";
+import { STORES } from "./contents/store_list.ts";
 
 const OWNER_BITS = 0o700;
 const FILE_MODE = 0o600;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { syncPath } from "../../host/sys/mod.ts";
-import { storesIn } from "./stores/store_list.ts";
+import { storesIn } from "./contents/store_list.ts";
 
 /** In the home while a restore replaces what is there. */
 const PENDING = "restoring";

@@ -3,11 +3,11 @@ import { join, resolve } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { type Claim, claimName, home, nameOwners, NUCLEUS } from "../../host/home/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
-import { eventsOnlyIn } from "./stores/events.ts";
+import { eventsOnlyIn } from "./contents/events.ts";
 import { recoverRestore, replaceHome, stageIn } from "./replace_home.ts";
 import { checkBackup, unpackBackup } from "./read_backup.ts";
-import { keptServicesIn, servicesIn } from "./stores/deployed_services.ts";
-import { storesIn } from "./stores/store_list.ts";
+import { keptServicesIn, servicesIn } from "./contents/deployed_services.ts";
+import { storesIn } from "./contents/store_list.ts";
 import { TemporaryFolder } from "./temporary_folder.ts";
 
 /** A home that was restored. */

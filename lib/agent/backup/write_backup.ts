@@ -6,15 +6,15 @@ import { syncPath } from "../../host/sys/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
 import { FIRST_LINE_PATTERN } from "./backup_format.ts";
 import { ArchiveWriter } from "./archive_writer.ts";
-import { DATA } from "./stores/service_data.ts";
-import { EVENTS } from "./stores/events.ts";
+import { DATA } from "./contents/service_data.ts";
+import { EVENTS } from "./contents/events.ts";
 import { unreadable } from "./non_utf8_paths.ts";
-import { KEYS, signingKeysAtStake } from "./stores/keys.ts";
+import { KEYS, signingKeysAtStake } from "./contents/keys.ts";
 import { StagingFolder } from "./staging_folder.ts";
 import { assertNoPendingRestore } from "./replace_home.ts";
 import { checkBackup } from "./read_backup.ts";
-import { sealedServicesIn, servicesIn } from "./stores/deployed_services.ts";
-import { STORES } from "./stores/store_list.ts";
+import { sealedServicesIn, servicesIn } from "./contents/deployed_services.ts";
+import { STORES } from "./contents/store_list.ts";
 
 /** The parts of a home that a backup has. */
 export interface BackupOptions {

@@ -11,11 +11,11 @@ import {
   stateFile,
   swapsFile,
 } from "../../host/home/mod.ts";
-import { BridgeProcesses, ReachRpcHandler } from "../bridge/mod.ts";
+import { BridgeProcesses, ReachRpcHandler } from "../socket_bridge/mod.ts";
 import type { Role, RoleHost } from "../../service/role/mod.ts";
 import { findWorkers, Supervisor } from "../supervisor/mod.ts";
 import { EventHubAdapter } from "./event_hub_adapter.ts";
-import { FleetWiring, heldBackOf } from "../kept/mod.ts";
+import { FleetWiring, heldBackOf } from "../fleet_adapter/mod.ts";
 import { PeerAgentAdapter } from "./peer_agent_adapter.ts";
 import { recoverRestore } from "../backup/mod.ts";
 import { START_TIMEOUT_MS } from "../core/mod.ts";

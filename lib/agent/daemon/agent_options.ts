@@ -10,7 +10,7 @@ export interface AgentOptions extends RolesOptions {
   readonly workerCommand: readonly string[];
   /** Runs `launchConfined`. A program that has no such command runs its workers bare. */
   readonly confineCommand?: readonly string[];
-  /** Runs a bridge to other nodes (`lib/agent/bridge`); its arguments are appended. */
+  /** Runs a bridge to other nodes (`lib/agent/socket_bridge`); its arguments are appended. */
   readonly bridgeCommand: readonly string[];
   /** Signs the weekly line of an author of the registry. */
   readonly aliveCommand?: readonly string[];

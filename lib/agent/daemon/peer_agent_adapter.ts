@@ -7,7 +7,7 @@ import type { Link } from "../../net/mod.ts";
 import { packageSchema } from "../../project/package/mod.ts";
 import { roleHandlers } from "../../service/role/mod.ts";
 import { createServer, type RpcServer } from "../../rpc/mod.ts";
-import type { FleetWiring } from "../kept/mod.ts";
+import type { FleetWiring } from "../fleet_adapter/mod.ts";
 import { isStopped, stoppedError } from "../supervisor/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 

@@ -42,8 +42,8 @@ function outOfReach(name: string): Directory {
 
 /**
  * Like `openService` for any JavaScript runtime, with the same balancing and retries: a client over Unix sockets, which
- * reaches other nodes through a bridge (`lib/agent/bridge`) unless the transport is "uds". Throws FAILED_PRECONDITION for any other
- * transport. `home` replaces $CELL_HOME.
+ * reaches other nodes through a bridge (`lib/agent/socket_bridge`) unless the transport is "uds". Throws
+ * FAILED_PRECONDITION for any other transport. `home` replaces $CELL_HOME.
  */
 export function openPortably(name: string, options: ConnectServiceOptions = {}, home?: string): ServiceClient {
   const transport = parseTransport(options.transport ?? "auto", "the option transport");
