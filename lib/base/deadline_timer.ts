@@ -1,4 +1,4 @@
-import { SECOND } from "./units.ts";
+import { SECOND } from "./unit_constants.ts";
 
 /** The longest time between two checks of what is due: wall clocks jump, timers do not. */
 export const TIMER_WAIT_MS_MAX = 30 * SECOND;

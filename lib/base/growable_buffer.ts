@@ -1,4 +1,4 @@
-import { MIB } from "./units.ts";
+import { MIB } from "./unit_constants.ts";
 
 /** A writer that grew past this after one large message goes back to a small buffer. */
 const KEEP_BYTES_MAX = 1 * MIB;

@@ -20,7 +20,7 @@
  *     sim/      the deterministic simulator: virtual time, machines and a lossy network
  */
 export { DeadlineTimer } from "./deadline_timer.ts";
-export { AmbiguousName } from "./ambiguous_name.ts";
+export { AmbiguousName } from "./ambiguous_name_error.ts";
 export { answerWithin } from "./answer_within_timeout.ts";
 export { Notifier } from "./notifier.ts";
 export { ByteReader } from "./byte_reader.ts";
@@ -35,14 +35,14 @@ export {
   parseConditions,
   unmetCondition,
   withBuiltInLabels,
-} from "./labels.ts";
+} from "./node_labels.ts";
 export { CONTROLS, escapeControl } from "./control_characters.ts";
 export { decodeText, textEncodingOf, wrongByte } from "./decode_text.ts";
 export { parseDurationMs, TIMER_MS_MAX } from "./parse_duration.ts";
 export { errorCode, isDiskFull } from "./error_code.ts";
 export { assert, CellError, type Code, CODES, toCellError } from "./errors.ts";
 export { formatAddress, ipText, packIp, PORT_MAX } from "./ip_text.ts";
-export { jsonText } from "./json_text.ts";
+export { jsonText } from "./escaped_json_text.ts";
 export { ifWellFormed, MalformedError } from "./malformed_error.ts";
 export { MinHeap } from "./min_heap.ts";
 export { COMMAND_SERVICE, isInstanceOf, NODE_NAME, SERVICE_NAME, SPECIES_PATTERN } from "./name_rules.ts";
@@ -52,15 +52,15 @@ export { parseBoolean } from "./parse_boolean.ts";
 export { type Bounds, optionError, validateOptions } from "./validate_options.ts";
 export { seededRandom } from "./seeded_random.ts";
 export { formatPublicKey, parsePublicKey, publicKeyIn } from "./public_key_text.ts";
-export { setBounded } from "./set_bounded.ts";
+export { setBounded } from "./bounded_map_insert.ts";
 export { parsePercentage } from "./parse_percentage.ts";
 export { parseSizeBytes } from "./parse_size.ts";
 export { SpareBuffer } from "./spare_buffer.ts";
 export { sum } from "./sum.ts";
 export { hashText, mixBits } from "./text_hash.ts";
 export { TokenBucket } from "./token_bucket.ts";
-export { orElse, succeeds, tolerating } from "./expected_errors.ts";
-export { DAY, GIB, HOUR, KIB, MIB, MINUTE, MS, SECOND } from "./units.ts";
-export { counted, shortened } from "./wording.ts";
+export { orElse, succeeds, tolerating } from "./tolerate_errors.ts";
+export { DAY, GIB, HOUR, KIB, MIB, MINUTE, MS, SECOND } from "./unit_constants.ts";
+export { counted, shortened } from "./pluralize_and_truncate.ts";
 export { GrowableBuffer } from "./growable_buffer.ts";
 export { ConnectionQuota } from "./connection_quota.ts";

@@ -1,4 +1,4 @@
-import { DAY, HOUR, MINUTE, MS, SECOND } from "./units.ts";
+import { DAY, HOUR, MINUTE, MS, SECOND } from "./unit_constants.ts";
 
 /** The units from the largest to the smallest, as people write them. */
 const UNITS: readonly (readonly [names: readonly string[], ms: number])[] = [

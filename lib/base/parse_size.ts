@@ -1,4 +1,4 @@
-import { KIB } from "./units.ts";
+import { KIB } from "./unit_constants.ts";
 
 /** The bytes of `512MB`, `1.5 GiB` or `512m`; undefined for anything else. All units are powers of 1024. */
 export function parseSizeBytes(text: string): number | undefined {

@@ -1,4 +1,4 @@
-import { SECOND } from "./units.ts";
+import { SECOND } from "./unit_constants.ts";
 
 /** Lets `burst` things happen at once, and `perSecond` more every second. */
 export class TokenBucket {

@@ -50,7 +50,7 @@ function goByPid(pid: number): void {
 }
 
 /**
- * A name whose files the agent makes (`lib/host/home/service_names/sandboxed_name.ts`). The agent shows the socket when
+ * A name whose files the agent makes (`lib/host/home/service_names/sandboxed_name_files.ts`). The agent shows the socket when
  * the worker registers.
  */
 class SandboxedClaim implements Claim {

@@ -32,4 +32,4 @@ export { type Latency, longTailedLatency, uniformLatency } from "./latency.ts";
 export { SimulatedClock, type Skew } from "./simulated_clock.ts";
 export { INBOX_MAX, type Program, SimulatedMachine, type StallKind } from "./simulated_machine.ts";
 export { type LinkOptions, SimulatedNetwork, type Traffic } from "./simulated_network.ts";
-export { Timeline } from "./timeline.ts";
+export { Timeline } from "./virtual_timeline.ts";

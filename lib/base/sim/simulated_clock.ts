@@ -1,5 +1,5 @@
 import { assert } from "../mod.ts";
-import type { Timeline } from "./timeline.ts";
+import type { Timeline } from "./virtual_timeline.ts";
 
 /** How wrong a machine's clock is. */
 export interface Skew {

@@ -1,5 +1,5 @@
 import { SimulatedClock, type Skew } from "./simulated_clock.ts";
-import type { Timeline } from "./timeline.ts";
+import type { Timeline } from "./virtual_timeline.ts";
 
 /** A core with its driver, as a machine runs it. Times are of the machine's own clock. */
 export interface Program {

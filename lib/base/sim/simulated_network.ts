@@ -1,7 +1,7 @@
 import { type Latency, uniformLatency } from "./latency.ts";
 import { SimulatedMachine } from "./simulated_machine.ts";
 import type { Skew } from "./simulated_clock.ts";
-import type { Timeline } from "./timeline.ts";
+import type { Timeline } from "./virtual_timeline.ts";
 
 /** What happens to what is sent from one machine to another. */
 export interface LinkOptions {

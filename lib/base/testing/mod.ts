@@ -3,6 +3,6 @@ export { eachAtTime, eachOnSteadyClock, type FrozenClock } from "./frozen_clock.
 export { lacksTools, noteMissing, PYTHON_VENV, skipsWithout } from "./missing_tools.ts";
 export { rejection, thrownBy } from "./rejection.ts";
 export { replaceMethod } from "./replace_method.ts";
-export { settled } from "./settled.ts";
-export { inSoak, IS_DEEP_SOAK, IS_SOAK, propertySeeds, seedCount, SOAK_LIMIT_MS, soakSize } from "./soak.ts";
+export { settled } from "./flush_promises.ts";
+export { inSoak, IS_DEEP_SOAK, IS_SOAK, propertySeeds, seedCount, SOAK_LIMIT_MS, soakSize } from "./soak_test_sizes.ts";
 export { eachInFolder, eachInHome } from "./temporary_folder.ts";

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { chmodSync, chownSync, lchownSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
-import { findAbove, ForeignSources, HiddenPackages, passedOver } from "./mod.ts";
+import { findAbove, passedOver, UntrustedImports, UntrustedPackageFilter } from "./mod.ts";
 
 let root: string;
 eachInFolder((path) => {
@@ -71,7 +71,7 @@ test("what everybody can write counts below a folder that nobody else can enter"
   chmodSync(join(root, "mine"), 0o700);
   expect(findAbove(source, "tsconfig.json")).toEqual({ path: file, passedOver: [] });
   expect(passedOver(source)).toEqual([]);
-  expect(new HiddenPackages(source).has(inner)).toBe(false);
+  expect(new UntrustedPackageFilter(source).has(inner)).toBe(false);
   // Others reach it by the way that a link takes past the closed folder.
   const link = join(root, "mine/share/cell.toml");
   symlinkSync(write("open/cell.toml"), link);
@@ -90,7 +90,7 @@ test("packages in a folder of everybody are hidden, those in a project below it 
   const foreign = write("shared/node_modules/a/package.json");
   const own = write("shared/project/node_modules/a/package.json");
   chmodSync(join(root, "shared"), 0o1777);
-  const hidden = new HiddenPackages(source);
+  const hidden = new UntrustedPackageFilter(source);
   expect([foreign, own, source].map((path) => hidden.has(path))).toEqual([true, false, false]);
 });
 
@@ -99,7 +99,7 @@ const UNLISTED = 54_321;
 
 describe.skipIf(process.getuid?.() !== 0)("with several users (needs root)", () => {
   /** The expressions for what is refused in the test's folder. Other users may have files beside it. */
-  const refusedFor = (sources: ForeignSources) =>
+  const refusedFor = (sources: UntrustedImports) =>
     sources.refusals().filter(({ path }) => path.startsWith(root)).map(({ modules }) => new RegExp(modules));
 
   /** Whether a tsconfig.json counts, with these owners and modes of itself and its folder. */
@@ -131,7 +131,7 @@ describe.skipIf(process.getuid?.() !== 0)("with several users (needs root)", () 
     }
     for (const mode of [0o777, 0o1777]) {
       chmodSync(join(root, "shared"), mode);
-      const sources = new ForeignSources(source);
+      const sources = new UntrustedImports(source);
       expect([...own, ...foreign].filter((path) => sources.has(path))).toEqual(foreign);
       const refused = refusedFor(sources);
       const isRefused = (path: string) => refused.some((pattern) => pattern.test(path));
@@ -139,7 +139,7 @@ describe.skipIf(process.getuid?.() !== 0)("with several users (needs root)", () 
       expect(foreign.filter(isRefused)).toEqual(foreign);
     }
     chmodSync(join(root, "shared"), 0o755);
-    expect(refusedFor(new ForeignSources(source))).toEqual([]);
+    expect(refusedFor(new UntrustedImports(source))).toEqual([]);
   });
 
   test("a shared folder may be crowded", () => {
@@ -147,7 +147,7 @@ describe.skipIf(process.getuid?.() !== 0)("with several users (needs root)", () 
     const foreign = Array.from({ length: 2_500 }, (_, index) => write(`shared/${index}.ts`));
     for (const path of foreign) chownSync(path, UNLISTED, UNLISTED);
     chmodSync(join(root, "shared"), 0o1777);
-    const refused = refusedFor(new ForeignSources(source));
+    const refused = refusedFor(new UntrustedImports(source));
     expect(refused).toHaveLength(3);
     expect(foreign.filter((path) => !refused.some((pattern) => pattern.test(path)))).toEqual([]);
   });
@@ -160,7 +160,7 @@ describe.skipIf(process.getuid?.() !== 0)("with several users (needs root)", () 
     lchownSync(link, UNLISTED, UNLISTED);
     chownSync(target, UNLISTED, UNLISTED);
     chmodSync(join(root, "shared"), 0o1777);
-    const sources = new ForeignSources(source);
+    const sources = new UntrustedImports(source);
     expect(sources.has(link)).toBe(true);
     expect(refusedFor(sources).some((modules) => modules.test(target))).toBe(true);
   });

@@ -14,7 +14,7 @@
  *
  * **Files that the source names by a path** are the source's own business, except in a folder that several users can
  * write. There `./part` may mean another user's TypeScript instead of the source's own JavaScript. Such an import is
- * refused (`foreign_sources.ts`).
+ * refused (`untrusted_imports.ts`).
  *
  * **Groups.** Many systems give each user a group of their own and a umask of 002, so the group can write all their
  * folders. A group counts as other users as soon as anybody else is in it (`user_accounts.ts`).
@@ -32,10 +32,10 @@
  * - Asking the user once for each folder: services start without anybody who could answer.
  */
 export { describeUser, sudoUser } from "./user_accounts.ts";
-export { findAbove, foldersAbove, passedOver, realPath } from "./find_above.ts";
-export { objectionToPackage } from "./foreign_packages.ts";
-export { FOREIGN_SOURCE, ForeignSources } from "./foreign_sources.ts";
-export { HiddenPackages } from "./hidden_packages.ts";
+export { findAbove, foldersAbove, passedOver, realPath } from "./find_trusted_upwards.ts";
+export { objectionToPackage } from "./untrusted_packages.ts";
+export { FOREIGN_SOURCE, UntrustedImports } from "./untrusted_imports.ts";
+export { UntrustedPackageFilter } from "./untrusted_package_filter.ts";
 export { canOthersAddTo, inspectPath, usersThatCount } from "./ownership.ts";
 export { markedRootOf, projectRootOf } from "./project_root.ts";
 export { foreignCodePlugins, refuseForeignCode } from "./refuse_foreign_code.ts";

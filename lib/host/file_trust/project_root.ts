@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { foldersAbove } from "./find_above.ts";
+import { foldersAbove } from "./find_trusted_upwards.ts";
 import { canOthersAddTo, inspectPath, usersThatCount } from "./ownership.ts";
 
 /** Any of these makes a folder the root of a project. The home is none: it has a `.cell`, but no types in it. */

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import type { BunPlugin } from "bun";
-import { foreignPackages } from "./foreign_packages.ts";
-import { ForeignSources } from "./foreign_sources.ts";
+import { untrustedPackages } from "./untrusted_packages.ts";
+import { UntrustedImports } from "./untrusted_imports.ts";
 import { pluginFor, type Refusal } from "./import_refusal.ts";
-import { refuseInThread } from "./refuse_in_thread.ts";
+import { refuseInThread } from "./thread_import_policy.ts";
 
 /** Keeps this process, with all threads that it starts, from running code of others that does not count for a source file. */
 export async function refuseForeignCode(source: string): Promise<void> {
@@ -22,5 +22,5 @@ export function foreignCodePlugins(source: string): BunPlugin[] {
 }
 
 function refusalsAround(source: string): Refusal[] {
-  return [...foreignPackages(source), ...new ForeignSources(source).refusals()];
+  return [...untrustedPackages(source), ...new UntrustedImports(source).refusals()];
 }

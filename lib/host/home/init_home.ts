@@ -14,7 +14,7 @@ import {
   readNodeFile,
 } from "./node_config/node_file.ts";
 import { parseToml } from "./node_config/parse_toml.ts";
-import { type LocationKey, withLocation } from "./node_config/insert_location.ts";
+import { type LocationKey, withLocation } from "./node_config/insert_region_and_zone.ts";
 
 const DIRECTORIES = [
   runDirectory,

@@ -17,7 +17,7 @@
  * name is held whole or by instances, never both: an experiment with `cell run` cannot take over a part of the calls.
  *
  * **A sandboxed worker cannot write `run/`.** The agent gives its lock and its socket their names
- * (`service_names/sandboxed_name.ts`).
+ * (`service_names/sandboxed_name_files.ts`).
  *
  * **Claims are monitored** (`service_names/claim_monitor.ts`). An owner checks its lock every few seconds. It puts
  * removed files back, and hears when another process has its name or the home is gone: a service that nobody can find
@@ -25,7 +25,7 @@
  *
  * **The service of a process** (`service_names/process_ancestry.ts`). A process belongs to the service whose lock it
  * holds, or that has started it. One that finishes its last calls without the lock leaves a mark, which is a lock too
- * (`service_names/process_mark.ts`). The kernel's word counts, never what a process says of itself.
+ * (`service_names/process_instance_marker.ts`). The kernel's word counts, never what a process says of itself.
  *
  * **Folders are closed.** Everything is created for its owner alone. A folder that other users could read is closed, and one
  * that they could have changed is refused.
@@ -108,12 +108,12 @@ export {
 } from "./node_config/network_settings.ts";
 export { openLocked } from "./service_names/name_lock.ts";
 export { type NodeSettings, readNodeFile } from "./node_config/node_file.ts";
-export { type Permit, PermitFile } from "./worker_permit_file.ts";
-export { markProcess } from "./service_names/process_mark.ts";
+export { type Permit, PermitFile } from "./singleton_permit_file.ts";
+export { markProcess } from "./service_names/process_instance_marker.ts";
 export { REGISTRY_DEFAULTS, type RegistrySettings } from "./node_config/registry_settings.ts";
-export { systemHomes } from "./system_homes.ts";
+export { systemHomes } from "./system_agent_homes.ts";
 export { isTable, TomlFile, type TomlTable } from "./node_config/toml_file.ts";
-export { LocklessOwners } from "./service_names/lockless_owners.ts";
+export { LocklessOwners } from "./service_names/lockless_owner_lookup.ts";
 export {
   hideSocket,
   holdOwnLock,
@@ -123,7 +123,7 @@ export {
   publishName,
   showSocket,
   withdrawName,
-} from "./service_names/sandboxed_name.ts";
+} from "./service_names/sandboxed_name_files.ts";
 export {
   NETWORK_VARIABLE,
   OWN_FOLDER_VARIABLE,

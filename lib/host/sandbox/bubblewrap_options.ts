@@ -4,7 +4,7 @@ import { home } from "../home/mod.ts";
 import { mountPoints } from "./mount_points.ts";
 import { isWithin, resolvedPath } from "./allowed_path_checks.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
-import { aliasFolderOf } from "./sandbox_store.ts";
+import { aliasFolderOf } from "./running_sandbox_records.ts";
 
 /** With one of these root could undo a mount, look into another process, open a file by its inode or lift its seal. */
 const ROOT_LOSES = ["SYS_ADMIN", "SYS_PTRACE", "PERFMON", "SYS_MODULE", "SYS_RESOURCE", "DAC_READ_SEARCH"];

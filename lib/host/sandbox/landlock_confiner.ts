@@ -3,7 +3,7 @@ import { anonymousFile, type Capability, LANDLOCK_ALL_THREADS_ABI, landlockAbi }
 import { landlockGrants, type PathRule, withoutLinks } from "./landlock_grants.ts";
 import { type LaunchOrder, SIGNALS_ONLY } from "./landlock_launcher.ts";
 import type { Confiner, Launch, SandboxPlan } from "./sandbox_plan.ts";
-import { temporaryFolderOf } from "./sandbox_store.ts";
+import { temporaryFolderOf } from "./running_sandbox_records.ts";
 
 const SIGNALS_ABI = 6;
 

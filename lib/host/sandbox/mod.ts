@@ -13,7 +13,7 @@
  * version adds is hidden without anybody thinking of it.
  *
  * **The agent does for a worker what it may not**: it names its lock and socket (decision 0084), and watches its log (0085).
- * Each sandbox has a record in `run/` (`sandbox_store.ts`), so a later agent finds the worker behind its launcher.
+ * Each sandbox has a record in `run/` (`running_sandbox_records.ts`), so a later agent finds the worker behind its launcher.
  *
  * **Invariants.** The variables of a service reach no process outside of its sandbox. The paths of `read` and `write` are
  * checked before every start, since links change (`allowed_path_checks.ts`). A package from elsewhere cannot widen its sandbox.
@@ -35,7 +35,7 @@ export * from "./limits/mod.ts";
 export { bubblewrapConfiner, tryBubblewrap } from "./bubblewrap.ts";
 export { chooseSandbox, type ChosenSandbox, viewOf } from "./choose_sandbox.ts";
 export { localPathProblem, writtenPathProblem } from "./allowed_path_checks.ts";
-export { linkPackageAliases } from "./package_aliases.ts";
+export { linkPackageAliases } from "./package_path_symlinks.ts";
 export { planSandbox } from "./plan_sandbox.ts";
 export { renewResolverCopies, replacedFiles } from "./dns_resolver_files.ts";
 export {
@@ -46,4 +46,4 @@ export {
   type StoredSandbox,
   storedSandboxes,
   storeSandbox,
-} from "./sandbox_store.ts";
+} from "./running_sandbox_records.ts";

@@ -20,7 +20,7 @@ export interface SandboxPlan {
   readonly write: readonly string[];
   /** The one folder in `run/` that the instance may write, for its sockets. It is in `write`, too. */
   readonly ownFolder: string;
-  /** The SHA-256 of its package, if its `packages/` is an alias folder (`package_aliases.ts`). */
+  /** The SHA-256 of its package, if its `packages/` is an alias folder (`package_path_symlinks.ts`). */
   readonly shelvedPackage?: string;
   /** Under bubblewrap: the agent's copies that stand in for paths of `read` (`dns_resolver_files.ts`). */
   readonly copies?: { readonly [path: string]: string };

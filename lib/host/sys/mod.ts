@@ -46,8 +46,8 @@
  */
 export { anonymousFile } from "./files/anonymous_file.ts";
 export { restrictToOwner } from "./files/restrict_to_owner.ts";
-export { controlGroups } from "./process/control_group.ts";
-export { bootMs, dieAt } from "./process/kill_timer.ts";
+export { controlGroups } from "./process/own_cgroups.ts";
+export { bootMs, dieAt } from "./process/self_kill_timer.ts";
 export { ignoreDatagramErrors } from "./sockets/ignore_datagram_errors.ts";
 export { dropDatagrams, type DroppedDatagrams } from "./sockets/datagram_filter.ts";
 export { loseNextDatagram } from "./sockets/lose_next_datagram.ts";
@@ -82,7 +82,7 @@ export { inheritedMark, markWithDescendants } from "./process/inherited_rlimit_m
 export { reapChild, reapChildren } from "./process/reap_children.ts";
 export { leadSession } from "./process/session_leader.ts";
 export { tryLockExclusive } from "./files/file_lock.ts";
-export { mentionsPort, type OpenPort, openPorts, socketsOf } from "./sockets/open_ports.ts";
+export { mentionsPort, type OpenPort, openPorts, socketsOf } from "./sockets/listening_ports.ts";
 export { type ProcessEntry, processEntry } from "./process/process_table_entry.ts";
 export { allPids, commandOf, environmentOf, ownArgumentBytes } from "./process/process_list.ts";
 export { redirect } from "./files/redirect_descriptor.ts";
@@ -97,7 +97,7 @@ export {
   outOfMemoryKills,
   tightestMemory,
   tightestOf,
-} from "./memory/memory_limits.ts";
+} from "./memory/available_memory.ts";
 export { isReadOnly, unlessReadOnly } from "./files/read_only_disk.ts";
 export { effectiveUserId } from "./process/effective_user.ts";
 export { createFile, replaceFile } from "./files/atomic_write.ts";
@@ -115,5 +115,5 @@ export { type Capability, dropPrivileges } from "./confinement/drop_privileges.t
 export { restrictBySeccomp, seccompFilter } from "./confinement/seccomp.ts";
 export { hasMarkOf, markStart } from "./process/child_rlimit_mark.ts";
 export { displayPath } from "./files/display_path.ts";
-export { whyUnloadable } from "./files/loadable_path.ts";
+export { whyUnloadable } from "./files/unloadable_module_path.ts";
 export { makeTemporaryFolder } from "./files/make_temporary_folder.ts";

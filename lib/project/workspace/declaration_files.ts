@@ -4,7 +4,7 @@ import { declareModule, parseSchema, type Schema } from "../../schema/mod.ts";
 import { loadRuntimeTypes, sdkDeclaration } from "../../schema/typescript/mod.ts";
 import { ownNameOf } from "../../service/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
-import { foldersAbove, HiddenPackages } from "../../host/file_trust/mod.ts";
+import { foldersAbove, UntrustedPackageFilter } from "../../host/file_trust/mod.ts";
 import { testDeclarations } from "./embed_sdk.ts" with { type: "macro" };
 import { projectFolder, typesFolder } from "./project_folder.ts";
 import { writeIfChanged } from "./write_if_changed.ts";
@@ -80,6 +80,6 @@ export function hasInstalledRuntimeTypes(source: string): boolean {
 
 /** Every node_modules that counts for a source file, the nearest first. */
 export function installedPackages(source: string): string[] {
-  const hidden = new HiddenPackages(source);
+  const hidden = new UntrustedPackageFilter(source);
   return foldersAbove(source).map((folder) => join(folder, "node_modules")).filter((path) => !hidden.has(path));
 }

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { HiddenPackages } from "../../host/file_trust/mod.ts";
+import { UntrustedPackageFilter } from "../../host/file_trust/mod.ts";
 import type { ServiceEvents } from "../events/mod.ts";
 import { finishSchema, parseSchema } from "../document/mod.ts";
 import type { Schema } from "../types/mod.ts";
@@ -75,7 +75,7 @@ export interface Reading {
 /** Reads a file. Throws SchemaErrors with every problem that keeps it from being a service. */
 export async function read(file: string, options: ReadOptions, reuse: Reusable = {}): Promise<Reading> {
   const entry = resolve(file);
-  const files = new WatchedFileSystem(new HiddenPackages(entry), options.texts);
+  const files = new WatchedFileSystem(new UntrustedPackageFilter(entry), options.texts);
   if (files.readFile(entry) === undefined) {
     throw new CellError("NOT_FOUND", `cannot read ${file}: there is no such file`);
   }

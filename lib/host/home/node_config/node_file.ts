@@ -11,7 +11,7 @@ import {
 } from "../../../base/mod.ts";
 import { type GatewaySettings, readGateway } from "./gateway_settings.ts";
 import { NETWORK_DEFAULTS, type NetworkSettings, readNetwork } from "./network_settings.ts";
-import { type NodeSpec, readNodeSpec } from "./node_spec.ts";
+import { type NodeSpec, readNodeSpec } from "./labels_and_capacity.ts";
 import { NodeTableReader } from "./node_table_reader.ts";
 import { readRegistry, type RegistrySettings } from "./registry_settings.ts";
 import { TomlFile } from "./toml_file.ts";

@@ -12,7 +12,7 @@ import {
   removeStaleFiles,
   signLock,
 } from "./name_lock.ts";
-import { markProcess } from "./process_mark.ts";
+import { markProcess } from "./process_instance_marker.ts";
 
 /** A name that this process holds; it is given up by `release` or by the death of the process. */
 export interface Claim {

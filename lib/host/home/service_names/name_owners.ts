@@ -3,7 +3,7 @@ import { CellError, errorCode } from "../../../base/mod.ts";
 import { existingRunDirectory } from "../home_paths.ts";
 import { compareInstances, formatInstanceId, type InstanceId, parseInstanceId } from "./instance_id.ts";
 import { type LockRecord, namePaths, openLocked, readRecord, recordOf, removeStaleFiles } from "./name_lock.ts";
-import { markOf } from "./process_mark.ts";
+import { markOf } from "./process_instance_marker.ts";
 
 const LOCK_EXTENSION = ".lock";
 /** Why a file is no lock of ours: another user's, a directory, a link. */

@@ -3,7 +3,7 @@ import type { ResourceLimits } from "../capsid_settings.ts";
 import type { SandboxPlan } from "../sandbox_plan.ts";
 import type { InstanceCgroup } from "./instance_cgroup.ts";
 import type { InstanceProcessTree } from "./instance_process_tree.ts";
-import type { Enforcers } from "./enforcers.ts";
+import type { Enforcers } from "./enforcer_selection.ts";
 
 /**
  * Above `memory.high` the kernel lets a group that cannot swap sleep for up to 2 s at each allocation, so it may take hours to

@@ -4,7 +4,7 @@ import type { SandboxPlan } from "../sandbox_plan.ts";
 import { type Delegation, delegationOf } from "./cgroup_delegation.ts";
 import { divideGroup, InstanceCgroup, removeEmptyGroups } from "./instance_cgroup.ts";
 import { InstanceProcessTree } from "./instance_process_tree.ts";
-import { type Enforcers, enforcersOf, unenforcedLimits } from "./enforcers.ts";
+import { type Enforcers, enforcersOf, unenforcedLimits } from "./enforcer_selection.ts";
 import { LimitedWorker } from "./limited_worker.ts";
 import { PidListing } from "./pid_listing.ts";
 import { guardRestart } from "./systemd_restart_guard.ts";

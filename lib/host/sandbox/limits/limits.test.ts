@@ -7,7 +7,7 @@ import { MIB } from "../../../base/mod.ts";
 import type { ResourceLimits } from "../capsid_settings.ts";
 import { type Delegation, delegationOf } from "./cgroup_delegation.ts";
 import { InstanceCgroup, limitFiles, workerThreadsMax } from "./instance_cgroup.ts";
-import { enforcersOf, unenforcedLimits } from "./enforcers.ts";
+import { enforcersOf, unenforcedLimits } from "./enforcer_selection.ts";
 import { LimitedWorker } from "./limited_worker.ts";
 import { Limiter } from "./limiter.ts";
 

@@ -20,5 +20,5 @@
 export { type Delegation, delegationOf, type DelegationProblem } from "./cgroup_delegation.ts";
 export { controllersOver } from "./instance_cgroup.ts";
 export { InstanceProcessTree } from "./instance_process_tree.ts";
-export { type Enforcers, enforcersOf, unenforcedLimits } from "./enforcers.ts";
+export { type Enforcers, enforcersOf, unenforcedLimits } from "./enforcer_selection.ts";
 export { Limiter } from "./limiter.ts";

@@ -3,7 +3,7 @@ import { createRequire } from "node:module";
 import { basename, dirname, extname, join, relative, resolve } from "node:path";
 import { CellError, didYouMean, orElse } from "../../../base/mod.ts";
 import { loadCompiler } from "../../../schema/typescript/mod.ts";
-import { findAbove, ForeignSources, HiddenPackages } from "../../../host/file_trust/mod.ts";
+import { findAbove, UntrustedImports, UntrustedPackageFilter } from "../../../host/file_trust/mod.ts";
 import { type Edge, type ImportGraph, importGraph, isInstalled } from "../bundler/import_graph.ts";
 import type { CodeRequest } from "../pack_code.ts";
 import { CODE_NAME, locationDependence } from "../bundler/location_dependence.ts";
@@ -44,8 +44,8 @@ export class NeededFiles {
   /** The user's files and folders that were taken because code names their path or has opened them. */
   readonly named = new Set<string>();
   readonly warnings: string[] = [];
-  readonly #hidden: HiddenPackages;
-  readonly #foreign: ForeignSources;
+  readonly #hidden: UntrustedPackageFilter;
+  readonly #foreign: UntrustedImports;
   readonly #projectFolder: string;
   readonly #project: NpmManifest;
   readonly #visited = new Set<string>();
@@ -60,8 +60,8 @@ export class NeededFiles {
 
   constructor(private readonly request: CodeRequest) {
     this.entry = realpathSync(request.file);
-    this.#hidden = new HiddenPackages(this.entry);
-    this.#foreign = new ForeignSources(this.entry);
+    this.#hidden = new UntrustedPackageFilter(this.entry);
+    this.#foreign = new UntrustedImports(this.entry);
     this.#projectFolder = dirname(findAbove(this.entry, "package.json").path ?? this.entry);
     this.#project = npmManifestOf(this.#projectFolder);
     const matches = matcherOf(request.configFolder, exclusionsOf(request.config.files ?? []));

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { orElse } from "../../../base/mod.ts";
-import { foldersAbove, type HiddenPackages } from "../../../host/file_trust/mod.ts";
+import { foldersAbove, type UntrustedPackageFilter } from "../../../host/file_trust/mod.ts";
 import { CODE_NAME } from "../bundler/location_dependence.ts";
 import { exclusionsOf, hasDotName, kindOf, matcherOf } from "./file_patterns.ts";
 
@@ -39,7 +39,7 @@ export function packageInSpecifier(specifier: string): string | undefined {
 }
 
 /** Where the runtime finds a package from a file or folder, with the links on the way; undefined when it is not installed. */
-export function findPackage(name: string, from: string, hidden: HiddenPackages): string | undefined {
+export function findPackage(name: string, from: string, hidden: UntrustedPackageFilter): string | undefined {
   // An instance gets this module from the binary.
   if (name === "cell") return undefined;
   return foldersAbove(from).map((folder) => join(folder, "node_modules", name))

@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
 import type ts from "typescript";
 import { CellError } from "../../../base/mod.ts";
-import { FOREIGN_SOURCE, ForeignSources } from "../../../host/file_trust/mod.ts";
+import { FOREIGN_SOURCE, UntrustedImports } from "../../../host/file_trust/mod.ts";
 import { configFileOf } from "./find_tsconfig.ts";
 import { isExpansionFile } from "./expansion_file.ts";
 import type { WatchedFileSystem } from "./watched_file_system.ts";
@@ -62,7 +62,7 @@ export function readSettings(compiler: typeof ts, entry: string, files: WatchedF
   };
   const configFile = configFileOf(entry);
   if (configFile === undefined) return { options, configFile, runtimeOptions: undefined };
-  const foreign = new ForeignSources(entry);
+  const foreign = new UntrustedImports(entry);
   let refused: string | undefined;
   const given: ts.CompilerOptions = parseConfigFile(compiler, configFile, {
     fileExists: (name) => files.fileExists(name),

@@ -1,7 +1,7 @@
 import { dirname, resolve } from "node:path";
 import { builtinModules } from "node:module";
 import type ts from "typescript";
-import { ForeignSources } from "../../../host/file_trust/mod.ts";
+import { UntrustedImports } from "../../../host/file_trust/mod.ts";
 import {
   assetFile,
   isVirtual,
@@ -33,7 +33,7 @@ export class ModuleResolution {
   /** Whether a module of Node or Bun was imported. */
   usesRuntimeModules = false;
   private readonly cache: ts.ModuleResolutionCache;
-  private readonly foreignSources: ForeignSources;
+  private readonly foreignSources: UntrustedImports;
 
   constructor(
     private readonly compiler: typeof ts,
@@ -43,7 +43,7 @@ export class ModuleResolution {
     entry: string,
   ) {
     this.cache = compiler.createModuleResolutionCache(dirname(entry), (path) => path, options);
-    this.foreignSources = new ForeignSources(entry);
+    this.foreignSources = new UntrustedImports(entry);
   }
 
   /** For `CompilerHost.resolveModuleNameLiterals`. */

@@ -1,4 +1,4 @@
-import { placeOf } from "./foreign_packages.ts";
+import { placeOf } from "./untrusted_packages.ts";
 import { pluginFor, type Refusal, refusedImport } from "./import_refusal.ts";
 
 /** What a thread does not import. */

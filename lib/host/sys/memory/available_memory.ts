@@ -1,7 +1,7 @@
 import { totalmem } from "node:os";
 import { join } from "node:path";
 import { KIB } from "../../../base/mod.ts";
-import { controlGroups } from "../process/control_group.ts";
+import { controlGroups } from "../process/own_cgroups.ts";
 import { textIfReadable } from "../files/read_if_readable.ts";
 
 /** Of a control group: the files with its limits and usage, and lines of `memory.stat`. */

@@ -4,7 +4,7 @@ import { inspectPath, usersThatCount } from "./ownership.ts";
 const NODE_MODULES = /^.*?\/node_modules(?=\/|$)/;
 
 /** Says of paths whether they lead into packages that do not count for a source file, so that no import finds them. */
-export class HiddenPackages {
+export class UntrustedPackageFilter {
   readonly #users: ReadonlySet<number>;
   readonly #places = new Map<string, boolean>();
 

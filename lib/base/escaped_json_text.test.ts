@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { jsonText } from "./json_text.ts";
+import { jsonText } from "./escaped_json_text.ts";
 
 test("no control character is left in JSON, in names or values, and a reader gets the same value", () => {
   const controls = [...Array(0xa0).keys()].map((code) => String.fromCharCode(code)).join("") +

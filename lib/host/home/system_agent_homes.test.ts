@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { join } from "node:path";
-import { systemHomes } from "./system_homes.ts";
+import { systemHomes } from "./system_agent_homes.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 
 test("agents of the system are known by where they listen, and people's own are left out", async () => {

@@ -5,7 +5,7 @@ import { until } from "../../../../test/harness/until.ts";
 import { claimInstance, claimName, inheritClaim } from "./claim_name.ts";
 import { instanceOfProcess, nameOwners } from "./name_owners.ts";
 import { runDirectory } from "../home_paths.ts";
-import { markProcess } from "./process_mark.ts";
+import { markProcess } from "./process_instance_marker.ts";
 import { connectService } from "../../../service/client/connect_service.ts";
 import { InstanceProcesses, serveHandlers, TestHome } from "../../../service/testing/mod.ts";
 

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { chmodSync, existsSync, mkdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TestHome } from "../../service/testing/mod.ts";
-import { makeOwnFolder, removeSandbox, removeSandboxesBut } from "./sandbox_store.ts";
+import { makeOwnFolder, removeSandbox, removeSandboxesBut } from "./running_sandbox_records.ts";
 
 test.each([
   ["its end", removeSandbox],

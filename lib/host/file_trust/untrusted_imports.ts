@@ -1,7 +1,7 @@
 import { lstatSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { namesIfReadable } from "../sys/mod.ts";
-import { foldersAbove, realPath } from "./find_above.ts";
+import { foldersAbove, realPath } from "./find_trusted_upwards.ts";
 import { isShared, usersThatCount } from "./ownership.ts";
 import { type Refusal, within } from "./import_refusal.ts";
 
@@ -13,7 +13,7 @@ export const FOREIGN_SOURCE = "another user has put it, or a link to it, into a 
 const NAMES_PER_REFUSAL = 1000;
 
 /** Says of the files that a source file imports whether another user has put them into a shared folder. */
-export class ForeignSources {
+export class UntrustedImports {
   readonly #users: ReadonlySet<number>;
   readonly #folders: readonly string[];
   /** The source and the folders that it lies in: who names the source has chosen them. */

@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
 import { join } from "node:path";
-import { bootMs } from "./kill_timer.ts";
+import { bootMs } from "./self_kill_timer.ts";
 
 /** Runs code with `bootMs` and `dieAt` in a process of its own. */
 async function run(code: string): Promise<{ signal: unknown; stdout: string }> {
-  const imports = `import { bootMs, dieAt } from ${JSON.stringify(join(import.meta.dir, "kill_timer.ts"))};`;
+  const imports = `import { bootMs, dieAt } from ${JSON.stringify(join(import.meta.dir, "self_kill_timer.ts"))};`;
   await using child = Bun.spawn([process.execPath, "-e", `${imports} ${code}`]);
   const [stdout] = await Promise.all([child.stdout.text(), child.exited]);
   return { signal: child.signalCode, stdout };

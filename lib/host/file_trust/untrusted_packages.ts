@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { findAbove, foldersAbove, realPath } from "./find_above.ts";
+import { findAbove, foldersAbove, realPath } from "./find_trusted_upwards.ts";
 import { packageJsonTargets } from "./package_json_targets.ts";
 import { describeRefusal, inspectPath, type Objection, usersThatCount } from "./ownership.ts";
 import { beginningWith, type Refusal } from "./import_refusal.ts";
@@ -9,7 +9,7 @@ import { beginningWith, type Refusal } from "./import_refusal.ts";
 const PACKAGE_NAME = /^(?:@[^/]+\/)?[^./@#][^/]*/;
 
 /** What is offered as packages around a source file and does not count. */
-export function foreignPackages(source: string): Refusal[] {
+export function untrustedPackages(source: string): Refusal[] {
   const users = usersThatCount(source);
   const folders = foldersAbove(source);
   // The nearest package.json decides, so those above one that counts offer nothing.

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { orElse, succeeds, tolerating } from "./expected_errors.ts";
+import { orElse, succeeds, tolerating } from "./tolerate_errors.ts";
 
 const missing = (): never => {
   throw Object.assign(new RangeError("no file"), { code: "ENOENT" });

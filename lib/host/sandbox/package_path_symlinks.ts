@@ -7,7 +7,7 @@ import { lstatSync, mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { parseInstanceId } from "../home/mod.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
-import { aliasFolderOf, storedSandboxes } from "./sandbox_store.ts";
+import { aliasFolderOf, storedSandboxes } from "./running_sandbox_records.ts";
 
 /**
  * Makes the alias folder of a new sandbox, if it has one. Tells it and the other sandboxes of `service` of each other's packages.

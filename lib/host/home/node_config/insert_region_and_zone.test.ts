@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { withLocation } from "./insert_location.ts";
+import { withLocation } from "./insert_region_and_zone.ts";
 
 test("a location is written where it stood commented out, and nothing else changes", () => {
   const text =
