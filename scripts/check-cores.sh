@@ -9,7 +9,7 @@ exec scripts/deno.sh check \
   lib/vivaldi/mod.ts \
   lib/schema/mod.ts \
   lib/net/wire/mod.ts \
-  lib/net/roots/mod.ts \
+  lib/net/root_key_rules/mod.ts \
   lib/rpc/routing/core/mod.ts \
   lib/service/scaling_rules/mod.ts \
   lib/store/kv/mod.ts \

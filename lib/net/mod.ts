@@ -2,14 +2,14 @@
  * Connections. A `Link` carries whole frames between two processes, whatever moves the bytes. The protocol above it
  * (`lib/rpc`) knows nothing else of the network.
  *
- *     wire/       the format of frames
- *     link/       the `Link` interface, links over any stream of bytes, trying several ways at once
- *     unix/       links within one machine, over Unix sockets
- *     udp/        datagrams, for gossip and the DHT
- *     roots/      the rules of which keys may admit and remove nodes
- *     identity/   keys and certificates: who is who between machines
- *     tls/        links between machines over TLS, also through a relay
- *     quic/       links between machines over QUIC
+ *     wire/            the format of frames
+ *     link/            the `Link` interface, links over any stream of bytes, trying several ways at once
+ *     unix/            links within one machine, over Unix sockets
+ *     udp/             datagrams, for gossip and the DHT
+ *     root_key_rules/  the rules of which keys may admit and remove nodes
+ *     identity/        keys and certificates: who is who between machines
+ *     tls/             links between machines over TLS, also through a relay
+ *     quic/            links between machines over QUIC
  *
  * This file exports `link/` and `unix/` only, which every worker needs. The other parts are imported through their own
  * `mod.ts`.

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { LINEAGE_MAX } from "./roots/mod.ts";
+import { LINEAGE_MAX } from "./root_key_rules/mod.ts";
 import { type Authority, createAuthority, createTrust, type Credentials, type Trust } from "./identity/mod.ts";
 import { admit, demote, instanceOn, promote } from "./identity/testing/mod.ts";
 import type { Link } from "./mod.ts";

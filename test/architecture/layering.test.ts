@@ -29,7 +29,7 @@ const PURE = [
   "lib/raft",
   "lib/vivaldi",
   "lib/net/wire",
-  "lib/net/roots",
+  "lib/net/root_key_rules",
   "lib/rpc/routing/core",
   "lib/service/scaling_rules",
   "lib/store/kv",

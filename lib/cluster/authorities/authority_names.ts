@@ -1,7 +1,7 @@
 import { findMember, isIdOf, type KeyHolder, type Member } from "../../service/agent_api/mod.ts";
 import { CellError, didYouMean, toCellError } from "../../base/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
-import type { RootId, RootList } from "../../net/roots/mod.ts";
+import type { RootId, RootList } from "../../net/root_key_rules/mod.ts";
 
 /** Says what people call the roots of a list, and which ones they mean. */
 export class AuthorityNames {

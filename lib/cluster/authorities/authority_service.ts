@@ -20,7 +20,7 @@ import {
   RECOVERY_SEED_BYTES,
   shortId,
 } from "../../net/identity/mod.ts";
-import type { RootId } from "../../net/roots/mod.ts";
+import type { RootId } from "../../net/root_key_rules/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import type { AuthorityCluster, AuthorityNetwork } from "./dependencies.ts";
 import { findRemovalTarget } from "./removal_target.ts";

@@ -1,5 +1,5 @@
 import type { Authority, RevocationSet, SignedRootList } from "../../net/identity/mod.ts";
-import { draftDemotion } from "../../net/roots/mod.ts";
+import { draftDemotion } from "../../net/root_key_rules/mod.ts";
 
 /**
  * The removals that demoted authorities have signed, signed anew. A node that did not hear of one in time takes it from

@@ -1,6 +1,13 @@
 import { CellError, toCellError } from "../../base/mod.ts";
 import type { Authority, RootStore, SignedRootList } from "../../net/identity/mod.ts";
-import { ballotOf, draftDemotion, LINEAGE_MAX, type Refusal, type RootId, ROOTS_MAX } from "../../net/roots/mod.ts";
+import {
+  ballotOf,
+  draftDemotion,
+  LINEAGE_MAX,
+  type Refusal,
+  type RootId,
+  ROOTS_MAX,
+} from "../../net/root_key_rules/mod.ts";
 import type { AuthorityNames } from "./authority_names.ts";
 
 /** A demotion that was asked for. */

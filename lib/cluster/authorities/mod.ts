@@ -1,6 +1,6 @@
 /**
  * The agent's part in having several roots: nodes and recovery keys that admit, remove and renew as the founder does.
- * `lib/net/roots` has the rules, `lib/net/identity` the signatures.
+ * `lib/net/root_key_rules` has the rules, `lib/net/identity` the signatures.
  *
  * The founder can promote other nodes. If no authority is left, the nodes leave, and the next token founds a new cluster.
  *

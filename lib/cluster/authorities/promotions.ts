@@ -1,7 +1,7 @@
 import type { Member } from "../../service/agent_api/mod.ts";
 import { CellError, toCellError } from "../../base/mod.ts";
 import { type Authority, nodeIdOf, PUBLIC_KEY_BYTES } from "../../net/identity/mod.ts";
-import type { RootId } from "../../net/roots/mod.ts";
+import type { RootId } from "../../net/root_key_rules/mod.ts";
 import type { AuthorityNetwork } from "./dependencies.ts";
 import { assertStored, assertTaken } from "./demotions.ts";
 import { assertReady } from "./version_check.ts";

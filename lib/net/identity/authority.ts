@@ -1,7 +1,7 @@
 import { assert, CellError, DAY } from "../../base/mod.ts";
-import type { DemotionDraft, RootId } from "../roots/mod.ts";
-import { type Certificate, readCertificate } from "./certificate.ts";
-import { type GrantContent, issueGrant } from "./grant_certificate.ts";
+import type { DemotionDraft, RootId } from "../root_key_rules/mod.ts";
+import { type Certificate, readCertificate } from "./certificate_parser.ts";
+import { type GrantContent, issueGrant } from "./root_grant_certificate.ts";
 import { formatNodeUri } from "./identity_uri.ts";
 import { issueCertificate } from "./issue_certificate.ts";
 import { createKeyPair, type KeyPair } from "./key_pair.ts";
@@ -11,8 +11,8 @@ import { readNodeRequest } from "./node_signing_request.ts";
 import { formatPem } from "./pem.ts";
 import { CLOCK_TOLERANCE_MS } from "./identity_refusal.ts";
 import { encodeRevocation } from "./revocation.ts";
-import { signDemotion, signVote } from "./root_statement.ts";
-import { createTrust, fingerprintOf } from "./trust.ts";
+import { signDemotion, signVote } from "./root_statement_signing.ts";
+import { createTrust, fingerprintOf } from "./trust_anchors.ts";
 
 /** How long an authority lasts. */
 export const AUTHORITY_LIFETIME_MS = 3652 * DAY;

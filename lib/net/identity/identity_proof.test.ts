@@ -1,10 +1,10 @@
 import { beforeAll, expect, test } from "bun:test";
-import type { Credentials } from "./credentials.ts";
+import type { Credentials } from "./instance_credentials.ts";
 import { createKeyPair } from "./key_pair.ts";
 import type { NodeIdentity } from "./node_identity.ts";
 import { PROOF_BYTES_MAX, proveIdentity, verifyProof } from "./identity_proof.ts";
 import { cluster, FOUNDED_MS, instanceOn } from "./testing/certified_nodes.ts";
-import { createTrust } from "./trust.ts";
+import { createTrust } from "./trust_anchors.ts";
 
 let one: NodeIdentity;
 let client: Credentials;

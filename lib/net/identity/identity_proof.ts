@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
-import { CERTIFICATE_BYTES_MAX, readCertificate } from "./certificate.ts";
-import type { Credentials } from "./credentials.ts";
+import { CERTIFICATE_BYTES_MAX, readCertificate } from "./certificate_parser.ts";
+import type { Credentials } from "./instance_credentials.ts";
 import type { VerifiedIdentity } from "./identity_uri.ts";
 import { SIGNATURE_BYTES, signRaw, verifyRaw } from "./key_pair.ts";
 import { refused } from "./identity_refusal.ts";
-import type { Trust } from "./trust.ts";
-import { verifyIdentity } from "./verify_identity.ts";
+import type { Trust } from "./trust_anchors.ts";
+import { verifyIdentity } from "./verify_instance_identity.ts";
 
 const LABEL = Buffer.from("cell client proof 1\0");
 

@@ -1,5 +1,5 @@
 import { assert, CellError, DAY, HOUR, MINUTE, SECOND } from "../../base/mod.ts";
-import type { Certificate } from "./certificate.ts";
+import type { Certificate } from "./certificate_parser.ts";
 
 /** How far the clocks of two machines may differ: certificates are taken for as much longer, at both ends. */
 export const CLOCK_TOLERANCE_MS = 10 * MINUTE;

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { thrownBy } from "../../base/testing/mod.ts";
 import { createAuthority } from "./authority.ts";
-import { readCertificate } from "./certificate.ts";
+import { readCertificate } from "./certificate_parser.ts";
 import { formatIdentity, type Identity, parseIdentity, type VerifiedIdentity } from "./identity_uri.ts";
 import { formatToken, parseToken } from "./join_token.ts";
 import { importPublicKey } from "./key_pair.ts";
@@ -17,9 +17,9 @@ import { readRevocation } from "./revocation.ts";
 import { RevocationSet } from "./revocation_set.ts";
 import { type ChainVector, identityDocument } from "./testing/identity_vectors.ts";
 import { keyOf, type KeyOwner } from "./testing/vector_world.ts";
-import { redeem, tokenIdOf } from "./token_record.ts";
-import { createTrust, fingerprintOf } from "./trust.ts";
-import { verifyIdentity } from "./verify_identity.ts";
+import { redeem, tokenIdOf } from "./join_token_record.ts";
+import { createTrust, fingerprintOf } from "./trust_anchors.ts";
+import { verifyIdentity } from "./verify_instance_identity.ts";
 
 interface Proof {
   name: string;

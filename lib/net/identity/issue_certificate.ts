@@ -1,7 +1,7 @@
 import type { KeyObject } from "node:crypto";
 import type { Extension } from "@peculiar/x509";
-import { type Certificate, readCertificate } from "./certificate.ts";
-import { NODE_CERTIFICATE_URI_PREFIX } from "./certificate_extensions.ts";
+import { type Certificate, readCertificate } from "./certificate_parser.ts";
+import { NODE_CERTIFICATE_URI_PREFIX } from "./certificate_extension_parser.ts";
 import { type KeyPair, publicKeyInfo } from "./key_pair.ts";
 import { keyIdOf } from "./node_id.ts";
 
@@ -30,7 +30,7 @@ const signingKeys = new WeakMap<KeyObject, CryptoKey>();
 
 /** Makes and signs a certificate. Loads the certificate library. */
 export async function issueCertificate(content: CertificateContent, issuer: Issuer): Promise<Certificate> {
-  const x509 = await import("./x509.ts");
+  const x509 = await import("./x509_library_import.ts");
   const { name, publicKey, notBeforeMs, notAfterMs, pathLength, uri, nodeCertificate } = content;
   const isIssuer = pathLength !== undefined;
   const keyUse = x509.KeyUsageFlags.digitalSignature | (isIssuer ? x509.KeyUsageFlags.keyCertSign : 0);

@@ -21,10 +21,10 @@
  * these URIs). So `verifyIdentity` checks the whole chain itself and relies on no stack below.
  *
  * **Several roots.** The founder's key can make other keys roots, and they can make more (`signed_root_list.ts`;
- * `lib/net/roots` has the rules). A root that is not demoted is an authority, and certifies nodes as the founder does;
+ * `lib/net/root_key_rules` has the rules). A root that is not demoted is an authority, and certifies nodes as the founder does;
  * `Authority` is the key of one. The founder's own certificate stays the cluster's CA certificate
  * (`Trust.caCertificate`, `authorityPem`). A node's chain then has the root's grants behind it, its lineage
- * (`grant_certificate.ts`). The lineage satisfies the QUIC stack, and over TLS it tells a peer of roots that it has not
+ * (`root_grant_certificate.ts`). The lineage satisfies the QUIC stack, and over TLS it tells a peer of roots that it has not
  * heard of. Only the list says which roots still count.
  *
  * **One certificate is enough.** An instance's certificate carries its node's, as a data URI in the field that X.509
@@ -39,7 +39,7 @@
  * | node:quic server, `peerCertificate`     | the client's **second**: its own is not to be had       | **no**    |
  *
  * The last line is a trap. The handshake shows only that the client has the key of some instance of the cluster. The
- * client chooses the certificate that the server is then shown, and may choose anybody's (`peer_certificate.test.ts`
+ * client chooses the certificate that the server is then shown, and may choose anybody's (`bun_peer_certificate_api.test.ts`
  * does). So on QUIC a client says who it is in its first message (`proveIdentity`): its certificate, and a signature
  * with its key over the certificate that the server has shown it on this connection. The server answers nothing before
  * `verifyProof` has agreed. Only this server can read the message, and it is of no use on another connection.
@@ -86,8 +86,8 @@
  */
 export { alertError, alertOfErrorCode } from "./tls_alert.ts";
 export { Authority, createAuthority, NODE_LIFETIME_MS } from "./authority.ts";
-export { type Certificate, readCertificate } from "./certificate.ts";
-export { createCredentials, createInstanceKey, type Credentials } from "./credentials.ts";
+export { type Certificate, readCertificate } from "./certificate_parser.ts";
+export { createCredentials, createInstanceKey, type Credentials } from "./instance_credentials.ts";
 export type { Identity, VerifiedIdentity } from "./identity_uri.ts";
 export { formatToken, type JoinToken, parseToken, SECRET_BYTES } from "./join_token.ts";
 export {
@@ -118,13 +118,13 @@ export { PROOF_BYTES_MAX, proveIdentity, verifyProof } from "./identity_proof.ts
 export { CLOCK_TOLERANCE_MS } from "./identity_refusal.ts";
 export { type Revocation, REVOCATION_BYTES } from "./revocation.ts";
 export { REVOCATIONS_MAX, RevocationSet } from "./revocation_set.ts";
-export { createToken, redeem, redemptionError, tokenIdOf, type TokenRecord } from "./token_record.ts";
-export { RootStore } from "./root_store.ts";
+export { createToken, redeem, redemptionError, tokenIdOf, type TokenRecord } from "./join_token_record.ts";
+export { RootStore } from "./root_key_store.ts";
 export { formatRecoveryKey, parseRecoveryKey, RECOVERY_SEED_BYTES } from "./recovery_key.ts";
 export { issuerOf, ROOTS_BYTES_MAX, SignedRootList } from "./signed_root_list.ts";
-export { memberTagOf } from "./root_statement.ts";
-export { canRecertify, recertify } from "./recertify.ts";
-export { createPinnedTrust, createTrust, fingerprintOf, type Trust } from "./trust.ts";
-export { verifyIdentity } from "./verify_identity.ts";
-export { verifyNode } from "./verify_node.ts";
+export { memberTagOf } from "./root_statement_signing.ts";
+export { canRecertify, recertify } from "./recertify_own_node.ts";
+export { createPinnedTrust, createTrust, fingerprintOf, type Trust } from "./trust_anchors.ts";
+export { verifyIdentity } from "./verify_instance_identity.ts";
+export { verifyNode } from "./verify_node_certificate.ts";
 export { RefusalLog } from "./refusal_log.ts";

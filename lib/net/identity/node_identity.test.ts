@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from "bun:test";
 import { Authority, AUTHORITY_LIFETIME_MS, createAuthority, NODE_LIFETIME_MS } from "./authority.ts";
-import { readCertificate } from "./certificate.ts";
-import { createCredentials, createInstanceKey } from "./credentials.ts";
+import { readCertificate } from "./certificate_parser.ts";
+import { createCredentials, createInstanceKey } from "./instance_credentials.ts";
 import { createKeyPair, privateKeyPem, readPrivateKey, SIGNATURE_BYTES, verifyRaw } from "./key_pair.ts";
 import { isNodeId, nodeIdOf, shortId } from "./node_id.ts";
 import { INSTANCE_LIFETIME_MS, NodeIdentity, verifyNodeSignature } from "./node_identity.ts";
@@ -10,8 +10,8 @@ import { formatPem } from "./pem.ts";
 import { CLOCK_TOLERANCE_MS } from "./identity_refusal.ts";
 import { admit, cluster, FOUNDED_MS, instanceOn } from "./testing/certified_nodes.ts";
 import { forge } from "./testing/forge_certificate.ts";
-import { createPinnedTrust, createTrust, fingerprintOf } from "./trust.ts";
-import { verifyIdentity } from "./verify_identity.ts";
+import { createPinnedTrust, createTrust, fingerprintOf } from "./trust_anchors.ts";
+import { verifyIdentity } from "./verify_instance_identity.ts";
 
 let authority: Authority;
 let one: NodeIdentity;

@@ -1,13 +1,13 @@
 import { CellError, MINUTE } from "../../base/mod.ts";
-import { type Certificate, readCertificate } from "./certificate.ts";
+import { type Certificate, readCertificate } from "./certificate_parser.ts";
 import { formatIdentity } from "./identity_uri.ts";
 import { issueCertificate } from "./issue_certificate.ts";
 import { type KeyPair, signRaw, verifyRaw } from "./key_pair.ts";
 import type { NodeId } from "./node_id.ts";
 import { formatPem, readPem } from "./pem.ts";
 import { CLOCK_TOLERANCE_MS, JOIN_AGAIN_HERE } from "./identity_refusal.ts";
-import { createTrust, type Trust } from "./trust.ts";
-import { verifyNode } from "./verify_node.ts";
+import { createTrust, type Trust } from "./trust_anchors.ts";
+import { verifyNode } from "./verify_node_certificate.ts";
 
 /** How long an instance's certificate lasts; its agent renews it after half of that. */
 export const INSTANCE_LIFETIME_MS = 60 * MINUTE;

@@ -1,5 +1,5 @@
 import { CellError, MINUTE } from "../../base/mod.ts";
-import type { RootId } from "../roots/mod.ts";
+import type { RootId } from "../root_key_rules/mod.ts";
 import { type NodeId, nodeIdOf } from "./node_id.ts";
 import { NODE_LIFETIME_MS } from "./authority.ts";
 import { claimedDecider, readRevocation, type Revocation, REVOCATION_BYTES } from "./revocation.ts";

@@ -3,7 +3,7 @@ import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { rootsDocument } from "./testing/root_vectors.ts";
-import { createTrust } from "./trust.ts";
+import { createTrust } from "./trust_anchors.ts";
 
 interface Vectors {
   founder: string;

@@ -1,14 +1,14 @@
 import { expect, test } from "bun:test";
 import { ByteWriter, MINUTE, seededRandom } from "../../base/mod.ts";
-import { MEMBERS_GRACE_MS } from "../roots/mod.ts";
+import { MEMBERS_GRACE_MS } from "../root_key_rules/mod.ts";
 import { Authority, createAuthority } from "./authority.ts";
 import { createKeyPair } from "./key_pair.ts";
 import { NodeIdentity } from "./node_identity.ts";
 import { createNodeRequest } from "./node_signing_request.ts";
 import { RevocationSet } from "./revocation_set.ts";
 import { admit, demote, FOUNDED_MS, promote } from "./testing/mod.ts";
-import { createTrust, type Trust } from "./trust.ts";
-import { verifyNode } from "./verify_node.ts";
+import { createTrust, type Trust } from "./trust_anchors.ts";
+import { verifyNode } from "./verify_node_certificate.ts";
 
 const ann = await createAuthority(FOUNDED_MS);
 const { roots: promoted } = createTrust(ann.certificatePem);

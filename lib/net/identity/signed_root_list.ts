@@ -1,9 +1,16 @@
 import { createHash } from "node:crypto";
 import { ByteReader, ByteWriter, CellError, KIB } from "../../base/mod.ts";
-import { type Grant, LIST_BYTES_MAX, type Refusal, type RootId, RootList, STATEMENTS_MAX } from "../roots/mod.ts";
-import { type Certificate, readCertificate } from "./certificate.ts";
+import {
+  type Grant,
+  LIST_BYTES_MAX,
+  type Refusal,
+  type RootId,
+  RootList,
+  STATEMENTS_MAX,
+} from "../root_key_rules/mod.ts";
+import { type Certificate, readCertificate } from "./certificate_parser.ts";
 import { type NodeId, nodeIdOf, nodeIdOfKeyId } from "./node_id.ts";
-import { type KnownRoots, memberTagOf, readStatement, statementIdOf } from "./root_statement.ts";
+import { type KnownRoots, memberTagOf, readStatement, statementIdOf } from "./root_statement_signing.ts";
 
 /** No encoded list is longer. */
 export const ROOTS_BYTES_MAX = LIST_BYTES_MAX + 4 * STATEMENTS_MAX;
@@ -25,7 +32,7 @@ export interface Merged {
 
 /**
  * The list of roots with its signatures: every process that checks certificates has one. It takes only what is signed, so
- * its input may come from anybody. The rules are in `lib/net/roots`.
+ * its input may come from anybody. The rules are in `lib/net/root_key_rules`.
  */
 export class SignedRootList implements KnownRoots {
   /** Called after the list has changed. */

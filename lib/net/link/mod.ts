@@ -1,7 +1,7 @@
 /**
  * What all transports share. `link.ts` is the interface, and `stream_link.ts` implements it over any stream of bytes.
  * `stall_watch.ts` gives up a peer that moves no bytes, `staggered_dial.ts` tries several addresses and keeps the first that
- * connects, and `flood_gate.ts` keeps a flooded UDP socket from blocking the event loop.
+ * connects, and `udp_flood_gate.ts` keeps a flooded UDP socket from blocking the event loop.
  *
  * **Sending.** Frames are encoded in place, into the link's buffer. The first commit of a turn schedules one flush in a
  * microtask, so all frames of the turn leave in one system call. Above FLUSH_BYTES they leave earlier. Bytes that the
@@ -21,7 +21,7 @@
  * **Invariants.** `onClose` is called exactly once, and last. Frames arrive in order, each exactly once, and none after
  * `destroy` or `close`. `committedBytes - queuedBytes` never counts a byte that the kernel did not take.
  */
-export { FloodGate } from "./flood_gate.ts";
+export { FloodGate } from "./udp_flood_gate.ts";
 export {
   type AnonymousPeer,
   describePeer,

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { MINUTE } from "../../base/mod.ts";
 import { type Credentials, formatPem, proveIdentity, readPem } from "../identity/mod.ts";
 import { instanceOn } from "../identity/testing/certified_nodes.ts";
-import { encodeIntroduction, IntroductionKind } from "./introduction.ts";
+import { encodeIntroduction, IntroductionKind } from "./identity_introduction.ts";
 import { closeQuicLinksOf } from "./mod.ts";
 import { SESSION_END_MS } from "./quic_stream.ts";
 import type { QuicStream } from "./runtime_bindings.ts";

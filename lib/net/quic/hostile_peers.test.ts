@@ -2,7 +2,7 @@ import { afterEach, expect, jest, test } from "bun:test";
 import { KIB, MIB, seededRandom } from "../../base/mod.ts";
 import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
 import { proveIdentity } from "../identity/mod.ts";
-import { encodeIntroduction, INTRODUCTION_BYTES_MAX, IntroductionKind } from "./introduction.ts";
+import { encodeIntroduction, INTRODUCTION_BYTES_MAX, IntroductionKind } from "./identity_introduction.ts";
 import { Flood } from "../testing/handshake_flood.ts";
 import { pollUntil } from "../testing/poll_until.ts";
 import { DEFAULT_QUIC_OPTIONS } from "./mod.ts";

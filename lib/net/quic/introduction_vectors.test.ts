@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { createTrust, formatPem, type Identity } from "../identity/mod.ts";
 import { AdmissionReader } from "../tls/admission_frame.ts";
-import { verifyEndorsement } from "./certificate_endorsement.ts";
-import { encodeIntroduction, IntroductionKind, IntroductionReader } from "./introduction.ts";
+import { verifyEndorsement } from "./renewed_certificate_endorsement.ts";
+import { encodeIntroduction, IntroductionKind, IntroductionReader } from "./identity_introduction.ts";
 import { introductionsDocument } from "./testing/introduction_vectors.ts";
 
 type Side = "client" | "server";

@@ -2,7 +2,7 @@
  * QUIC between machines (RFC 9000, on the runtime's node:quic): one connection per pair of processes, TLS 1.3 with
  * certificates on both sides, and the same frames and `Link` as on every other transport.
  *
- * **Introductions** (`introduction.ts`). After the handshake the client sends its proof of identity
+ * **Introductions** (`identity_introduction.ts`). After the handshake the client sends its proof of identity
  * (`lib/net/identity`), and the server answers that it lets the client in, or why not. Only then is there a link. That
  * costs one round trip, for two reasons. The runtime shows a server not its client's certificate but the one BEHIND it
  * in the chain, which the client may choose. And in TLS 1.3 a client is done before the server has looked at its
@@ -10,7 +10,7 @@
  *
  * **Renewal.** A listener always shows the certificate that it began with, because `setSNIContexts` replaces it but
  * forgets that clients need one. So a client accepts an expired certificate if the server endorses it with its current
- * one, of the same instance of the same node (`certificate_endorsement.ts`). All other checks stay. Connections outlive
+ * one, of the same instance of the same node (`renewed_certificate_endorsement.ts`). All other checks stay. Connections outlive
  * certificates; those of a revoked node are closed at once (`closeQuicLinksOf`).
  *
  * **Streams.** All frames of a connection go over one stream. `docs/decisions/0021-one-stream-per-connection.md` has
@@ -51,7 +51,7 @@
  *   "unreachable" ends nothing either.
  * - When the kernel refuses a packet (no route, a firewall of this machine), the runtime takes that for a full buffer. It
  *   sends nothing more through the socket, and begins with the same packet again a second later. So `send_stall_watch.ts`
- *   notices that nothing leaves, and `held_packets.ts` has the refused packet lost: the other connections wait for 50 ms
+ *   notices that nothing leaves, and `flush_held_packets.ts` has the refused packet lost: the other connections wait for 50 ms
  *   instead of up to 11 s. On macOS a packet cannot be lost: there they wait until the connection is over that the packet
  *   belongs to, or the handshake that a client has begun.
  * - By itself the runtime shares one socket for everything that is dialed. One that is bound to IPv6 is then used for

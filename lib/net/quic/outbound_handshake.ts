@@ -11,8 +11,13 @@ import {
 import type { Expected } from "../tls/mod.ts";
 import { CloseCode, errorCodeOf, isApplicationError } from "./close_codes.ts";
 import type { DialQuicOptions } from "./dial_quic.ts";
-import { verifyEndorsement } from "./certificate_endorsement.ts";
-import { encodeIntroduction, type Introduction, IntroductionKind, IntroductionReader } from "./introduction.ts";
+import { verifyEndorsement } from "./renewed_certificate_endorsement.ts";
+import {
+  encodeIntroduction,
+  type Introduction,
+  IntroductionKind,
+  IntroductionReader,
+} from "./identity_introduction.ts";
 import type { QuicOptions } from "./quic_options.ts";
 import { peerOf, QuicLink } from "./quic_link.ts";
 import { QuicByteStream, type QuicStreamOwner } from "./quic_stream.ts";

@@ -3,7 +3,7 @@ import { type NodeId, shortId, type VerifiedIdentity } from "../identity/mod.ts"
 import { lost, type RemotePeer, StreamLink } from "../link/mod.ts";
 import { splitAddress } from "./address.ts";
 import { CloseCode, REASON_LENGTH_MAX } from "./close_codes.ts";
-import { type ConnectionBasis, sendHeldPackets } from "./held_packets.ts";
+import { type ConnectionBasis, sendHeldPackets } from "./flush_held_packets.ts";
 import type { QuicByteStream } from "./quic_stream.ts";
 import type { QuicEndpoint } from "./runtime_bindings.ts";
 import { SendStallWatch } from "./send_stall_watch.ts";

@@ -1,10 +1,10 @@
 import { CellError, formatAddress, SECOND } from "../../base/mod.ts";
 import type { Trust } from "../identity/mod.ts";
 import type { RemotePeer, StreamLink } from "../link/mod.ts";
-import type { Pipe } from "./byte_pipe.ts";
-import { connectPipe } from "./connect_pipe.ts";
+import type { Pipe } from "./relay_byte_pipe.ts";
+import { connectPipe } from "./connect_through_relay.ts";
 import { connectTcp } from "./connect_tcp.ts";
-import type { LinkRegistry } from "./link_registry.ts";
+import type { LinkRegistry } from "./revocable_link_registry.ts";
 import { type Expected, OutboundHandshake, type Pin } from "./outbound_handshake.ts";
 import { clientOptions, type CredentialsSource } from "./secure_options.ts";
 

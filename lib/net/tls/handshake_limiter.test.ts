@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { eachOnSteadyClock } from "../../base/testing/mod.ts";
-import { DEFAULT_TLS_LIMITS, type TlsLimits } from "./tls_limits.ts";
+import { DEFAULT_TLS_LIMITS, type TlsLimits } from "./unauthenticated_client_limits.ts";
 import { ADDRESSES_MAX, HandshakeLimiter, networkOf } from "./handshake_limiter.ts";
 
 const clock = eachOnSteadyClock();

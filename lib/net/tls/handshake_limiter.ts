@@ -1,5 +1,5 @@
 import { assert, TokenBucket } from "../../base/mod.ts";
-import type { TlsLimits } from "./tls_limits.ts";
+import type { TlsLimits } from "./unauthenticated_client_limits.ts";
 
 /**
  * Addresses that are remembered. When one more comes, the longest known of those without an unauthenticated peer inside

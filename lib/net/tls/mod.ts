@@ -18,7 +18,7 @@
  * server sends its authority's certificate behind its own (300 bytes per handshake), and the machine checks everything
  * from there.
  *
- * **Clients of other clusters** are let in only where `admitsCluster` says so (`foreign_identity.ts`).
+ * **Clients of other clusters** are let in only where `admitsCluster` says so (`foreign_cluster_identity.ts`).
  *
  * **Unauthenticated peers.** A peer is unauthenticated until it has proved who it is; one without a certificate stays so.
  * `HandshakeLimiter` bounds their number and how fast they come, by address (by /64 for IPv6) and altogether, before any
@@ -59,14 +59,14 @@
  * `onLink`, or told to `onRefused`, or counted. Every unauthenticated peer that is counted is uncounted exactly once. No
  * certificate, however broken, makes an anonymous peer. `data.started` is false in every error of `dialTls`.
  */
-export { bytePipe } from "./byte_pipe.ts";
+export { bytePipe } from "./relay_byte_pipe.ts";
 export { DIAL_MS, dialTls, type DialTlsOptions } from "./dial_tls.ts";
-export { DEFAULT_TLS_LIMITS } from "./tls_limits.ts";
-export { LinkRegistry } from "./link_registry.ts";
+export { DEFAULT_TLS_LIMITS } from "./unauthenticated_client_limits.ts";
+export { LinkRegistry } from "./revocable_link_registry.ts";
 export { listenTls, type ListenTlsOptions, type TlsListener } from "./listen_tls.ts";
 export type { Expected } from "./outbound_handshake.ts";
-export { PIPE_BYTES } from "./pipe_outbox.ts";
-export { pipeToTcp, RELAY_IDLE_MS } from "./pipe_to_tcp.ts";
+export { PIPE_BYTES } from "./relay_pipe_outbox.ts";
+export { pipeToTcp, RELAY_IDLE_MS } from "./relay_pipe_to_tcp.ts";
 export type { CredentialsSource } from "./secure_options.ts";
 export { networkOf } from "./handshake_limiter.ts";
 export { portsOf } from "./tcp_tuning.ts";

@@ -2,7 +2,7 @@ import { CellError, toCellError } from "../../base/mod.ts";
 import { alertError, alertOfErrorCode, createPinnedTrust, type Identity, type Trust } from "../identity/mod.ts";
 import { type ByteStream, type RemotePeer, StreamLink } from "../link/mod.ts";
 import { AdmissionReader } from "./admission_frame.ts";
-import type { LinkRegistry } from "./link_registry.ts";
+import type { LinkRegistry } from "./revocable_link_registry.ts";
 import { type PresentedCertificates, verifyPresented } from "./peer_certificate.ts";
 import { PROTOCOL } from "./secure_options.ts";
 import { readTcpState } from "./tcp_tuning.ts";

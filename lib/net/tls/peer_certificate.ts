@@ -1,4 +1,4 @@
-import { LINEAGE_MAX } from "../roots/mod.ts";
+import { LINEAGE_MAX } from "../root_key_rules/mod.ts";
 import { type Trust, type VerifiedIdentity, verifyIdentity } from "../identity/mod.ts";
 
 /** What the stack can say about the other side once the handshake is done. */

@@ -23,10 +23,10 @@
  * the reader holds only the bytes of an incomplete one. `pause` takes effect between two frames, not between two
  * chunks.
  */
-export type { CallerTotals, CallTotals, Durations, OutcomeTotals } from "./call_totals.ts";
+export type { CallerTotals, CallTotals, Durations, OutcomeTotals } from "./call_totals_payload.ts";
 export { CANCEL_LATE, CANCEL_OVERTAKEN, Flag, type Frame, HEADER_BYTES, Kind } from "./frame.ts";
 export { FrameReader, type FrameSink } from "./frame_reader.ts";
-export { type Gene, geneOf } from "./gene.ts";
+export { type Gene, geneOf } from "./gene_fingerprint_field.ts";
 export { type Goaway, type GoawayReason, readGoaway, writeGoaway } from "./goaway.ts";
 export { beginFrame, endFrame, GOAWAY_BYTES_MAX, UPGRADE_BYTES_MAX } from "./frame_header.ts";
 export { Cursor, readUint, writeUint } from "./message_pack.ts";

@@ -11,7 +11,7 @@
  *
  * **Connecting** (`dial_foreign.ts`) is TLS from instance to instance. The caller pins the key in the name. It shows its own
  * authority's certificate behind its chain, and the instance looks that key up in its access list
- * (`lib/net/tls/foreign_identity.ts`). If the instance cannot be reached, the same TLS runs through a relay that the
+ * (`lib/net/tls/foreign_cluster_identity.ts`). If the instance cannot be reached, the same TLS runs through a relay that the
  * record names.
  *
  * `docs/decisions/0043-a-cluster-signs-its-public-services.md` says what was turned down.

@@ -1,5 +1,5 @@
 import { type Authority, createAuthority } from "../authority.ts";
-import { createCredentials, createInstanceKey, type Credentials } from "../credentials.ts";
+import { createCredentials, createInstanceKey, type Credentials } from "../instance_credentials.ts";
 import { createKeyPair } from "../key_pair.ts";
 import { NodeIdentity } from "../node_identity.ts";
 import { createNodeRequest } from "../node_signing_request.ts";

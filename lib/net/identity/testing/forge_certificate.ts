@@ -1,4 +1,4 @@
-import { NODE_CERTIFICATE_URI_PREFIX } from "../certificate_extensions.ts";
+import { NODE_CERTIFICATE_URI_PREFIX } from "../certificate_extension_parser.ts";
 import { type KeyPair, publicKeyInfo } from "../key_pair.ts";
 import { keyIdOf } from "../node_id.ts";
 import { FOUNDED_MS } from "./certified_nodes.ts";

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { SECOND } from "../../../base/mod.ts";
 import { INSTANCE_LIFETIME_MS } from "../node_identity.ts";
-import { fingerprintOf } from "../trust.ts";
+import { fingerprintOf } from "../trust_anchors.ts";
 import { formatIdentity, type VerifiedIdentity } from "../identity_uri.ts";
 import { formatToken } from "../join_token.ts";
 import { keyIdOf, nodeIdOf } from "../node_id.ts";
@@ -9,7 +9,7 @@ import { createNodeRequest } from "../node_signing_request.ts";
 import { readPem } from "../pem.ts";
 import { proveIdentity } from "../identity_proof.ts";
 import { CLOCK_TOLERANCE_MS } from "../identity_refusal.ts";
-import { tokenIdOf } from "../token_record.ts";
+import { tokenIdOf } from "../join_token_record.ts";
 import { forge, type Forgery, SERVER } from "./forge_certificate.ts";
 import {
   KEY_OWNERS,

@@ -1,10 +1,10 @@
 import { assert } from "../../../base/mod.ts";
-import { draftDemotion } from "../../roots/mod.ts";
+import { draftDemotion } from "../../root_key_rules/mod.ts";
 import { Authority } from "../authority.ts";
 import { createKeyPair } from "../key_pair.ts";
 import type { NodeIdentity } from "../node_identity.ts";
 import type { SignedRootList } from "../signed_root_list.ts";
-import { memberTagOf } from "../root_statement.ts";
+import { memberTagOf } from "../root_statement_signing.ts";
 
 /** A new authority below `signer`, of which `signedRoots` knows afterwards. */
 export async function promote(signedRoots: SignedRootList, signer: Authority, node?: string): Promise<Authority> {

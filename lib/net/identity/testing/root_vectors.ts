@@ -4,7 +4,7 @@ import { keyPairOfSeed } from "../key_pair.ts";
 import { createNodeRequest } from "../node_signing_request.ts";
 import { formatRecoveryKey } from "../recovery_key.ts";
 import { SignedRootList } from "../signed_root_list.ts";
-import { memberTagOf, statementIdOf } from "../root_statement.ts";
+import { memberTagOf, statementIdOf } from "../root_statement_signing.ts";
 import { demote } from "./promote_demote.ts";
 import { keyOf, VECTOR_TIME_MS, vectorWorld, withFixedSerials } from "./vector_world.ts";
 

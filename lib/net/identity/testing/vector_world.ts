@@ -1,5 +1,5 @@
 import { Authority, AUTHORITY_LIFETIME_MS } from "../authority.ts";
-import { createCredentials, type Credentials } from "../credentials.ts";
+import { createCredentials, type Credentials } from "../instance_credentials.ts";
 import { issueCertificate } from "../issue_certificate.ts";
 import { type KeyPair, readPrivateKey } from "../key_pair.ts";
 import { nodeIdOf } from "../node_id.ts";
@@ -72,7 +72,7 @@ export function keyOf(owner: KeyOwner): KeyPair {
 
 /** Lets certificates that `make` issues have serial numbers that count up instead of random ones. */
 export async function withFixedSerials<T>(make: () => Promise<T>): Promise<T> {
-  await import("../x509.ts");
+  await import("../x509_library_import.ts");
   const { cryptoProvider } = await import("@peculiar/x509");
   let count = 0;
   const getRandomValues = (bytes: Uint8Array): Uint8Array => {

@@ -1,8 +1,8 @@
 import { type Credentials, INSTANCE_LIFETIME_MS, proveIdentity } from "../../identity/mod.ts";
 import { VECTOR_TIME_MS, type VectorWorld, vectorWorld } from "../../identity/testing/mod.ts";
 import { ADMITTED, refusalFrame } from "../../tls/admission_frame.ts";
-import { endorse } from "../certificate_endorsement.ts";
-import { encodeIntroduction, INTRODUCTION_BYTES_MAX, IntroductionKind } from "../introduction.ts";
+import { endorse } from "../renewed_certificate_endorsement.ts";
+import { encodeIntroduction, INTRODUCTION_BYTES_MAX, IntroductionKind } from "../identity_introduction.ts";
 
 const REFUSAL = "checking who 192.0.2.7:41641 is: it has no certificate";
 

@@ -8,7 +8,7 @@ import {
   TOKEN_USES_MAX,
   tokenIdOf,
   type TokenOptions,
-} from "./token_record.ts";
+} from "./join_token_record.ts";
 
 const options: TokenOptions = { fingerprint: new Uint8Array(32), addresses: ["a:1"], lifetimeMs: 60_000, uses: 2 };
 const NOW_MS = 1_000_000;

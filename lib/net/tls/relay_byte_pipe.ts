@@ -1,5 +1,5 @@
 import { Duplex } from "node:stream";
-import { PIPE_BYTES, PipeOutbox } from "./pipe_outbox.ts";
+import { PIPE_BYTES, PipeOutbox } from "./relay_pipe_outbox.ts";
 
 /** Bytes both ways, that lead to a port. */
 export interface Pipe extends Duplex {

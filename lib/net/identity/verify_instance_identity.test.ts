@@ -2,8 +2,8 @@ import "reflect-metadata";
 import { beforeAll, describe, expect, test } from "bun:test";
 import { CellError, MINUTE, seededRandom } from "../../base/mod.ts";
 import { type Authority, AUTHORITY_LIFETIME_MS, createAuthority, NODE_LIFETIME_MS } from "./authority.ts";
-import { CERTIFICATE_BYTES_MAX } from "./certificate.ts";
-import type { Credentials } from "./credentials.ts";
+import { CERTIFICATE_BYTES_MAX } from "./certificate_parser.ts";
+import type { Credentials } from "./instance_credentials.ts";
 import { formatIdentity, formatNodeUri } from "./identity_uri.ts";
 import { createKeyPair } from "./key_pair.ts";
 import { keyIdOf, nodeIdOf, shortId } from "./node_id.ts";
@@ -11,8 +11,8 @@ import { INSTANCE_LIFETIME_MS, type NodeIdentity } from "./node_identity.ts";
 import { CLOCK_TOLERANCE_MS } from "./identity_refusal.ts";
 import { admit, cluster, FOUNDED_MS, instanceOn } from "./testing/certified_nodes.ts";
 import { CLIENT, forge, type Forgery, SERVER } from "./testing/forge_certificate.ts";
-import { createTrust, type Trust } from "./trust.ts";
-import { verifyIdentity } from "./verify_identity.ts";
+import { createTrust, type Trust } from "./trust_anchors.ts";
+import { verifyIdentity } from "./verify_instance_identity.ts";
 
 const CERTIFICATE_SIGN = 32;
 const DIGITAL_SIGNATURE = 1;
@@ -384,7 +384,7 @@ describe("hostile bytes", () => {
         if (Buffer.compare(bytes, hello.certificate) !== 0) refusal(bytes);
       }
     } catch (error) {
-      throw new Error(`CELL_SEED=${seed} bun test lib/net/identity/verify_identity.test.ts`, { cause: error });
+      throw new Error(`CELL_SEED=${seed} bun test lib/net/identity/verify_instance_identity.test.ts`, { cause: error });
     }
   });
 

@@ -1,5 +1,5 @@
 import { answerWithin, CellError, formatAddress, MINUTE, SECOND } from "../../base/mod.ts";
-import { piecesOf, PIPE_BYTES } from "./pipe_outbox.ts";
+import { piecesOf, PIPE_BYTES } from "./relay_pipe_outbox.ts";
 import { prepare } from "./tcp_tuning.ts";
 import { networkError } from "./tls_errors.ts";
 

@@ -1,11 +1,11 @@
-import { type Certificate, readCertificate } from "./certificate.ts";
-import { KeyUse } from "./certificate_extensions.ts";
+import { type Certificate, readCertificate } from "./certificate_parser.ts";
+import { KeyUse } from "./certificate_extension_parser.ts";
 import { parseNodeUri } from "./identity_uri.ts";
 import { verifyRaw } from "./key_pair.ts";
 import { keyIdOf, type NodeId, nodeIdOf, shortId } from "./node_id.ts";
 import { checkTime, JOIN_AGAIN, refused } from "./identity_refusal.ts";
 import { issuerOf } from "./signed_root_list.ts";
-import type { Trust } from "./trust.ts";
+import type { Trust } from "./trust_anchors.ts";
 
 /** A node of the cluster, as its authority vouches for it. */
 export interface VerifiedNode {

@@ -9,12 +9,12 @@ import { type AddressInfo } from "node:net";
 import * as quic from "node:quic";
 import * as tls from "node:tls";
 import { alertOfErrorCode } from "./tls_alert.ts";
-import type { Credentials } from "./credentials.ts";
+import type { Credentials } from "./instance_credentials.ts";
 import type { NodeIdentity } from "./node_identity.ts";
 import { formatPem } from "./pem.ts";
 import { proveIdentity, verifyProof } from "./identity_proof.ts";
 import { admit, cluster, instanceOn } from "./testing/certified_nodes.ts";
-import { verifyIdentity } from "./verify_identity.ts";
+import { verifyIdentity } from "./verify_instance_identity.ts";
 
 /** The stacks look at the clock themselves. */
 const NOW_MS = Date.now();

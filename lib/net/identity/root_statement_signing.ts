@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 import { ByteReader, ByteWriter, KIB, MalformedError } from "../../base/mod.ts";
-import { type DemotionDraft, type RootId, ROOTS_MAX, type Statement, STATEMENTS_MAX } from "../roots/mod.ts";
-import type { Certificate } from "./certificate.ts";
-import { readGrant } from "./grant_certificate.ts";
+import { type DemotionDraft, type RootId, ROOTS_MAX, type Statement, STATEMENTS_MAX } from "../root_key_rules/mod.ts";
+import type { Certificate } from "./certificate_parser.ts";
+import { readGrant } from "./root_grant_certificate.ts";
 import { type KeyPair, SIGNATURE_BYTES, signRaw, verifyRaw } from "./key_pair.ts";
 import { type NodeId, nodeIdOf } from "./node_id.ts";
 

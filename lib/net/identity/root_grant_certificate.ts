@@ -1,7 +1,7 @@
 import { assert, MalformedError } from "../../base/mod.ts";
-import type { RootId } from "../roots/mod.ts";
-import { type Certificate, readCertificate } from "./certificate.ts";
-import { KeyUse } from "./certificate_extensions.ts";
+import type { RootId } from "../root_key_rules/mod.ts";
+import { type Certificate, readCertificate } from "./certificate_parser.ts";
+import { KeyUse } from "./certificate_extension_parser.ts";
 import { issueCertificate } from "./issue_certificate.ts";
 import type { KeyPair } from "./key_pair.ts";
 import { keyIdOf, type NodeId, nodeIdOf, nodeIdOfKeyId } from "./node_id.ts";

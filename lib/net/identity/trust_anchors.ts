@@ -1,7 +1,7 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import { CellError } from "../../base/mod.ts";
-import { type Certificate, readCertificate } from "./certificate.ts";
-import { KeyUse } from "./certificate_extensions.ts";
+import { type Certificate, readCertificate } from "./certificate_parser.ts";
+import { KeyUse } from "./certificate_extension_parser.ts";
 import { publicKeyInfo, verifyRaw } from "./key_pair.ts";
 import { type NodeId, nodeIdOf, shortId } from "./node_id.ts";
 import { readPem } from "./pem.ts";

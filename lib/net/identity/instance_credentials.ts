@@ -4,9 +4,9 @@ import type { VerifiedIdentity } from "./identity_uri.ts";
 import { createKeyPair, type KeyPair, privateKeyPem } from "./key_pair.ts";
 import type { IssuedInstance } from "./node_identity.ts";
 import { readPem } from "./pem.ts";
-import { readCertificate } from "./certificate.ts";
-import { createTrust, type Trust } from "./trust.ts";
-import { verifyIdentity } from "./verify_identity.ts";
+import { readCertificate } from "./certificate_parser.ts";
+import { createTrust, type Trust } from "./trust_anchors.ts";
+import { verifyIdentity } from "./verify_instance_identity.ts";
 
 /** The key of one instance: made by it, never written down, never sent. */
 export type InstanceKey = KeyPair;

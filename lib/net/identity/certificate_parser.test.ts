@@ -4,9 +4,9 @@ import { X509Certificate } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { X509Certificate as LibraryCertificate } from "@peculiar/x509";
-import { CERTIFICATE_BYTES_MAX, readCertificate } from "./certificate.ts";
-import { KeyUse } from "./certificate_extensions.ts";
-import type { Credentials } from "./credentials.ts";
+import { CERTIFICATE_BYTES_MAX, readCertificate } from "./certificate_parser.ts";
+import { KeyUse } from "./certificate_extension_parser.ts";
+import type { Credentials } from "./instance_credentials.ts";
 import { issueCertificate } from "./issue_certificate.ts";
 import { createKeyPair, verifyRaw } from "./key_pair.ts";
 import { keyIdOf } from "./node_id.ts";
@@ -264,7 +264,7 @@ test("the library that writes certificates is loaded by issuing one, and by noth
   expect(sources.length).toBeGreaterThan(20);
   const eager = sources.filter((name) => {
     const text = readFileSync(join(import.meta.dir, name), "utf8");
-    return name !== "x509.ts" &&
+    return name !== "x509_library_import.ts" &&
       /^(?:import|export)\s+(?!type\b)[^"();]*"(?:@peculiar\/x509|reflect-metadata|\.\/x509\.ts)"/m.test(text);
   });
   expect(eager).toEqual([]);

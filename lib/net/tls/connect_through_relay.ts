@@ -1,7 +1,7 @@
 import type { TLSSocket } from "node:tls";
 import type { ByteStream } from "../link/mod.ts";
-import type { Pipe } from "./byte_pipe.ts";
-import { PIPE_BYTES } from "./pipe_outbox.ts";
+import type { Pipe } from "./relay_byte_pipe.ts";
+import { PIPE_BYTES } from "./relay_pipe_outbox.ts";
 import type { OutboundHandshake } from "./outbound_handshake.ts";
 import { chainOf } from "./peer_certificate.ts";
 import type { SecureOptions } from "./secure_options.ts";

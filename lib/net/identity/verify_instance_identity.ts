@@ -1,10 +1,10 @@
-import { KeyUse } from "./certificate_extensions.ts";
+import { KeyUse } from "./certificate_extension_parser.ts";
 import { parseIdentity, parseNodeUri, type VerifiedIdentity } from "./identity_uri.ts";
 import { verifyRaw } from "./key_pair.ts";
 import { keyIdOf, shortId } from "./node_id.ts";
 import { checkTime, JOIN_AGAIN, refused } from "./identity_refusal.ts";
-import type { Trust } from "./trust.ts";
-import { foreign, quoted, readOf, verifyNode } from "./verify_node.ts";
+import type { Trust } from "./trust_anchors.ts";
+import { foreign, quoted, readOf, verifyNode } from "./verify_node_certificate.ts";
 
 const RENEW = "A node's agent renews its instances' certificates: see on that machine whether it runs (cell status).";
 

@@ -1,4 +1,4 @@
-import { type Extensions, readExtensions } from "./certificate_extensions.ts";
+import { type Extensions, readExtensions } from "./certificate_extension_parser.ts";
 import { readTime } from "./certificate_time.ts";
 import { contextTag, DerReader, malformed, Tag } from "./der.ts";
 import { PUBLIC_KEY_BYTES, SIGNATURE_BYTES } from "./key_pair.ts";
