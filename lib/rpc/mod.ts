@@ -3,15 +3,15 @@
  * `docs/protocol.md` has the bytes, `docs/calls.md` the way of a call through the files, and a schema (`lib/schema`)
  * says what a method takes and gives.
  *
- *     protocol/       limits, reserved methods, error payloads, trace context
- *     connection/     deadlines, streams and keep-alive, for both ends
- *     admission/      queues, concurrency limits and load shedding of a server
- *     stats/          latency histograms and counters of a server
- *     server/         answers calls
- *     client/         makes calls over one link
- *     routing/        the client of a service: balancing, connection pool, retries, hedging
- *     tracing/        sends spans to an OpenTelemetry collector
- *     load_generator/ puts a method under load and measures it
+ *     call_conventions/ limits, reserved methods, error payloads, trace context
+ *     connection/       deadlines, streams and keep-alive, for both ends
+ *     admission/        queues, concurrency limits and load shedding of a server
+ *     stats/            latency histograms and counters of a server
+ *     server/           answers calls
+ *     client/           makes calls over one link
+ *     routing/          the client of a service: balancing, connection pool, retries, hedging
+ *     tracing/          sends spans to an OpenTelemetry collector
+ *     load_generator/   puts a method under load and measures it
  *
  * **A call pays only for what it uses.**
  * - Arguments are encoded into the link's buffer, behind a header that is patched afterwards. They are decoded from the
@@ -27,7 +27,7 @@
  *   and waiting have code of their own, which a plain call never enters.
  *
  * **Waiting.** A client queues calls while the connection or the server's limit takes no more. A server queues them by
- * priority (`admission/call_queue.ts`): when a method has its limit of running calls (`admission/method_limiter.ts`),
+ * priority (`admission/call_queue.ts`): when a method has its limit of running calls (`admission/method_concurrency_limiter.ts`),
  * which may follow its latency (`admission/adaptive_concurrency_limit.ts`), and while handlers keep the processor busy
  * (`admission/time_slicer.ts`). A stream waits for credit in bytes: its source is asked for an item only when that item
  * may be sent (`connection/outgoing_stream.ts`, `connection/incoming_stream.ts`). A server stops reading from a client
@@ -39,8 +39,8 @@
  * made itself end too. A handler that goes on nevertheless is counted as abandoned. At a limit its method is refused.
  *
  * **Peers are not trusted.** `lib/net/wire` checks frames, compiled codecs check payloads, and every table has a limit with
- * a name (`protocol/call_limits.ts`). A broken rule ends the connection on which it was broken, and no other, with a goaway that
- * names the rule.
+ * a name (`call_conventions/call_limits.ts`). A broken rule ends the connection on which it was broken, and no other,
+ * with a goaway that names the rule.
  *
  * **Turned down.** gRPC and HTTP/2: grpc-js takes several times as long as the Unix socket below it. One connection per
  * call. JSON. Callbacks with a message bus in between, which loses deadlines and back-pressure.
@@ -73,9 +73,9 @@ export {
   type Tracer,
   writeError,
   writeTraceparent,
-} from "./protocol/mod.ts";
+} from "./call_conventions/mod.ts";
 export { DeadPeerDetector } from "./connection/mod.ts";
-export { LatencyHistogram, serverLatencies } from "./stats/mod.ts";
+export { LatencyHistogram, serverLatencySummary } from "./stats/mod.ts";
 export {
   createServer,
   currentCall,

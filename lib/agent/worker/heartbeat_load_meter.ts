@@ -1,6 +1,6 @@
 import { SECOND } from "../../base/mod.ts";
 import type { InstanceLoad } from "../../service/agent_api/mod.ts";
-import { serverLatencies, type ServerStats } from "../../rpc/mod.ts";
+import { serverLatencySummary, type ServerStats } from "../../rpc/mod.ts";
 import { privateMemoryBytes } from "../../host/sys/mod.ts";
 
 const MICROS_PER_MS = 1000;
@@ -26,7 +26,7 @@ export class LoadMeter {
       calls,
       errors,
       callsPerSecond: newCalls / (elapsedMs / SECOND),
-      ...serverLatencies(methods),
+      ...serverLatencySummary(methods),
       memoryBytes: privateMemoryBytes(),
       cpuShare: usedMicros / (elapsedMs * MICROS_PER_MS),
       eventLoopLagMs: Math.max(0, lateMs),

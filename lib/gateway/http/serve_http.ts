@@ -1,5 +1,5 @@
 import { answerWithin, SECOND } from "../../base/mod.ts";
-import { openTracer } from "../../rpc/tracing/mod.ts";
+import { tracerFromEnvironment } from "../../rpc/tracing/mod.ts";
 import { EMPTY_GRANT, type Gate } from "../access/mod.ts";
 import { errorResponse, HttpError, quoted, refusal } from "../http_mapping/mod.ts";
 import type { Gateway, StartedPart } from "../context/mod.ts";
@@ -25,7 +25,7 @@ type Server = Bun.Server<WebSocketCall>;
 export async function serveHttp(gateway: Gateway): Promise<StartedPart> {
   const { name, env, log } = gateway;
   const clients = new ServiceClients(gateway);
-  const tracer = await openTracer({ service: name, instance: name, release: undefined, env, log });
+  const tracer = await tracerFromEnvironment({ service: name, instance: name, release: undefined, env, log });
   await gateway.listeners.open("http", (address) => {
     const gate = gateway.gateAt(address);
     serveOpenApi(gateway, (service, grant) => clients.schemaOf(service, grant), gate.needsToken);

@@ -4,5 +4,5 @@
  * busy. Both keep the waiting calls in a `CallQueue`. `EventSequencer` runs the events of one key one at a time.
  */
 export { type Delivery, EventSequencer } from "./event_sequencer.ts";
-export { type Gated, MethodLimiter } from "./method_limiter.ts";
+export { type Gated, MethodLimiter } from "./method_concurrency_limiter.ts";
 export { type Sliced, TimeSlicer } from "./time_slicer.ts";

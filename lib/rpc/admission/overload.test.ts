@@ -5,7 +5,7 @@ import { finishSchema } from "../../schema/mod.ts";
 import { createClient, type RpcClient } from "../client/client.ts";
 import { ENGAGED_FROM, WINDOW } from "./adaptive_concurrency_limit.ts";
 import { SLICE_MS } from "./time_slicer.ts";
-import { MethodLimiter, REVIEW_MS } from "./method_limiter.ts";
+import { MethodLimiter, REVIEW_MS } from "./method_concurrency_limiter.ts";
 import { createServer } from "../server/server.ts";
 import { ManualTimers } from "../testing/manual_timers.ts";
 import { FakeWaitingCall } from "../testing/fake_waiting_call.ts";

@@ -16,7 +16,7 @@ import {
   notStarted,
   Reflection,
   type ServerStats,
-} from "../protocol/mod.ts";
+} from "../call_conventions/mod.ts";
 import { type CallOptions, type Fallback, PendingCall, type PendingCallOwner } from "./pending_call.ts";
 import { RemoteStream } from "./remote_stream.ts";
 import { currentActiveCall } from "../server/mod.ts";

@@ -22,7 +22,7 @@ import {
 } from "../connection/mod.ts";
 import { ClientFrames, type ClientFramesOwner } from "./frame_writer.ts";
 import type { ClientMethod } from "./method_descriptor.ts";
-import { DEFAULT_LIMITS, type LoadReport, notStarted, readError } from "../protocol/mod.ts";
+import { DEFAULT_LIMITS, type LoadReport, notStarted, readError } from "../call_conventions/mod.ts";
 import type { PendingCall } from "./pending_call.ts";
 
 /** What a goaway means for the calls that it leaves without an answer. */

@@ -1,6 +1,6 @@
 import { compileMethod, type MethodCodec, type Schema, unknownCodec } from "../../schema/mod.ts";
 import { type Gene, geneOf } from "../../net/wire/mod.ts";
-import { DEFAULT_TIMEOUT_MS } from "../protocol/mod.ts";
+import { DEFAULT_TIMEOUT_MS } from "../call_conventions/mod.ts";
 
 /** What a client knows of a method in order to call it. */
 export interface ClientMethod {

@@ -16,7 +16,7 @@ import {
   UNFIXED,
 } from "../connection/mod.ts";
 import { type CallObserver, type RunningCall, UNOBSERVED } from "./call_observer.ts";
-import { LATE, notStarted, OVERTAKEN, type Span, TIMEOUT_MS_MAX } from "../protocol/mod.ts";
+import { LATE, notStarted, OVERTAKEN, type Span, TIMEOUT_MS_MAX } from "../call_conventions/mod.ts";
 import type { ClientConnection } from "./connection.ts";
 import type { ClientMethod } from "./method_descriptor.ts";
 

@@ -1,7 +1,7 @@
 import { CellError, didYouMean } from "../../base/mod.ts";
 import { parseSchema, READER_FORMS, type Schema } from "../../schema/mod.ts";
 import { type ClientMethod, clientMethod } from "./method_descriptor.ts";
-import { type Hello, PROTOCOL_VERSION, Reflection } from "../protocol/mod.ts";
+import { type Hello, PROTOCOL_VERSION, Reflection } from "../call_conventions/mod.ts";
 
 /** What calls are made with. */
 export interface ClientSchema extends Schema {

@@ -1,4 +1,4 @@
-import { TIMEOUT_MS_MAX } from "../protocol/mod.ts";
+import { TIMEOUT_MS_MAX } from "../call_conventions/mod.ts";
 
 /** How late a deadline may be noticed, by how far it is away: at most a sixteenth, and never less than 8 ms. */
 function bucketWidthMs(leftMs: number): number {

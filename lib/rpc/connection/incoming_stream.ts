@@ -1,6 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 import { HEADER_BYTES } from "../../net/wire/mod.ts";
-import { STREAM_WINDOW_BYTES } from "../protocol/mod.ts";
+import { STREAM_WINDOW_BYTES } from "../call_conventions/mod.ts";
 
 /** Credit goes back in portions of this size, so that a small item costs no frame of its own. */
 const CREDIT_PORTION_BYTES = STREAM_WINDOW_BYTES / 2;

@@ -1,5 +1,5 @@
 import type { Link } from "../../net/mod.ts";
-import { STREAM_WINDOW_BYTES } from "../protocol/mod.ts";
+import { STREAM_WINDOW_BYTES } from "../call_conventions/mod.ts";
 import { type Context, keepContext } from "./async_context.ts";
 
 /** Whom an outgoing stream hands its items. */

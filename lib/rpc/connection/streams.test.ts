@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { IncomingStream, itemCost } from "./incoming_stream.ts";
-import { STREAM_WINDOW_BYTES } from "../protocol/call_limits.ts";
+import { STREAM_WINDOW_BYTES } from "../call_conventions/call_limits.ts";
 import { OutgoingStream } from "./outgoing_stream.ts";
 import { collect, failure, numbers, until } from "../testing/test_service.ts";
 

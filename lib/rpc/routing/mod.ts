@@ -22,11 +22,11 @@
  * those of one call. The later one wins. An instance may be of another version or lie, so what it says is checked and
  * otherwise left out.
  */
-export { brokenFileError } from "./errors/broken_file.ts";
+export { brokenFileError } from "./errors/broken_service_source.ts";
 export { type Directory, type Endpoint, type SearchScope } from "./service_directory.ts";
 export { isFailure } from "./errors/call_outcome.ts";
 export { strategyNamed } from "./core/mod.ts";
-export type { Canary, InstanceAdvice } from "./instance_advice.ts";
+export type { Canary, InstanceAdvice } from "./instance_routing_advice.ts";
 export { abbreviatedList, isServiceNotFound, serviceNotFound } from "./errors/service_not_found.ts";
 export { DIAL_STAGGER_MS, DIALS_MAX, dialStaggered, DOUBT_MS, speciesInOrder } from "./pool/mod.ts";
 export {
@@ -35,8 +35,8 @@ export {
   type RemoteCallOptions,
   type RemoteService,
   type TransportInUse,
-} from "./remote_service.ts";
-export type { InstanceRoute, RouteView } from "./route_view.ts";
+} from "./remote_service_interface.ts";
+export type { InstanceRoute, RouteView } from "./routing_state_view.ts";
 export { checkedRouting, type RoutingOptions, routingProblem, usableRouting } from "./routing_options.ts";
 export { ServiceClient } from "./service_client.ts";
 export { chooseTransport, parseTransport, TRANSPORT_VARIABLE, type TransportChoice } from "./transport_choice.ts";

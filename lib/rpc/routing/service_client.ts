@@ -1,21 +1,26 @@
 import { CellError, hashText, toCellError } from "../../base/mod.ts";
 import { assertServiceName } from "../../host/home/mod.ts";
 import { createClient, type Fallback, type RpcClient } from "../client/mod.ts";
-import type { Hello, ServerStats } from "../protocol/mod.ts";
+import type { Hello, ServerStats } from "../call_conventions/mod.ts";
 import { openCall } from "../server/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { keyOfCall } from "./hash_key.ts";
 import type { Directory, Endpoint } from "./service_directory.ts";
 import { Hedger, isFinal } from "./retry/hedger.ts";
-import { checkDeadline } from "./retry/deadline_check.ts";
+import { checkDeadline } from "./retry/unmeetable_deadline_check.ts";
 import { CoarseClock, DEADLINE_CHECK_MS, Pool, type PooledConnection } from "./pool/mod.ts";
-import type { ConnectServiceOptions, RemoteCallOptions, RemoteService, TransportInUse } from "./remote_service.ts";
+import type {
+  ConnectServiceOptions,
+  RemoteCallOptions,
+  RemoteService,
+  TransportInUse,
+} from "./remote_service_interface.ts";
 import type { Request } from "./retry/retry_decision.ts";
 import { RetriedCall } from "./retry/retried_call.ts";
 import { RetriedStream } from "./retry/retried_stream.ts";
-import { type RouteView, viewOf } from "./route_view.ts";
+import { type RouteView, viewOf } from "./routing_state_view.ts";
 import { checkedRouting, routingProblem } from "./routing_options.ts";
-import { InstanceProber } from "./instance_prober.ts";
+import { InstanceProber } from "./instance_stats_prober.ts";
 import { chooseTransport, TRANSPORT_VARIABLE, type TransportChoice } from "./transport_choice.ts";
 import { watchStreams } from "./retry/replayable_arguments.ts";
 

@@ -1,7 +1,7 @@
 import { CellError, type Code, CODES, toCellError } from "../../base/mod.ts";
 import type { Link, Peer } from "../../net/mod.ts";
 import type { EventStamp, Priority } from "../../net/wire/mod.ts";
-import { continueTrace, LATE, maybeStarted, passedOn, type Span } from "../protocol/mod.ts";
+import { continueTrace, LATE, maybeStarted, passedOn, type Span } from "../call_conventions/mod.ts";
 import { callerOf } from "./caller_identity.ts";
 import {
   IncomingStream,

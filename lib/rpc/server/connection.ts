@@ -12,7 +12,14 @@ import {
   readUint,
 } from "../../net/wire/mod.ts";
 import { ActiveCall, deliveryError, handlerError } from "./active_call.ts";
-import { type CallTiming, type Hello, LATE, notStarted, Reflection, REFLECTION_FIRST } from "../protocol/mod.ts";
+import {
+  type CallTiming,
+  type Hello,
+  LATE,
+  notStarted,
+  Reflection,
+  REFLECTION_FIRST,
+} from "../call_conventions/mod.ts";
 import { CallTable, DeadPeerDetector, KeepAlive, type KeepAliveOwner, SWEPT_FROM_MS } from "../connection/mod.ts";
 import { type Caller, callerOf, localCallerOf } from "./caller_identity.ts";
 import type { CallerStats } from "../stats/mod.ts";

@@ -11,7 +11,7 @@ import {
   writeUint,
 } from "../../net/wire/mod.ts";
 import type { ActiveCall } from "./active_call.ts";
-import { type LoadReport, writeError } from "../protocol/mod.ts";
+import { type LoadReport, writeError } from "../call_conventions/mod.ts";
 import { itemCost } from "../connection/mod.ts";
 
 /** Writes a server's frames into its link. Nothing is committed here: whoever decides that a frame is sent does it. */

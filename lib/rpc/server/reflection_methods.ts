@@ -11,7 +11,7 @@ import {
 } from "../../schema/mod.ts";
 import { type Gene, geneOf } from "../../net/wire/mod.ts";
 import { UsageMeter } from "../stats/mod.ts";
-import { type Hello, PROTOCOL_VERSION, Reflection, REFLECTION_FIRST } from "../protocol/mod.ts";
+import { type Hello, PROTOCOL_VERSION, Reflection, REFLECTION_FIRST } from "../call_conventions/mod.ts";
 import type { Server } from "./server.ts";
 import { assertAnswered, isUnauthenticated, messageBytesMaxOf } from "./unauthenticated_peer.ts";
 

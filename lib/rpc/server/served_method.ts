@@ -3,7 +3,7 @@ import { compileMethod, type Method, type MethodCodec, type Schema } from "../..
 import { type Gene, geneOf, type OutcomeTotals } from "../../net/wire/mod.ts";
 import { EventSequencer, MethodLimiter } from "../admission/mod.ts";
 import { LatencyHistogram, LatencySampler } from "../stats/mod.ts";
-import { DEFAULT_TIMEOUT_MS, type MethodStats, type ServerLimits } from "../protocol/mod.ts";
+import { DEFAULT_TIMEOUT_MS, type MethodStats, type ServerLimits } from "../call_conventions/mod.ts";
 
 /** Stands for the arrival of a call that is not timed. */
 export const UNTIMED = 0;

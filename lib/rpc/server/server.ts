@@ -15,7 +15,7 @@ import {
   type ServerStats,
   type Tracer,
   validateLimits,
-} from "../protocol/mod.ts";
+} from "../call_conventions/mod.ts";
 import { type Handler, ServedMethod, UNTIMED } from "./served_method.ts";
 import { drainingError, ServerConnection } from "./connection.ts";
 import { ServerReflection } from "./reflection_methods.ts";

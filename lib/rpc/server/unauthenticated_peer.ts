@@ -1,6 +1,6 @@
 import { CellError, KIB } from "../../base/mod.ts";
 import type { Peer } from "../../net/mod.ts";
-import { Reflection, REFLECTION_FIRST, type ServerLimits } from "../protocol/mod.ts";
+import { Reflection, REFLECTION_FIRST, type ServerLimits } from "../call_conventions/mod.ts";
 
 /**
  * Requests that a peer without a certificate may make in the life of its connection. A machine that joins makes two, hello

@@ -5,5 +5,5 @@
 export { type CallerStats, CallerStatsTable } from "./caller_stats.ts";
 export { LatencyHistogram } from "./latency_histogram.ts";
 export { LatencySampler } from "./latency_sampler.ts";
-export { serverLatencies } from "./server_latencies.ts";
-export { UsageMeter } from "./usage_meter.ts";
+export { serverLatencySummary } from "./server_latency_summary.ts";
+export { UsageMeter } from "./process_usage_meter.ts";

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from "bun:test";
 import { CellError, KIB, MIB } from "../../base/mod.ts";
 import { describeLink, type LinkPair, type Transport } from "./link_conformance.ts";
-import { STREAM_WINDOW_BYTES } from "../protocol/call_limits.ts";
+import { STREAM_WINDOW_BYTES } from "../call_conventions/call_limits.ts";
 import { currentCall } from "../mod.ts";
 import {
   BYTES,

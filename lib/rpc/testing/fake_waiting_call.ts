@@ -1,6 +1,6 @@
 import type { CellError } from "../../base/mod.ts";
 import type { Priority } from "../../net/wire/mod.ts";
-import type { Gated } from "../admission/method_limiter.ts";
+import type { Gated } from "../admission/method_concurrency_limiter.ts";
 
 /** A call that only writes down what becomes of it. */
 export class FakeWaitingCall implements Gated {

@@ -11,9 +11,9 @@ import {
   writeGoaway,
   writeUint,
 } from "../../net/wire/mod.ts";
-import { writeError } from "../protocol/error_payload.ts";
-import { type Hello, PROTOCOL_VERSION, Reflection } from "../protocol/reflection.ts";
-import { UPGRADE_SECRET, UPGRADE_VECTORS } from "./upgrade_vectors.ts";
+import { writeError } from "../call_conventions/error_payload.ts";
+import { type Hello, PROTOCOL_VERSION, Reflection } from "../protocol/reflection_messages.ts";
+import { UPGRADE_SECRET, UPGRADE_VECTORS } from "./shm_upgrade_vectors.ts";
 
 /** One golden frame: the bytes, and what a reader must find in them. */
 export interface FrameVector {

@@ -2,7 +2,8 @@
  * Traces of calls, sent to an OpenTelemetry collector: OTLP over HTTP, as JSON.
  *
  * **Each process sends its own spans**, as with any OpenTelemetry SDK, and is set up by the same variables
- * (`trace_settings.ts`). Without an endpoint it loads nothing but `open_tracer.ts`, and a call pays for one comparison.
+ * (`trace_settings.ts`). Without an endpoint it loads nothing but `tracer_from_environment.ts`, and a call pays for one
+ * comparison.
  *
  * **The first process decides.** It samples one trace in a hundred, and the others follow the flag in `traceparent`. A call
  * that is not sampled gets no ids until somebody asks for them.
@@ -12,5 +13,5 @@
  *
  * Turned down (decision 0080): OpenTelemetry's SDK in every worker, and spans that travel through the agent.
  */
-export { openTracer } from "./open_tracer.ts";
+export { tracerFromEnvironment } from "./tracer_from_environment.ts";
 export type { OtlpTracer } from "./otlp_tracer.ts";

@@ -1,5 +1,5 @@
 /** OTLP's JSON: the mapping of protobuf, except that ids are hex digits and enums are numbers. No I/O. */
-import type { TraceContext } from "../protocol/mod.ts";
+import type { TraceContext } from "../call_conventions/mod.ts";
 
 /** Whole numbers and text. */
 export type Attributes = Record<string, string | number>;

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { until } from "../testing/test_service.ts";
-import { openTracer } from "./mod.ts";
+import { tracerFromEnvironment } from "./mod.ts";
 import { ATTEMPTS_MAX, BATCH_SPANS, QUEUED_SPANS_MAX } from "./span_exporter.ts";
 import type { Variables } from "./trace_settings.ts";
 
@@ -29,7 +29,8 @@ async function traced(env: Variables = {}, answer: () => Response | Promise<Resp
   const logged: string[] = [];
   const usual = { OTEL_EXPORTER_OTLP_ENDPOINT: collector.url.href, OTEL_BSP_SCHEDULE_DELAY: "3600000" };
   const process = { service: "hello", instance: "hello@1", release: 2, log: (line: string) => logged.push(line) };
-  const tracer = (await openTracer({ ...process, env: { OTEL_EXPORTER_OTLP_TIMEOUT: "3600000", ...usual, ...env } }))!;
+  const tracer =
+    (await tracerFromEnvironment({ ...process, env: { OTEL_EXPORTER_OTLP_TIMEOUT: "3600000", ...usual, ...env } }))!;
   return {
     tracer,
     requests,
@@ -47,7 +48,8 @@ async function traced(env: Variables = {}, answer: () => Response | Promise<Resp
 }
 
 test("without an endpoint there is no tracer", async () => {
-  expect(await openTracer({ service: "a", instance: "a", release: undefined, env: {}, log: () => {} })).toBeUndefined();
+  expect(await tracerFromEnvironment({ service: "a", instance: "a", release: undefined, env: {}, log: () => {} }))
+    .toBeUndefined();
 });
 
 test("a span travels with hex ids and 64-bit integers as text", async () => {

@@ -8,7 +8,7 @@ import {
   type TraceContext,
   type Tracer,
   writeTraceparent,
-} from "../protocol/mod.ts";
+} from "../call_conventions/mod.ts";
 import type { Attributes, EndedSpan } from "./otlp_json.ts";
 import { SpanExporter } from "./span_exporter.ts";
 import { readTraceSettings, type TraceSettings, type Variables } from "./trace_settings.ts";

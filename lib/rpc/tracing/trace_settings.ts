@@ -1,5 +1,5 @@
 import { orElse, SECOND, TIMER_MS_MAX } from "../../base/mod.ts";
-import { SAMPLED_SHARE } from "../protocol/mod.ts";
+import { SAMPLED_SHARE } from "../call_conventions/mod.ts";
 
 /** The variables of a process. */
 export type Variables = { readonly [name: string]: string | undefined };

@@ -1,7 +1,7 @@
 import { SECOND } from "../../base/mod.ts";
 import type { InstanceState, InstanceStatus } from "../agent_api/mod.ts";
 import { compareInstances } from "../../host/home/mod.ts";
-import { type MethodStats, serverLatencies, type ServerStats } from "../../rpc/mod.ts";
+import { type MethodStats, serverLatencySummary, type ServerStats } from "../../rpc/mod.ts";
 import type { Instance } from "../discovery/mod.ts";
 import { privateMemoryBytesOf, processEntry } from "../../host/sys/mod.ts";
 import { RECENT_MS } from "./recent_activity.ts";
@@ -108,7 +108,7 @@ function describe(
     callsPerSecond: load?.callsPerSecond ?? perSecond(stats?.calls, lifeSeconds),
     ...(stats === undefined && load !== undefined
       ? { p50Micros: load.p50Micros, p99Micros: load.p99Micros }
-      : serverLatencies(stats?.methods ?? {})),
+      : serverLatencySummary(stats?.methods ?? {})),
     memoryBytes: memoryBytes ?? load?.memoryBytes ?? null,
     cpuShare: load?.cpuShare ?? perSecond(cpuMs === undefined ? undefined : cpuMs / SECOND, lifeSeconds),
     cpuMs: cpuMs ?? null,

@@ -4,7 +4,7 @@ import type { Listener } from "../../net/mod.ts";
 import { createServer, type Handler, type RpcServer, type ServerStats } from "../../rpc/mod.ts";
 import type { Canary } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
-import { openTracer, type OtlpTracer } from "../../rpc/tracing/mod.ts";
+import { type OtlpTracer, tracerFromEnvironment } from "../../rpc/tracing/mod.ts";
 import type { CallTotals } from "../../net/wire/mod.ts";
 import { assertDeliverer, authorizer, originOf, parseAccessList, sandboxGate } from "../access/mod.ts";
 import { chooseDirectory } from "../discovery/mod.ts";
@@ -91,7 +91,7 @@ export async function serve(
     env: process.env,
     log,
   };
-  const tracer = options.isTraced ? await openTracer(traced) : undefined;
+  const tracer = options.isTraced ? await tracerFromEnvironment(traced) : undefined;
   const server = createServer({
     schema,
     handlers,

@@ -40,7 +40,7 @@ export async function importWatched<Module>(path: string, watcher: Watcher): Pro
       setup(build) {
         build.onLoad({
           filter:
-            /\/lib\/(schema\/codec|net\/wire|rpc\/(admission|client|connection|protocol|server|stats))\/[a-z0-9_]+\.ts$/,
+            /\/lib\/(schema\/codec|net\/wire|rpc\/(admission|call_conventions|client|connection|server|stats))\/[a-z0-9_]+\.ts$/,
         }, async ({ path }) => {
           const source = await Bun.file(path).text();
           const contents = source

@@ -1,11 +1,11 @@
 import { type CellError, MINUTE, MS } from "../../../base/mod.ts";
 import type { CallObserver, Fallback, RpcClient, RunningCall } from "../../client/mod.ts";
-import type { Hello } from "../../protocol/mod.ts";
+import type { Hello } from "../../call_conventions/mod.ts";
 import type { Schema } from "../../../schema/mod.ts";
 import { outcomeOf, retryAfterMs } from "../errors/call_outcome.ts";
 import { type Outcome, TrackedInstance } from "../core/mod.ts";
 import type { Endpoint } from "../service_directory.ts";
-import { adviceIn, type InstanceAdvice } from "../instance_advice.ts";
+import { adviceIn, type InstanceAdvice } from "../instance_routing_advice.ts";
 import type { Species, Versioned } from "./species_preference.ts";
 import type { TrafficStats } from "./traffic_stats.ts";
 

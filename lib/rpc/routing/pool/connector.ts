@@ -1,5 +1,5 @@
 import { answerWithin, CellError, MS, SECOND, toCellError } from "../../../base/mod.ts";
-import { notStarted } from "../../protocol/mod.ts";
+import { notStarted } from "../../call_conventions/mod.ts";
 import type { RpcClient } from "../../client/mod.ts";
 import { bandOf, rankOf } from "../core/mod.ts";
 import type { Endpoint } from "../service_directory.ts";

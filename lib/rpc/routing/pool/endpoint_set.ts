@@ -3,7 +3,7 @@ import { STRATEGIES, SUBSET_MAX, subsetFor, subsetOf } from "../core/mod.ts";
 import type { Endpoint } from "../service_directory.ts";
 import { DEFAULTS, type RoutingOptions, type RoutingPolicy } from "../routing_options.ts";
 import type { PooledConnection } from "./connection.ts";
-import { KeyOwners } from "./key_owners.ts";
+import { KeyOwners } from "./hash_key_owners.ts";
 import { type ReleaseGroups, TrialReleases } from "./trial_releases.ts";
 import { type Species, speciesInOrder } from "./species_preference.ts";
 import type { TrafficStats } from "./traffic_stats.ts";

@@ -1,5 +1,5 @@
 import type { Endpoint } from "../service_directory.ts";
-import type { InstanceAdvice } from "../instance_advice.ts";
+import type { InstanceAdvice } from "../instance_routing_advice.ts";
 
 /** What tells the releases of instances apart. Each node numbers its own. */
 type Released = Pick<Endpoint, "id" | "species" | "release">;

@@ -8,7 +8,7 @@ import {
   WAIT_FIRST_MS,
   WAIT_MS_MAX,
 } from "./discovery_backoff.ts";
-import { brokenFileError } from "../errors/broken_file.ts";
+import { brokenFileError } from "../errors/broken_service_source.ts";
 import { serviceNotFound } from "../errors/service_not_found.ts";
 import { wait } from "./cancellable_wait.ts";
 

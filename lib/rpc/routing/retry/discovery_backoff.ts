@@ -1,5 +1,5 @@
 import { CellError, MS, SECOND } from "../../../base/mod.ts";
-import { isBrokenFile } from "../errors/broken_file.ts";
+import { isBrokenFile } from "../errors/broken_service_source.ts";
 import { isServiceNotFound } from "../errors/service_not_found.ts";
 
 /** The longest wait before the second lookup; each further one may be twice as long... */

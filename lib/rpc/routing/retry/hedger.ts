@@ -1,10 +1,10 @@
 import { type CellError, MS, SECOND, toCellError } from "../../../base/mod.ts";
 import type { FailedCall, RunningCall } from "../../client/mod.ts";
-import { OVERTAKEN } from "../../protocol/mod.ts";
+import { OVERTAKEN } from "../../call_conventions/mod.ts";
 import { certainlyNotStarted, outcomeOf } from "../errors/call_outcome.ts";
 import { TICK_MS } from "../core/mod.ts";
 import type { Pool, PooledConnection } from "../pool/mod.ts";
-import type { RemoteCallOptions } from "../remote_service.ts";
+import type { RemoteCallOptions } from "../remote_service_interface.ts";
 
 /** No call is hedged sooner, however fast its method is: a process waits that long for a busy processor. */
 export const HEDGE_MS_MIN = 10 * MS;

@@ -1,11 +1,11 @@
 import { CellError, MS, toCellError } from "../../../base/mod.ts";
-import { markNested, maybeStarted, notStarted } from "../../protocol/mod.ts";
+import { markNested, maybeStarted, notStarted } from "../../call_conventions/mod.ts";
 import { openCall } from "../../server/mod.ts";
 import type { Schema } from "../../../schema/mod.ts";
 import { DiscoveryBackoff } from "./discovery_backoff.ts";
 import { certainlyNotStarted, retryAfterMs } from "../errors/call_outcome.ts";
 import { TimeBudget } from "./time_budget.ts";
-import { checkDeadline } from "./deadline_check.ts";
+import { checkDeadline } from "./unmeetable_deadline_check.ts";
 import { drawFaults } from "./fault_injection.ts";
 import { DIALS_MAX, type Pool, type PooledConnection } from "../pool/mod.ts";
 import {

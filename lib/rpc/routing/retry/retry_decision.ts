@@ -2,7 +2,7 @@ import type { CellError } from "../../../base/mod.ts";
 import type { CallOptions, RpcClient } from "../../client/mod.ts";
 import { certainlyNotStarted, fieldOf, isRefusal } from "../errors/call_outcome.ts";
 import type { Need } from "../pool/mod.ts";
-import type { RemoteCallOptions } from "../remote_service.ts";
+import type { RemoteCallOptions } from "../remote_service_interface.ts";
 
 /** A call as the retries see it. */
 export interface Request<T> extends Need {

@@ -1,4 +1,4 @@
-import { DEFAULT_TIMEOUT_MS } from "../../protocol/mod.ts";
+import { DEFAULT_TIMEOUT_MS } from "../../call_conventions/mod.ts";
 import type { Method } from "../../../schema/mod.ts";
 
 /** A call without a deadline of its own looks for an instance and connects for no longer than this, over all attempts. */

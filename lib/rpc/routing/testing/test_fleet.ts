@@ -5,8 +5,8 @@ import { createServer, type RpcServer, type ServerOptions } from "../../mod.ts";
 import { finishSchema, type Method, type Schema } from "../../../schema/mod.ts";
 import { until } from "../../../../test/harness/until.ts";
 import type { Directory, Endpoint } from "../service_directory.ts";
-import type { InstanceAdvice } from "../instance_advice.ts";
-import type { ConnectServiceOptions } from "../remote_service.ts";
+import type { InstanceAdvice } from "../instance_routing_advice.ts";
+import type { ConnectServiceOptions } from "../remote_service_interface.ts";
 import { ServiceClient } from "../service_client.ts";
 
 const PLAIN: Omit<Method, "gene"> = {

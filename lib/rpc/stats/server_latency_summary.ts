@@ -1,7 +1,7 @@
-import type { ServerStats } from "../protocol/mod.ts";
+import type { ServerStats } from "../call_conventions/mod.ts";
 
 /** The busiest method's median and the slowest method's 99th percentile. Streams do not count; null without a call. */
-export function serverLatencies(
+export function serverLatencySummary(
   methods: ServerStats["methods"],
 ): { p50Micros: number | null; p99Micros: number | null } {
   const called = Object.values(methods).filter(({ calls, hasStreams }) => calls > 0 && !hasStreams);

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { MethodLimiter } from "./method_limiter.ts";
+import { MethodLimiter } from "./method_concurrency_limiter.ts";
 import { FakeWaitingCall } from "../testing/fake_waiting_call.ts";
 
 function gateWithLog(maxConcurrency: number, queuedCallsMax: number) {

@@ -1,11 +1,11 @@
 import type { CellError } from "../../base/mod.ts";
 import type { LinkTransport } from "../../net/mod.ts";
-import type { CallTiming, Hello, ServerStats } from "../protocol/mod.ts";
+import type { CallTiming, Hello, ServerStats } from "../call_conventions/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { Priority } from "../../net/wire/mod.ts";
-import type { RouteView } from "./route_view.ts";
+import type { RouteView } from "./routing_state_view.ts";
 import type { RoutingOptions } from "./routing_options.ts";
-import type { InstanceProber } from "./instance_prober.ts";
+import type { InstanceProber } from "./instance_stats_prober.ts";
 import type { TransportChoice } from "./transport_choice.ts";
 
 /** How a client of a service calls. */

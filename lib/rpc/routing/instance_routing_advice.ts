@@ -1,4 +1,4 @@
-import type { Hello } from "../protocol/mod.ts";
+import type { Hello } from "../call_conventions/mod.ts";
 import type { SelfReport } from "./core/mod.ts";
 import { type RoutingOptions, usableRouting } from "./routing_options.ts";
 

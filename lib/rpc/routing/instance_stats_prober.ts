@@ -1,5 +1,5 @@
 import { answerWithin, hashText, MS } from "../../base/mod.ts";
-import type { ServerStats } from "../protocol/mod.ts";
+import type { ServerStats } from "../call_conventions/mod.ts";
 import type { Pool } from "./pool/mod.ts";
 import { wait } from "./retry/cancellable_wait.ts";
 
