@@ -8,10 +8,10 @@ import { beginFrame, endFrame, type Frame, Kind, writeGoaway } from "../../net/w
 import { RING_BYTES_INITIAL, RING_BYTES_MAX, segmentBytes, Word } from "../memory/layout.ts";
 import { LocalLink } from "./local_link.ts";
 import { MemoryBudget } from "../memory/memory_budget.ts";
-import { MOVE_AFTER_FRAMES } from "./upgrade_driver.ts";
+import { MOVE_AFTER_FRAMES } from "./transport_upgrade_driver.ts";
 import { Poller } from "../polling/poller.ts";
 import type { RingMemory } from "../memory/ring_memory.ts";
-import { writeUpgrade } from "../upgrade/mod.ts";
+import { writeUpgrade } from "../transport_upgrade/mod.ts";
 
 const SECRET = new Uint8Array(32).fill(1);
 const OTHER_SECRET = new Uint8Array(32).fill(2);

@@ -14,7 +14,7 @@ import {
 } from "../../net/mod.ts";
 import { type Frame, Kind } from "../../net/wire/mod.ts";
 import { Doorbell, ring } from "./doorbell.ts";
-import { UpgradeDriver, type UpgradeDriverOptions, type UpgradingLink } from "./upgrade_driver.ts";
+import { UpgradeDriver, type UpgradeDriverOptions, type UpgradingLink } from "./transport_upgrade_driver.ts";
 import { Polled, type Poller } from "../polling/mod.ts";
 import { RingConsumer, RingFrameReader, RingProducer } from "../ring/mod.ts";
 import type { RingIndex, Segment } from "../memory/mod.ts";

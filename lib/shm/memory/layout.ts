@@ -24,7 +24,7 @@ export const Marker = { wrap: -1, grow: -2 } as const;
 export const Word = {
   /** Bytes ever produced, modulo 2^32. Written by the producer. */
   tail: 0,
-  /** Says which record `copy` holds, or 0. Set by the producer, cleared by both. See `../ring/cache_line_copy.ts`. */
+  /** Says which record `copy` holds, or 0. Set by the producer, cleared by both. See `../ring/small_record_inline_copy.ts`. */
   stamp: 1,
   /** From here up to `head`: a copy of the last record, if that was small and published alone. Written by the producer. */
   copy: 2,

@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import { MS } from "../../base/mod.ts";
 import { drainMicrotasks, leaveProcessor, runnableThreads, yieldProcessor } from "../../host/sys/mod.ts";
-import { type CoreHost, CoreSharing } from "./core_sharing.ts";
+import { type CoreHost, CoreSharing } from "./cpu_core_sharing.ts";
 import { SpinPolicy } from "./spin_policy.ts";
 
 /** After this long the event loop gets a turn, however much arrives: timers and other connections wait no longer. */

@@ -11,7 +11,7 @@ import {
   type RingMemory,
   Word,
 } from "../memory/mod.ts";
-import { COPY_BYTES_MAX, takeCopy } from "./cache_line_copy.ts";
+import { COPY_BYTES_MAX, takeCopy } from "./small_record_inline_copy.ts";
 
 /** Bits of a distance that must not be set. */
 const MISALIGNED = RECORD_ALIGNMENT - 1;

@@ -7,7 +7,7 @@ import {
   type RingMemory,
   Word,
 } from "../memory/mod.ts";
-import { putCopy } from "./cache_line_copy.ts";
+import { putCopy } from "./small_record_inline_copy.ts";
 
 /** Bits of a distance that must not be set. */
 const MISALIGNED = RECORD_ALIGNMENT - 1;

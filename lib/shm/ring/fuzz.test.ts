@@ -4,7 +4,7 @@ import { soakSize } from "../../base/testing/mod.ts";
 import { chooseSeeds } from "../../base/sim/mod.ts";
 import { Marker, RECORD_ALIGNMENT, RING_BYTES_INITIAL, Word } from "../memory/layout.ts";
 import { RingConsumer } from "./consumer.ts";
-import { COPY_BYTES_MAX } from "./cache_line_copy.ts";
+import { COPY_BYTES_MAX } from "./small_record_inline_copy.ts";
 import { RingProducer } from "./producer.ts";
 import { startMutatorThread } from "../testing/mutator_thread.ts";
 import { MemoryMutator } from "../testing/memory_mutator.ts";

@@ -1,6 +1,6 @@
 import { type GrowableBuffer, KIB } from "../../base/mod.ts";
 import { Marker, RECORD_HEADER_BYTES, recordBytes, type RingMemory, Word } from "../memory/mod.ts";
-import { COPY_BYTES_MAX } from "./cache_line_copy.ts";
+import { COPY_BYTES_MAX } from "./small_record_inline_copy.ts";
 import { RingViewCache } from "./view_cache.ts";
 import { RingSpace } from "./free_space.ts";
 import { RingFrameWriter } from "./frame_writer.ts";

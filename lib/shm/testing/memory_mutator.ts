@@ -1,5 +1,5 @@
 import { Marker, RECORD_ALIGNMENT, RING_WORDS, Word } from "../memory/layout.ts";
-import { COPY_BYTES_MAX, stampOf } from "../ring/cache_line_copy.ts";
+import { COPY_BYTES_MAX, stampOf } from "../ring/small_record_inline_copy.ts";
 import { recordBytes, type RingMemory } from "../memory/ring_memory.ts";
 
 /** A peer that writes what it likes where it likes. */

@@ -2,7 +2,7 @@ import { encode } from "@msgpack/msgpack";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { dialUnix, type Link } from "../../../lib/net/mod.ts";
-import { readUpgrade, type UpgradeMessage } from "../../../lib/shm/upgrade/mod.ts";
+import { readUpgrade, type UpgradeMessage } from "../../../lib/shm/transport_upgrade/mod.ts";
 import { beginFrame, endFrame, Kind } from "../../../lib/net/wire/mod.ts";
 import { until } from "../../harness/mod.ts";
 import { proofOf } from "./handshake_proof.ts";

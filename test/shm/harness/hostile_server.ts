@@ -4,7 +4,7 @@ import { type Claim, claimName } from "../../../lib/host/home/mod.ts";
 import { type Link, type LinkReceiver, type Listener, listenUnix, type LocalPeer } from "../../../lib/net/mod.ts";
 import { createServer, type RpcServer } from "../../../lib/rpc/mod.ts";
 import { finishSchema, type Type } from "../../../lib/schema/mod.ts";
-import { readUpgrade, type UpgradeMessage } from "../../../lib/shm/upgrade/mod.ts";
+import { readUpgrade, type UpgradeMessage } from "../../../lib/shm/transport_upgrade/mod.ts";
 import { openSharedMemory, type SharedMemory } from "../../../lib/host/sys/mod.ts";
 import { beginFrame, endFrame, Kind } from "../../../lib/net/wire/mod.ts";
 import { proofOf } from "./handshake_proof.ts";

@@ -1,9 +1,9 @@
 import { CellError, type Code, SECOND } from "../../base/mod.ts";
 import type { LocalPeer, StreamLink } from "../../net/mod.ts";
 import { canOpenMemfdOf, canPassDescriptors, effectiveUserId } from "../../host/sys/mod.ts";
-import { postSegment, SegmentMailbox } from "./segment_mailbox.ts";
+import { postSegment, SegmentMailbox } from "./segment_fd_mailbox.ts";
 import { type MemoryBudget, type RingIndex, Segment } from "../memory/mod.ts";
-import { ClientUpgrade, ServerUpgrade, type UpgradeAction, writeUpgrade } from "../upgrade/mod.ts";
+import { ClientUpgrade, ServerUpgrade, type UpgradeAction, writeUpgrade } from "../transport_upgrade/mod.ts";
 
 /** A client asks to move when it has committed this many frames: a command that makes one call sends fewer. */
 export const MOVE_AFTER_FRAMES = 8;
@@ -43,7 +43,7 @@ export interface UpgradingLink {
 const CLIENTS = 0;
 const SERVERS = 1;
 
-/** Does what the two state machines of `upgrade/` say: sends, makes and maps memory, and turns the link over to it. */
+/** Does what the two state machines of `transport_upgrade/` say: sends, makes and maps memory, and turns the link over to it. */
 export class UpgradeDriver {
   /** Resolves when both directions have moved; rejects, with the reason, when they stay on the socket. */
   readonly done: Promise<void>;

@@ -1,7 +1,7 @@
 import { dirname, join, relative } from "node:path";
 import { DescriptorMailbox, postToMailbox } from "../../net/mod.ts";
 import { Segment } from "../memory/mod.ts";
-import type { MailedMemory } from "../upgrade/mod.ts";
+import type { MailedMemory } from "../transport_upgrade/mod.ts";
 
 const NAME_BYTES = 8;
 

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { type CoreHost, CoreSharing, HANDOVERS_MIN, STAY_FACTOR } from "./core_sharing.ts";
+import { type CoreHost, CoreSharing, HANDOVERS_MIN, STAY_FACTOR } from "./cpu_core_sharing.ts";
 
 /** Yields and moves take the time that the test says. */
 class Core implements CoreHost {

@@ -11,8 +11,8 @@ import { LocalLink } from "./local_link.ts";
 import { MemoryBudget } from "../memory/memory_budget.ts";
 import { Poller } from "../polling/poller.ts";
 import { Segment } from "../memory/segment.ts";
-import { postSegment, SegmentMailbox } from "./segment_mailbox.ts";
-import { readUpgrade, writeUpgrade } from "../upgrade/mod.ts";
+import { postSegment, SegmentMailbox } from "./segment_fd_mailbox.ts";
+import { readUpgrade, writeUpgrade } from "../transport_upgrade/mod.ts";
 
 const PROOF = new Uint8Array(32).fill(7);
 const RING_BYTES = RING_BYTES_INITIAL;

@@ -1,5 +1,12 @@
 import { assert, toCellError } from "../../base/mod.ts";
-import { messageOf, NO_ACTIONS, outOfOrder, unreadable, type UpgradeAction, violation } from "./action.ts";
+import {
+  messageOf,
+  NO_ACTIONS,
+  outOfOrder,
+  unreadable,
+  type UpgradeAction,
+  violation,
+} from "../upgrade/state_machine_action.ts";
 import { isRingBytes } from "./message_fields.ts";
 import { readUpgrade, refusal, type UpgradeHello, type UpgradeMessage, type UpgradeOffer } from "./upgrade_message.ts";
 import { freshNonce, isProof, type Nonces, prove } from "./secret_proof.ts";

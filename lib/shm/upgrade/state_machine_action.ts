@@ -1,5 +1,5 @@
 import { CellError, type Code, toCellError } from "../../base/mod.ts";
-import type { MemoryHandle, UpgradeMessage } from "./upgrade_message.ts";
+import type { MemoryHandle, UpgradeMessage } from "../transport_upgrade/mod.ts";
 
 /** How memory travels to a server that cannot open the client's descriptors. */
 export interface MailedMemory {

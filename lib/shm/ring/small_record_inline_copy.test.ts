@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { RING_BYTES_INITIAL, Word } from "../memory/layout.ts";
-import { COPY_BYTES_MAX } from "./cache_line_copy.ts";
+import { COPY_BYTES_MAX } from "./small_record_inline_copy.ts";
 import { withAtomics } from "../testing/atomics_hook.ts";
 import { RingPair } from "../testing/ring_pair.ts";
 
