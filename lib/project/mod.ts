@@ -10,8 +10,8 @@
  *     macros/     `cell expand`: runs the macros that tags in the sources name
  *
  * `create_service.ts` is `cell new`, and `test_command.ts` is `cell test`.
- * `cell test` has the runtime's test runner preload the same module "cell" that `cell new` writes for Node. `schema_source.ts`
- * gets the schema of whatever a user names: a file, a schema document or a running service.
+ * `cell test` has the runtime's test runner preload the same module "cell" that `cell new` writes for Node.
+ * `resolve_schema_argument.ts` gets the schema of whatever a user names: a file, a schema document or a running service.
  *
  * This file exports only what the commands new, check and test need, and `schemaOf`. Import `package/`, `macros/` and
  * `codegen/` through their own `mod.ts`, so that a worker, which opens a package, does not load the rest.
@@ -22,5 +22,5 @@
 export { checkFiles, type CheckReport, type Problem } from "./check/mod.ts";
 export { createService } from "./create_service.ts";
 export { recordServices } from "./workspace/mod.ts";
-export { isFile, schemaOf, type SchemaSource } from "./schema_source.ts";
+export { isFile, schemaOf, type SchemaSource } from "./resolve_schema_argument.ts";
 export { testCommand } from "./test_command.ts";

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { COMMANDS } from "../../cmd/cli/commands.ts";
 import { parseNodeFile } from "../../lib/host/home/node_config/node_file.ts";
-import { CLUSTER_KEYS } from "../../lib/project/package/config/cluster_config.ts";
+import { CLUSTER_KEYS } from "../../lib/project/package/config/replica_placement_config.ts";
 import { parseServiceConfig } from "../../lib/project/package/config/service_config.ts";
 
 const GUIDE = readFileSync(join(import.meta.dir, "../../docs/fleet.md"), "utf8");

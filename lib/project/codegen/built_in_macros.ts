@@ -4,7 +4,7 @@ import { cModels } from "./c/mod.ts";
 import { goModels } from "./go/mod.ts";
 import { javaModels } from "./java/mod.ts";
 import { jsonSchemaModels } from "./json_schema/mod.ts";
-import { type ModelLanguage, refuse } from "./model_language.ts";
+import { type MacroTargetLanguage, refuse } from "./macro_target_language.ts";
 import { dataclassModels, pydanticModels } from "./python/mod.ts";
 import { rustModels } from "./rust/mod.ts";
 
@@ -17,7 +17,7 @@ export interface BuiltInMacro {
 }
 
 /** A gene is the hash of the macro's output for the sample types. `test/project/macros/built_in.test.ts` names the new one. */
-const MACROS: ReadonlyMap<string, { language: ModelLanguage; gene: string }> = new Map([
+const MACROS: ReadonlyMap<string, { language: MacroTargetLanguage; gene: string }> = new Map([
   ["c", { language: cModels, gene: "2e2006f76d3d0784" }],
   ["dataclass", { language: dataclassModels, gene: "180bdd3beff2adbe" }],
   ["go", { language: goModels, gene: "40ccdc19875d0b02" }],
@@ -38,7 +38,7 @@ export function loadBuiltInMacro(name: string): BuiltInMacro | undefined {
   return found && { gene: found.gene, expand: (input) => expand(name, found.language, input) };
 }
 
-function expand(name: string, language: ModelLanguage, input: MacroInput): MacroAnswer {
+function expand(name: string, language: MacroTargetLanguage, input: MacroInput): MacroAnswer {
   const known = ["out", ...language.options ?? []];
   for (const option of Object.keys(input.options)) {
     if (known.includes(option)) continue;
@@ -54,7 +54,7 @@ function expand(name: string, language: ModelLanguage, input: MacroInput): Macro
 }
 
 /** `out` names the file, or with a slash at its end the folder. */
-function pathOf(language: ModelLanguage, { name, options: { out } }: MacroInput): string {
+function pathOf(language: MacroTargetLanguage, { name, options: { out } }: MacroInput): string {
   const usual = language.defaultFileName(name);
   if (out === undefined || out.endsWith("/")) return (out ?? "") + usual;
   const extension = usual.slice(usual.lastIndexOf("."));

@@ -1,6 +1,6 @@
 import { CONTROLS } from "../../base/mod.ts";
 import { type Annotations, documentation, type Type } from "../../schema/mod.ts";
-import type { Doc } from "./model.ts";
+import type { Doc } from "./intermediate_model.ts";
 
 const LINE_END = /\r\n|[\n\r\u0085\u2028\u2029]/;
 /** Go refuses a byte order mark inside a file. */

@@ -1,7 +1,7 @@
 import type { Schema } from "../../schema/mod.ts";
-import { header } from "./client_header.ts";
+import { header } from "./generated_file_banner.ts";
 import type { Language } from "./language.ts";
-import { modelOf } from "./build_model.ts";
+import { modelOf } from "./build_intermediate_model.ts";
 
 /** A generated client. */
 export interface GeneratedClient {

@@ -1,4 +1,4 @@
-import type { Model } from "./model.ts";
+import type { Model } from "./intermediate_model.ts";
 
 /** A language that clients are generated in. Its folder exports one, and `languages.ts` lists it. */
 export interface Language {

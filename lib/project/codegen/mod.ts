@@ -5,7 +5,7 @@
  * language, checked by that language's tools and embedded as text. The generator adds what depends on the schema. Turned
  * down: a runtime package per language, because generated code and the installed runtime drift apart.
  *
- * **The hard decisions are made once.** `modelOf` turns a schema into a `Model` (`model.ts`). It follows references,
+ * **The hard decisions are made once.** `modelOf` turns a schema into a `Model` (`intermediate_model.ts`). It follows references,
  * names the types that have no name, finds the cycles that need a pointer, and turns the server's own plan for each
  * union into tables. A language only spells that model; it never looks at a union's members to tell them apart.
  *
@@ -23,8 +23,8 @@
  */
 export { builtInMacros, loadBuiltInMacro } from "./built_in_macros.ts";
 export { generateClient, type GeneratedClient } from "./generate_client.ts";
-export { isGenerated, packageOf } from "./client_header.ts";
+export { isGenerated, packageOf } from "./generated_file_banner.ts";
 export type { Language } from "./language.ts";
 export { languageNamed, LANGUAGES } from "./languages.ts";
-export type { Model, Operation, Parameter, Shape } from "./model.ts";
-export { modelOf } from "./build_model.ts";
+export type { Model, Operation, Parameter, Shape } from "./intermediate_model.ts";
+export { modelOf } from "./build_intermediate_model.ts";

@@ -1,6 +1,6 @@
 import type { ResolvedType } from "../../schema/mod.ts";
-import type { Literal } from "./model.ts";
-import type { Member } from "./union_table.ts";
+import type { Literal } from "./intermediate_model.ts";
+import type { Member } from "./union_decision_table.ts";
 
 /** The literal that a type is, if it is one. */
 export function literalOf(type: ResolvedType): Literal | undefined {

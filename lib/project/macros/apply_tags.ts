@@ -3,12 +3,12 @@ import type { MacroInput } from "../../schema/mod.ts";
 import { displayPath } from "../../host/sys/mod.ts";
 import { addedProperties, type AddedProperty } from "./added_properties.ts";
 import type { Pin } from "./lock_file.ts";
-import type { ExpandScope } from "./expand_scope.ts";
+import type { ExpandScope } from "./files_to_expand.ts";
 import { type Tag, tagError } from "./find_tags.ts";
 import { digestOf, digestOfFile } from "./text_digest.ts";
 import type { Answered } from "./macro_caller.ts";
 import { isSameAnswer, outdatedPin, pinnedAnswer } from "./outdated_pins.ts";
-import { placeObjection } from "./output_paths.ts";
+import { placeObjection } from "./check_output_paths.ts";
 import type { TaggedTypes } from "./tagged_type_reader.ts";
 
 /** The result of one tag. */

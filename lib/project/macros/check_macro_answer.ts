@@ -3,7 +3,7 @@ import type { MacroAnswer } from "../../schema/mod.ts";
 import { quoted } from "./added_properties.ts";
 import { type Tag, tagError } from "./find_tags.ts";
 import { markedText } from "./generated_code_marker.ts";
-import { pathObjection } from "./output_paths.ts";
+import { pathObjection } from "./check_output_paths.ts";
 
 /** The most files of one answer. */
 export const FILES_MAX = 64;

@@ -1,5 +1,5 @@
 import type { ExpandReport } from "./expand_report.ts";
-import { pinsFit } from "./pin_check_cache.ts";
+import { pinsFit } from "./lock_freshness_cache.ts";
 
 /** How tags are expanded. */
 export interface ExpandOptions {

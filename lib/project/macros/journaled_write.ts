@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, st
 import { basename, dirname, join } from "node:path";
 import { replaceFile } from "../../host/sys/mod.ts";
 import { digestOf, digestOfFile, notePath, readPlainText } from "./text_digest.ts";
-import { placeObjection } from "./output_paths.ts";
+import { placeObjection } from "./check_output_paths.ts";
 
 const UUID = /^[0-9a-f-]{36}$/;
 const READ_AND_WRITE = 0o666;

@@ -4,7 +4,7 @@ import type { MacroInput } from "../../schema/mod.ts";
 import { displayPath } from "../../host/sys/mod.ts";
 import { digestOf, LOCK_FILE, readPlainText } from "./text_digest.ts";
 import { isObject, isTexts } from "./check_macro_answer.ts";
-import { pathObjection, placeObjection } from "./output_paths.ts";
+import { pathObjection, placeObjection } from "./check_output_paths.ts";
 
 const FORMAT = 1;
 const HEAD = "# Written by `cell expand`. Commit it. After a merge with conflicts, run `cell expand`.";

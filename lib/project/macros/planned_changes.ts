@@ -4,13 +4,13 @@ import { CellError } from "../../base/mod.ts";
 import { expansionFileOf } from "../../schema/typescript/mod.ts";
 import { displayPath } from "../../host/sys/mod.ts";
 import type { AppliedTag } from "./apply_tags.ts";
-import { declarationText } from "./declaration_text.ts";
+import { declarationText } from "./added_properties_declaration.ts";
 import { type ExpandLock, lockText, type Pin } from "./lock_file.ts";
-import type { ExpandScope } from "./expand_scope.ts";
+import type { ExpandScope } from "./files_to_expand.ts";
 import { tagError } from "./find_tags.ts";
 import { hiddenSource, isSource } from "./generated_code_marker.ts";
 import { digestOf, LOCK_FILE, plainText, readPlainText } from "./text_digest.ts";
-import { foldedPath, placeObjection } from "./output_paths.ts";
+import { foldedPath, placeObjection } from "./check_output_paths.ts";
 import { type Change, wasWrittenHere } from "./journaled_write.ts";
 
 /** The way from a project's files to the wanted ones. */

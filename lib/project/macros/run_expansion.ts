@@ -9,14 +9,14 @@ import { realPath } from "../../host/file_trust/mod.ts";
 import { type AnswerSource, type AppliedTag, applyTags } from "./apply_tags.ts";
 import type { ExpandOptions } from "./expand.ts";
 import type { ExpandReport } from "./expand_report.ts";
-import { type ExpandScope, fileSetOf, readScope, taggedFilesIn } from "./expand_scope.ts";
+import { type ExpandScope, fileSetOf, readScope, taggedFilesIn } from "./files_to_expand.ts";
 import { LOCK_FILE, plainText } from "./text_digest.ts";
 import { warnIfIgnored } from "./gitignore_warning.ts";
 import { lineDifference } from "./unified_diff.ts";
 import { BUILT_IN, MACRO_TIMEOUT_MS, MacroCaller } from "./macro_caller.ts";
 import { planChanges, type ProjectPlan } from "./planned_changes.ts";
-import { lockProjects } from "./lock_projects.ts";
-import { recordStamp } from "./record_pin_check.ts";
+import { lockProjects } from "./project_mutex.ts";
+import { recordStamp } from "./record_lock_freshness.ts";
 import { TaggedTypes } from "./tagged_type_reader.ts";
 import { type Change, finishWriting, writeTogether } from "./journaled_write.ts";
 

@@ -3,9 +3,9 @@ import { declareModule, type Definitions, type MacroInput, partsOf, resolve, typ
 import { expansionFileOf, type Problem, readWithEvidence, SchemaErrors } from "../../schema/typescript/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
 import type { AddedProperty } from "./added_properties.ts";
-import { declarationText, specifierOf } from "./declaration_text.ts";
+import { declarationText, specifierOf } from "./added_properties_declaration.ts";
 import { type Tag, tagError, type TaggedType } from "./find_tags.ts";
-import type { ExpandScope } from "./expand_scope.ts";
+import type { ExpandScope } from "./files_to_expand.ts";
 
 /** The beginning of the names that exist only for the schema reader. */
 const PROBE = "$expand";

@@ -3,9 +3,9 @@ import { cpSync, mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { finishSchema } from "../../schema/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
-import { PackageProgram } from "./testing/package_program.ts";
+import { CompiledPackageBuilder } from "./testing/compiled_package_builder.ts";
 
-const program = new PackageProgram();
+const program = new CompiledPackageBuilder();
 afterAll(() => program[Symbol.dispose]());
 
 const OTHER = finishSchema({

@@ -7,9 +7,9 @@ import { problemLines, type ReadResult } from "../../schema/typescript/mod.ts";
 import { assertRunnable, findPinnedSchema, keyWarnings, readSourceSchema } from "../../service/mod.ts";
 import { PACKAGE_FORMAT, SCHEMA_FILE, TREE_FORMAT } from "./format/manifest.ts";
 import type { StoredPackage } from "./store/package_draft.ts";
-import { packCode } from "./pack_code.ts";
+import { packCode } from "./pack_bundle_or_tree.ts";
 import type { ServiceConfig } from "./config/service_config.ts";
-import { type SourceEntry, sourceEntry } from "./source_entry.ts";
+import { type SourceEntry, sourceEntry } from "./find_source_entry.ts";
 import { writePackage } from "./store/write_package.ts";
 
 /** How a package is built. */

@@ -5,8 +5,8 @@ import { readWithEvidence } from "../../schema/typescript/mod.ts";
 import { foldersAbove } from "../../host/file_trust/mod.ts";
 import { bundle } from "./bundler/bundle.ts";
 import { type Edge, isPackageName } from "./bundler/import_graph.ts";
-import { needsTree } from "./pack_code.ts";
-import type { SourceEntry } from "./source_entry.ts";
+import { needsTree } from "./pack_bundle_or_tree.ts";
+import type { SourceEntry } from "./find_source_entry.ts";
 
 /** Everything that a build of a source reads. Paths are absolute. */
 export interface BuildInputs {

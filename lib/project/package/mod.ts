@@ -21,7 +21,7 @@
  * so readers need no lock, and the second of two writers finds the work done. The source may be edited while it is
  * read, so the schema is read before and after the code, until both are the same (`build_package.ts`).
  *
- * **A bundle or a tree** (`pack_code.ts`). Most services become one bundle with everything that they import by name.
+ * **A bundle or a tree** (`pack_bundle_or_tree.ts`). Most services become one bundle with everything that they import by name.
  * "cell" and "cell:NAME" stay imports, and stacks show the source's files and lines. Code that depends on where its files
  * lie cannot be bundled: native addons, workers, computed imports, templates. Such a service is packed as a tree: its
  * files as they were, below `app/`, run as `cell run` runs them (`tree/`).
@@ -43,7 +43,7 @@
 export { readArchive, storeArchive } from "./store/archive.ts";
 export { ArchiveReader, PREFIX_BYTES } from "./store/archive_reader.ts";
 export { buildPackage, type BuiltPackage } from "./build_package.ts";
-export { type ClusterConfig, parseKeep, parseReplaceAfter } from "./config/cluster_config.ts";
+export { type ClusterConfig, parseKeep, parseReplaceAfter } from "./config/replica_placement_config.ts";
 export type { DependencyConfig } from "./config/dependency_config.ts";
 export { checkEnvironment, parseEnvironment } from "./environment/parse_environment.ts";
 export { macroFailuresOfTests, throwMacroFailure } from "./bun_macros/explain_failure.ts";
@@ -66,15 +66,15 @@ export {
   storedSourceFile,
   storeSource,
   trimOffered,
-} from "./store/offered_packages.ts";
+} from "./store/packages_offered_to_peers.ts";
 export { MANIFEST_BYTES_MAX } from "./format/package_limits.ts";
 export { storedState } from "./store/package_draft.ts";
-export { packageFiles, storeFiles } from "./store/package_files.ts";
+export { packageFiles, storeFiles } from "./store/package_file_contents.ts";
 export { prunePackages } from "./store/prune_packages.ts";
 export { assertCapsidPaths, CONFIG_FILE, readServiceConfig, type ServiceConfig } from "./config/service_config.ts";
-export { packRole, roleOf } from "./role_package.ts";
-export { configIn, configOf, type SourceEntry, sourceEntry } from "./source_entry.ts";
+export { packRole, roleOf } from "./built_in_role_package.ts";
+export { configIn, configOf, type SourceEntry, sourceEntry } from "./find_source_entry.ts";
 export { isLinkIntoPackage, linkFiles } from "./store/working_directory_links.ts";
 export { type BuildInputs, listBuildInputs } from "./list_build_inputs.ts";
-export { runTrial } from "./trial_start_child.ts";
+export { runTrial } from "./npm_trial_start_child.ts";
 export { withPaths } from "./format/tree_manifest.ts";

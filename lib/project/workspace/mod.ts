@@ -16,8 +16,8 @@
  * each other's services. A project may commit them: `cell check --offline` needs nothing else.
  *
  * **A project that exists** keeps its tsconfig.json. A `cell-env.d.ts` among its sources points to `.cell/types`
- * (`types_pointer.ts`). For Node, `cell new` writes the module of the npm package into `node_modules/cell` (`sdk_package.ts`).
- * That module is embedded when Cell is built (`embed_sdk.ts`), and loaded on demand (`embedded_sdk.ts`).
+ * (`types_reference_file.ts`). For Node, `cell new` writes the module of the npm package into `node_modules/cell`
+ * (`sdk_package.ts`). That module is embedded when Cell is built (`embed_sdk.ts`), and loaded on demand (`embedded_sdk.ts`).
  */
 export {
   hasInstalledRuntimeTypes,
@@ -30,9 +30,9 @@ export {
   writeServiceDeclaration,
   writeTestDeclaration,
 } from "./declaration_files.ts";
-export { expansionDeclarations } from "./expansion_declarations.ts";
+export { expansionDeclarations } from "./find_macro_declarations.ts";
 export { projectFolder, typesFolder } from "./project_folder.ts";
 export { type ProjectConfig, readProjectConfig } from "./read_tsconfig.ts";
 export { provideSdk, writeSdkPackage } from "./sdk_package.ts";
 export { setUpEditorTypes } from "./set_up_editor_types.ts";
-export { POINTER_FILE, pointToTypes } from "./types_pointer.ts";
+export { POINTER_FILE, pointToTypes } from "./types_reference_file.ts";

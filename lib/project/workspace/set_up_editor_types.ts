@@ -1,6 +1,6 @@
 import { configFileOf } from "../../schema/typescript/mod.ts";
 import { writeSdkDeclaration } from "./declaration_files.ts";
-import { type EditorTypes, pointToTypes } from "./types_pointer.ts";
+import { type EditorTypes, pointToTypes } from "./types_reference_file.ts";
 import { readProjectConfig } from "./read_tsconfig.ts";
 
 /** Lets tsc and editors see "cell" and the present declarations of `.cell/types`. Returns what that took. */

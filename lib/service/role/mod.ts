@@ -15,7 +15,7 @@
  * writes it to a `role_schema.json`, which the table loads. Field names of methods are words with underscores, as in
  * `store({ key, value, ttl_secs })`: clients in six languages see them.
  *
- * **A deployed role is a package** (`lib/project/package/role_package.ts`) that names the role. So releases, settings,
+ * **A deployed role is a package** (`lib/project/package/built_in_role_package.ts`) that names the role. So releases, settings,
  * swaps, backups and other nodes need to know nothing of roles. Turned down: a table of their own in `state.db`, which
  * 5e40779 refuses to open, and a file beside it, which every command would have to read as well.
  *

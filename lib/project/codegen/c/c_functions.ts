@@ -1,7 +1,7 @@
-import type { Doc, Model, Operation, Parameter, Shape } from "../model.ts";
+import type { Doc, Model, Operation, Parameter, Shape } from "../intermediate_model.ts";
 import type { Lines } from "../source_lines.ts";
 import { block, bytesCode, declared, quoted } from "./c_syntax.ts";
-import { arrayOf, type CTables } from "./c_tables.ts";
+import { arrayOf, type CTables } from "./c_descriptor_tables.ts";
 import { type CTypes, isCopied, isUnit, listOf } from "./c_types.ts";
 
 /** A function that the header declares and the implementation defines. */

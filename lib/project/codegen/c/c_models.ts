@@ -1,6 +1,6 @@
 import { snakeCase } from "../identifiers.ts";
-import { type ModelLanguage, unreported } from "../model_language.ts";
-import { typeModelOf } from "../build_model.ts";
+import { type MacroTargetLanguage, unreported } from "../macro_target_language.ts";
+import { typeModelOf } from "../build_intermediate_model.ts";
 import { lines } from "../source_lines.ts";
 import { sharedDeclarations } from "./c_runtime.ts";
 import { typeDeclarations } from "./c_structs.ts";
@@ -12,7 +12,7 @@ const SYSTEM_HEADERS = ("alloca assert complex endian error features float limit
   "regex search signal string strings threads time values wait").split(" ");
 
 /** A header with the structs of a C client, and the `cell_` types that all such headers share. */
-export const cModels: ModelLanguage = {
+export const cModels: MacroTargetLanguage = {
   lineComment: "//",
   defaultFileName(typeName) {
     const name = snakeCase(typeName);

@@ -6,9 +6,9 @@ import {
   recordOf,
   type Shape,
   type UnionShape,
-} from "../model.ts";
+} from "../intermediate_model.ts";
 import { type Lines, lines } from "../source_lines.ts";
-import { literalText } from "../union_table.ts";
+import { literalText } from "../union_decision_table.ts";
 import { block, documented } from "./c_syntax.ts";
 import { type CTypes, isUnit, listOf, type Member, nullableSlot } from "./c_types.ts";
 

@@ -1,5 +1,5 @@
 import { nameWithin, pascalCase, Scope, snakeCase, upperSnakeCase } from "../identifiers.ts";
-import type { Declarations, ListShape, MapShape, Shape, Slot } from "../model.ts";
+import type { Declarations, ListShape, MapShape, Shape, Slot } from "../intermediate_model.ts";
 import { sharedDeclarations } from "./c_runtime.ts";
 import { asciiName, KEYWORDS, MEMBER_MACROS } from "./c_syntax.ts";
 

@@ -11,13 +11,13 @@
  */
 import { CellError, jsonText } from "../../../base/mod.ts";
 import type { Language } from "../language.ts";
-import type { Model } from "../model.ts";
+import type { Model } from "../intermediate_model.ts";
 import { type Lines, lines } from "../source_lines.ts";
 import { type CFunction, clientFunctions, methodFunctions, serviceTables } from "./c_functions.ts";
 import { cRuntime, sharedDeclarations } from "./c_runtime.ts";
 import { typeDeclarations } from "./c_structs.ts";
 import { block, documented, guarded, quoted } from "./c_syntax.ts";
-import { CTables } from "./c_tables.ts";
+import { CTables } from "./c_descriptor_tables.ts";
 import { CTypes } from "./c_types.ts";
 
 export { passingOf, streamNames } from "./c_functions.ts";

@@ -1,4 +1,4 @@
-import type { Model, Operation, Parameter } from "../model.ts";
+import type { Model, Operation, Parameter } from "../intermediate_model.ts";
 import { indented, type Lines } from "../source_lines.ts";
 import type { GoNames } from "./go_names.ts";
 import { spell, spellSlot } from "./go_type_expressions.ts";

@@ -1,12 +1,12 @@
 import { jsonText } from "../../../base/mod.ts";
 import { snakeCase } from "../identifiers.ts";
-import type { Declaration, Slot } from "../model.ts";
-import { type ModelLanguage, refuse, unreported } from "../model_language.ts";
-import { typeModelOf } from "../build_model.ts";
+import type { Declaration, Slot } from "../intermediate_model.ts";
+import { type MacroTargetLanguage, refuse, unreported } from "../macro_target_language.ts";
+import { typeModelOf } from "../build_intermediate_model.ts";
 import { indented, type Lines, lines } from "../source_lines.ts";
 import { CONTAINERS } from "./go_containers.ts";
 import { enumJson, enumType } from "./go_enums.ts";
-import { fileNameProblem } from "./go_file_name.ts";
+import { fileNameProblem } from "./go_file_name_check.ts";
 import { GoNames, SUPPORT } from "./go_names.ts";
 import { RUNTIME_TEXT } from "./go_runtime.ts";
 import { isRecursiveContainer, spell } from "./go_type_expressions.ts";
@@ -20,7 +20,7 @@ const IMPORTS = { "encoding/json": "json.Marshal", "errors": "errors.New", "math
 const TAG_NAME = /^[\p{L}\p{Nd}!#$%&()*+\-./:;<=>?@[\]^_{|}~ ]+$/u;
 
 /** The structs of a Go client, with tags for `encoding/json`. */
-export const goModels: ModelLanguage = {
+export const goModels: MacroTargetLanguage = {
   lineComment: "//",
   options: ["package"],
   defaultFileName(typeName) {

@@ -11,7 +11,7 @@ import {
   type Slot,
   type TupleShape,
   type Variant,
-} from "../model.ts";
+} from "../intermediate_model.ts";
 import { CONTAINERS } from "./go_containers.ts";
 import { RUNTIME_NAMES } from "./go_runtime.ts";
 import { exportedName, KEYWORDS, withInitialisms } from "./go_syntax.ts";

@@ -1,4 +1,4 @@
-import type { ObjectShape, Slot, TupleShape } from "../model.ts";
+import type { ObjectShape, Slot, TupleShape } from "../intermediate_model.ts";
 import { indented, type Lines } from "../source_lines.ts";
 import { type GoNames, hasField, othersOf } from "./go_names.ts";
 import { onlyValue, type SlotSpelling, spell, spellSlot } from "./go_type_expressions.ts";

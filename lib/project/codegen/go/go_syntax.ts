@@ -1,5 +1,5 @@
 import { pascalCase } from "../identifiers.ts";
-import type { Doc } from "../model.ts";
+import type { Doc } from "../intermediate_model.ts";
 import { indented, type Lines } from "../source_lines.ts";
 
 /** Go's keywords. */

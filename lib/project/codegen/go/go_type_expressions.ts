@@ -1,4 +1,12 @@
-import { isFlat, type Literal, type MapShape, type ScalarKind, type Shape, type Slot, takesNil } from "../model.ts";
+import {
+  isFlat,
+  type Literal,
+  type MapShape,
+  type ScalarKind,
+  type Shape,
+  type Slot,
+  takesNil,
+} from "../intermediate_model.ts";
 import type { GoNames } from "./go_names.ts";
 import { quoted } from "./go_syntax.ts";
 

@@ -1,4 +1,11 @@
-import { isDeclaration, type Outcome, type PlaceTest, ROWS, type UnionShape, type Variant } from "../model.ts";
+import {
+  isDeclaration,
+  type Outcome,
+  type PlaceTest,
+  ROWS,
+  type UnionShape,
+  type Variant,
+} from "../intermediate_model.ts";
 import { pascalCase } from "../identifiers.ts";
 import { indented, type Lines } from "../source_lines.ts";
 import type { GoNames } from "./go_names.ts";

@@ -9,11 +9,11 @@
  */
 import { CellError, jsonText } from "../../../base/mod.ts";
 import type { Language, LanguageOptions } from "../language.ts";
-import type { Declaration, Model, RecursiveShape } from "../model.ts";
+import type { Declaration, Model, RecursiveShape } from "../intermediate_model.ts";
 import { indented, type Lines, lines } from "../source_lines.ts";
 import { clientType, methodTables } from "./go_client.ts";
 import { constantCodec, enumCodec, enumString, enumType } from "./go_enums.ts";
-import { fileNameProblem } from "./go_file_name.ts";
+import { fileNameProblem } from "./go_file_name_check.ts";
 import { GoNames } from "./go_names.ts";
 import { RUNTIME_IMPORTS, RUNTIME_TEXT } from "./go_runtime.ts";
 import { spell } from "./go_type_expressions.ts";

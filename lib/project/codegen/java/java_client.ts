@@ -1,4 +1,4 @@
-import type { Model, Operation, Parameter } from "../model.ts";
+import type { Model, Operation, Parameter } from "../intermediate_model.ts";
 import { indented, type Lines } from "../source_lines.ts";
 import type { JavaNames } from "./java_names.ts";
 import { describeSlot } from "./java_records.ts";

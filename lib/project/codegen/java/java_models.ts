@@ -1,7 +1,7 @@
 import { jsonText } from "../../../base/mod.ts";
 import { pascalCase } from "../identifiers.ts";
-import { type ModelLanguage, refuse, unreported } from "../model_language.ts";
-import { typeModelOf } from "../build_model.ts";
+import { type MacroTargetLanguage, refuse, unreported } from "../macro_target_language.ts";
+import { typeModelOf } from "../build_intermediate_model.ts";
 import { lines } from "../source_lines.ts";
 import { typesOf } from "./java_declarations.ts";
 import { JavaNames } from "./java_names.ts";
@@ -12,7 +12,7 @@ import maybe from "./runtime/Maybe.java" with { type: "text" };
 const IMPORTS = ["java.math.BigInteger", "java.time.Instant", "java.util.List", "java.util.Map"];
 
 /** The records of a Java client, as members of one class that is named like its file. */
-export const javaModels: ModelLanguage = {
+export const javaModels: MacroTargetLanguage = {
   lineComment: "//",
   options: ["package"],
   defaultFileName: (typeName) => `${fileSafe(pascalCase(typeName))}Model.java`,

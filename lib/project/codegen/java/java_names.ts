@@ -9,7 +9,7 @@ import {
   type Slot,
   type UnionShape,
   type Variant,
-} from "../model.ts";
+} from "../intermediate_model.ts";
 import { RUNTIME_NAMES } from "./java_runtime.ts";
 import { fileSafe, KEYWORDS } from "./java_syntax.ts";
 

@@ -1,5 +1,5 @@
 import { jsonText } from "../../../base/mod.ts";
-import type { Doc, ObjectShape, Shape, Slot, TupleShape } from "../model.ts";
+import type { Doc, ObjectShape, Shape, Slot, TupleShape } from "../intermediate_model.ts";
 import { indented, type Lines } from "../source_lines.ts";
 import type { JavaNames } from "./java_names.ts";
 import {

@@ -1,4 +1,4 @@
-import { isFlat, type Literal, type ScalarKind, type Shape, type Slot, takesNil } from "../model.ts";
+import { isFlat, type Literal, type ScalarKind, type Shape, type Slot, takesNil } from "../intermediate_model.ts";
 import type { Lines } from "../source_lines.ts";
 import type { JavaNames } from "./java_names.ts";
 import { literalExpression, quoted } from "./java_syntax.ts";

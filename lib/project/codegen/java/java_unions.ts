@@ -1,4 +1,11 @@
-import { isDeclaration, type Outcome, type PlaceTest, ROWS, type UnionShape, type Variant } from "../model.ts";
+import {
+  isDeclaration,
+  type Outcome,
+  type PlaceTest,
+  ROWS,
+  type UnionShape,
+  type Variant,
+} from "../intermediate_model.ts";
 import type { Lines } from "../source_lines.ts";
 import type { JavaNames } from "./java_names.ts";
 import { wrapperType } from "./java_records.ts";

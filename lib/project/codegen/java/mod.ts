@@ -10,7 +10,7 @@
  */
 import { CellError, jsonText } from "../../../base/mod.ts";
 import type { Language, LanguageOptions } from "../language.ts";
-import type { Model } from "../model.ts";
+import type { Model } from "../intermediate_model.ts";
 import { type Lines, lines } from "../source_lines.ts";
 import { clientMembers, methodTable } from "./java_client.ts";
 import { typesOf } from "./java_declarations.ts";

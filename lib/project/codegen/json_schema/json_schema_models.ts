@@ -1,10 +1,10 @@
 import { snakeCase } from "../identifiers.ts";
-import type { ModelLanguage } from "../model_language.ts";
-import { typesWithRoot } from "../build_model.ts";
+import type { MacroTargetLanguage } from "../macro_target_language.ts";
+import { typesWithRoot } from "../build_intermediate_model.ts";
 import { JsonSchemas } from "./json_schema.ts";
 
 /** One document, with the type and those that it reaches in `$defs`. */
-export const jsonSchemaModels: ModelLanguage = {
+export const jsonSchemaModels: MacroTargetLanguage = {
   defaultFileName: (typeName) => `${snakeCase(typeName)}.schema.json`,
   generate(input) {
     const schemas = new JsonSchemas(typesWithRoot(input), "#/$defs/");

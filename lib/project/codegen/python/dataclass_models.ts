@@ -1,14 +1,14 @@
 import { Scope } from "../identifiers.ts";
-import { type Declaration, recordOf, takesNil } from "../model.ts";
-import { type ModelLanguage, unreported } from "../model_language.ts";
-import { typeModelOf } from "../build_model.ts";
+import { type Declaration, recordOf, takesNil } from "../intermediate_model.ts";
+import { type MacroTargetLanguage, unreported } from "../macro_target_language.ts";
+import { typeModelOf } from "../build_intermediate_model.ts";
 import { indented, lines } from "../source_lines.ts";
 import { attributeNames, MODULE_NAMES, PYTHON_FILES, pythonModule } from "./python_module.ts";
 import { docstring, INDENT, literal } from "./python_syntax.ts";
 import { PythonTypes } from "./python_types.ts";
 
 /** The annotations of a Python client, with a dataclass for each object. */
-export const dataclassModels: ModelLanguage = {
+export const dataclassModels: MacroTargetLanguage = {
   ...PYTHON_FILES,
   generate: (input) =>
     pythonModule(new DataclassTypes(typeModelOf(input), new Scope(new Set(MODULE_NAMES), unreported)).declarations()),

@@ -10,10 +10,10 @@
  */
 import { pascalCase, Scope } from "../identifiers.ts";
 import type { Language, LanguageOptions } from "../language.ts";
-import type { Model } from "../model.ts";
+import type { Model } from "../intermediate_model.ts";
 import { indented, lines } from "../source_lines.ts";
 import { codecs, methodStatement } from "./python_codecs.ts";
-import { fileNameProblem } from "./python_file_name.ts";
+import { fileNameProblem } from "./python_file_name_check.ts";
 import { PythonMethods } from "./python_methods.ts";
 import { RUNTIME, RUNTIME_NAMES, runtimeImports } from "./python_runtime.ts";
 import { docstring, hexString, INDENT, KEYWORDS, listed, literal } from "./python_syntax.ts";

@@ -1,6 +1,6 @@
 import { Scope } from "../identifiers.ts";
-import { type ModelLanguage, unreported } from "../model_language.ts";
-import { typeModelOf } from "../build_model.ts";
+import { type MacroTargetLanguage, unreported } from "../macro_target_language.ts";
+import { typeModelOf } from "../build_intermediate_model.ts";
 import support from "./pydantic_support.py" with { type: "text" };
 import { PydanticTypes } from "./pydantic_types.ts";
 import { MODULE_NAMES, PYTHON_FILES, pythonModule, wordsIn } from "./python_module.ts";
@@ -9,7 +9,7 @@ import { MODULE_NAMES, PYTHON_FILES, pythonModule, wordsIn } from "./python_modu
 const BUILTINS = ["OverflowError", "ValueError"];
 
 /** Models for Pydantic 2.13 and later. They read the JSON that `cell call` prints, and write JSON that it takes. */
-export const pydanticModels: ModelLanguage = {
+export const pydanticModels: MacroTargetLanguage = {
   ...PYTHON_FILES,
   generate(input) {
     const scope = new Scope(new Set([...MODULE_NAMES, ...BUILTINS]), unreported);

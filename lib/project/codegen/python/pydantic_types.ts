@@ -8,10 +8,10 @@ import {
   takesNil,
   type TupleShape,
   type UnionShape,
-} from "../model.ts";
+} from "../intermediate_model.ts";
 import { indented, type Lines, lines } from "../source_lines.ts";
 import { annotated, constraintsOf } from "./pydantic_constraints.ts";
-import { foreignProperties } from "./pydantic_foreign_properties.ts";
+import { otherMemberProperties } from "./pydantic_other_member_properties.ts";
 import { attributeNames, MODULE_NAMES } from "./python_module.ts";
 import { docstring, INDENT, listed, literal } from "./python_syntax.ts";
 import { isFraction, PythonTypes } from "./python_types.ts";
@@ -118,7 +118,7 @@ export class PydanticTypes extends PythonTypes {
   }
 
   #wholeCheck(union: UnionShape): string[] {
-    const entries = [...foreignProperties(union)]
+    const entries = [...otherMemberProperties(union)]
       .map(([member, names]) => `${literal(this.names.get(member)!)}: [${names.map(literal).join(", ")}]`);
     return entries.length === 0 ? [] : [`_whole({${entries.join(", ")}})`];
   }

@@ -8,7 +8,7 @@ import {
   type Shape,
   type Slot,
   type UnionShape,
-} from "../model.ts";
+} from "../intermediate_model.ts";
 import { hexString, listed, literal } from "./python_syntax.ts";
 
 /** The runtime's names for `ROWS`. */

@@ -1,5 +1,12 @@
 import { Scope, snakeCase } from "../identifiers.ts";
-import { type Model, type ObjectShape, type Operation, type Parameter, type Slot, takesNil } from "../model.ts";
+import {
+  type Model,
+  type ObjectShape,
+  type Operation,
+  type Parameter,
+  type Slot,
+  takesNil,
+} from "../intermediate_model.ts";
 import { indented, lines } from "../source_lines.ts";
 import { methodObject } from "./python_codecs.ts";
 import { docstring, INDENT, isIdentifier, KEYWORDS, listed, literal } from "./python_syntax.ts";

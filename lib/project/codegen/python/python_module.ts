@@ -1,8 +1,8 @@
 import { Scope, snakeCase } from "../identifiers.ts";
-import type { ObjectShape, Slot } from "../model.ts";
-import { type ModelLanguage, unreported } from "../model_language.ts";
+import type { ObjectShape, Slot } from "../intermediate_model.ts";
+import { type MacroTargetLanguage, unreported } from "../macro_target_language.ts";
 import { lines } from "../source_lines.ts";
-import { fileNameProblem } from "./python_file_name.ts";
+import { fileNameProblem } from "./python_file_name_check.ts";
 import { isIdentifier, KEYWORDS } from "./python_syntax.ts";
 
 /** The modules that a model may use, by the name that it knows them under, and the statement that imports each. */
@@ -20,7 +20,7 @@ const IMPORTS: readonly (readonly [name: string, statement: string])[] = [
 export const MODULE_NAMES: readonly string[] = [...KEYWORDS, ...IMPORTS.map(([name]) => name)];
 
 /** The rules for the files of both kinds of Python models. */
-export const PYTHON_FILES: Omit<ModelLanguage, "generate"> = {
+export const PYTHON_FILES: Omit<MacroTargetLanguage, "generate"> = {
   lineComment: "#",
   defaultFileName(typeName) {
     const module = snakeCase(typeName);

@@ -1,5 +1,5 @@
 import { jsonText } from "../../../base/mod.ts";
-import type { Doc, Literal } from "../model.ts";
+import type { Doc, Literal } from "../intermediate_model.ts";
 import { indented } from "../source_lines.ts";
 
 /** One level of indentation. */

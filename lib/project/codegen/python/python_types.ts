@@ -9,7 +9,7 @@ import {
   type Shape,
   takesNil,
   type TupleShape,
-} from "../model.ts";
+} from "../intermediate_model.ts";
 import { indented, lines } from "../source_lines.ts";
 import { docstring, INDENT, isIdentifier, listed, literal } from "./python_syntax.ts";
 

@@ -8,7 +8,7 @@
  * code for named types only. Turned down: serde and tokio, which a user would have to add in versions that fit.
  */
 import type { Language } from "../language.ts";
-import type { Model } from "../model.ts";
+import type { Model } from "../intermediate_model.ts";
 import { type Lines, lines } from "../source_lines.ts";
 import { clientCode, serviceTables } from "./rust_client.ts";
 import { declarationOf, type RustDeclaration } from "./rust_declaration.ts";

@@ -1,4 +1,4 @@
-import type { ConstantShape, EnumShape, ObjectShape, RecursiveShape, TupleShape } from "../model.ts";
+import type { ConstantShape, EnumShape, ObjectShape, RecursiveShape, TupleShape } from "../intermediate_model.ts";
 import { type Lines, lines } from "../source_lines.ts";
 import { RustObject } from "./rust_object.ts";
 import { block, documented, literalCode, quoted } from "./rust_syntax.ts";

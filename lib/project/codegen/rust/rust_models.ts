@@ -1,6 +1,6 @@
 import { snakeCase } from "../identifiers.ts";
-import { type ModelLanguage, unreported } from "../model_language.ts";
-import { typeModelOf } from "../build_model.ts";
+import { type MacroTargetLanguage, unreported } from "../macro_target_language.ts";
+import { typeModelOf } from "../build_intermediate_model.ts";
 import { lines } from "../source_lines.ts";
 import value from "./runtime/value.rs" with { type: "text" };
 import { declarationOf } from "./rust_declaration.ts";
@@ -14,7 +14,7 @@ const VALUE = `/// Anything that can cross the wire.\n${/^#\[derive.*\npub enum 
 const SPECIAL_FILES = ["build", "lib", "main"];
 
 /** A module with the structs and enums of a Rust client. */
-export const rustModels: ModelLanguage = {
+export const rustModels: MacroTargetLanguage = {
   lineComment: "//",
   defaultFileName(typeName) {
     const module = snakeCase(typeName);

@@ -1,4 +1,4 @@
-import type { Doc, Literal } from "../model.ts";
+import type { Doc, Literal } from "../intermediate_model.ts";
 import { indented, type Lines, lines } from "../source_lines.ts";
 
 /** The keywords of every edition. */

@@ -1,6 +1,13 @@
 import { pascalCase, Scope, snakeCase } from "../identifiers.ts";
-import type { ConstantShape, Declaration, Declarations, Shape, Slot, TupleShape } from "../model.ts";
-import { takesNil } from "../model.ts";
+import {
+  type ConstantShape,
+  type Declaration,
+  type Declarations,
+  type Shape,
+  type Slot,
+  takesNil,
+  type TupleShape,
+} from "../intermediate_model.ts";
 import { literalName } from "../variant_names.ts";
 import { KEYWORDS } from "./rust_syntax.ts";
 

@@ -1,4 +1,4 @@
-import type { Outcome, PlaceTest, Shape, UnionShape } from "../model.ts";
+import type { Outcome, PlaceTest, Shape, UnionShape } from "../intermediate_model.ts";
 import { indented, type Lines, lines } from "../source_lines.ts";
 import type { RustDeclaration } from "./rust_declaration.ts";
 import { RustObject } from "./rust_object.ts";

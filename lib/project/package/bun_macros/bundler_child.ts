@@ -5,7 +5,7 @@ import { setRuntimeOptions } from "../../../service/mod.ts";
 import { killProcessGroup } from "../kill_process_group.ts";
 import { isInstalled } from "../bundler/import_graph.ts";
 import { macroCalls, type MacroFile, readMacroFile } from "./find_macro_calls.ts";
-import { withThrownMessages } from "./thrown_messages.ts";
+import { withThrownMessages } from "./recover_macro_errors.ts";
 import type { MacroReport, MacroRequest } from "./spawn_bundler.ts";
 import { CODE_NAME } from "../bundler/location_dependence.ts";
 import { runBundler } from "../bundler/run_bundler.ts";

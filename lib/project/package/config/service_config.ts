@@ -5,7 +5,7 @@ import { CellError, decodeText, didYouMean, publicKeyIn } from "../../../base/mo
 import type { CapsidSettings } from "../../../host/sandbox/mod.ts";
 import type { ServiceRouting } from "../../../service/mod.ts";
 import { assertPathsHere, CAPSID_KEYS, readCapsid } from "./capsid_config.ts";
-import { CLUSTER_KEYS, type ClusterConfig, readCluster } from "./cluster_config.ts";
+import { CLUSTER_KEYS, type ClusterConfig, readCluster } from "./replica_placement_config.ts";
 import { type DependencyConfig, dependencyKeys, readDependencies, refuseShadowed } from "./dependency_config.ts";
 import { checkEnvironment } from "../environment/parse_environment.ts";
 import { ConfigReader } from "./config_reader.ts";

@@ -12,7 +12,7 @@
  *    `path_evaluator.ts`), and those of `[cell] files`. Code among these is followed like the entry.
  * 3. The whole of each npm package that depends on its place, with the packages that its manifest names
  *    (`npm_packages.ts`). The same goes for `[cell] external`, and for dependencies that the user's code names in a text.
- * 4. The files that the npm packages open while they are loaded in a trial start (`trial_start.ts`).
+ * 4. The files that the npm packages open while they are loaded in a trial start (`npm_trial_start.ts`).
  *
  * Steps 2 to 4 guess, so they keep to the project and leave out what `[cell] files` excludes.
  *

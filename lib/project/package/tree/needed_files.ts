@@ -5,7 +5,7 @@ import { CellError, didYouMean, orElse } from "../../../base/mod.ts";
 import { loadCompiler } from "../../../schema/typescript/mod.ts";
 import { findAbove, UntrustedImports, UntrustedPackageFilter } from "../../../host/file_trust/mod.ts";
 import { type Edge, type ImportGraph, importGraph, isInstalled } from "../bundler/import_graph.ts";
-import type { CodeRequest } from "../pack_code.ts";
+import type { CodeRequest } from "../pack_bundle_or_tree.ts";
 import { CODE_NAME, locationDependence } from "../bundler/location_dependence.ts";
 import { baseOf, exclusionsOf, filesMatching, hasDotName, isInside, kindOf, matcherOf } from "./file_patterns.ts";
 import {

@@ -4,14 +4,14 @@ import { CellError, counted, KIB, MIB } from "../../../base/mod.ts";
 import { isInstalled } from "../bundler/import_graph.ts";
 import { ownPlatform, platformsOf, runsOn } from "../format/native_platform.ts";
 import { openPackage } from "../store/open_package.ts";
-import type { CodeRequest, PackedCode } from "../pack_code.ts";
+import type { CodeRequest, PackedCode } from "../pack_bundle_or_tree.ts";
 import { PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/package_limits.ts";
 import { type TreeManifest, withPaths } from "../format/tree_manifest.ts";
-import type { TrialImport } from "../trial_start_child.ts";
+import type { TrialImport } from "../npm_trial_start_child.ts";
 import { NeededFiles } from "./needed_files.ts";
 import { npmManifestOf, packageFolderOf, packageNameOf } from "./npm_packages.ts";
 import { TreeLayout } from "./tree_layout.ts";
-import { trialStart } from "./trial_start.ts";
+import { trialStart } from "./npm_trial_start.ts";
 
 /** Lists in messages name so many. */
 const NAMES_LISTED_MAX = 6;

@@ -1,6 +1,6 @@
 import { jsonText } from "../../base/mod.ts";
 import { type Decision, type ResolvedType, Row, type Test, type UnionPlan } from "../../schema/mod.ts";
-import { type Literal, type Outcome, type PlaceTest, ROWS, type UnionShape } from "./model.ts";
+import { type Literal, type Outcome, type PlaceTest, ROWS, type UnionShape } from "./intermediate_model.ts";
 
 /** A member of a union, and how a reader finds it. */
 export interface Member {

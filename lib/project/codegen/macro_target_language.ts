@@ -2,7 +2,7 @@ import { CellError } from "../../base/mod.ts";
 import type { MacroInput } from "../../schema/mod.ts";
 
 /** A language that a built-in macro writes one type in. */
-export interface ModelLanguage {
+export interface MacroTargetLanguage {
   /** The sign of a comment that ends with its line; absent if the language has no comments. */
   readonly lineComment?: string;
   /** The options that it takes beside `out`. */

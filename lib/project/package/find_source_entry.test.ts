@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { chmodSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { TestHome } from "../../service/testing/mod.ts";
-import { sourceEntry } from "./source_entry.ts";
+import { sourceEntry } from "./find_source_entry.ts";
 
 test("a file is named like itself, or as the cell.toml beside it or the caller says", async () => {
   await using place = new TestHome();

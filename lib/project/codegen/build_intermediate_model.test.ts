@@ -2,8 +2,8 @@ import { expect, test } from "bun:test";
 import { canonicalMethod, parseMethod, type Type, unknownCodec } from "../../schema/mod.ts";
 import * as t from "../../schema/testing/type_builders.ts";
 import { generateClient, LANGUAGES } from "./mod.ts";
-import { type ObjectShape, ROWS, type Shape, type UnionShape } from "./model.ts";
-import { modelOf } from "./build_model.ts";
+import { type ObjectShape, ROWS, type Shape, type UnionShape } from "./intermediate_model.ts";
+import { modelOf } from "./build_intermediate_model.ts";
 
 function shapeOf<Kind extends Shape>(type: Type, types: { [name: string]: Type } = {}): Kind {
   return modelOf(t.schema({ get: t.method([], type) }, types)).methods[0]!.result as Kind;

@@ -10,8 +10,8 @@ import {
   unionPlan,
 } from "../../schema/mod.ts";
 import { docOf } from "./doc_comments.ts";
-import type { Declaration, ListShape, MapShape, ObjectShape, ScalarKind, Shape, Slot } from "./model.ts";
-import { alternativesText, literalText, unionTable } from "./union_table.ts";
+import type { Declaration, ListShape, MapShape, ObjectShape, ScalarKind, Shape, Slot } from "./intermediate_model.ts";
+import { alternativesText, literalText, unionTable } from "./union_decision_table.ts";
 import { literalName, literalOf, variantNames } from "./variant_names.ts";
 
 type Of<Kind extends Type["kind"]> = Extract<Type, { kind: Kind }>;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { MINUTE } from "../../../base/mod.ts";
 import { makeTemporaryFolder } from "../../../host/sys/mod.ts";
 import { killProcessGroup } from "../kill_process_group.ts";
-import type { TrialFailure, TrialReport, TrialRequest } from "../trial_start_child.ts";
+import type { TrialFailure, TrialReport, TrialRequest } from "../npm_trial_start_child.ts";
 
 /** A small board loads the largest packages in less. */
 const TRIAL_MS_MAX = 1 * MINUTE;

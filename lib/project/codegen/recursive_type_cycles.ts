@@ -1,4 +1,4 @@
-import { type Declaration, isDeclaration, type Shape, type Slot } from "./model.ts";
+import { type Declaration, isDeclaration, type Shape, type Slot } from "./intermediate_model.ts";
 
 /** The declaration that a value of a shape holds in place, if any. */
 function heldBy(shape: Shape): Declaration[] {

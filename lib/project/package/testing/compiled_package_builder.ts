@@ -41,7 +41,7 @@ export interface Printed {
 }
 
 /** A compiled program that builds packages and calls what is in them, each time in a process of its own. */
-export class PackageProgram implements Disposable {
+export class CompiledPackageBuilder implements Disposable {
   readonly #folder = mkdtempSync(join(tmpdir(), "cell-program-"));
   readonly #path = join(this.#folder, "program");
 

@@ -1,7 +1,7 @@
-import type { Literal, ObjectShape, Shape, UnionShape } from "../model.ts";
+import type { Literal, ObjectShape, Shape, UnionShape } from "../intermediate_model.ts";
 
 /** For each object of a union that could lose properties, those that only the objects which overlap with it declare. */
-export function foreignProperties({ variants }: UnionShape): Map<ObjectShape, string[]> {
+export function otherMemberProperties({ variants }: UnionShape): Map<ObjectShape, string[]> {
   const objects = variants.map(({ shape }) => shape).filter((shape) => shape.kind === "object");
   const foreign = new Map<ObjectShape, string[]>();
   for (const member of objects.filter(({ index }) => index === undefined)) {

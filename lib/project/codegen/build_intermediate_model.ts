@@ -1,9 +1,9 @@
 import type { MacroInput, Method, Schema, Type } from "../../schema/mod.ts";
 import { docOf } from "./doc_comments.ts";
-import type { Model, Operation, Parameter, TypeModel } from "./model.ts";
+import type { Model, Operation, Parameter, TypeModel } from "./intermediate_model.ts";
 import { negotiationHead, negotiationTail } from "./negotiation_payload.ts";
-import { type Constraints, ShapeTable } from "./shape_table.ts";
-import { cyclicSlots, partsFirst } from "./value_cycles.ts";
+import { type Constraints, ShapeTable } from "./shapes_from_types.ts";
+import { cyclicSlots, partsFirst } from "./recursive_type_cycles.ts";
 
 /** The model of a schema. */
 export function modelOf(schema: Schema): Model {

@@ -1,4 +1,4 @@
-import type { ListShape, MapShape, Outcome, PlaceTest, Shape, UnionShape } from "../model.ts";
+import type { ListShape, MapShape, Outcome, PlaceTest, Shape, UnionShape } from "../intermediate_model.ts";
 import type { Lines } from "../source_lines.ts";
 import { kindType, structLayout, variantMembers } from "./c_structs.ts";
 import { block, quoted, stringCode, tokenCode } from "./c_syntax.ts";

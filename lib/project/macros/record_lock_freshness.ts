@@ -2,9 +2,9 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { configFileOf } from "../../schema/typescript/mod.ts";
 import { foldersAbove } from "../../host/file_trust/mod.ts";
-import type { ExpandScope } from "./expand_scope.ts";
+import type { ExpandScope } from "./files_to_expand.ts";
 import { digestOf, digestOfFile } from "./text_digest.ts";
-import { storeStamp } from "./pin_check_cache.ts";
+import { storeStamp } from "./lock_freshness_cache.ts";
 import type { ProjectPlan } from "./planned_changes.ts";
 import type { TaggedTypes } from "./tagged_type_reader.ts";
 
