@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { CellError } from "../base/mod.ts";
 import { cacheDirectory } from "../host/home/mod.ts";
-import { configFileOf, type RuntimeOptions, runtimeOptionsOf } from "../schema/typescript/mod.ts";
+import { type BunTsconfigOptions, bunTsconfigOptionsOf, configFileOf } from "../schema/typescript/mod.ts";
 import { tsconfigText } from "../service/mod.ts";
 import { type ProjectConfig, readProjectConfig, writeSdkPackage } from "./workspace/mod.ts";
 
@@ -12,7 +12,7 @@ export interface TestCommand {
   /** What it needs in its environment. */
   readonly env: Record<string, string>;
   /** Of the tsconfig.json that counts. */
-  readonly runtimeOptions: RuntimeOptions;
+  readonly runtimeOptions: BunTsconfigOptions;
 }
 
 /**
@@ -45,7 +45,7 @@ export async function testCommand(paths: readonly string[], options: readonly st
       ...paths.map((path) => resolve(path)),
     ],
     env: { BUN_BE_BUN: "1", ...metadataOptions(project) },
-    runtimeOptions: (project && runtimeOptionsOf(project.compiler, project.options, dirname(project.path))) ?? {},
+    runtimeOptions: (project && bunTsconfigOptionsOf(project.compiler, project.options, dirname(project.path))) ?? {},
   };
 }
 
@@ -53,7 +53,7 @@ export async function testCommand(paths: readonly string[], options: readonly st
 function metadataOptions(project: ProjectConfig | undefined): Record<string, string> {
   if (project?.options.emitDecoratorMetadata !== true) return {};
   const { compiler, options, path } = project;
-  return { CELL_TEST_TSCONFIG: tsconfigText(runtimeOptionsOf(compiler, options, dirname(path))!) };
+  return { CELL_TEST_TSCONFIG: tsconfigText(bunTsconfigOptionsOf(compiler, options, dirname(path))!) };
 }
 
 /** The `outDir` holds the compiler's copies of the tests. They run only when a path in it is asked for. */

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { locate, type RuntimeOptions } from "../../schema/typescript/mod.ts";
+import { type BunTsconfigOptions, locate } from "../../schema/typescript/mod.ts";
 import { bundle, bundledFiles } from "./bundler/bundle.ts";
 import { type ImportGraph, isInstalled } from "./bundler/import_graph.ts";
 import { locationDependence } from "./bundler/location_dependence.ts";
@@ -19,7 +19,7 @@ export interface CodeRequest {
   /** The folder of the `cell.toml`, without links in its path. */
   readonly configFolder: string;
   /** Those of its tsconfig.json. */
-  readonly options: RuntimeOptions;
+  readonly options: BunTsconfigOptions;
   /** See `BuildOptions.trialCommand`. */
   readonly trialCommand: readonly string[] | undefined;
   /** See `BuildOptions.macroCommand`. */

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { isDeepStrictEqual } from "node:util";
 import { CellError, GrowableBuffer, seededRandom } from "../../base/mod.ts";
 import { propertySeeds } from "../../base/testing/mod.ts";
-import { randomMixture } from "../testing/random_mixture.ts";
+import { randomMixedObject } from "../testing/random_mixed_object.ts";
 import { TypeGenerator } from "../testing/random_type.ts";
 import { randomValue } from "../random/random_value.ts";
 import { array, nothing, object, optional, string, tuple, union } from "../testing/type_builders.ts";
@@ -54,7 +54,7 @@ for (const seed of SEEDS) {
       if (unionPlan(type, {}).maps === undefined) continue;
       const codec = compileCodec(type, {}, "value");
       for (let index = 0; index < VALUES_PER_TYPE; index++) {
-        const mixed = randomMixture(type, {}, random);
+        const mixed = randomMixedObject(type, {}, random);
         if (mixed === undefined) continue;
         const back = arrived(codec, mixed);
         outcomes[back === undefined ? "refused" : "whole"]++;

@@ -1,10 +1,10 @@
 import { GrowableBuffer } from "../../base/mod.ts";
 import type { Definitions, Type } from "../types/mod.ts";
-import { copyBytes, grow, matches, writeBytes } from "./bytes.ts";
+import { copyBytes, grow, matches, writeBytes } from "./byte_buffer_operations.ts";
 import type { Codec } from "./codec.ts";
 import { Cursor, ELEMENTS_MAX } from "./cursor.ts";
-import { DecoderSource } from "./decoder.ts";
-import { EncoderSource } from "./encoder.ts";
+import { DecoderSource } from "./decoder_generator.ts";
+import { EncoderSource } from "./encoder_generator.ts";
 import {
   apart,
   chosen,
@@ -26,16 +26,16 @@ import {
   showValue,
 } from "./codec_failure.ts";
 import { arrayCount, bytesLength, mapCount, textLength, writeArrayHeader, writeMapHeader } from "./length_headers.ts";
-import { findValue, FORBIDDEN_KEY } from "./key_table.ts";
+import { findValue, FORBIDDEN_KEY } from "./property_key_table.ts";
 import { readFloat32, readFloat64 } from "./fixed_width_numbers.ts";
 import { isNumberLead, readBigint, readNumber, writeInteger, writeNumber } from "./number_codec.ts";
-import { type KnownValues, Program, REFUSED } from "./codec_program.ts";
+import { CodecSourceBuilder, type KnownValues, REFUSED } from "./codec_source_builder.ts";
 import { skip } from "./skip_value.ts";
 import { readKeyText, readText, writeText } from "./text_codec.ts";
 import { readTimestamp, writeTimestamp } from "./timestamp_codec.ts";
 import { explainUnknown, NOTHING, readLiteral, readUnknown, writeUnknown } from "./unknown_codec.ts";
 import { ended, overlong, wireMismatch } from "./decode_errors.ts";
-import { isMultiple, repeatedIndex } from "./value_checks.ts";
+import { isMultiple, repeatedIndex } from "./unique_and_multiple_checks.ts";
 import type { ListShape } from "./wire_layout.ts";
 
 /** What a codec is compiled from: one type, or a list of them. */
@@ -116,18 +116,18 @@ export class CompiledCodec implements Codec {
   }
 
   private makeEncoder(explains: boolean): Encode {
-    return linkEncoder(new Program(this.definitions, explains), this.shape);
+    return linkEncoder(new CodecSourceBuilder(this.definitions, explains), this.shape);
   }
 
   private makeDecoder(explains: boolean): Decode {
-    const program = new Program(this.definitions, explains, this.decodesLeniently);
+    const program = new CodecSourceBuilder(this.definitions, explains, this.decodesLeniently);
     const source = new DecoderSource(program);
     const entry = "type" in this.shape ? source.entry(this.shape.type) : source.entryOfList(this.shape.list);
     return program.link(entry, DECODER_RUNTIME) as Decode;
   }
 }
 
-function linkEncoder(program: Program, shape: Shape): Encode {
+function linkEncoder(program: CodecSourceBuilder, shape: Shape): Encode {
   const source = new EncoderSource(program, (items) => {
     // Nothing is checked: the encoder has done that.
     const codec = new CompiledCodec({ type: { kind: "array", items } }, program.definitions, "items", true);
@@ -144,7 +144,7 @@ function linkEncoder(program: Program, shape: Shape): Encode {
 export function compileCheck(type: Type, definitions: Definitions, known: KnownValues): (value: unknown) => boolean {
   let encoder: Encode | undefined;
   return (value) => {
-    encoder ??= linkEncoder(new Program(definitions, false, false, known), { type });
+    encoder ??= linkEncoder(new CodecSourceBuilder(definitions, false, false, known), { type });
     try {
       encoder(value, new GrowableBuffer(), 0, 0);
       return true;

@@ -1,8 +1,8 @@
 import { BIGINT_RANGES, INTEGER_RANGES } from "../document/mod.ts";
 import { compilePattern } from "../pattern/mod.ts";
 import type { ItemBounds, ResolvedType, TextChecks } from "../types/mod.ts";
-import { formatCode, furtherBigintCode, furtherNumberCode } from "./extra_constraint_code.ts";
-import { type Program, quote } from "./codec_program.ts";
+import { formatCode, furtherBigintCode, furtherNumberCode } from "./unfingerprinted_constraint_code.ts";
+import { type CodecSourceBuilder, quote } from "./codec_source_builder.ts";
 
 type NumberType = Extract<ResolvedType, { kind: "number" | "integer" }>;
 type BigintType = Extract<ResolvedType, { kind: "bigint" }>;
@@ -10,7 +10,7 @@ type TextType = Extract<ResolvedType, { kind: "string" }>;
 type BytesType = Extract<ResolvedType, { kind: "bytes" }>;
 
 /** A bound that a value breaks. */
-function bound(program: Program, condition: string, expected: string, found: string, at: string): string {
+function bound(program: CodecSourceBuilder, condition: string, expected: string, found: string, at: string): string {
   return program.refuseIf(condition, () => `failure(${at}, ${quote(`expected ${expected}, found `)} + ${found})`);
 }
 
@@ -18,7 +18,7 @@ function bound(program: Program, condition: string, expected: string, found: str
  * Statements that refuse a number outside of its type's range. `value` holds a number; for an integer format they also
  * make sure that it is one, and turn -0 into 0.
  */
-export function checkNumber(program: Program, type: NumberType, value: string, at: string): string {
+export function checkNumber(program: CodecSourceBuilder, type: NumberType, value: string, at: string): string {
   let code = "";
   let { minimum, maximum } = type;
   if (type.kind === "integer") {
@@ -50,7 +50,7 @@ export function checkNumber(program: Program, type: NumberType, value: string, a
 }
 
 /** Statements that refuse a bigint outside of its type's range. */
-export function checkBigint(program: Program, type: BigintType, value: string, at: string): string {
+export function checkBigint(program: CodecSourceBuilder, type: BigintType, value: string, at: string): string {
   const [least, greatest] = BIGINT_RANGES[type.format ?? "any"];
   const name = type.format ?? "a bigint of at most 64 bits";
   let code = program.refuseIf(
@@ -67,7 +67,7 @@ export function checkBigint(program: Program, type: BigintType, value: string, a
 }
 
 /** Statements that refuse a string whose length or content its type does not allow. */
-export function checkText(program: Program, type: TextType, value: string, at: string): string {
+export function checkText(program: CodecSourceBuilder, type: TextType, value: string, at: string): string {
   const { pattern } = type;
   let code = checkLength(program, type.minLength, type.maxLength, "character", `${value}.length`, at);
   if (pattern !== undefined) {
@@ -87,7 +87,7 @@ export function checkText(program: Program, type: TextType, value: string, at: s
 }
 
 /** Statements that refuse a string by constraints that are no part of fingerprints. */
-export function checkFurtherText(program: Program, checks: TextChecks, value: string, at: string): string {
+export function checkFurtherText(program: CodecSourceBuilder, checks: TextChecks, value: string, at: string): string {
   const { patterns = [], ...lengths } = checks;
   const types: TextType[] = [
     { kind: "string", ...lengths },
@@ -98,7 +98,7 @@ export function checkFurtherText(program: Program, checks: TextChecks, value: st
 }
 
 /** Statements that refuse binary data of a length that its type does not allow. */
-export function checkBytes(program: Program, type: BytesType, value: string, at: string): string {
+export function checkBytes(program: CodecSourceBuilder, type: BytesType, value: string, at: string): string {
   const checks = program.checks(type);
   return checkLength(program, type.minLength, type.maxLength, "byte", `${value}.length`, at) +
     (checks === undefined ? "" : checkBytes(program, { kind: "bytes", ...checks }, value, at));
@@ -106,7 +106,7 @@ export function checkBytes(program: Program, type: BytesType, value: string, at:
 
 /** Statements that refuse a number of elements that the type does not allow. */
 export function checkItems(
-  program: Program,
+  program: CodecSourceBuilder,
   type: ItemBounds & { checks?: ItemBounds },
   count: string,
   at: string,
@@ -117,7 +117,7 @@ export function checkItems(
 }
 
 function checkLength(
-  program: Program,
+  program: CodecSourceBuilder,
   least: number | undefined,
   greatest: number | undefined,
   unit: string,

@@ -1,9 +1,9 @@
 import { type ItemBounds, resolve, type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
 import { checkItems } from "./constraint_code.ts";
 import { numberCode } from "./decode_scalars.ts";
-import type { DecoderSource } from "./decoder.ts";
-import { uniqueCode } from "./extra_constraint_code.ts";
-import { type Program, quote } from "./codec_program.ts";
+import type { DecoderSource } from "./decoder_generator.ts";
+import { uniqueCode } from "./unfingerprinted_constraint_code.ts";
+import { type CodecSourceBuilder, quote } from "./codec_source_builder.ts";
 import { type ListShape, requiredCount } from "./wire_layout.ts";
 
 /** Arrays of up to this many elements are made at once; longer ones grow with what really is in the message. */
@@ -147,7 +147,7 @@ export function listFunction(source: DecoderSource, name: string, list: ListShap
 }
 
 /** Whether values of this type live in the array that holds them. */
-function isPlain(type: Type, program: Program): boolean {
+function isPlain(type: Type, program: CodecSourceBuilder): boolean {
   return unionMembers(type, program.definitions).every((member) => {
     switch (member.kind) {
       case "null":

@@ -1,14 +1,14 @@
 import type { ResolvedType } from "../types/mod.ts";
 import { checkBytes, checkNumber } from "./constraint_code.ts";
-import type { DecoderSource } from "./decoder.ts";
-import { type Program, quote } from "./codec_program.ts";
+import type { DecoderSource } from "./decoder_generator.ts";
+import { type CodecSourceBuilder, quote } from "./codec_source_builder.ts";
 import { textBytes } from "./wire_layout.ts";
 
 /** Longer names are compared in a loop: their code would grow with what a schema from outside says. */
 const COMPARED_BYTES_MAX = 40;
 
 /** A condition that known bytes stand at `p`. */
-export function equals(program: Program, bytes: readonly number[], offset = 0): string {
+export function equals(program: CodecSourceBuilder, bytes: readonly number[], offset = 0): string {
   if (bytes.length > COMPARED_BYTES_MAX) {
     const constant = program.constant(`bytes ${bytes.join()}`, () => Uint8Array.from(bytes));
     return `matches(B, p${offset === 0 ? "" : ` + ${offset}`}, ${constant})`;

@@ -1,10 +1,10 @@
 import { type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
 import { checkItems } from "./constraint_code.ts";
-import type { EncoderSource } from "./encoder.ts";
-import { uniqueCode } from "./extra_constraint_code.ts";
+import type { EncoderSource } from "./encoder_generator.ts";
+import { uniqueCode } from "./unfingerprinted_constraint_code.ts";
 import { HEADER_BYTES_MAX } from "./length_headers.ts";
 import { choice, NIL, type Piece, sequence } from "./encoder_fragments.ts";
-import type { Program } from "./codec_program.ts";
+import type { CodecSourceBuilder } from "./codec_source_builder.ts";
 import { type ListShape, requiredCount } from "./wire_layout.ts";
 
 /** The function that encodes an array or a set. */
@@ -126,6 +126,6 @@ function tooMany(at: string, unit: string, count: number, found: string): string
 }
 
 /** What `piece` writes, or nil for undefined. */
-function orNil(program: Program, piece: Piece, value: string): Piece {
+function orNil(program: CodecSourceBuilder, piece: Piece, value: string): Piece {
   return choice(program, `${value} === undefined`, NIL, piece);
 }

@@ -1,11 +1,11 @@
 import type { Property, TextChecks, Type } from "../types/mod.ts";
 import { checkFurtherText } from "./constraint_code.ts";
 import { storeText } from "./encode_scalars.ts";
-import type { EncoderSource } from "./encoder.ts";
-import { propertyCountCode } from "./extra_constraint_code.ts";
+import type { EncoderSource } from "./encoder_generator.ts";
+import { propertyCountCode } from "./unfingerprinted_constraint_code.ts";
 import { HEADER_BYTES_MAX } from "./length_headers.ts";
 import { combine, type Piece, sequence } from "./encoder_fragments.ts";
-import { type Program, propertyPath, quote } from "./codec_program.ts";
+import { type CodecSourceBuilder, propertyPath, quote } from "./codec_source_builder.ts";
 import { mapHeaderBytes, type ObjectType, textBytes, wireOrder } from "./wire_layout.ts";
 
 /** The function that encodes an object. */
@@ -88,7 +88,7 @@ ${program.refuseIf('key === "__proto__"', () => "forbiddenKey(at)")}${
 }
 
 /** A condition, to be appended to others, that `key` is none of the declared names. */
-function isUndeclared(program: Program, names: readonly string[]): string {
+function isUndeclared(program: CodecSourceBuilder, names: readonly string[]): string {
   if (names.length === 0) return "";
   return ` && !${program.constant(`names ${JSON.stringify(names)}`, () => new Set(names))}.has(key)`;
 }

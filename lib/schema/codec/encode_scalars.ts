@@ -1,9 +1,9 @@
 import type { ResolvedType } from "../types/mod.ts";
 import { checkNumber } from "./constraint_code.ts";
-import type { EncoderSource } from "./encoder.ts";
+import type { EncoderSource } from "./encoder_generator.ts";
 import { NUMBER_BYTES_MAX } from "./number_codec.ts";
 import type { Piece } from "./encoder_fragments.ts";
-import { quote } from "./codec_program.ts";
+import { quote } from "./codec_source_builder.ts";
 import { TIMESTAMP_BYTES_MAX } from "./timestamp_codec.ts";
 import { numberBytes, textBytes } from "./wire_layout.ts";
 

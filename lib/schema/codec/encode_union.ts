@@ -2,10 +2,10 @@ import { type Alternative, type Decision, type ScalarCategory, type UnionPlan, u
 import { type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
 import { propertyValue } from "./encode_object.ts";
 import { literal, storeBigint, storeNumber, storeText } from "./encode_scalars.ts";
-import type { EncoderSource } from "./encoder.ts";
+import type { EncoderSource } from "./encoder_generator.ts";
 import { NUMBER_BYTES_MAX } from "./number_codec.ts";
 import { choice, NIL, type Piece, sequence } from "./encoder_fragments.ts";
-import { type Program, propertySuffix, quote } from "./codec_program.ts";
+import { type CodecSourceBuilder, propertySuffix, quote } from "./codec_source_builder.ts";
 
 /** Checks and writes a union. `T | null` is a test in front of T; everything else is worth a function. */
 export function unionPiece(
@@ -161,7 +161,7 @@ if (lost !== undefined) ${refusal}return p;
 /** Up to here comparing with one value after the other beats looking it up in a set. */
 const COMPARED_MAX = 8;
 
-function isOneOf(program: Program, value: string, values: readonly (string | number | bigint)[]): string {
+function isOneOf(program: CodecSourceBuilder, value: string, values: readonly (string | number | bigint)[]): string {
   if (values.length > COMPARED_MAX) {
     const key = values.map((item) => `${typeof item} ${JSON.stringify(String(item))}`);
     const set = program.constant(`set ${key}`, () => new Set(values));

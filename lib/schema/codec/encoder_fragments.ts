@@ -1,4 +1,4 @@
-import type { Program } from "./codec_program.ts";
+import type { CodecSourceBuilder } from "./codec_source_builder.ts";
 
 /**
  * Code that writes something at `p` into `b` and moves `p`. With `bytesMax` it relies on that much room; without, it makes
@@ -21,7 +21,7 @@ function room(bytesMax: number): string {
 }
 
 /** Code for pieces one after the other: known bytes are joined, and room is made once for all that need no more than it. */
-export function sequence(program: Program, pieces: readonly Piece[]): string {
+export function sequence(program: CodecSourceBuilder, pieces: readonly Piece[]): string {
   let code = "";
   let straight: Piece[] = [];
   const flush = (): void => {
@@ -41,13 +41,13 @@ export function sequence(program: Program, pieces: readonly Piece[]): string {
 }
 
 /** Pieces as one, which relies on room if all of them do. */
-export function combine(program: Program, pieces: readonly Piece[]): Piece {
+export function combine(program: CodecSourceBuilder, pieces: readonly Piece[]): Piece {
   const isStraight = pieces.every((piece) => piece.fixed !== undefined || piece.bytesMax !== undefined);
   return isStraight ? join(program, pieces) : { code: sequence(program, pieces), bytesMax: undefined };
 }
 
 /** One of two pieces; it relies on room if both do. */
-export function choice(program: Program, condition: string, yes: Piece, no: Piece): Piece {
+export function choice(program: CodecSourceBuilder, condition: string, yes: Piece, no: Piece): Piece {
   const [first, second] = [combine(program, [yes]), combine(program, [no])];
   if (first.fixed === undefined && second.fixed === undefined) {
     if (first.bytesMax !== undefined && second.bytesMax !== undefined) {
@@ -59,7 +59,7 @@ export function choice(program: Program, condition: string, yes: Piece, no: Piec
   return { code, bytesMax: undefined };
 }
 
-function join(program: Program, pieces: readonly Piece[]): { code: string; bytesMax: number } {
+function join(program: CodecSourceBuilder, pieces: readonly Piece[]): { code: string; bytesMax: number } {
   let code = "";
   let bytesMax = 0;
   let fixed: number[] = [];
@@ -81,7 +81,7 @@ function join(program: Program, pieces: readonly Piece[]): { code: string; bytes
   return { code, bytesMax };
 }
 
-function store(program: Program, bytes: readonly number[]): string {
+function store(program: CodecSourceBuilder, bytes: readonly number[]): string {
   if (bytes.length === 0) return "";
   if (bytes.length === 1) return `b[p++] = ${bytes[0]};\n`;
   if (bytes.length > STORED_BYTES_MAX) {

@@ -13,7 +13,7 @@
  * step to say which step failed.
  *
  * **Schemas from outside** cannot inject code: only numbers and quoted strings of them become source text
- * (`codec_program.ts`).
+ * (`codec_source_builder.ts`).
  *
  * **Messages from outside.**
  * - Every length and count is compared with the rest of the message before it costs anything.

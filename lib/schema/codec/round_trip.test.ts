@@ -6,7 +6,7 @@ import { propertySeeds } from "../../base/testing/mod.ts";
 import { finishSchema } from "../document/fingerprint.ts";
 import { TypeGenerator, type TypeWithDefinitions } from "../testing/random_type.ts";
 import { randomValue } from "../random/random_value.ts";
-import { typeText } from "../types/type_text.ts";
+import { typeText } from "../types/type_text_for_messages.ts";
 import { type Codec, compileCodec } from "./mod.ts";
 
 /** A failure names its seed; with CELL_SEED set, only that one runs. */

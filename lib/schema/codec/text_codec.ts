@@ -1,5 +1,5 @@
 import { type GrowableBuffer, KIB } from "../../base/mod.ts";
-import { grow } from "./bytes.ts";
+import { grow } from "./byte_buffer_operations.ts";
 import { byteLength, copy, latin1Slice, utf8Slice, utf8Write } from "./buffer_methods.ts";
 
 /** Up to here a loop over the characters beats the call into the runtime, which costs about 12 ns (measured on Bun). */

@@ -2,7 +2,7 @@ import type { GrowableBuffer } from "../../base/mod.ts";
 import type { Choice } from "../unions/mod.ts";
 import { type Cursor, SCANNED_MAX } from "./cursor.ts";
 import { failure, Refusal } from "./codec_failure.ts";
-import { REFUSED } from "./codec_program.ts";
+import { REFUSED } from "./codec_source_builder.ts";
 import { skip } from "./skip_value.ts";
 
 /** A generated encoder; returns where the value ends. */

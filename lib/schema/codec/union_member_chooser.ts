@@ -1,7 +1,7 @@
 import { type Choice, type Decision, type Finding, Row, rowOfPart, type Test } from "../unions/mod.ts";
 import type { Cursor } from "./cursor.ts";
 import { arrayCount, mapCount, textLength } from "./length_headers.ts";
-import { KeyTable } from "./key_table.ts";
+import { KeyTable } from "./property_key_table.ts";
 import { skip } from "./skip_value.ts";
 import { readLiteral } from "./unknown_codec.ts";
 

@@ -1,5 +1,5 @@
 import type { GrowableBuffer } from "../../base/mod.ts";
-import { copyBytes, grow, writeBytes } from "./bytes.ts";
+import { copyBytes, grow, writeBytes } from "./byte_buffer_operations.ts";
 import { type Cursor, ELEMENTS_MAX, NESTING_MAX } from "./cursor.ts";
 import { failure, forbiddenKey, keyed, type Refusal, showValue } from "./codec_failure.ts";
 import { arrayCount, bytesLength, mapCount, textLength, writeArrayHeader, writeMapHeader } from "./length_headers.ts";

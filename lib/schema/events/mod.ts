@@ -5,7 +5,7 @@
  * the options are read from the source (`typescript/`) and stand in the package's manifest. They are no part of a
  * fingerprint: a handler is an ordinary method to its callers.
  */
-export { eventKey, isForHandler, keyRuleOf } from "./event_key.ts";
+export { eventKey, isForHandler, keyRuleOf } from "./event_routing_key.ts";
 export {
   type EventHandler,
   type EventType,
@@ -17,7 +17,7 @@ export {
   type ServiceEvents,
 } from "./service_events.ts";
 export { type DecoratorName, decoratorOptions, DECORATORS } from "./decorator_options.ts";
-export { eventTypeOf, misfits, shardingProblem } from "./event_types.ts";
+export { eventTypeOf, misfits, shardingProblem } from "./handler_type_compatibility.ts";
 export {
   combinationProblems,
   EVENT_NAME,

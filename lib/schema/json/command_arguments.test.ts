@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Definitions, Method, Param, Type } from "../mod.ts";
 import { exampleWords, readArguments } from "./mod.ts";
-import { assignableNames, readNames } from "./assignable_names.ts";
+import { assignableNames, readNames } from "./argument_name_completion.ts";
 
 const string: Type = { kind: "string" };
 const number: Type = { kind: "number" };

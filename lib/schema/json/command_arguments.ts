@@ -4,8 +4,8 @@ import { type Definitions, type Method, type Param, resolve, type Type } from ".
 import { unionPlan } from "../unions/mod.ts";
 import { fromJson } from "./from_json.ts";
 import { parseJson } from "./parse_json.ts";
-import { readNames } from "./assignable_names.ts";
-import { fieldsParam, wholeType } from "./param_types.ts";
+import { readNames } from "./argument_name_completion.ts";
+import { fieldsParam, wholeType } from "./object_and_rest_parameters.ts";
 import { assignAtPath, innerType, isList, type Leaf, namesWithin } from "./assign_at_path.ts";
 import { jsonOfText, jsonOfWord } from "./unquoted_text.ts";
 

@@ -4,7 +4,7 @@ import { type Definitions, type ItemBounds, type Method, type Param, resolve, ty
 import { randomValue } from "../random/mod.ts";
 import { type UnionPlan, unionPlan } from "../unions/mod.ts";
 import { readArguments } from "./command_arguments.ts";
-import { fieldsParam } from "./param_types.ts";
+import { fieldsParam } from "./object_and_rest_parameters.ts";
 import { innerType } from "./assign_at_path.ts";
 import { shellText } from "./shell_quoting.ts";
 import { jsonOfText } from "./unquoted_text.ts";

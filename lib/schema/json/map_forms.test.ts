@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import type { Definitions, Type } from "../mod.ts";
 import { array, bigint, date, map, number, ref, set, string, union } from "../testing/type_builders.ts";
-import { typeLine } from "../types/type_text.ts";
+import { typeLine } from "../types/type_text_for_messages.ts";
 import { fromJson, parseJson, toJson } from "./mod.ts";
 
 const CASES: [type: Type, value: unknown, json: string][] = [

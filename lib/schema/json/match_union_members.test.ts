@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { CellError, GrowableBuffer, seededRandom } from "../../base/mod.ts";
 import { propertySeeds } from "../../base/testing/mod.ts";
 import { compileCodec, type Definitions, type Method, randomValue, type Type, unionPlan } from "../mod.ts";
-import { randomMixture } from "../testing/random_mixture.ts";
+import { randomMixedObject } from "../testing/random_mixed_object.ts";
 import { TypeGenerator } from "../testing/random_type.ts";
 import {
   array,
@@ -17,7 +17,7 @@ import {
   stringOf,
   union,
 } from "../testing/type_builders.ts";
-import { typeLine } from "../types/type_text.ts";
+import { typeLine } from "../types/type_text_for_messages.ts";
 import { exampleWords, FROM_PROGRAM, fromJson, parseJson, readArguments, toJson } from "./mod.ts";
 
 const SEEDS = propertySeeds();
@@ -86,7 +86,7 @@ for (const seed of SEEDS) {
       if (IS_LOSSY.test(shown) || unionPlan(type, {}).maps === undefined) continue;
       count++;
       for (let index = 0; index < VALUES_PER_TYPE; index++) {
-        const mixed = randomMixture(type, {}, random);
+        const mixed = randomMixedObject(type, {}, random);
         if (mixed === undefined) continue;
         const json = JSON.stringify(mixed);
         const readers = [

@@ -28,9 +28,9 @@
 export { readArguments } from "./command_arguments.ts";
 export { exampleArguments, exampleWords } from "./example_arguments.ts";
 export { fromJson } from "./from_json.ts";
-export { assignableNames, readNames } from "./assignable_names.ts";
+export { assignableNames, readNames } from "./argument_name_completion.ts";
 export { argumentsFromJson, FROM_PROGRAM } from "./json_arguments.ts";
-export { fieldsParam, wholeType } from "./param_types.ts";
+export { fieldsParam, wholeType } from "./object_and_rest_parameters.ts";
 export { innerType, isList, isObjectLike, namesWithin } from "./assign_at_path.ts";
 export { jsonOfText } from "./unquoted_text.ts";
 export { parseJson } from "./parse_json.ts";

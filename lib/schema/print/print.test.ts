@@ -28,7 +28,7 @@ import {
   union,
   unknown,
 } from "../testing/type_builders.ts";
-import { typeLine } from "../types/type_text.ts";
+import { typeLine } from "../types/type_text_for_messages.ts";
 import { declareModule, describeMethod, describeSchema } from "./mod.ts";
 
 const CELL = readFileSync(join(import.meta.dir, "../../../sdk/cell.d.ts"), "utf8");

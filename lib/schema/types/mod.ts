@@ -1,7 +1,7 @@
 /**
  * The data types of a schema document (`schema.ts`), which all other parts share, and the bounds of a document (`limits.ts`).
  *
- * `resolve_type.ts` follows the names of types, and `type_text.ts` writes a type on one line for messages.
+ * `resolve_type.ts` follows the names of types, and `type_text_for_messages.ts` writes a type on one line for messages.
  * `string_formats.ts` has the kinds of text that `@format` names, and `macro_signature.ts` the one signature of all macros.
  */
 export {
@@ -45,4 +45,4 @@ export {
   type Type,
 } from "./schema.ts";
 export { formatOf, FORMATS } from "./string_formats.ts";
-export { indexType, propertyName, typeLine, typeText } from "./type_text.ts";
+export { indexType, propertyName, typeLine, typeText } from "./type_text_for_messages.ts";

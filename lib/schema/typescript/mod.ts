@@ -6,16 +6,16 @@
  * down: a schema language, decorators and run-time reflection, because they say everything twice; and parsing emitted
  * declaration files, because they lose where a type was written, and errors have to point there.
  *
- * **The way of a file.** `read_service.ts` makes a program of the file and its imports (`program/create_program.ts`)
+ * **The way of a file.** `read_service_schema.ts` makes a program of the file and its imports (`program/create_program.ts`)
  * and looks up the exports (`methods/find_methods.ts`). It turns each signature (`methods/signatures.ts`) and each type
  * in it (`convert/convert_type.ts`) into the schema document. It does not stop at the first problem: a type that cannot
  * cross the wire is noted with its place (`problems.ts`), and reading goes on. To the checker `type UserId = string` is
- * just a string, so such names are followed in the source beside the types (`convert/type_nodes.ts`). Descriptions and
+ * just a string, so such names are followed in the source beside the types (`convert/source_type_nodes.ts`). Descriptions and
  * constraints come from the comments (`constraints/jsdoc.ts`, `constraints/apply_constraints.ts`).
  *
  * **Constraints survive the checker.** To it `type Slug = string` is a string, so `Page<Slug>` has lost the comment of
  * Slug, and `Post["title"]` that of the property. A file with such types is therefore read a second time, with a mark for
- * each comment (`constraint_recovery/mark_types.ts`), and the first reading takes over what the second knows more
+ * each comment (`constraint_recovery/mark_constrained_types.ts`), and the first reading takes over what the second knows more
  * (`constraint_recovery/merge_constraints.ts`). That includes the literal of `Slug | "-"`, which the checker drops
  * (`constraint_recovery/absorbed_union_members.ts`).
  *
@@ -31,8 +31,8 @@
  * mattered. Otherwise, or when a type might be made from `any` without being `any` (`program/hidden_any.ts`), a second reading
  * has them. The binary carries them, so `Bun.file(path).text()` is a string on a machine with nothing installed.
  *
- * **A file with a tag `@expand` brings its declaration along** (`program/expansion_file.ts`). No import leads to the properties
- * that macros have added, so the reader refers to that declaration as if the file did.
+ * **A file with a tag `@expand` brings its declaration along** (`program/macro_declaration_path.ts`). No import leads
+ * to the properties that macros have added, so the reader refers to that declaration as if the file did.
  *
  * **Nothing is read twice.** `schema_cache.ts` keeps a reading together with the hash of every file that was read and of the
  * declarations of other services. It also keeps every path that was looked at in vain, because an import may mean a new
@@ -47,15 +47,15 @@
  */
 export { loadCompiler } from "./program/load_compiler.ts";
 export { configFileOf } from "./program/find_tsconfig.ts";
-export { expansionFileOf, isExpansionFile, mayHaveTags } from "./program/expansion_file.ts";
+export { expansionFileOf, isExpansionFile, mayHaveTags } from "./program/macro_declaration_path.ts";
 export { sdkDeclaration } from "./declarations/sdk_declaration.ts";
 export type { MethodOrigin } from "./methods/find_methods.ts";
 export { type FollowedImports, followImports } from "./program/follow_imports.ts";
-export type { RemoteImports } from "./methods/remote_imports.ts";
-export { loadCachedService, loadService, readService, readWithEvidence } from "./load_service.ts";
-export { macroImports } from "./program/macro_imports.ts";
+export type { RemoteImports } from "./methods/remote_service_imports.ts";
+export { loadCachedService, loadService, readService, readWithEvidence } from "./load_service_schema.ts";
+export { macroImports } from "./program/bun_macro_imports.ts";
 export { locate, type Problem, problemLines, SchemaErrors } from "./problems.ts";
-export type { ReadResult } from "./read_service.ts";
+export type { ReadResult } from "./read_service_schema.ts";
 export type { EventPlaces } from "./methods/read_events.ts";
-export { type RuntimeOptions, runtimeOptionsOf } from "./program/runtime_options.ts";
-export { loadRuntimeTypes } from "./declarations/runtime_types.ts";
+export { type BunTsconfigOptions, bunTsconfigOptionsOf } from "./program/bun_tsconfig_options.ts";
+export { loadRuntimeTypes } from "./declarations/bun_and_node_declarations.ts";

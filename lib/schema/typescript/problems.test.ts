@@ -2,7 +2,7 @@ import { afterAll, expect, test } from "bun:test";
 import { join } from "node:path";
 import { TYPE_DEPTH_MAX } from "../types/limits.ts";
 import { locate, SchemaErrors } from "./problems.ts";
-import { read } from "./read_service.ts";
+import { read } from "./read_service_schema.ts";
 import { folderWith, problemsOf, readSource, removeFolders } from "./testing/fixture.ts";
 
 afterAll(removeFolders);

@@ -16,7 +16,7 @@ export interface ReadContext {
   readonly enclosing: Set<ts.Type>;
   readonly unionChecks: UnionChecks;
   readonly problems: ProblemList;
-  /** The comments of the aliases that are marked in the source; see `constraint_recovery/mark_types.ts`. */
+  /** The comments of the aliases that are marked in the source; see `constraint_recovery/mark_constrained_types.ts`. */
   readonly marks?: readonly Doc[];
   /** Whether a name belongs to a browser's page. */
   isPageOnly(name: string): boolean;

@@ -1,6 +1,6 @@
 import { findAbove, FOREIGN_SOURCE, objectionToPackage } from "../../host/file_trust/mod.ts";
 import { isOwnFile, type ReadContext } from "./read_context.ts";
-import { macroImports } from "./program/macro_imports.ts";
+import { macroImports } from "./program/bun_macro_imports.ts";
 
 /** Reports what keeps the parser from understanding the user's files. */
 export function reportSyntaxErrors({ compiler, source, problems }: ReadContext): void {

@@ -12,7 +12,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { CACHE_ENTRIES_MAX } from "./schema_cache.ts";
-import { loadCachedService, type LoadOptions, loadService } from "./load_service.ts";
+import { loadCachedService, type LoadOptions, loadService } from "./load_service_schema.ts";
 import { folderWith, removeFolders } from "./testing/fixture.ts";
 
 afterAll(removeFolders);

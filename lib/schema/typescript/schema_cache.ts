@@ -3,8 +3,8 @@ import { dirname, join } from "node:path";
 import { MIB, orElse } from "../../base/mod.ts";
 import { readerVersion } from "./declarations/embed_declarations.ts" with { type: "macro" };
 import { configFileOf } from "./program/find_tsconfig.ts";
-import { expansionFileOf } from "./program/expansion_file.ts";
-import type { Reading, ReadResult } from "./read_service.ts";
+import { expansionFileOf } from "./program/macro_declaration_path.ts";
+import type { Reading, ReadResult } from "./read_service_schema.ts";
 import { readSourceText } from "./program/source_text.ts";
 
 /** More readings than these are not kept: the oldest go. */

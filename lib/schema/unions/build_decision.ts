@@ -2,7 +2,7 @@ import { CellError } from "../../base/mod.ts";
 import { type Admission, admissionAt, areDisjoint, areEqual, asWritten, NOTHING_THERE } from "./allowed_values.ts";
 import { type Alternative, Decision, type Test } from "./decision_automaton.ts";
 import { AmbiguousEncodings, placesOf } from "./ambiguous_encodings.ts";
-import { testAt } from "./property_test_table.ts";
+import { testAt } from "./discriminating_property_table.ts";
 import { type Definitions, partsOf, resolve, type Type, typeText, unionSize } from "../types/mod.ts";
 
 /** Members that only their contents tell apart; those with a common tag are not counted. */

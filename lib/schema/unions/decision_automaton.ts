@@ -1,4 +1,4 @@
-import { DeclaredProperties, type ForeignProperties } from "./foreign_properties.ts";
+import { DeclaredProperties, type OtherMemberProperties } from "./other_member_properties.ts";
 import type { ResolvedType } from "../types/mod.ts";
 
 /** What a value has at one place. A literal that a member names there has a row of its own, from `literals` on. */
@@ -86,7 +86,7 @@ export const FINDINGS_MAX = 1024;
 export class Decision {
   private readonly findings = new Map<string, Finding>();
   private declared: DeclaredProperties | undefined;
-  private readonly foreign = new Map<Alternative, ForeignProperties | undefined>();
+  private readonly foreign = new Map<Alternative, OtherMemberProperties | undefined>();
   /** What is known of a message or of JSON before the first test. */
   readonly start: Finding;
   /** The same of a JavaScript value that is a Map or a Set. */
@@ -134,7 +134,7 @@ export class Decision {
   }
 
   /** What a member would lose of an object that has properties of others; undefined if there can be no such thing. */
-  foreignTo(member: Alternative): ForeignProperties | undefined {
+  foreignTo(member: Alternative): OtherMemberProperties | undefined {
     this.declared ??= new DeclaredProperties(this.members);
     if (!this.foreign.has(member)) this.foreign.set(member, this.declared.foreignTo(member));
     return this.foreign.get(member);

@@ -8,7 +8,7 @@
  * then decides how long decoding takes, and the final error names no member. Only members that agree on every value are tried.
  *
  * TypeScript lets an object have the properties of several members. A sender refuses it if no member declares them all
- * (`foreign_properties.ts`).
+ * (`other_member_properties.ts`).
  */
 export { admissionAt, areDisjoint, NOTHING_THERE } from "./allowed_values.ts";
 export {

@@ -1,6 +1,6 @@
 import { closeSync } from "node:fs";
 import { CellError } from "../../base/mod.ts";
-import type { RuntimeOptions } from "../../schema/typescript/mod.ts";
+import type { BunTsconfigOptions } from "../../schema/typescript/mod.ts";
 import { anonymousFile, redirect } from "../../host/sys/mod.ts";
 import { compilePlugin } from "./compile_plugin.ts";
 
@@ -20,14 +20,14 @@ const LIMIT_ADVISED = 256;
  */
 export const RUNTIME_TSCONFIG = `/dev/fd/${DESCRIPTOR}`;
 
-let current: RuntimeOptions = {};
+let current: BunTsconfigOptions = {};
 
 /**
  * Has this process resolve imports by these options. Call it before the first module is loaded from the disk, also without
  * options: otherwise the runtime reads what the process has inherited under this number, and may wait for ever. Throws
  * RESOURCE_EXHAUSTED when the number cannot be had.
  */
-export function setRuntimeOptions(options: RuntimeOptions): void {
+export function setRuntimeOptions(options: BunTsconfigOptions): void {
   current = options;
   const fd = anonymousFile(tsconfigText(options));
   if (fd === DESCRIPTOR) return;
@@ -42,7 +42,7 @@ export function setRuntimeOptions(options: RuntimeOptions): void {
  * Has this thread compile the user's modules by these options. Call it after `refuseForeignCode`: the first plugin that wants
  * a file gets it. Without options about compiling, the runtime is left alone.
  */
-export function compileByOptions(options: RuntimeOptions = current): void {
+export function compileByOptions(options: BunTsconfigOptions = current): void {
   current = options;
   const changesClasses = options["experimentalDecorators"] === true || options["useDefineForClassFields"] === false;
   if (changesClasses || Object.keys(options).some((name) => name.startsWith("jsx"))) {
@@ -51,7 +51,7 @@ export function compileByOptions(options: RuntimeOptions = current): void {
 }
 
 /** The options that this thread was given. */
-export function runtimeOptions(): RuntimeOptions {
+export function runtimeOptions(): BunTsconfigOptions {
   return current;
 }
 
@@ -77,6 +77,6 @@ function putInPlace(fd: number, isNeeded: boolean): void {
 }
 
 /** A tsconfig.json that says nothing else. */
-export function tsconfigText(options: RuntimeOptions): string {
+export function tsconfigText(options: BunTsconfigOptions): string {
   return JSON.stringify({ compilerOptions: options });
 }

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import type { RuntimeOptions } from "../../schema/typescript/mod.ts";
+import type { BunTsconfigOptions } from "../../schema/typescript/mod.ts";
 import { runForksInRuntime } from "./child_process_fork.ts";
 import { ownInstance, ownService, setOwnService } from "../process/mod.ts";
 import { installedModules, installModules, type ModulesOptions } from "./virtual_modules.ts";
@@ -15,7 +15,7 @@ interface ThreadSettings {
   readonly modules: Omit<ModulesOptions, "sdk">;
   readonly service: string | undefined;
   readonly instance: string | undefined;
-  readonly options: RuntimeOptions;
+  readonly options: BunTsconfigOptions;
   readonly routing: Pick<ServiceRouting, "of">;
 }
 

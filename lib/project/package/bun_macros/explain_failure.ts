@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { CellError, errorCode } from "../../../base/mod.ts";
-import type { RuntimeOptions } from "../../../schema/typescript/mod.ts";
+import type { BunTsconfigOptions } from "../../../schema/typescript/mod.ts";
 import { readSourceSchema, scanImports } from "../../../service/mod.ts";
 import type { BuildOptions } from "../build_package.ts";
 import { bundle } from "../bundler/bundle.ts";
@@ -31,7 +31,7 @@ export async function throwMacroFailure(
  */
 export async function macroFailuresOfTests(
   paths: readonly string[],
-  options: RuntimeOptions,
+  options: BunTsconfigOptions,
   macroCommand: readonly string[],
 ): Promise<string[]> {
   const imports = paths.flatMap((path) => testFilesAt(resolve(path))).map(scanImports);

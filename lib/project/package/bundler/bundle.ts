@@ -1,6 +1,6 @@
 import { basename } from "node:path";
 import { CellError } from "../../../base/mod.ts";
-import type { RuntimeOptions } from "../../../schema/typescript/mod.ts";
+import type { BunTsconfigOptions } from "../../../schema/typescript/mod.ts";
 import { type ImportGraph, importGraph, isInstalled } from "./import_graph.ts";
 import { CODE_FILE, isFileName } from "../format/manifest.ts";
 import { inlineSourceMap } from "./source_map.ts";
@@ -24,7 +24,7 @@ const FILE_EXPRESSION = "import.meta.dir+$1/";
  */
 export async function bundle(
   file: string,
-  options: RuntimeOptions,
+  options: BunTsconfigOptions,
   macroCommand?: readonly string[],
 ): Promise<ImportGraph> {
   const config: Bun.BuildConfig = {

@@ -1,6 +1,6 @@
 import { closeSync } from "node:fs";
 import type { BunPlugin } from "bun";
-import type { RuntimeOptions } from "../../../schema/typescript/mod.ts";
+import type { BunTsconfigOptions } from "../../../schema/typescript/mod.ts";
 import { looseMetadataPlugin, tsconfigText } from "../../../service/mod.ts";
 import { anonymousFile } from "../../../host/sys/mod.ts";
 import { foreignCodePlugins } from "../../../host/file_trust/mod.ts";
@@ -12,7 +12,7 @@ export const SERVICE_PREFIX = "cell:";
 export interface BundlerRun {
   /** The service's file: it decides whose files count. */
   readonly source: string;
-  readonly options: RuntimeOptions;
+  readonly options: BunTsconfigOptions;
   readonly config: Bun.BuildConfig;
   /** The specifiers that stay imports. */
   readonly external: readonly string[];

@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
 import { CellError } from "../../../base/mod.ts";
-import type { RuntimeOptions } from "../../../schema/typescript/mod.ts";
+import type { BunTsconfigOptions } from "../../../schema/typescript/mod.ts";
 
 /** The folder of a package that holds the project. */
 export const PROJECT_FOLDER = "app";
@@ -14,7 +14,7 @@ export interface TreeManifest {
   /** The source file that is run. */
   entry: string;
   /** The options of the project's tsconfig.json. */
-  options: RuntimeOptions;
+  options: BunTsconfigOptions;
   /** The target of each symbolic link. */
   links: { [name: string]: string };
   /** The files that may be executed. */
@@ -60,7 +60,10 @@ export function parseTree(value: unknown, files: readonly string[]): TreeManifes
 }
 
 /** The same options with each path of theirs changed; a path that becomes undefined is left out. */
-export function withPaths(options: RuntimeOptions, change: (path: string) => string | undefined): RuntimeOptions {
+export function withPaths(
+  options: BunTsconfigOptions,
+  change: (path: string) => string | undefined,
+): BunTsconfigOptions {
   const { baseUrl, paths, ...others } = options;
   const base = baseUrl === undefined ? undefined : change(baseUrl);
   const changed = Object.entries(paths ?? {}).map(([name, list]) => [name, list.flatMap((path) => change(path) ?? [])]);

@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from "bun:test";
 import { readSource, removeFolders } from "../testing/fixture.ts";
-import { refuses } from "../testing/refuses.ts";
+import { refuses } from "../testing/method_refuses_value.ts";
 
 afterAll(removeFolders);
 

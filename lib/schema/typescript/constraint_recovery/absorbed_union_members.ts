@@ -4,7 +4,7 @@ import type { ResolvedType, TextChecks, Type } from "../../types/mod.ts";
 import type { Constraint } from "../constraints/constraint_list.ts";
 import type { ReadContext } from "../read_context.ts";
 import { isContainer } from "../convert/objects.ts";
-import { unionParts, type Written } from "../convert/type_nodes.ts";
+import { unionParts, type Written } from "../convert/source_type_nodes.ts";
 
 /*
  * To the checker `Digits | "none"` is a string, and so is `Digits | string`: the alias has absorbed the other member. The

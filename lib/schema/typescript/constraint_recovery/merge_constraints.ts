@@ -10,11 +10,11 @@ import {
   sharedConstraints,
 } from "../constraints/constraint_list.ts";
 import { BadConstraint } from "../constraints/constraint_values.ts";
-import { withCheck } from "../constraints/extra_constraints.ts";
-import { NAMELESS } from "./mark_types.ts";
+import { withCheck } from "../constraints/unfingerprinted_constraints.ts";
+import { NAMELESS } from "./mark_constrained_types.ts";
 import { UNREADABLE } from "../convert/convert_type.ts";
 import { UnionCache } from "./union_cache.ts";
-import { type Draft, nameTypeVersions, type Version } from "./name_type_versions.ts";
+import { type Draft, nameTypeVersions, type Version } from "./name_constrained_versions.ts";
 
 /** A named type together with what the other reading takes it for. */
 interface Pair extends Version {

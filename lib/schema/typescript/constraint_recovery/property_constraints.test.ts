@@ -1,5 +1,5 @@
 import { afterAll, expect, test } from "bun:test";
-import { refuses } from "../testing/refuses.ts";
+import { refuses } from "../testing/method_refuses_value.ts";
 import { readSource, removeFolders } from "../testing/fixture.ts";
 
 afterAll(removeFolders);

@@ -3,9 +3,9 @@ import { BadConstraint } from "./constraint_values.ts";
 import { isOwnFile, type Place, type ReadContext } from "../read_context.ts";
 import { UNREADABLE } from "../convert/convert_type.ts";
 import { narrowed } from "./fingerprinted_constraints.ts";
-import { possible, withCheck } from "./extra_constraints.ts";
+import { possible, withCheck } from "./unfingerprinted_constraints.ts";
 import { type ConstraintTag, type Doc, type DocTag, isCounted } from "./jsdoc.ts";
-import { constraintNamed, remedyFor } from "./tag_names.ts";
+import { constraintNamed, remedyFor } from "./tag_name_suggestions.ts";
 
 /** Which types a tag says something about, in the words of an error. */
 const FITS: { [Tag in ConstraintTag]: { kinds: Type["kind"][]; text: string } } = {

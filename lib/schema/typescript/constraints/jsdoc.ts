@@ -12,7 +12,7 @@ const COUNTED_TAGS = [
   "maxItems",
 ] as const;
 
-/** Those that are enforced and are no part of fingerprints; see `extra_constraints.ts`. */
+/** Those that are enforced and are no part of fingerprints; see `unfingerprinted_constraints.ts`. */
 const FURTHER_TAGS = [
   "exclusiveMinimum",
   "exclusiveMaximum",

@@ -6,7 +6,7 @@ import { type Doc, docOf } from "./jsdoc.ts";
  * The comments whose constraints a property has. One of an intersection has those of each object that declares it. One
  * that was made from a union, as by `Omit<A | B, "id">`, has what all members say: a value may be of any of them.
  *
- * In a second reading there are none: marks say more (`../constraint_recovery/mark_types.ts`). `first` is the
+ * In a second reading there are none: marks say more (`../constraint_recovery/mark_constrained_types.ts`). `first` is the
  * declaration that describes the property, and `doc` its comment.
  */
 export function docsOfConstraints(

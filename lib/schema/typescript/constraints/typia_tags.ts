@@ -3,7 +3,7 @@ import { INTEGER_RANGES } from "../../document/mod.ts";
 import { formatOf } from "../../types/mod.ts";
 import type { Place, ReadContext } from "../read_context.ts";
 import type { Doc } from "./jsdoc.ts";
-import { constraintNamed } from "./tag_names.ts";
+import { constraintNamed } from "./tag_name_suggestions.ts";
 
 /** The property by which typia's types carry constraints, as in `string & tags.Format<"uuid">`. */
 export const TYPE_TAG = "typia.tag";

@@ -1,7 +1,7 @@
 import type ts from "typescript";
 import { didYouMean } from "../../../base/mod.ts";
 import { isOwnFile, type Place, type ReadContext } from "../read_context.ts";
-import { symbolOf, type Written } from "./type_nodes.ts";
+import { symbolOf, type Written } from "./source_type_nodes.ts";
 
 const ANYTHING = "write the type, or unknown for any value";
 

@@ -2,7 +2,7 @@ import type ts from "typescript";
 import type { Type } from "../../types/mod.ts";
 import { inside, type Place, type ReadContext } from "../read_context.ts";
 import { convertType } from "./convert_type.ts";
-import { argument, type Written } from "./type_nodes.ts";
+import { argument, type Written } from "./source_type_nodes.ts";
 
 /** Converts a type of the library that crosses the wire; undefined for one that does not. */
 export function convertBuiltin(

@@ -6,14 +6,14 @@ import { constrained } from "../constraints/apply_constraints.ts";
 import { inside, isFromLibrary, ownNode, type Place, type ReadContext } from "../read_context.ts";
 import { convertIntersection } from "./intersections.ts";
 import { docField, docOf } from "../constraints/jsdoc.ts";
-import { NAMELESS, unmarked, withMarks } from "../constraint_recovery/mark_types.ts";
+import { NAMELESS, unmarked, withMarks } from "../constraint_recovery/mark_constrained_types.ts";
 import { ANY_OBJECT, convertObject, isContainer } from "./objects.ts";
 import { convertNameless } from "./recursive_types.ts";
 import { docOfTypeTags } from "../constraints/typia_tags.ts";
-import { instantiationName } from "./type_names.ts";
+import { instantiationName } from "./generic_type_names.ts";
 import { convertTemplates } from "./template_literals.ts";
 import { convertUnion } from "./unions.ts";
-import { confirmed, namedAlias, type Written } from "./type_nodes.ts";
+import { confirmed, namedAlias, type Written } from "./source_type_nodes.ts";
 
 /** What stands for a type that could not be read, so that the reading goes on and finds the other problems. */
 export const UNREADABLE: Type = { kind: "unknown" };

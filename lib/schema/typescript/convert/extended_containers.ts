@@ -4,7 +4,7 @@ import { inside, isFromLibrary, type Place, type ReadContext } from "../read_con
 import { convertType } from "./convert_type.ts";
 import { isBrandName } from "./branded_types.ts";
 import { isContainer } from "./objects.ts";
-import type { Written } from "./type_nodes.ts";
+import type { Written } from "./source_type_nodes.ts";
 
 /**
  * An interface that only gives a container a name, such as `interface JsonArray extends Array<JsonValue> {}`, as that

@@ -3,9 +3,9 @@ import type { TextChecks, Type } from "../../types/mod.ts";
 import { meansUnknown } from "./any_type.ts";
 import { inside, ownNode, type Place, type ReadContext } from "../read_context.ts";
 import { convertType, UNREADABLE } from "./convert_type.ts";
-import { checksOfKey } from "../constraint_recovery/mark_types.ts";
+import { checksOfKey } from "../constraint_recovery/mark_constrained_types.ts";
 import { patternOfText } from "./template_literals.ts";
-import { annotationOf, type Written } from "./type_nodes.ts";
+import { annotationOf, type Written } from "./source_type_nodes.ts";
 
 /** What an object type says about properties that it does not name. */
 export interface Index {

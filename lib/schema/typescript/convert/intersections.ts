@@ -4,7 +4,7 @@ import { isBrand } from "./branded_types.ts";
 import { inside, type Place, type ReadContext } from "../read_context.ts";
 import { convertType, UNREADABLE } from "./convert_type.ts";
 import { convertProperties, isContainer } from "./objects.ts";
-import type { Written } from "./type_nodes.ts";
+import type { Written } from "./source_type_nodes.ts";
 
 /** The property by which sdk/cell.d.ts tells its number types from a plain `number`. */
 const FLAVOUR_PROPERTY = "__cellNumber";

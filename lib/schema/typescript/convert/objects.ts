@@ -15,7 +15,7 @@ import { isError, isErrorOfPackage, isPrivateToError } from "./error_types.ts";
 import { docsOfConstraints } from "../constraints/property_constraints.ts";
 import { convertTuple } from "./tuples.ts";
 import { convertOptional } from "./unions.ts";
-import { annotationOf, argument, type Written } from "./type_nodes.ts";
+import { annotationOf, argument, type Written } from "./source_type_nodes.ts";
 
 /** An array, a tuple, something of the library, or an object with properties. */
 export function convertObject(context: ReadContext, type: ts.ObjectType, place: Place, written: Written): Type {

@@ -1,7 +1,7 @@
 import type ts from "typescript";
 import type { Type } from "../../types/mod.ts";
 import type { Place, ReadContext } from "../read_context.ts";
-import { instantiationName } from "./type_names.ts";
+import { instantiationName } from "./generic_type_names.ts";
 
 /**
  * Reads a type without a name of its own. `Partial<Config>` is one, and so is what a conditional type such as

@@ -3,7 +3,7 @@ import type { TupleElement, Type } from "../../types/mod.ts";
 import { inside, type Place, type ReadContext } from "../read_context.ts";
 import { convertType, UNREADABLE } from "./convert_type.ts";
 import { convertOptional } from "./unions.ts";
-import { tupleElements, type Written } from "./type_nodes.ts";
+import { tupleElements, type Written } from "./source_type_nodes.ts";
 
 /** A tuple with its optional elements and its rest. */
 export function convertTuple(context: ReadContext, type: ts.TupleTypeReference, place: Place, written: Written): Type {

@@ -5,7 +5,7 @@ import { isForeign } from "./any_type.ts";
 import { inside, type Place, type ReadContext } from "../read_context.ts";
 import { convertType } from "./convert_type.ts";
 import { convertTemplates } from "./template_literals.ts";
-import { unionParts, type Written } from "./type_nodes.ts";
+import { unionParts, type Written } from "./source_type_nodes.ts";
 
 /**
  * A union from its members. The checker has flattened it, so whole enums and aliases are put together again, from the

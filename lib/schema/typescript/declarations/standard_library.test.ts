@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from "bun:test";
 import { loadLibrary } from "./standard_library.ts";
 import { libraryChunks, withoutComments } from "./library_chunks.ts";
-import { loadRuntimeTypes } from "./runtime_types.ts";
+import { loadRuntimeTypes } from "./bun_and_node_declarations.ts";
 import { loadCompiler } from "../program/load_compiler.ts";
 import { readSource, removeFolders } from "../testing/fixture.ts";
 

@@ -1,6 +1,6 @@
 import type ts from "typescript";
 import type { ReadContext } from "../read_context.ts";
-import { symbolOf } from "../convert/type_nodes.ts";
+import { symbolOf } from "../convert/source_type_nodes.ts";
 
 /** Stands for a value that only running the code would tell. */
 export const NOT_CONSTANT = Symbol("not constant");

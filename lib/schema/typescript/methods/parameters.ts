@@ -6,7 +6,7 @@ import { convertType, UNREADABLE } from "../convert/convert_type.ts";
 import { type Doc, docField, docOf, paramDoc } from "../constraints/jsdoc.ts";
 import { streamParameter } from "./streams.ts";
 import { convertOptional } from "../convert/unions.ts";
-import { annotationOf, argument, type Written } from "../convert/type_nodes.ts";
+import { annotationOf, argument, type Written } from "../convert/source_type_nodes.ts";
 
 /** Reads the parameters of a signature, whose comment may describe them. */
 export function readParameters(

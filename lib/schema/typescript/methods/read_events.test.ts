@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from "bun:test";
 import { join } from "node:path";
 import { loadLibrary } from "../declarations/standard_library.ts";
-import { read } from "../read_service.ts";
+import { read } from "../read_service_schema.ts";
 import { type Files, folderWith, problemsOf, removeFolders } from "../testing/fixture.ts";
 
 afterAll(removeFolders);

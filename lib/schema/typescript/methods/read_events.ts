@@ -16,7 +16,7 @@ import { ownNode, type Place, type ReadContext } from "../read_context.ts";
 import { convertType } from "../convert/convert_type.ts";
 import { DefinitionTable } from "../convert/definition_table.ts";
 import type { MethodSource } from "./find_methods.ts";
-import type { Draft } from "../constraint_recovery/name_type_versions.ts";
+import type { Draft } from "../constraint_recovery/name_constrained_versions.ts";
 import { type ReadOptionsOfMethod, reportOption } from "./method_options.ts";
 import { locate, type Problem } from "../problems.ts";
 import { sdkCalls } from "./sdk_calls.ts";

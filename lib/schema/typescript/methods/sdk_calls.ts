@@ -1,7 +1,7 @@
 import type ts from "typescript";
 import type { ReadContext } from "../read_context.ts";
 import { SDK_FILE } from "../program/virtual_files.ts";
-import { symbolOf } from "../convert/type_nodes.ts";
+import { symbolOf } from "../convert/source_type_nodes.ts";
 
 /** The name of the function of "cell" that a call calls, however it was imported; undefined for other functions. */
 export function sdkFunctionOf(context: ReadContext, { expression }: ts.CallExpression): string | undefined {

@@ -8,7 +8,7 @@ import type { MethodSource } from "./find_methods.ts";
 import { docField, docOf } from "../constraints/jsdoc.ts";
 import { readParameters } from "./parameters.ts";
 import { type Stream, streamResult } from "./streams.ts";
-import { argument, type Written } from "../convert/type_nodes.ts";
+import { argument, type Written } from "../convert/source_type_nodes.ts";
 
 /** The property by which the type `Macro` of "cell" differs from other functions. */
 const MACRO_MARK = "__cellMacro";

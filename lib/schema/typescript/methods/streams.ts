@@ -1,6 +1,6 @@
 import type ts from "typescript";
 import { isFromLibrary, type ReadContext } from "../read_context.ts";
-import { argument, type Written } from "../convert/type_nodes.ts";
+import { argument, type Written } from "../convert/source_type_nodes.ts";
 
 /** A type whose values arrive one after the other. */
 export interface Stream {

@@ -3,9 +3,9 @@ import type ts from "typescript";
 import { CellError } from "../../../base/mod.ts";
 import { FOREIGN_SOURCE, UntrustedImports } from "../../../host/file_trust/mod.ts";
 import { configFileOf } from "./find_tsconfig.ts";
-import { isExpansionFile } from "./expansion_file.ts";
-import type { WatchedFileSystem } from "./watched_file_system.ts";
-import { type RuntimeOptions, runtimeOptionsOf } from "./runtime_options.ts";
+import { isExpansionFile } from "./macro_declaration_path.ts";
+import type { RecordingFileSystem } from "./recording_file_system.ts";
+import { type BunTsconfigOptions, bunTsconfigOptionsOf } from "./bun_tsconfig_options.ts";
 
 /** How a service's files are compiled. */
 export interface Settings {
@@ -13,7 +13,7 @@ export interface Settings {
   /** The tsconfig.json that applies, if there is one. */
   configFile: string | undefined;
   /** What of it is not for the compiler alone. */
-  runtimeOptions: RuntimeOptions | undefined;
+  runtimeOptions: BunTsconfigOptions | undefined;
 }
 
 /**
@@ -43,7 +43,7 @@ const RESPECTED_OPTIONS = [
  * Reads the tsconfig.json that applies to a file; a broken or missing one leaves the defaults. Throws PERMISSION_DENIED when it
  * extends a file that another user has put there.
  */
-export function readSettings(compiler: typeof ts, entry: string, files: WatchedFileSystem): Settings {
+export function readSettings(compiler: typeof ts, entry: string, files: RecordingFileSystem): Settings {
   const options: ts.CompilerOptions = {
     allowImportingTsExtensions: true,
     allowJs: true,
@@ -75,11 +75,11 @@ export function readSettings(compiler: typeof ts, entry: string, files: WatchedF
     throw new CellError("PERMISSION_DENIED", `reading ${refused}, which ${configFile} extends: ${FOREIGN_SOURCE}`);
   }
   for (const name of RESPECTED_OPTIONS) if (given[name] !== undefined) options[name] = given[name];
-  return { options, configFile, runtimeOptions: runtimeOptionsOf(compiler, given, dirname(configFile)) };
+  return { options, configFile, runtimeOptions: bunTsconfigOptionsOf(compiler, given, dirname(configFile)) };
 }
 
 /** Declaration files that a tsconfig.json includes: they may declare globals that no import leads to. */
-export function includedDeclarations(compiler: typeof ts, configFile: string, files: WatchedFileSystem): string[] {
+export function includedDeclarations(compiler: typeof ts, configFile: string, files: RecordingFileSystem): string[] {
   return parseConfigFile(compiler, configFile, files, compiler.sys.readDirectory).fileNames
     .filter((name) =>
       /\.d\.[cm]?ts$/.test(name) && !name.includes("/node_modules/") && !name.endsWith("/cell-env.d.ts")
@@ -93,7 +93,7 @@ export function includedDeclarations(compiler: typeof ts, configFile: string, fi
 function parseConfigFile(
   compiler: typeof ts,
   path: string,
-  files: Pick<WatchedFileSystem, "fileExists" | "readFile">,
+  files: Pick<RecordingFileSystem, "fileExists" | "readFile">,
   readDirectory: ts.ParseConfigHost["readDirectory"] = () => [],
 ): ts.ParsedCommandLine {
   const host: ts.ParseConfigHost = {

@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
 import type ts from "typescript";
-import { mayHaveTags } from "./expansion_file.ts";
-import type { WatchedFileSystem } from "./watched_file_system.ts";
+import { mayHaveTags } from "./macro_declaration_path.ts";
+import type { RecordingFileSystem } from "./recording_file_system.ts";
 import type { Library } from "../declarations/standard_library.ts";
 import { MentionedNames } from "../declarations/mentioned_names.ts";
 import { turnsAnyIntoMore } from "./hidden_any.ts";
@@ -21,7 +21,7 @@ import {
 export interface ProgramParts {
   compiler: typeof ts;
   entry: string;
-  files: WatchedFileSystem;
+  files: RecordingFileSystem;
   settings: Settings;
   library: Library;
   /** Declaration files that no import leads to. */
@@ -30,7 +30,7 @@ export interface ProgramParts {
   runtimeTypes: ReadonlyMap<string, string> | undefined;
   /** The declarations of another service, for `import ... from "cell:NAME"`. */
   remoteDeclarations: (service: string) => string | undefined;
-  /** Texts that stand for those of some files; see `../constraint_recovery/mark_types.ts`. */
+  /** Texts that stand for those of some files; see `../constraint_recovery/mark_constrained_types.ts`. */
   markedTexts?: ReadonlyMap<string, string>;
   /** Files that an earlier program parsed already. */
   parsed: Map<string, ts.SourceFile>;

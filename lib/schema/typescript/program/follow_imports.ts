@@ -1,6 +1,6 @@
 import { dirname, resolve } from "node:path";
 import type ts from "typescript";
-import { type Evidence, WatchedFileSystem } from "./watched_file_system.ts";
+import { type Evidence, RecordingFileSystem } from "./recording_file_system.ts";
 import { isRuntimeModule } from "./module_resolution.ts";
 import { readSettings } from "./compiler_settings.ts";
 
@@ -17,7 +17,7 @@ export interface FollowedImports {
 
 /** Follows imports as a reading does, but makes no program: the files may have mistakes. The entries are real paths. */
 export function followImports(compiler: typeof ts, entries: readonly string[]): FollowedImports {
-  const files = new WatchedFileSystem(new Set());
+  const files = new RecordingFileSystem(new Set());
   const imports = new Map<string, string[]>();
   const missing: string[] = [];
   const shadowing = new Map<string, string>();

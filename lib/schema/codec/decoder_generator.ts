@@ -6,7 +6,7 @@ import { listFunction, mapFunction, sequenceFunction } from "./decode_collection
 import { indexedObjectFunction, objectFunction } from "./decode_object.ts";
 import { bigintCode, bytesCode, dateCode, literalCode, numberCode, textCode } from "./decode_scalars.ts";
 import { unionBody, unionCode } from "./decode_union.ts";
-import type { Program } from "./codec_program.ts";
+import type { CodecSourceBuilder } from "./codec_source_builder.ts";
 import { UTF8_BYTES_MAX } from "./text_codec.ts";
 import type { ListShape } from "./wire_layout.ts";
 
@@ -23,7 +23,7 @@ import type { ListShape } from "./wire_layout.ts";
  * length or a count, is checked each time.
  */
 export class DecoderSource {
-  constructor(readonly program: Program) {}
+  constructor(readonly program: CodecSourceBuilder) {}
 
   /** The function that decodes a value of this type. */
   entry(type: Type): string {

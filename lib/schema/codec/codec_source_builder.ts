@@ -7,7 +7,7 @@ const STRUCTURES: ReadonlySet<Type["kind"]> = new Set(["object", "array", "set",
  * Source text of one codec in the making. Nothing that comes from a schema stands in it as it is: names and literals
  * go through `quote`, bytes and counts are numbers, everything else is a constant that is handed to the code.
  */
-export class Program {
+export class CodecSourceBuilder {
   private readonly functions: string[] = [];
   private readonly names = new Map<unknown, string>();
   private readonly pending: (() => string)[] = [];

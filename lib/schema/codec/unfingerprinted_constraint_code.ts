@@ -1,9 +1,10 @@
 import { formatOf, type ResolvedType } from "../types/mod.ts";
-import { type Program, quote } from "./codec_program.ts";
+import { type CodecSourceBuilder, quote } from "./codec_source_builder.ts";
 
 /*
  * The constraints that are no part of fingerprints (`checks` of a type). Callers and services of one species may differ
- * in them, so a caller that reads a result leaves them out: the service has promised nothing to it. See `Program.checks`.
+ * in them, so a caller that reads a result leaves them out: the service has promised nothing to it. See
+ * `CodecSourceBuilder.checks`.
  */
 
 /** Digits that every number of a precision holds: what differs after them is rounding. */
@@ -13,7 +14,12 @@ const SINGLE_DIGITS = 6;
 type Of<K extends ResolvedType["kind"]> = Extract<ResolvedType, { kind: K }>;
 
 /** Statements that refuse a number. Written so that NaN is refused too. */
-export function furtherNumberCode(program: Program, type: Of<"number" | "integer">, value: string, at: string): string {
+export function furtherNumberCode(
+  program: CodecSourceBuilder,
+  type: Of<"number" | "integer">,
+  value: string,
+  at: string,
+): string {
   const checks = program.checks(type);
   if (checks === undefined) return "";
   const round = type.kind === "number" && type.format === "f32" ? Math.fround : (bound: number): number => bound;
@@ -31,7 +37,7 @@ export function furtherNumberCode(program: Program, type: Of<"number" | "integer
 }
 
 /** Statements that refuse a bigint. */
-export function furtherBigintCode(program: Program, type: Of<"bigint">, value: string, at: string): string {
+export function furtherBigintCode(program: CodecSourceBuilder, type: Of<"bigint">, value: string, at: string): string {
   const checks = program.checks(type);
   if (checks === undefined) return "";
   const bound = (operator: string, limit: string | undefined, words: string): string =>
@@ -47,7 +53,7 @@ export function furtherBigintCode(program: Program, type: Of<"bigint">, value: s
 }
 
 /** Statements that refuse a string by its format. Lengths and patterns are in `constraint_code.ts`. */
-export function formatCode(program: Program, name: string | undefined, value: string, at: string): string {
+export function formatCode(program: CodecSourceBuilder, name: string | undefined, value: string, at: string): string {
   const format = formatOf(name);
   if (format === undefined) return "";
   const constant = program.constant(`format ${name}`, () => format);
@@ -58,7 +64,12 @@ export function formatCode(program: Program, name: string | undefined, value: st
 }
 
 /** Statements that refuse an array with two equal elements. `items` gives an expression for these as they arrive. */
-export function uniqueCode(program: Program, type: Of<"array" | "set">, items: () => string, at: string): string {
+export function uniqueCode(
+  program: CodecSourceBuilder,
+  type: Of<"array" | "set">,
+  items: () => string,
+  at: string,
+): string {
   if (type.kind !== "array" || !program.checks(type)?.uniqueItems) return "";
   return `{
 const repeated = repeatedIndex(${items()});
@@ -71,7 +82,7 @@ ${
 }
 
 /** Statements that refuse an object by how many of its properties are there. `count` is an expression for that. */
-export function propertyCountCode(program: Program, type: Of<"object">, count: string, at: string): string {
+export function propertyCountCode(program: CodecSourceBuilder, type: Of<"object">, count: string, at: string): string {
   const { minProperties, maxProperties } = program.checks(type) ?? {};
   const bound = (operator: string, limit: number | undefined, words: string): string =>
     limit === undefined ? "" : refusal(
@@ -84,6 +95,6 @@ export function propertyCountCode(program: Program, type: Of<"object">, count: s
   return bound("<", minProperties, "at least") + bound(">", maxProperties, "at most");
 }
 
-function refusal(program: Program, condition: string, expected: string, found: string, at: string): string {
+function refusal(program: CodecSourceBuilder, condition: string, expected: string, found: string, at: string): string {
   return program.refuseIf(condition, () => `failure(${at}, ${quote(`expected ${expected}, found `)} + ${found})`);
 }

@@ -1,6 +1,6 @@
 import { type Definitions, type Method, resolve, type Type } from "../types/mod.ts";
 import { unionPlan } from "../unions/mod.ts";
-import { fieldsParam, wholeType } from "./param_types.ts";
+import { fieldsParam, wholeType } from "./object_and_rest_parameters.ts";
 import { innerType, namesWithin } from "./assign_at_path.ts";
 
 /** A name that may be assigned to, and the values that it can have if they are few. */

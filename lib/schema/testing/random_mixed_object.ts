@@ -2,7 +2,7 @@ import { randomValue } from "../random/random_value.ts";
 import type { Definitions, Type } from "../types/schema.ts";
 
 /** An object with the properties of two values of a type, for tests; undefined if one of them is no plain object. */
-export function randomMixture(type: Type, definitions: Definitions, random: () => number): object | undefined {
+export function randomMixedObject(type: Type, definitions: Definitions, random: () => number): object | undefined {
   const [one, other] = [randomValue(type, definitions, random), randomValue(type, definitions, random)];
   return isPlain(one) && isPlain(other) ? { ...one, ...other } : undefined;
 }

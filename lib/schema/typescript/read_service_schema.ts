@@ -7,17 +7,17 @@ import type { Schema } from "../types/mod.ts";
 import { type ProgramReading, readProgram } from "./read_program.ts";
 import { loadCompiler } from "./program/load_compiler.ts";
 import type { MethodOrigin } from "./methods/find_methods.ts";
-import { type Evidence, WatchedFileSystem } from "./program/watched_file_system.ts";
-import type { RemoteImports } from "./methods/remote_imports.ts";
-import type { Draft } from "./constraint_recovery/name_type_versions.ts";
+import { type Evidence, RecordingFileSystem } from "./program/recording_file_system.ts";
+import type { RemoteImports } from "./methods/remote_service_imports.ts";
+import type { Draft } from "./constraint_recovery/name_constrained_versions.ts";
 import { loadLibrary } from "./declarations/standard_library.ts";
 import { type Problem, SchemaErrors } from "./problems.ts";
 import { createProgram, type ProgramParts, type SourceProgram } from "./program/create_program.ts";
 import { type EventPlaces, finishEvents } from "./methods/read_events.ts";
-import type { RuntimeOptions } from "./program/runtime_options.ts";
+import type { BunTsconfigOptions } from "./program/bun_tsconfig_options.ts";
 import { withRecovered } from "./constraint_recovery/merge_constraints.ts";
 import { withReducedJit } from "./program/reduced_jit.ts";
-import { loadRuntimeTypes } from "./declarations/runtime_types.ts";
+import { loadRuntimeTypes } from "./declarations/bun_and_node_declarations.ts";
 import { includedDeclarations, readSettings, type Settings } from "./program/compiler_settings.ts";
 import { isVirtual, RUNTIME_TYPES_FOLDER } from "./program/virtual_files.ts";
 
@@ -56,7 +56,7 @@ export interface ReadResult {
   /** What the file says and nothing enforces; undefined if there is nothing of that kind. */
   warnings?: Problem[];
   /** What the runtime and the bundler need to know of the tsconfig.json that applies; undefined if that is nothing. */
-  runtimeOptions?: RuntimeOptions;
+  runtimeOptions?: BunTsconfigOptions;
 }
 
 /** What several readings in one process may share. */
@@ -75,7 +75,7 @@ export interface Reading {
 /** Reads a file. Throws SchemaErrors with every problem that keeps it from being a service. */
 export async function read(file: string, options: ReadOptions, reuse: Reusable = {}): Promise<Reading> {
   const entry = resolve(file);
-  const files = new WatchedFileSystem(new UntrustedPackageFilter(entry), options.texts);
+  const files = new RecordingFileSystem(new UntrustedPackageFilter(entry), options.texts);
   if (files.readFile(entry) === undefined) {
     throw new CellError("NOT_FOUND", `cannot read ${file}: there is no such file`);
   }
@@ -105,7 +105,7 @@ export async function read(file: string, options: ReadOptions, reuse: Reusable =
 /** Source text from which on it is worth some 50 ms to give back the memory of the compiler. */
 const LARGE_SOURCE_CHARACTERS = 1_000_000;
 
-function isLarge({ texts }: WatchedFileSystem): boolean {
+function isLarge({ texts }: RecordingFileSystem): boolean {
   return texts.values().reduce((sum, { length }) => sum + length, 0) >= LARGE_SOURCE_CHARACTERS;
 }
 
@@ -126,7 +126,7 @@ interface Types extends Pick<SourceProgram, "remotes"> {
 async function readTypes(
   compiler: ProgramParts["compiler"],
   entry: string,
-  files: WatchedFileSystem,
+  files: RecordingFileSystem,
   { remoteDeclarations }: ReadOptions,
   reuse: Reusable,
 ): Promise<Types> {

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import type ts from "typescript";
 
 /** What the runtime and its bundler heed of a tsconfig.json, complete in itself: `extends` is resolved, paths are absolute. */
-export interface RuntimeOptions {
+export interface BunTsconfigOptions {
   readonly baseUrl?: string;
   readonly paths?: { readonly [pattern: string]: readonly string[] };
   readonly [option: string]: unknown;
@@ -21,11 +21,11 @@ const PLAIN_OPTIONS = [
 ];
 
 /** The runtime's part of the options of a tsconfig.json in `folder`; undefined if they have nothing for it. */
-export function runtimeOptionsOf(
+export function bunTsconfigOptionsOf(
   compiler: typeof ts,
   options: ts.CompilerOptions,
   folder: string,
-): RuntimeOptions | undefined {
+): BunTsconfigOptions | undefined {
   const found: { [option: string]: unknown } = {};
   for (const name of PLAIN_OPTIONS) if (options[name] !== undefined) found[name] = options[name];
   if (options.jsx !== undefined) found["jsx"] = jsxName(compiler, options.jsx);

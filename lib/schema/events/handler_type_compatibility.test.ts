@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import type { Type } from "../types/schema.ts";
 import { bigint, literal, number, object, string, union } from "../testing/type_builders.ts";
-import { eventKey, isForHandler } from "./event_key.ts";
-import { misfits } from "./event_types.ts";
+import { eventKey, isForHandler } from "./event_routing_key.ts";
+import { misfits } from "./handler_type_compatibility.ts";
 import { handlingOf, type WrittenOptions } from "./handler_options.ts";
 import { parseServiceEvents, readPeerEvents } from "./parse_events.ts";
 

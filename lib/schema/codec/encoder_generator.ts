@@ -16,7 +16,7 @@ import {
 import { unionBody, unionPiece } from "./encode_union.ts";
 import { NUMBER_BYTES_MAX } from "./number_codec.ts";
 import { combine, type Piece, sequence } from "./encoder_fragments.ts";
-import type { Program } from "./codec_program.ts";
+import type { CodecSourceBuilder } from "./codec_source_builder.ts";
 import type { ListShape } from "./wire_layout.ts";
 
 /** Reads the array that a writer holds from `start` to `end`. */
@@ -31,7 +31,7 @@ export type ReadItems = (writer: GrowableBuffer, start: number, end: number) => 
  */
 export class EncoderSource {
   /** @param readBack Makes the function that gives the items of an array as they will arrive. */
-  constructor(readonly program: Program, readonly readBack: (items: Type) => ReadItems) {}
+  constructor(readonly program: CodecSourceBuilder, readonly readBack: (items: Type) => ReadItems) {}
 
   /** The function that encodes a value of this type. */
   entry(type: Type): string {

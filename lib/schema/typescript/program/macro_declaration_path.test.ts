@@ -1,9 +1,9 @@
 import { afterAll, expect, test } from "bun:test";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
-import { expansionFileOf } from "./expansion_file.ts";
-import { loadCachedService, loadService, readService } from "../load_service.ts";
-import type { ReadResult } from "../read_service.ts";
+import { expansionFileOf } from "./macro_declaration_path.ts";
+import { loadCachedService, loadService, readService } from "../load_service_schema.ts";
+import type { ReadResult } from "../read_service_schema.ts";
 import { folderWith, removeFolders } from "../testing/fixture.ts";
 
 afterAll(removeFolders);

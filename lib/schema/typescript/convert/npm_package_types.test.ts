@@ -2,7 +2,7 @@ import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
 import { GrowableBuffer } from "../../../base/mod.ts";
 import { compileMethod } from "../../codec/mod.ts";
 import type { Type } from "../../types/schema.ts";
-import { typeLine } from "../../types/type_text.ts";
+import { typeLine } from "../../types/type_text_for_messages.ts";
 import { problemsOf, readSource, removeFolders } from "../testing/fixture.ts";
 
 /** Loading the compiler takes seconds on a busy machine. */

@@ -1,6 +1,6 @@
 import type { Cursor } from "./cursor.ts";
 import { mapCount, textLength } from "./length_headers.ts";
-import { matches } from "./bytes.ts";
+import { matches } from "./byte_buffer_operations.ts";
 import { skip } from "./skip_value.ts";
 import { readText } from "./text_codec.ts";
 

@@ -1,6 +1,6 @@
 import type ts from "typescript";
 import type { TextChecks, Type } from "../../types/mod.ts";
-import { hasComputedTypes } from "./computed_types.ts";
+import { hasComputedTypes } from "./detect_computed_types.ts";
 import { constrained, isConstraint } from "../constraints/apply_constraints.ts";
 import type { Place, ReadContext } from "../read_context.ts";
 import { CONSTRAINT_TAGS, type Doc, docOf } from "../constraints/jsdoc.ts";

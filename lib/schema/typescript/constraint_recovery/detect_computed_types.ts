@@ -1,6 +1,6 @@
 import type ts from "typescript";
 import type { ReadContext } from "../read_context.ts";
-import { symbolOf } from "../convert/type_nodes.ts";
+import { symbolOf } from "../convert/source_type_nodes.ts";
 
 /**
  * Whether a file has types that the checker computes, such as `Partial<Post>`, `Post["title"]` or `typeof post.title`:

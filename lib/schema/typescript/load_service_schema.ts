@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { findReading, storeReading } from "./schema_cache.ts";
-import type { Reading, ReadOptions, ReadResult, Reusable } from "./read_service.ts";
+import type { Reading, ReadOptions, ReadResult, Reusable } from "./read_service_schema.ts";
 
 /** How a service is read when what was read before may be used. */
 export interface LoadOptions extends Omit<ReadOptions, "texts"> {
@@ -18,7 +18,7 @@ export async function readService(file: string, options: ReadOptions): Promise<R
 
 /** Like `readService`, but also tells every file that was looked at. */
 export async function readWithEvidence(file: string, options: ReadOptions, reuse?: Reusable): Promise<Reading> {
-  const { read } = await import("./read_service.ts");
+  const { read } = await import("./read_service_schema.ts");
   return await read(file, options, reuse);
 }
 
@@ -27,7 +27,7 @@ export async function loadService(file: string, options: LoadOptions): Promise<R
   const path = resolve(file);
   const known = findReading(path, options);
   if (known !== undefined) return known;
-  const { read } = await import("./read_service.ts");
+  const { read } = await import("./read_service_schema.ts");
   const reading = await read(path, options);
   storeReading(path, options.cacheDirectory, reading);
   return reading.result;

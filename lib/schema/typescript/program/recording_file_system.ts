@@ -1,7 +1,7 @@
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { CellError, orElse } from "../../../base/mod.ts";
-import { expansionFileOf } from "./expansion_file.ts";
+import { expansionFileOf } from "./macro_declaration_path.ts";
 import { readSourceText } from "./source_text.ts";
 
 /** What a reading saw of the disk: the same look at the same disk later gives the same schema. */
@@ -15,7 +15,7 @@ export interface Evidence {
 }
 
 /** The disk as the compiler sees it, taking notes. */
-export class WatchedFileSystem implements Evidence {
+export class RecordingFileSystem implements Evidence {
   readonly texts = new Map<string, string>();
   readonly presence = new Map<string, boolean>();
   readonly expansionFiles = new Map<string, string | undefined>();

@@ -17,10 +17,10 @@ export class DeclaredProperties {
   }
 
   /** What a member does not declare of them; undefined if it declares them all. */
-  foreignTo(member: Alternative): ForeignProperties | undefined {
+  foreignTo(member: Alternative): OtherMemberProperties | undefined {
     if (member.kind !== "object" || member.index !== undefined) return undefined;
     const isWhole = !this.isAny && this.names.size === Object.keys(member.properties).length;
-    return isWhole ? undefined : new ForeignProperties(member, this);
+    return isWhole ? undefined : new OtherMemberProperties(member, this);
   }
 }
 
@@ -28,7 +28,7 @@ export class DeclaredProperties {
  * The properties that other members of a union declare and this one does not. TypeScript lets an object have those of
  * several members. Sent as one of them it would arrive without the rest.
  */
-export class ForeignProperties {
+export class OtherMemberProperties {
   /** Undefined if there are too many to try each. */
   private readonly tried: readonly string[] | undefined;
 
