@@ -4,8 +4,8 @@
  */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { sdkFiles } from "../lib/project/workspace/embed_sdk.ts";
-import { SDK_FOLDER } from "../lib/project/workspace/sdk_package.ts";
+import { sdkFiles } from "../lib/project/editor_setup/embed_sdk.ts";
+import { SDK_FOLDER } from "../lib/project/editor_setup/sdk_package.ts";
 import { BUILD_FLAGS, BYTECODE_ORDER } from "./build.ts";
 
 const root = join(import.meta.dir, "..");

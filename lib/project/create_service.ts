@@ -14,7 +14,7 @@ import {
   writeRuntimeTypes,
   writeSdkDeclaration,
   writeTestDeclaration,
-} from "./workspace/mod.ts";
+} from "./editor_setup/mod.ts";
 import { DEFAULT_COMPILER_OPTIONS } from "./check/mod.ts";
 
 /** The rest of `.cell` is committed: a clone builds with it while no other service runs. */

@@ -3,11 +3,11 @@
  *
  * **The parts.** Each imports only parts that stand above it in this list.
  *
- *     codegen/    `cell generate`: clients and models in other languages
- *     package/    `cell deploy`: packs sources into a package that is named by its hash
- *     workspace/  writes the files that editors, type checkers and Node need in the project
- *     check/      `cell check`: reads the schemas and checks the types
- *     macros/     `cell expand`: runs the macros that tags in the sources name
+ *     codegen/       `cell generate`: clients and models in other languages
+ *     package/       `cell deploy`: packs sources into a package that is named by its hash
+ *     editor_setup/  writes the files that editors, type checkers and Node need in the project
+ *     check/         `cell check`: reads the schemas and checks the types
+ *     macros/        `cell expand`: runs the macros that tags in the sources name
  *
  * `create_service.ts` is `cell new`, and `test_command.ts` is `cell test`.
  * `cell test` has the runtime's test runner preload the same module "cell" that `cell new` writes for Node.
@@ -21,6 +21,6 @@
  */
 export { checkFiles, type CheckReport, type Problem } from "./check/mod.ts";
 export { createService } from "./create_service.ts";
-export { recordServices } from "./workspace/mod.ts";
+export { recordServices } from "./editor_setup/mod.ts";
 export { isFile, schemaOf, type SchemaSource } from "./resolve_schema_argument.ts";
 export { testCommand } from "./test_command.ts";

@@ -4,7 +4,7 @@ import { CellError } from "../base/mod.ts";
 import { cacheDirectory } from "../host/home/mod.ts";
 import { type BunTsconfigOptions, bunTsconfigOptionsOf, configFileOf } from "../schema/typescript/mod.ts";
 import { tsconfigText } from "../service/mod.ts";
-import { type ProjectConfig, readProjectConfig, writeSdkPackage } from "./workspace/mod.ts";
+import { type ProjectConfig, readProjectConfig, writeSdkPackage } from "./editor_setup/mod.ts";
 
 /** How to start the runtime's test runner. */
 export interface TestCommand {

@@ -8,7 +8,7 @@
  * **Parts**, each of which imports only earlier ones:
  *
  *     types/          the data types and the limits of a document
- *     pattern/        keeps regular expressions from hanging a process
+ *     regex/          keeps regular expressions from hanging a process
  *     unions/         tells the members of a union apart
  *     document/       parses, checks and fingerprints documents
  *     codec/          compiles a schema into encoders and decoders

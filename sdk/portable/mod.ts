@@ -1,6 +1,6 @@
 /**
  * The module "cell" for programs that the binary does not run: Node, Bun, and the test runners of both. It is bundled into
- * the npm package (`lib/project/workspace/embed_sdk.ts`), and `cell test` loads the same bundle.
+ * the npm package (`lib/project/editor_setup/embed_sdk.ts`), and `cell test` loads the same bundle.
  *
  * Calls take the product's own RPC client, balancer and retries. Only finding and dialing an instance differ, because Node
  * has neither locks nor FFI (`lib/service/client/portable_client.ts`).

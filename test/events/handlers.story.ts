@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { DeadLetter, HandlerStatus } from "../../lib/service/agent_api/mod.ts";
 import { rejection } from "../../lib/base/testing/mod.ts";
 import { dialUnix } from "../../lib/net/mod.ts";
-import { writeSdkPackage } from "../../lib/project/workspace/sdk_package.ts";
+import { writeSdkPackage } from "../../lib/project/editor_setup/sdk_package.ts";
 import { createClient } from "../../lib/rpc/mod.ts";
 import { ClusterNode, until } from "../harness/mod.ts";
 import { runToEnd } from "../harness/run_to_end.ts";

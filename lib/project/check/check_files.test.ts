@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { finishSchema } from "../../schema/mod.ts";
 import { checkFiles } from "./check_files.ts";
-import { writeServiceDeclaration } from "../workspace/declaration_files.ts";
+import { writeServiceDeclaration } from "../editor_setup/declaration_files.ts";
 import { eachInHome } from "../../base/testing/mod.ts";
 
 let folder: string;

@@ -15,7 +15,7 @@ import {
   writeSdkDeclaration,
   writeServiceDeclaration,
   writeTestDeclaration,
-} from "../workspace/mod.ts";
+} from "../editor_setup/mod.ts";
 import { explainMissing } from "./explain_missing_service.ts";
 import { importedFiles } from "./asset_imports.ts";
 import { excerptOf, type Problem, sortedProblems } from "./problem.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { textIfReadable } from "../../host/sys/mod.ts";
-import { installedPackages, type ProjectConfig } from "../workspace/mod.ts";
+import { installedPackages, type ProjectConfig } from "../editor_setup/mod.ts";
 import type { Problem } from "./problem.ts";
 
 /** Options about output, which a check has none of, and options that TypeScript 7 has removed. */

@@ -10,7 +10,7 @@ import {
   POINTER_FILE,
   type ProjectConfig,
   writeRuntimeTypes,
-} from "../workspace/mod.ts";
+} from "../editor_setup/mod.ts";
 import type { Problem } from "./problem.ts";
 
 /** What a file is checked with that lies in no project: what `cell new` writes. */

@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 import type ts from "typescript";
 import { CellError } from "../../base/mod.ts";
-import { projectFolder } from "../workspace/mod.ts";
+import { projectFolder } from "../editor_setup/mod.ts";
 import { type FollowedImports, followImports, loadCompiler } from "../../schema/typescript/mod.ts";
 import { resolveSourceFile } from "../../service/mod.ts";
 import { displayPath } from "../../host/sys/mod.ts";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { projectFolder, recordServices, setUpEditorTypes } from "../workspace/mod.ts";
+import { projectFolder, recordServices, setUpEditorTypes } from "../editor_setup/mod.ts";
 import { SchemaErrors } from "../../schema/typescript/mod.ts";
 import { connectService, findPinnedSchema, resolveSourceFile } from "../../service/mod.ts";
 import { displayPath } from "../../host/sys/mod.ts";

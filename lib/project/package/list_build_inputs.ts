@@ -40,7 +40,9 @@ export async function listBuildInputs(
   const options = result.runtimeOptions ?? {};
   const graph = await bundle(file, options);
   const request = { file, config, configFolder: realpathSync(folder), options, trialCommand };
-  const tree = needsTree(config, graph) ? await (await import("./tree/mod.ts")).listTreeInputs(request) : undefined;
+  const tree = needsTree(config, graph)
+    ? await (await import("./unbundled/mod.ts")).listTreeInputs(request)
+    : undefined;
   const read = new Set([...evidence.texts.keys(), ...graph.files, ...tree?.files ?? []]);
   const folders = new Set([...new Set([...read].map(dirname))].flatMap(foldersAbove));
   const files = [...new Set([...read, ...[...folders].map((above) => join(above, "package.json"))])].filter(existsSync);

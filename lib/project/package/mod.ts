@@ -24,7 +24,7 @@
  * **A bundle or a tree** (`pack_bundle_or_tree.ts`). Most services become one bundle with everything that they import by name.
  * "cell" and "cell:NAME" stay imports, and stacks show the source's files and lines. Code that depends on where its files
  * lie cannot be bundled: native addons, workers, computed imports, templates. Such a service is packed as a tree: its
- * files as they were, below `app/`, run as `cell run` runs them (`tree/`).
+ * files as they were, below `app/`, run as `cell run` runs them (`unbundled/`).
  *
  * **Bun's macros run in a child process** (`bun_macros/spawn_bundler.ts`), because only a process can be ended in an
  * endless loop. The bundler first runs here with macros refused. So a source without macros starts no child and has no
@@ -37,7 +37,7 @@
  * here, because every value in them can be wrong, and the answer has to say where.
  *
  * **Folders.** `config/` reads `cell.toml`, and `environment/` the variables. `bundler/` and `bun_macros/` make a
- * bundle, `tree/` a tree. `format/` has the manifest and its limits. `store/` writes, opens, sends and prunes the
+ * bundle, `unbundled/` a tree. `format/` has the manifest and its limits. `store/` writes, opens, sends and prunes the
  * packages of the home.
  */
 export { readArchive, storeArchive } from "./store/archive.ts";

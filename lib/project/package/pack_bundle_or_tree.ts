@@ -46,7 +46,7 @@ export async function packCode(request: CodeRequest): Promise<PackedCode> {
   const { file, config, options, macroCommand } = request;
   const graph = await bundle(file, options, macroCommand);
   const code: PackedCode = needsTree(config, graph)
-    ? await (await import("./tree/mod.ts")).packTree(request)
+    ? await (await import("./unbundled/mod.ts")).packTree(request)
     : { files: bundledFiles(file, graph), services: graph.services, warnings: [], notes: [] };
   const own = graph.files.filter((input) => !isInstalled(input));
   const shown = Object.keys(code.tree?.shown ?? {});

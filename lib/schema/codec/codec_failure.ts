@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import type { Pattern } from "../pattern/mod.ts";
+import type { Pattern } from "../regex/mod.ts";
 
 /** A string or a key in a message is cut after this many characters. */
 const SHOWN_LENGTH_MAX = 40;

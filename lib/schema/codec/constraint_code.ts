@@ -1,5 +1,5 @@
 import { BIGINT_RANGES, INTEGER_RANGES } from "../document/mod.ts";
-import { compilePattern } from "../pattern/mod.ts";
+import { compilePattern } from "../regex/mod.ts";
 import type { ItemBounds, ResolvedType, TextChecks } from "../types/mod.ts";
 import { formatCode, furtherBigintCode, furtherNumberCode } from "./unfingerprinted_constraint_code.ts";
 import { type CodecSourceBuilder, quote } from "./codec_source_builder.ts";

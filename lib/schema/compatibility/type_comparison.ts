@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { compilePattern, type Pattern } from "../pattern/mod.ts";
+import { compilePattern, type Pattern } from "../regex/mod.ts";
 import { type Alternative, type Decision, type ScalarCategory, type UnionPlan, unionPlan } from "../unions/mod.ts";
 import {
   admits,

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { compilePattern } from "../pattern/mod.ts";
+import { compilePattern } from "../regex/mod.ts";
 import {
   admits,
   type Definitions,

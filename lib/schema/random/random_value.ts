@@ -1,6 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 import { BIGINT_RANGES, INTEGER_RANGES } from "../document/mod.ts";
-import { samplePattern } from "../pattern/mod.ts";
+import { samplePattern } from "../regex/mod.ts";
 import { drawChecked } from "./constrained_value.ts";
 import { type Definitions, partsOf, resolve, type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
 

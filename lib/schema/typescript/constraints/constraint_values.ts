@@ -1,5 +1,5 @@
 import { PATTERN_LENGTH_MAX } from "../../types/mod.ts";
-import { compilePattern } from "../../pattern/mod.ts";
+import { compilePattern } from "../../regex/mod.ts";
 import type { ConstraintTag } from "./jsdoc.ts";
 
 /** A message that is shown at the tag. */
