@@ -12,7 +12,7 @@ export async function whichService(): Promise<UsageError> {
     ? "Nothing is running here: start one with `cell run FILE`."
     : `Running are ${list(names)}.`;
   const elsewhere = names.includes(NUCLEUS)
-    ? await (await import("../cluster/service_locations.ts")).servicesElsewhere()
+    ? await (await import("../cluster/service_elsewhere_hints.ts")).servicesElsewhere()
     : [];
   const others = elsewhere.filter((name) => !names.includes(name));
   return new UsageError(`which service? ${here}${others.length === 0 ? "" : ` On other nodes: ${list(others)}.`}`);

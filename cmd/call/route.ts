@@ -3,13 +3,13 @@ import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { Invocation } from "./invocation.ts";
 import { routeLines } from "./route_lines.ts";
-import { routeSamples } from "./route_samples.ts";
+import { routeSamples } from "./route_sampler.ts";
 import { routingOf, strategyOption } from "../options/routing_flags.ts";
 import { parseCalledName } from "../options/service_name.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
 import { UsageError } from "../cli/usage_error.ts";
-import { watchFrames } from "../terminal/watch_frames.ts";
+import { watchFrames } from "../terminal/live_redraw.ts";
 import { whichService } from "./missing_operand_errors.ts";
 
 /** A table of more instances helps nobody. */

@@ -1,6 +1,6 @@
 import type { Style } from "../terminal/color.ts";
 import { formatDuration, formatMicros } from "../options/duration.ts";
-import type { InstanceSample, RouteSample } from "./route_samples.ts";
+import type { InstanceSample, RouteSample } from "./route_sampler.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 
 const COLUMNS: readonly Column[] = [

@@ -1,6 +1,6 @@
 import type { Program } from "./command.ts";
 import { postponeCompiling } from "./jit_policy.ts";
-import { noteHome } from "./default_home_note_loader.ts";
+import { noteHome } from "./wrong_home_hint_loader.ts";
 
 /** What the binary starts itself with; not for people, and in no help. */
 const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Program): Promise<void> }>> = {

@@ -1,5 +1,5 @@
 import { AmbiguousName, CellError, type Code } from "../../lib/base/mod.ts";
-import { OutcomeError } from "./outcome_error.ts";
+import { OutcomeError } from "./negative_outcome_error.ts";
 import { UsageError } from "./usage_error.ts";
 
 /** Every exit code of the binary; `cell help exit-codes` documents them. */

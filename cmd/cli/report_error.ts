@@ -4,7 +4,7 @@ import { effectiveUserId } from "../../lib/host/sys/mod.ts";
 import { describeUser } from "../../lib/host/file_trust/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { isAnswered } from "./exit_code.ts";
-import { OutcomeError } from "./outcome_error.ts";
+import { OutcomeError } from "./negative_outcome_error.ts";
 import { say } from "../terminal/stderr.ts";
 import { UsageError } from "./usage_error.ts";
 

@@ -3,7 +3,7 @@ import { hostRole, type RoleEntry, roleSchema } from "../../lib/service/role/mod
 import { drainOnSignals } from "../../lib/service/mod.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
 import { addRoleOptions, roleVariables } from "../options/role_options.ts";
-import { announce, endWith } from "../run/foreground_service.ts";
+import { announce, endWith } from "../run/banner_and_exit.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { UsageError } from "./usage_error.ts";

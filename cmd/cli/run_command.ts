@@ -2,7 +2,7 @@ import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import type { Program } from "./command.ts";
 import { type CommandEntry, commandsOf } from "./commands.ts";
 import { EXIT } from "./exit_code.ts";
-import { noteHome } from "./default_home_note_loader.ts";
+import { noteHome } from "./wrong_home_hint_loader.ts";
 import { say } from "../terminal/stderr.ts";
 import { printLines } from "../terminal/stdout.ts";
 

@@ -6,9 +6,9 @@ import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { parseKeyText } from "../dht/open_dht.ts";
 import { formatRtt } from "./rtt_format.ts";
-import { formatLoad, styleHealth } from "./health_format.ts";
+import { formatLoad, styleHealth } from "./instance_health_format.ts";
 import { locationText } from "./members.ts";
-import { pollValues, watchValues } from "./poll_values.ts";
+import { pollValues, watchValues } from "./agent_watch_loops.ts";
 import { traceHome, traceSearch } from "./discover_debug_log.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
@@ -16,7 +16,7 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
 import { UsageError } from "../cli/usage_error.ts";
-import { watchFrames } from "../terminal/watch_frames.ts";
+import { watchFrames } from "../terminal/live_redraw.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "SERVICE", align: "left", leftOut: 1 },

@@ -6,7 +6,7 @@ import { home, NETWORK_DEFAULTS, readNodeFile } from "../../lib/host/home/mod.ts
 import { stderrStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import type { JoinArguments } from "./join_arguments.ts";
-import { locationOf, REGION, ZONE } from "../options/location_options.ts";
+import { locationOf, REGION, ZONE } from "../options/region_zone_options.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { ensureAgent } from "../node/start_agent.ts";
 import { say } from "../terminal/stderr.ts";

@@ -7,7 +7,7 @@ import { type AnyCommand, createCommand, type Program } from "../cli/command.ts"
 import { formatDuration, parseDuration } from "../options/duration.ts";
 import { MEMBERS_SUBCOMMANDS } from "./members_subcommands.ts";
 import { networkNotes } from "../node/network_status_notes.ts";
-import { pollValues } from "./poll_values.ts";
+import { pollValues } from "./agent_watch_loops.ts";
 import { styleState } from "../terminal/state_color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
@@ -15,7 +15,7 @@ import { type Column, titledTable } from "../terminal/table.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
-import { watchFrames } from "../terminal/watch_frames.ts";
+import { watchFrames } from "../terminal/live_redraw.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "NAME", align: "left" },

@@ -3,7 +3,7 @@ import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { counted } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { formatLoad, styleHealth } from "./health_format.ts";
+import { formatLoad, styleHealth } from "./instance_health_format.ts";
 import { styleState } from "../terminal/state_color.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
@@ -46,7 +46,7 @@ export function command(): AnyCommand {
       if (svg === "-" && (map || json)) throw new UsageError("--svg - prints the picture: leave out --map and --json");
       await using agent = await connectToAgent();
       if (map || svg !== undefined) {
-        const { showTopologyMap } = await import("./topology_map.ts");
+        const { showTopologyMap } = await import("./topology_plot_option.ts");
         return await showTopologyMap(agent, { isDrawn: map === true, svgFile: svg, asJson: json === true });
       }
       const [cluster, members, found] = await Promise.all([agent.cluster(), agent.members(), agent.discover()]);

@@ -3,16 +3,16 @@ import { type AgentClient, connectToAgent } from "../../lib/service/agent_client
 import { CellError, counted } from "../../lib/base/mod.ts";
 import { assertCapsidPaths } from "../../lib/project/package/mod.ts";
 import { schemaChangeLine } from "../project/schema_change_line.ts";
-import { validationChanges } from "./validation_changes.ts";
+import { validationChanges } from "./input_validation_changes.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
 import type { DeploySource } from "./deploy_source.ts";
-import { checkEvents } from "../events/check_events.ts";
+import { checkEvents } from "../events/deploy_compatibility_check.ts";
 import { firstExample } from "../call/example_call.ts";
 import { followProgress } from "./follow_progress.ts";
 import { downtimeNote, downtimeOf } from "./downtime_note.ts";
 import { onNode, onOption } from "../options/on_node_option.ts";
-import { warnOfPorts } from "./port_warnings.ts";
+import { warnOfPorts } from "./lost_port_warnings.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import {
   buildRelease,
@@ -21,7 +21,7 @@ import {
   environmentFor,
   requestOf,
   sendPackage,
-} from "./release_steps.ts";
+} from "./build_and_upload.ts";
 import { withScalingWarnings } from "./scaling_warnings.ts";
 import { decommissionSurplus, settleRole } from "./role_deploy_hooks.ts";
 import { say } from "../terminal/stderr.ts";

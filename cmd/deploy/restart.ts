@@ -4,16 +4,16 @@ import { CellError, counted, MS, SECOND } from "../../lib/base/mod.ts";
 import { NUCLEUS, ownerOf } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { meansCluster } from "./kept/fleet_queries.ts";
-import { restartKept } from "./kept/change_service.ts";
+import { restartKept } from "./kept/lifecycle_commands.ts";
 import { followProgress } from "./follow_progress.ts";
 import { downtimeNote, downtimeOf } from "./downtime_note.ts";
 import { warnOfNetwork, withNetwork } from "../node/network_status_notes.ts";
 import { ON_NODE, onNode } from "../options/on_node_option.ts";
-import { warnOfPorts } from "./port_warnings.ts";
-import { runningAgent } from "../node/running_agent.ts";
+import { warnOfPorts } from "./lost_port_warnings.ts";
+import { runningAgent } from "../node/agent_status_probe.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
-import { sayingWhere } from "../cluster/service_locations.ts";
+import { sayingWhere } from "../cluster/service_elsewhere_hints.ts";
 
 /** How long the agent may take to execute its binary anew and to adopt what runs. */
 const EXECUTE_MS_MAX = 30 * SECOND;

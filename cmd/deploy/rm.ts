@@ -3,12 +3,12 @@ import { SPECIES_PATTERN } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { decommissionRole } from "./decommission_role.ts";
 import { meansCluster } from "./kept/fleet_queries.ts";
-import { removeKept } from "./kept/change_service.ts";
+import { removeKept } from "./kept/lifecycle_commands.ts";
 import { ON_NODE, onNode } from "../options/on_node_option.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { UsageError } from "../cli/usage_error.ts";
-import { sayingWhere } from "../cluster/service_locations.ts";
+import { sayingWhere } from "../cluster/service_elsewhere_hints.ts";
 
 /** `cell rm` */
 export function command(program: Program): AnyCommand {

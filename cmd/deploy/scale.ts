@@ -6,16 +6,16 @@ import { type AnyCommand, createCommand, type Program } from "../cli/command.ts"
 import { parseInstances } from "../options/parse_count.ts";
 import { decommissionRole } from "./decommission_role.ts";
 import { meansCluster } from "./kept/fleet_queries.ts";
-import { scaleKept } from "./kept/change_service.ts";
+import { scaleKept } from "./kept/lifecycle_commands.ts";
 import { followProgress } from "./follow_progress.ts";
 import { ON_NODE, onNode, onOption } from "../options/on_node_option.ts";
 import { callScalingRpc } from "./scaling_rpc.ts";
-import { boundsText, scalingLines } from "./scaling_lines.ts";
+import { boundsText, scalingLines } from "./scaling_explanation.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
-import { sayingWhere } from "../cluster/service_locations.ts";
+import { sayingWhere } from "../cluster/service_elsewhere_hints.ts";
 
 /** `cell scale` */
 export function command(program: Program): AnyCommand {

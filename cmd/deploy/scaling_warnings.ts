@@ -2,7 +2,7 @@ import type { ScaledDeployRequest, ScalingReport } from "../../lib/service/agent
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { isScaling } from "../../lib/service/scaling_rules/mod.ts";
 import { onOption } from "../options/on_node_option.ts";
-import { boundsText } from "./scaling_lines.ts";
+import { boundsText } from "./scaling_explanation.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 

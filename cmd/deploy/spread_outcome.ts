@@ -3,7 +3,7 @@ import type { Style } from "../terminal/color.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { locationText } from "../cluster/members.ts";
 import { nameList, nodesText } from "../terminal/name_list.ts";
-import { OutcomeError } from "../cli/outcome_error.ts";
+import { OutcomeError } from "../cli/negative_outcome_error.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 
 /** What has become of a node's part. */

@@ -5,7 +5,7 @@ import { askNodes, NODES_AT_ONCE_MAX } from "../observe/ask_nodes.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
 import type { DeploySource } from "./deploy_source.ts";
-import { checkEvents } from "../events/check_events.ts";
+import { checkEvents } from "../events/deploy_compatibility_check.ts";
 import { progressText } from "./follow_progress.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import {
@@ -15,7 +15,7 @@ import {
   environmentFor,
   requestOf,
   sendPackage,
-} from "./release_steps.ts";
+} from "./build_and_upload.ts";
 import { settleRole } from "./role_deploy_hooks.ts";
 import { spread } from "./spread_placement.ts";
 import { assertAll, assertNoneSkipped, type Outcome, outcomeLines } from "./spread_outcome.ts";

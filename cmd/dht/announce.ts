@@ -4,7 +4,7 @@ import { type AnyCommand, createSubcommand, type Program } from "../cli/command.
 import { parseCount } from "../options/parse_count.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { parseName } from "../store/kv/store_options.ts";
-import { OutcomeError } from "../cli/outcome_error.ts";
+import { OutcomeError } from "../cli/negative_outcome_error.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";

@@ -7,7 +7,7 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 import { askEvents } from "./agent_query.ts";
-import { deadLines, letterJson, letterLines, statusLines } from "./event_lines.ts";
+import { deadLines, letterJson, letterLines, statusLines } from "./status_format.ts";
 import { withReasons } from "./backlog_reasons.ts";
 
 /** `cell events` */

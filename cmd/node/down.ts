@@ -4,7 +4,7 @@ import { type NameOwner, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts"
 import { isRunning, processEntry } from "../../lib/agent/process/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
-import { isAbsent } from "./running_agent.ts";
+import { isAbsent } from "./agent_status_probe.ts";
 import { say } from "../terminal/stderr.ts";
 
 /** The agent gives its workers 12 s before it kills them; this is how long all of it may take. */

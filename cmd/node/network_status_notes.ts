@@ -1,7 +1,7 @@
 import { MS, SECOND } from "../../lib/base/mod.ts";
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
-import { runningAgent } from "./running_agent.ts";
+import { runningAgent } from "./agent_status_probe.ts";
 import { say } from "../terminal/stderr.ts";
 
 /** An agent that has begun turns its network on within a fraction of this. */

@@ -4,7 +4,7 @@ import { setProcessTitle } from "../../lib/service/agent_client/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import { LogFile } from "../../lib/host/logs/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
-import { selfCommand } from "../cli/self_command.ts";
+import { selfCommand } from "../cli/self_exec_argv.ts";
 import { say } from "../terminal/stderr.ts";
 
 /** What `cell up` adds. */

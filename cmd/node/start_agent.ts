@@ -3,9 +3,9 @@ import { startDetached, waitForAgent } from "../../lib/service/agent_client/mod.
 import { SECOND } from "../../lib/base/mod.ts";
 import { initHome } from "../../lib/host/home/mod.ts";
 import { DETACHED } from "./nucleus.ts";
-import { type NodeLocation, sayUnread } from "../options/location_options.ts";
-import { runningAgent } from "./running_agent.ts";
-import { selfCommand } from "../cli/self_command.ts";
+import { type NodeLocation, sayUnread } from "../options/region_zone_options.ts";
+import { runningAgent } from "./agent_status_probe.ts";
+import { selfCommand } from "../cli/self_exec_argv.ts";
 import { say } from "../terminal/stderr.ts";
 
 /** An agent that adopts hundreds of workers on a slow board is given this long. */

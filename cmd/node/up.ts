@@ -7,7 +7,7 @@ import { formatDuration } from "../options/duration.ts";
 import { keptNames } from "../deploy/kept/fleet_queries.ts";
 import { nameList } from "../terminal/name_list.ts";
 import { warnOfNetwork, withNetwork } from "./network_status_notes.ts";
-import { locationOf, REGION, ZONE } from "../options/location_options.ts";
+import { locationOf, REGION, ZONE } from "../options/region_zone_options.ts";
 import { startAgent } from "./start_agent.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";

@@ -5,7 +5,7 @@ import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { Deadline } from "../options/deadline.ts";
 import { EXIT } from "../cli/exit_code.ts";
-import { isAbsent } from "../node/running_agent.ts";
+import { isAbsent } from "../node/agent_status_probe.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";

@@ -84,7 +84,7 @@ async function nothingLogged(service: string): Promise<void> {
   const bare = own.find(({ number }) => number === undefined && service !== NUCLEUS);
   if (bare !== undefined) return say(`${service} prints into the terminal that runs it (pid ${bare.pid ?? "unknown"})`);
   if (own.length > 0) return say(`${service} has printed nothing yet`);
-  const { otherNodesWith } = await import("../cluster/service_locations.ts");
+  const { otherNodesWith } = await import("../cluster/service_elsewhere_hints.ts");
   const elsewhere = await otherNodesWith(service);
   if (elsewhere.length > 0) {
     const commands = elsewhere.slice(0, NODES_SHOWN_MAX).map((node) => `cell logs ${node}/${service}`).join(", ");

@@ -118,7 +118,7 @@ async function assertKnown(service: string, { processes, node }: Snapshot): Prom
   const deployed = node?.services.map(({ name }) => name) ?? [];
   if (deployed.includes(service)) return;
   const near = didYouMean(service, new Set([...deployed, ...processes.map((process) => process.service)]));
-  const { otherNodesWith, runsOn } = await import("../cluster/service_locations.ts");
+  const { otherNodesWith, runsOn } = await import("../cluster/service_elsewhere_hints.ts");
   const elsewhere = node === null ? [] : await otherNodesWith(service);
   const advice = elsewhere.length === 0 ? near : runsOn(elsewhere, "--all");
   throw new CellError("NOT_FOUND", `no service named ${service} runs or is deployed here.${advice}`);

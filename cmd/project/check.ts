@@ -5,7 +5,7 @@ import { displayPath } from "../../lib/host/sys/mod.ts";
 import { stderrStyle, stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { EXIT } from "../cli/exit_code.ts";
-import { dependenciesToCheck } from "../registry/dependencies.ts";
+import { dependenciesToCheck } from "../registry/install_dependencies.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";

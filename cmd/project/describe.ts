@@ -4,7 +4,7 @@ import { describeSchema } from "../../lib/schema/mod.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { readReference } from "./read_schema_reference.ts";
-import { styleSignatures } from "../terminal/signature_style.ts";
+import { styleSignatures } from "../terminal/method_signature_style.ts";
 import { say } from "../terminal/stderr.ts";
 import { print, printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";

@@ -7,7 +7,7 @@ import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { durationWithin } from "../options/duration.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { ProcessTree } from "../cli/process_tree.ts";
-import { selfCommand } from "../cli/self_command.ts";
+import { selfCommand } from "../cli/self_exec_argv.ts";
 import { signalExitCode, SignalRelay } from "../cli/signal_relay.ts";
 import { say } from "../terminal/stderr.ts";
 import { warnUntrustedFiles } from "./warn_untrusted_files.ts";

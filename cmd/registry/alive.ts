@@ -13,7 +13,7 @@ export function aliveCommand(): AnyCommand {
     .option("--json", "print { authority, lines, mirrors }")
     .action(async (options) => {
       const [{ amend }, registry] = await Promise.all([
-        import("./amend_history.ts"),
+        import("./signed_history_update.ts"),
         import("../../lib/registry/mod.ts"),
       ]);
       await amend(

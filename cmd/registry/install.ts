@@ -33,7 +33,7 @@ export function installCommand(): AnyCommand {
       const { installReport } = await import("./install_report.ts");
       if (service === undefined) {
         if (Object.keys(given).length > 0) throw new UsageError("which service? Name it: cell registry install NAME");
-        const { installOfFolder } = await import("./dependencies.ts");
+        const { installOfFolder } = await import("./install_dependencies.ts");
         const installed = await installOfFolder({ node: on, isUpdate: update, isForced: force });
         if (json) return await printJson(installed);
         return await printLines(
@@ -50,7 +50,7 @@ export function installCommand(): AnyCommand {
       const installed = await installByName(service, {
         name: given.as,
         mirrors: (given.mirror ?? []).map((mirror) => mirrorText(mirror)),
-        env: hasVariables ? (await import("../deploy/release_steps.ts")).environmentFor(given) : undefined,
+        env: hasVariables ? (await import("../deploy/build_and_upload.ts")).environmentFor(given) : undefined,
         node: on,
         isForced: force,
         warn: (line) => warn([line]),

@@ -6,7 +6,7 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
-import { amend, type AmendOptions } from "./amend_history.ts";
+import { amend, type AmendOptions } from "./signed_history_update.ts";
 import { parsePublicKey } from "./parse_public_key.ts";
 
 const LINE_COLUMNS: readonly Column[] = [

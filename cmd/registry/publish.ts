@@ -3,8 +3,8 @@ import { verifyPins } from "../../lib/project/macros/mod.ts";
 import { sourceEntry } from "../../lib/project/package/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { EXIT } from "../cli/exit_code.ts";
-import { OutcomeError } from "../cli/outcome_error.ts";
-import { selfCommand } from "../cli/self_command.ts";
+import { OutcomeError } from "../cli/negative_outcome_error.ts";
+import { selfCommand } from "../cli/self_exec_argv.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
@@ -33,7 +33,7 @@ export function publishCommand(): AnyCommand {
       const mirrors = mirror.map((text) => registry.mirrorText(text));
       const entry = sourceEntry(path, name);
       warn(await verifyPins([entry.file]));
-      const { withProposal } = await import("./amend_history.ts");
+      const { withProposal } = await import("./signed_history_update.ts");
       const { release, isNew, isFirst, pushed, failures } = await withProposal(() =>
         registry.publishService({
           path,

@@ -17,7 +17,7 @@ export function withdrawCommand(): AnyCommand {
     .option("--json", "print { authority, lines, mirrors }")
     .action(async (service, release, options) => {
       const [{ amend }, registry] = await Promise.all([
-        import("./amend_history.ts"),
+        import("./signed_history_update.ts"),
         import("../../lib/registry/mod.ts"),
       ]);
       await amend(

@@ -2,7 +2,7 @@ import { CellError } from "../../lib/base/mod.ts";
 import { pinsFit, reportLines } from "../../lib/project/macros/mod.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import type { ExpandOutcome } from "../hidden/expand.ts";
-import { selfCommand } from "../cli/self_command.ts";
+import { selfCommand } from "../cli/self_exec_argv.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 

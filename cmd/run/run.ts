@@ -3,7 +3,7 @@ import { dirname, join, resolve } from "node:path";
 import { serviceNameOf } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { reportError } from "../cli/report_error.ts";
-import { selfCommand } from "../cli/self_command.ts";
+import { selfCommand } from "../cli/self_exec_argv.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
@@ -35,7 +35,7 @@ export function command(): AnyCommand {
       }
       // Their types are needed before the file is read.
       if (existsSync(file) && existsSync(join(dirname(file), "cell.toml"))) {
-        await (await import("../registry/dependencies.ts")).dependenciesToCheck(resolve(file), name);
+        await (await import("../registry/install_dependencies.ts")).dependenciesToCheck(resolve(file), name);
       }
       const { superviseFile } = await import("../../lib/service/watch/mod.ts");
       process.exitCode = await superviseFile(file, {

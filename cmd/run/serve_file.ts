@@ -10,8 +10,8 @@ import {
   runFile,
   type RunningService,
 } from "../../lib/service/mod.ts";
-import { selfCommand } from "../cli/self_command.ts";
-import { announce, endWith } from "./foreground_service.ts";
+import { selfCommand } from "../cli/self_exec_argv.ts";
+import { announce, endWith } from "./banner_and_exit.ts";
 import { say } from "../terminal/stderr.ts";
 import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
 
@@ -41,7 +41,7 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
   warnUntrustedFiles([file]);
   const { allow, isPublic, routing, env = {}, dependencies } = await configBeside(resolve(file));
   if (dependencies !== undefined) {
-    await (await import("../registry/dependencies.ts")).dependenciesOfFile(file, name, { install: "yes" });
+    await (await import("../registry/install_dependencies.ts")).dependenciesOfFile(file, name, { install: "yes" });
   }
   // What the caller sets is as `--env` of a deploy, which wins as well.
   for (const [name, value] of Object.entries(env)) process.env[name] ??= value;

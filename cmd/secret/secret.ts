@@ -13,7 +13,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { UsageError } from "../cli/usage_error.ts";
-import { readSecret } from "./secret_value.ts";
+import { readSecret } from "./read_secret_value.ts";
 
 const COLUMNS: readonly Column[] = ["NAME", "SET", "BY", "READERS", "NOTE"].map((title) => ({ title, align: "left" }));
 /** A row names so many readers, and counts more. */

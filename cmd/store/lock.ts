@@ -6,7 +6,7 @@ import { formatDuration, parseDuration } from "../options/duration.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { withStore } from "./kv/open_store.ts";
 import { parseName } from "./kv/store_options.ts";
-import { OutcomeError } from "../cli/outcome_error.ts";
+import { OutcomeError } from "../cli/negative_outcome_error.ts";
 import { runLocked } from "./run_locked.ts";
 import { signalExitCode, SignalRelay } from "../cli/signal_relay.ts";
 import { say } from "../terminal/stderr.ts";

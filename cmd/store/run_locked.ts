@@ -1,7 +1,7 @@
 import { isatty } from "node:tty";
 import { errorCode, MS, SECOND, toCellError } from "../../lib/base/mod.ts";
 import { EXIT } from "../cli/exit_code.ts";
-import { OutcomeError } from "../cli/outcome_error.ts";
+import { OutcomeError } from "../cli/negative_outcome_error.ts";
 import { ProcessTree } from "../cli/process_tree.ts";
 import { signalExitCode, type SignalRelay } from "../cli/signal_relay.ts";
 

@@ -3,7 +3,7 @@ import { CONTROLS, escapeControl } from "../../lib/base/mod.ts";
 /**
  * Text for people, which may come from a service, another node or a file of somebody else. Control characters would steer
  * the terminal, and bidirectional ones reorder what it shows, so both are shown as `\u001b` instead of sent. The writers
- * (`stdout.ts`, `stderr.ts`, `screen.ts`, `progress_line.ts`) do this to all text: no command has to remember it.
+ * (`stdout.ts`, `stderr.ts`, `alternate_screen.ts`, `progress_line.ts`) do this to all text: no command has to remember it.
  *
  * The styles of `color.ts` have to pass, and foreign text must not be able to imitate them. A style is therefore a mark: its
  * escape sequence with a number in it that is random for each process. The writers know marks by that number and turn them

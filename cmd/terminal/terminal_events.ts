@@ -1,4 +1,4 @@
-import { Screen } from "./screen.ts";
+import { Screen } from "./alternate_screen.ts";
 
 /** A shell's exit code for a process that signal n ended is 128 + n. */
 export const SIGNAL_EXIT_CODES = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 };

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import type { RouteSample } from "../../cmd/call/route_samples.ts";
+import type { RouteSample } from "../../cmd/call/route_sampler.ts";
 import { until } from "../harness/mod.ts";
 import { Load, NodeMachine } from "../agent/harness/mod.ts";
 

@@ -3,7 +3,7 @@ import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
 import { CellError } from "../../../lib/base/mod.ts";
 import { EXIT } from "../../cli/exit_code.ts";
 import { nameList } from "../../terminal/name_list.ts";
-import { OutcomeError } from "../../cli/outcome_error.ts";
+import { OutcomeError } from "../../cli/negative_outcome_error.ts";
 import { ProgressLine } from "../../terminal/progress_line.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";

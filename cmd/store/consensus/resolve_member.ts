@@ -2,7 +2,7 @@ import { type Member, shortNodeId } from "../../../lib/service/agent_api/mod.ts"
 import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { CellError } from "../../../lib/base/mod.ts";
 import type { MemberStatus, StoreClient } from "../../../lib/store/client/mod.ts";
-import { isAbsent } from "../../node/running_agent.ts";
+import { isAbsent } from "../../node/agent_status_probe.ts";
 
 /**
  * The member that an operator means: by its own name, or by that of its node where that has one member. Throws FAILED_PRECONDITION

@@ -3,7 +3,7 @@ import { findRole, roleSchema } from "../../../lib/service/role/mod.ts";
 import { STORE_TIMEOUT_MS, StoreClient } from "../../../lib/store/client/mod.ts";
 import type { Program } from "../../cli/command.ts";
 import { markAnswered } from "../../cli/exit_code.ts";
-import { runningAgent } from "../../node/running_agent.ts";
+import { runningAgent } from "../../node/agent_status_probe.ts";
 
 /** The store's service. */
 export const STORE = "consensus";

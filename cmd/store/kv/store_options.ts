@@ -2,7 +2,7 @@ import { Option } from "@commander-js/extra-typings";
 import { parseCount } from "../../options/parse_count.ts";
 import { parseDuration } from "../../options/duration.ts";
 import { EXIT } from "../../cli/exit_code.ts";
-import { OutcomeError } from "../../cli/outcome_error.ts";
+import { OutcomeError } from "../../cli/negative_outcome_error.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 
 /** How new an answer has to be. */

@@ -1,5 +1,5 @@
 /** A `cell` with one role more, which the tests of roles play with. */
-import { runProgram } from "../../../cmd/cli/run_program.ts";
+import { runProgram } from "../../../cmd/cli/main_entry.ts";
 import { version } from "../../../package.json" with { type: "json" };
 
 await runProgram({

@@ -10,7 +10,7 @@ import {
   SignaturesMissing,
 } from "../../lib/registry/mod.ts";
 import { EXIT } from "../cli/exit_code.ts";
-import { OutcomeError } from "../cli/outcome_error.ts";
+import { OutcomeError } from "../cli/negative_outcome_error.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";

@@ -7,7 +7,7 @@ import { type Problem, problemLines, SchemaErrors } from "../../lib/schema/types
 import { type DeclaredEvents, eventIncompatibilities, readParties } from "../../lib/service/mod.ts";
 import { warn } from "../terminal/warn.ts";
 import { askEvents } from "./agent_query.ts";
-import { needsAboveLimits } from "./handler_limit_check.ts";
+import { needsAboveLimits } from "./handler_resource_check.ts";
 import { backlogWarnings, knownParties } from "./release_warnings.ts";
 
 /** A node that takes longer to tell its size counts as one of unknown size. */

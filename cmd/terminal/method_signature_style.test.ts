@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { styleFor } from "./color.ts";
-import { styleSignatures } from "./signature_style.ts";
+import { styleSignatures } from "./method_signature_style.ts";
 import { withStyles } from "./escape_controls.ts";
 
 const TEXT = `/** Greets. */

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import type { Placed } from "../../lib/cluster/vivaldi_role/mod.ts";
-import { mapLines, mapSvg, type NodeMap, nodeMapOf } from "./node_map.ts";
+import { mapLines, mapSvg, type NodeMap, nodeMapOf } from "./coordinate_plot.ts";
 
 function mapOf(places: Record<string, number[]>): NodeMap {
   return nodeMapOf(

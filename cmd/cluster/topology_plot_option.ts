@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { CellError, toCellError } from "../../lib/base/mod.ts";
 import { CoordinateSnapshot } from "../../lib/cluster/vivaldi_role/mod.ts";
-import { mapLines, mapSvg, nodeMapOf } from "./node_map.ts";
+import { mapLines, mapSvg, nodeMapOf } from "./coordinate_plot.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { stdoutWidth } from "../terminal/tty.ts";

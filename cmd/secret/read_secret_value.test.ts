@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { valueIn } from "./secret_value.ts";
+import { valueIn } from "./read_secret_value.ts";
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 

@@ -1,5 +1,5 @@
 import { CellError, SECOND } from "../../lib/base/mod.ts";
-import { isAbsent } from "../node/running_agent.ts";
+import { isAbsent } from "../node/agent_status_probe.ts";
 
 const REFRESH_MS = 1 * SECOND;
 

@@ -2,7 +2,7 @@
 import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../../cli/exit_code.ts";
 import { nameList } from "../../terminal/name_list.ts";
-import { OutcomeError } from "../../cli/outcome_error.ts";
+import { OutcomeError } from "../../cli/negative_outcome_error.ts";
 import { say } from "../../terminal/stderr.ts";
 import { warn } from "../../terminal/warn.ts";
 import { followRollout, settleKept } from "./follow_rollout.ts";
