@@ -14,5 +14,5 @@ export { context } from "./call_context.ts";
 export { EventHandler, ResourceRequirements, ShardBy } from "./decorators.ts";
 export { event } from "./event.ts";
 export { macro } from "./macro.ts";
-export { method } from "./method.ts";
+export { method } from "./method_options.ts";
 export { CellError } from "../lib/base/mod.ts";

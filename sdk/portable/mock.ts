@@ -3,7 +3,7 @@ import { CellError, didYouMean, GrowableBuffer, toCellError } from "../../lib/ba
 import type { RemoteCallOptions } from "../../lib/rpc/routing/mod.ts";
 import { type Codec, compileMethod, type MethodCodec, type Schema } from "../../lib/schema/mod.ts";
 import { assertCalledName, findPinnedSchema } from "../../lib/service/mod.ts";
-import { withContext } from "./test_context.ts";
+import { withContext } from "./mock_call_context.ts";
 
 type Handlers = { readonly [method: string]: ((...args: never[]) => unknown) | undefined };
 

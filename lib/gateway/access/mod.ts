@@ -10,8 +10,8 @@
  * every member of the cluster could call it. Turned down: cookies and Basic authentication, which a browser adds to a foreign
  * page's requests too; signed tokens, which need a list of revoked ones anyway.
  */
-export { Gate } from "./gate.ts";
+export { Gate } from "./request_gate.ts";
 export { AllowedHosts } from "./allowed_hosts.ts";
 export { listTokens, newToken, revokeToken, storeToken, type TokenRecord } from "./token_files.ts";
 export { TokenGrants } from "./token_grants.ts";
-export { assertObserves, EMPTY_GRANT, type Grant } from "./grant.ts";
+export { assertObserves, EMPTY_GRANT, type Grant } from "./request_permissions.ts";

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { orElse, SECOND, TokenBucket } from "../../base/mod.ts";
 import { refusal } from "../http_mapping/mod.ts";
-import type { Grant } from "./grant.ts";
+import type { Grant } from "./request_permissions.ts";
 import { hashOfToken, idOfToken, readToken, tokenPath, type TokenRecord } from "./token_files.ts";
 
 /** Streams of a token end so long after it was revoked. New requests are refused at once. */

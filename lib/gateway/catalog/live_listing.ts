@@ -1,7 +1,7 @@
 import { Notifier } from "../../base/mod.ts";
 import type { Gateway } from "../context/mod.ts";
 import { type Listing, listingOf } from "./service_listing.ts";
-import { PeerGateways } from "./peer_gateways.ts";
+import { PeerGateways } from "./peer_gateway_addresses.ts";
 
 /** The listing of this moment. It is computed when it is read, so a catalog that nobody asks costs little. */
 export class LiveListing {

@@ -6,8 +6,8 @@
  * service. A node may have no gateway that others can reach. Its instances are then listed under the gateway that
  * answers, which reaches them too.
  *
- * **Gateways ask each other for their addresses** (`peer_gateways.ts`), once for each process. Turned down: a port in the
- * gossip record, which nodes of 5e40779 would refuse.
+ * **Gateways ask each other for their addresses** (`peer_gateway_addresses.ts`), once for each process. Turned down: a
+ * port in the gossip record, which nodes of 5e40779 would refuse.
  *
  * **Each answer has its own index** (`blocking_queries.ts`). A change of the cluster renders each awaited answer once, and
  * wakes the clients of those whose text differs. So no table says which change concerns which path, and none can be wrong.

@@ -6,7 +6,7 @@ import type { Gateway, StartedPart } from "../context/mod.ts";
 import { serveOpenApi } from "../openapi/mod.ts";
 import { finishRoute } from "./compression.ts";
 import { allowOrigin, preflightResponse } from "./cors.ts";
-import { HttpCalls } from "./http_calls.ts";
+import { CallHandler } from "./call_handler.ts";
 import { Outage } from "./outage_errors.ts";
 import { probeResponse } from "./health_probes.ts";
 import { ServiceClients } from "./service_clients.ts";
@@ -29,7 +29,7 @@ export async function serveHttp(gateway: Gateway): Promise<StartedPart> {
   await gateway.listeners.open("http", (address) => {
     const gate = gateway.gateAt(address);
     serveOpenApi(gateway, (service, grant) => clients.schemaOf(service, grant), gate.needsToken);
-    const dispatcher = new Dispatcher(gateway, gate, new HttpCalls(clients, gateway.stopping, tracer));
+    const dispatcher = new Dispatcher(gateway, gate, new CallHandler(clients, gateway.stopping, tracer));
     const server = Bun.serve({
       hostname: address.host,
       port: address.port,
@@ -52,7 +52,7 @@ class Dispatcher {
   /** The paths of routes win over those of calls. */
   readonly #routed: ReadonlySet<string>;
 
-  constructor(private readonly gateway: Gateway, private readonly gate: Gate, private readonly calls: HttpCalls) {
+  constructor(private readonly gateway: Gateway, private readonly gate: Gate, private readonly calls: CallHandler) {
     const { routes } = gateway;
     this.#routed = new Set(routes.routes.map(({ path }) => path));
     routes.onError(errorResponse);

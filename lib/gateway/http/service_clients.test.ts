@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { TestHome } from "../../service/testing/mod.ts";
-import { OPEN_GRANT } from "../access/grant.ts";
+import { OPEN_GRANT } from "../access/request_permissions.ts";
 import { SEARCHES_MAX, ServiceClients, STREAMS_MAX, STREAMS_PER_GRANT_MAX } from "./service_clients.ts";
 
 function clientsOf(...names: string[]): ServiceClients {

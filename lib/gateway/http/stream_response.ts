@@ -1,6 +1,6 @@
 import { answerWithin, type CellError, jsonText, SECOND, toCellError } from "../../base/mod.ts";
 import { errorBody, JSON_HEADERS } from "../http_mapping/mod.ts";
-import type { StreamingCall } from "./method_call.ts";
+import type { StreamingCall } from "./call_steps.ts";
 
 /** A silent stream says something this often, so that proxies keep it and a client that has left is noticed. */
 export const HEARTBEAT_MS = 15 * SECOND;

@@ -1,6 +1,6 @@
 import { jsonText, KIB, MIB, Notifier, toCellError } from "../../base/mod.ts";
 import { errorBody, HTTP_STATUS } from "../http_mapping/mod.ts";
-import type { StreamingCall } from "./method_call.ts";
+import type { StreamingCall } from "./call_steps.ts";
 
 /** The runtime collects a message unseen, so only its length and the number of sockets bound the memory. */
 const MESSAGE_BYTES_MAX = 1 * MIB;

@@ -1,7 +1,7 @@
 /**
- * How calls are written in HTTP. `body_forms.ts` says which JSON bodies stand for a method's arguments, and `error_response.ts`
- * gives each error its status and body. The listeners and the OpenAPI document share both, so the document describes
- * what is served.
+ * How calls are written in HTTP. `argument_body_shapes.ts` says which JSON bodies stand for a method's arguments, and
+ * `error_response.ts` gives each error its status and body. The listeners and the OpenAPI document share both, so the
+ * document describes what is served.
  */
-export { bodyForms, exampleBody, takesStream } from "./body_forms.ts";
+export { bodyForms, exampleBody, takesStream } from "./argument_body_shapes.ts";
 export { errorBody, errorResponse, HTTP_STATUS, HttpError, JSON_HEADERS, quoted, refusal } from "./error_response.ts";

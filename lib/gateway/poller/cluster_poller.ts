@@ -5,7 +5,7 @@ import { distanceMs } from "../../vivaldi/mod.ts";
 import type { ClusterView } from "../cluster/mod.ts";
 import { askDeployed, type Deployed, type NodeReport, NOTHING_DEPLOYED, readHere } from "./node_report.ts";
 import { type NodeFacts, NodeReportTracker, SILENT_MS } from "./node_report_tracker.ts";
-import { RemoteNode } from "./remote_node.ts";
+import { PeerAgentConnection } from "./peer_agent_connection.ts";
 
 /** Between two polls of a node while a dashboard is open. */
 const WATCHED_MS = 1 * SECOND;
@@ -24,7 +24,7 @@ const AGENT_ABSENT = "Its agent does not run, so nothing starts its instances ag
 export type ReportListener = (report: NodeReport, ended: readonly ProcessReading[], nowMs: number) => void;
 
 interface Other {
-  readonly remote: RemoteNode;
+  readonly remote: PeerAgentConnection;
   readonly tracker: NodeReportTracker;
   askedAtMs: number;
   isAsked: boolean;
@@ -126,7 +126,7 @@ export class ClusterPoller {
     return members.filter(({ state }) => state !== "failed").flatMap(({ id }) => {
       if (!this.#others.has(id) && this.#others.size < POLLED_NODES_MAX) {
         const tracker = new NodeReportTracker();
-        this.#others.set(id, { remote: new RemoteNode(id), tracker, askedAtMs: -Infinity, isAsked: false });
+        this.#others.set(id, { remote: new PeerAgentConnection(id), tracker, askedAtMs: -Infinity, isAsked: false });
       }
       return this.#others.get(id) ?? [];
     });

@@ -15,7 +15,7 @@ import {
   type RouteEnv,
   type StartedPart,
 } from "../context/mod.ts";
-import { GATEWAY_PARTS } from "./gateway_parts.ts";
+import { GATEWAY_PARTS } from "./part_start_order.ts";
 import { gatewaySettings } from "./gateway_settings.ts";
 import type { Status } from "../role_api.ts";
 

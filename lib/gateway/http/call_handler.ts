@@ -14,12 +14,12 @@ import {
   type StreamingCall,
   type Target,
   withExample,
-} from "./method_call.ts";
+} from "./call_steps.ts";
 import { parseBody } from "./parse_body.ts";
 import { linesOf, RequestBodies } from "./request_body.ts";
 import type { ServiceClients } from "./service_clients.ts";
 import { STREAMS_PER_SOCKET, WebSocketCall } from "./websocket_call.ts";
-import { itemsOf } from "./stream_items.ts";
+import { itemsOf } from "./stream_input_parser.ts";
 import { END_ID, JSON_LINES, serverSentEvents, streamResponse } from "./stream_response.ts";
 
 /** Copying these is faster than reading an object for each answer. */
@@ -37,7 +37,7 @@ export interface CallRequest {
 }
 
 /** Makes the calls that HTTP requests ask for. */
-export class HttpCalls {
+export class CallHandler {
   readonly #bodies = new RequestBodies();
   /** Calls without streams. */
   #inFlight = 0;

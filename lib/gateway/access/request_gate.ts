@@ -1,5 +1,5 @@
 import { quoted, refusal } from "../http_mapping/mod.ts";
-import { type Grant, OPEN_GRANT } from "./grant.ts";
+import { type Grant, OPEN_GRANT } from "./request_permissions.ts";
 import type { AllowedHosts } from "./allowed_hosts.ts";
 import type { TokenGrants } from "./token_grants.ts";
 

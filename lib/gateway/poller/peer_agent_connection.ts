@@ -9,7 +9,7 @@ const REPORT_MS_MAX = 3 * SECOND;
 const FOLLOWED_LOGS_MAX = 32;
 
 /** The agent of another node, over one connection that is made again after a failure. */
-export class RemoteNode {
+export class PeerAgentConnection {
   #agent: Promise<AgentClient> | undefined;
   #hasReadings = true;
   #followedLogs = 0;
