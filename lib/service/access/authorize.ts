@@ -2,7 +2,7 @@ import { CellError, COMMAND_SERVICE } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { describePeer, type Peer } from "../../net/mod.ts";
 import { isAllowed, parseAccessList } from "./access_list.ts";
-import { originOf } from "./peer_origin.ts";
+import { originOf } from "./local_caller_identity.ts";
 
 /** How `cell.toml` calls the list of those who may call a service. */
 export const ACCESS_KEY = "[cell.access] allow";

@@ -1,6 +1,6 @@
 /**
- * Decides who may call a service. `access_list.ts` reads the list, and `peer_origin.ts` finds the service of a local
- * caller. A sandboxed worker cannot see its callers, and asks the agent (`peer_lookup.ts`). `sandbox_gate.ts` limits what
+ * Decides who may call a service. `access_list.ts` reads the list, and `local_caller_identity.ts` finds the service of a local
+ * caller. A sandboxed worker cannot see its callers, and asks the agent (`peer_pid_lookup.ts`). `sandbox_gate.ts` limits what
  * sandboxed callers may do.
  *
  * **The access list.** `[cell.access]` in `cell.toml` says which services may call (`authorize.ts`). A caller on another node is
@@ -10,6 +10,6 @@
  */
 export { isAllowed, parseAccessList } from "./access_list.ts";
 export { assertDeliverer, authorizer } from "./authorize.ts";
-export { PeerLookupServer } from "./peer_lookup.ts";
-export { isSandboxed, noteOrigin, originOf } from "./peer_origin.ts";
+export { PeerLookupServer } from "./peer_pid_lookup.ts";
+export { isSandboxed, noteOrigin, originOf } from "./local_caller_identity.ts";
 export { assertOwnSandbox, sandboxGate } from "./sandbox_gate.ts";

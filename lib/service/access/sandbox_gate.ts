@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import type { Peer } from "../../net/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
-import { isSandboxed, originOf } from "./peer_origin.ts";
+import { isSandboxed, originOf } from "./local_caller_identity.ts";
 
 /** Throws PERMISSION_DENIED if the running call comes from the sandbox of another service than `service`. */
 export function assertOwnSandbox(attempted: string, service: string | undefined): void {

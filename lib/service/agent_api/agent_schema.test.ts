@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { compareMethods, parseSchema, type Schema } from "../../schema/mod.ts";
 import { generateSchemas } from "./testing/generate_schema.ts";
-import { PROCESS_SCHEMA } from "./process_schema.ts";
+import { PROCESS_SCHEMA } from "./process_schema_subset.ts";
 import { AGENT_SCHEMA } from "./agent_schema.ts";
 
 test('the schemas are what the interfaces say; "make vectors" writes them again', async () => {

@@ -1,5 +1,5 @@
 /** The agent's methods for kept services: part of `AgentMethods`. */
-import type { ScaledDeployRequest } from "./api.ts";
+import type { ScaledDeployRequest } from "./supervision_api.ts";
 
 /** How many replicas the cluster keeps. */
 export type Keep = number | "every-node" | "exactly-one";

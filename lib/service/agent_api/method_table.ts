@@ -1,9 +1,9 @@
-import type { AgentApi } from "./api.ts";
+import type { AgentApi } from "./supervision_api.ts";
 import type { ClusterApi } from "./cluster_api.ts";
 import type { EventsApi } from "./events_api.ts";
 import type { FleetApi } from "./fleet_api.ts";
 import type { AuthorityApi } from "./authority_api.ts";
-import type { ReadingsApi } from "./readings_api.ts";
+import type { ReadingsApi } from "./process_counters_api.ts";
 import type { RegistryApi } from "./registry_api.ts";
 import type { SandboxApi } from "./sandbox_api.ts";
 import type { ScalingApi } from "./scaling_api.ts";

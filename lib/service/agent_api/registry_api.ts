@@ -1,5 +1,5 @@
 /** The node agent's methods about services of the registry: part of `AgentMethods`. */
-import type { DeployAnswer } from "./api.ts";
+import type { DeployAnswer } from "./supervision_api.ts";
 
 /** Where an installed release came from. */
 export interface Origin {

@@ -1,4 +1,4 @@
-import { INSTALLED_VARIABLE } from "./installed_variable.ts";
+import { INSTALLED_VARIABLE } from "./installed_release_env_var.ts";
 import type { Origin } from "./registry_api.ts";
 
 /** The origin that the variables of a release or of its worker name. Undefined for a release that was deployed from files. */

@@ -8,7 +8,7 @@ import {
 import { CellError } from "../../base/mod.ts";
 import { home, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { connectService } from "../client/mod.ts";
-import { connectRemoteAgent } from "./remote_agent.ts";
+import { connectRemoteAgent } from "./connect_to_other_node.ts";
 import { waitForStartingAgent } from "./wait_for_starting_agent.ts";
 
 /** How the agent is called. */

@@ -1,10 +1,10 @@
 /**
  * Reaching an agent: this node's, another node's, or one that has yet to start.
  *
- * **Another node's agent is reached through this node's** (`remote_agent.ts`). The method `tunnel` carries bytes, and the
- * same protocol with the same schema is spoken over them. So a command needs no certificate, no port and no way to the other
- * machine, and every method that is meant for others works there as it does here. Turned down: a parameter for the node on
- * every method, which the agent would have to pass on one by one.
+ * **Another node's agent is reached through this node's** (`connect_to_other_node.ts`). The method `tunnel` carries
+ * bytes, and the same protocol with the same schema is spoken over them. So a command needs no certificate, no port and
+ * no way to the other machine, and every method that is meant for others works there as it does here. Turned down: a
+ * parameter for the node on every method, which the agent would have to pass on one by one.
  *
  * This part loads neither the agent's database nor its supervisor.
  */

@@ -3,7 +3,7 @@ import { type CellError, toCellError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { dialNodeSocket } from "../../net/mod.ts";
 import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
-import { activateOn, callAgent } from "./activate_service.ts";
+import { activateOn, callAgent } from "./start_on_demand.ts";
 import { type MachineAccess, MachineDirectory } from "./local_directory.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { NUCLEUS, ownNetwork } from "../../host/home/mod.ts";
-import { activateService } from "./activate_service.ts";
+import { activateService } from "./start_on_demand.ts";
 import { BridgedDirectory } from "./bridged_directory.ts";
 import { type Directory, ServiceClient, type TransportChoice } from "../../rpc/routing/mod.ts";
 import { DHT_SERVICE, FederatedDirectory, parseForeignName } from "../federation/mod.ts";

@@ -8,13 +8,13 @@
  * - A name that is held but accepts no connections belongs to a service that is starting. The client waits, within its
  *   deadline.
  * - When nobody runs the service, the client asks the node agent to start an instance, once for all callers that wait
- *   (`activate_service.ts`).
+ *   (`start_on_demand.ts`).
  * - Without an agent, or for a name that the agent does not know, the call fails with NOT_FOUND at once. A client that
  *   has reached the service before gives a restart two seconds.
  * - When no node has the service, the error names the nodes that could not be asked
  *   (`lib/rpc/routing/errors/service_not_found.ts`).
  */
-export { activateOn } from "./activate_service.ts";
+export { activateOn } from "./start_on_demand.ts";
 export { BridgedDirectory } from "./bridged_directory.ts";
 export { chooseDirectory } from "./choose_directory.ts";
 export { type Instance, listInstances } from "./list_instances.ts";

@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import { rejection } from "../../base/testing/mod.ts";
 import { connectService } from "../client/connect_service.ts";
-import { TestHome, TestProgram } from "../testing/mod.ts";
+import { CellRunLauncher, TestHome } from "../testing/mod.ts";
 
-const program = new TestProgram();
+const program = new CellRunLauncher();
 
 const CLOCK = `
 export function now(zone: string): { zone: string; hour: number } { return { zone, hour: 12 }; }

@@ -3,7 +3,7 @@ import { CellError } from "../../base/mod.ts";
 import { rejection, settled } from "../../base/testing/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { type Endpoint, isServiceNotFound } from "../../rpc/routing/mod.ts";
-import type { AgentState } from "./node_agent.ts";
+import type { AgentState } from "./local_agent_client.ts";
 import {
   ClusterDirectory,
   ENDPOINTS_MAX,

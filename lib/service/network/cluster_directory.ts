@@ -2,10 +2,10 @@ import type { CatalogInstance } from "../agent_api/mod.ts";
 import { answerWithin, CellError, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { notStarted } from "../../rpc/mod.ts";
 import { type Directory, type Endpoint, type SearchScope, serviceNotFound } from "../../rpc/routing/mod.ts";
-import type { NodeAgent, OwnNode } from "./node_agent.ts";
+import type { NodeAgent, OwnNode } from "./local_agent_client.ts";
 import { offlineError } from "./offline_error.ts";
 import { type InstanceDialer, remoteEndpoint } from "./remote_endpoint.ts";
-import { routesOf } from "./route.ts";
+import { routesOf } from "./dial_routes.ts";
 import { ReconnectingStream } from "./reconnecting_stream.ts";
 
 /** An agent that knows the instances answers before; after so long, what sleeps on this machine is started as well. */

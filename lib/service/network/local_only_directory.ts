@@ -1,6 +1,6 @@
 import { CellError, toCellError } from "../../base/mod.ts";
 import { abbreviatedList, type Directory, type Endpoint } from "../../rpc/routing/mod.ts";
-import type { NodeAgent } from "./node_agent.ts";
+import type { NodeAgent } from "./local_agent_client.ts";
 
 /** What a directory of this machine only is made of. */
 export interface LocalOnlyDirectoryOptions {

@@ -26,15 +26,15 @@
  * connections with calls in flight, and callers that wait for one, keep a process alive. An instance of this node is
  * listed once, by its lock.
  */
-export { ConnectedStream, type NodeAgent } from "./node_agent.ts";
+export { ConnectedStream, type NodeAgent } from "./local_agent_client.ts";
 export { ClusterDirectory } from "./cluster_directory.ts";
-export { localAgent } from "./local_agent.ts";
+export { localAgent } from "./local_agent_singleton.ts";
 export { NetworkDialer } from "./network_dialer.ts";
-export { NetworkPresence } from "./network_presence.ts";
+export { InstanceAdvertiser } from "./instance_advertiser.ts";
 export { LocalOnlyDirectory } from "./local_only_directory.ts";
 export { type CredentialsHold, holdCredentials } from "./shared_credentials.ts";
 export { loadRelay, loadTransports } from "./load_transports.ts";
 export { offlineError } from "./offline_error.ts";
 export type { CertificateSubject, ProcessCredentials } from "./process_credentials.ts";
-export { routesOf } from "./route.ts";
+export { routesOf } from "./dial_routes.ts";
 export { ReconnectingStream } from "./reconnecting_stream.ts";

@@ -4,10 +4,10 @@ import { type Link, staggeredDial, tlsFirst } from "../../net/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
 import { ownInstance, ownService } from "../process/mod.ts";
 import type { TransportChoice } from "../../rpc/routing/mod.ts";
-import type { NodeAgent } from "./node_agent.ts";
+import type { NodeAgent } from "./local_agent_client.ts";
 import { type CredentialsHold, holdCredentials } from "./shared_credentials.ts";
 import type { CertificateSubject, ProcessCredentials } from "./process_credentials.ts";
-import { RememberedRoutes, type Route, routesOf } from "./route.ts";
+import { RememberedRoutes, type Route, routesOf } from "./dial_routes.ts";
 
 /** Of all clients of this process. */
 const remembered = new RememberedRoutes();

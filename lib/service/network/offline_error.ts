@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import type { AgentState } from "./node_agent.ts";
+import type { AgentState } from "./local_agent_client.ts";
 
 /** The error for a call that needs the network on a machine that has none. */
 export function offlineError(service: string, state: Exclude<AgentState, "online">): CellError {

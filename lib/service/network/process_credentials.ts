@@ -1,7 +1,7 @@
 import type { IssuedCredentials } from "../agent_api/mod.ts";
 import { answerWithin, CellError, type Code, SECOND } from "../../base/mod.ts";
 import type { Credentials, Trust } from "../../net/identity/mod.ts";
-import type { NodeAgent } from "./node_agent.ts";
+import type { NodeAgent } from "./local_agent_client.ts";
 import { ReconnectingStream } from "./reconnecting_stream.ts";
 
 /** A connection to another machine waits no longer for a certificate. */

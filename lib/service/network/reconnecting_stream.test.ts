@@ -4,7 +4,7 @@ import { settled } from "../../base/testing/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import { connectService } from "../client/connect_service.ts";
 import { serveHandlers, TestHome } from "../testing/mod.ts";
-import type { AgentState } from "./node_agent.ts";
+import type { AgentState } from "./local_agent_client.ts";
 import { OFFLINE_POLL_MS, ReconnectingStream, REOPEN_FIRST_MS, REOPEN_MS_MAX } from "./reconnecting_stream.ts";
 import { FakeStream } from "./testing/fake_agent.ts";
 

@@ -1,6 +1,6 @@
 import { type CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
-import type { AgentStream, NodeAgent } from "./node_agent.ts";
+import type { AgentStream, NodeAgent } from "./local_agent_client.ts";
 
 /** The wait before a stream that has ended is opened again; each further one is twice as long... */
 export const REOPEN_FIRST_MS = 100 * MS;

@@ -2,7 +2,7 @@ import type { CatalogInstance } from "../agent_api/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { Endpoint, TransportChoice } from "../../rpc/routing/mod.ts";
-import type { OwnNode } from "./node_agent.ts";
+import type { OwnNode } from "./local_agent_client.ts";
 
 /** Connects to instances on whatever node. */
 export interface InstanceDialer {

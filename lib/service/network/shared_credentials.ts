@@ -1,4 +1,4 @@
-import type { NodeAgent } from "./node_agent.ts";
+import type { NodeAgent } from "./local_agent_client.ts";
 import { type CertificateSubject, ProcessCredentials } from "./process_credentials.ts";
 
 /** Credentials that somebody uses, and how many do. */

@@ -7,7 +7,7 @@ import { closeQuicLinks, dialQuic, listenQuic } from "../../net/quic/mod.ts";
 import { dialTls, LinkRegistry, listenTls, type ListenTlsOptions } from "../../net/tls/mod.ts";
 import type { CurrentCertificate, ProcessCredentials } from "./process_credentials.ts";
 import { relayedPipe } from "./relayed_pipe.ts";
-import { RememberedRoutes, type Route } from "./route.ts";
+import { RememberedRoutes, type Route } from "./dial_routes.ts";
 
 /** Loaded where there is a network only: what is imported here takes 20 ms and some megabytes. */
 

@@ -4,7 +4,7 @@ import type { Handler, ServerStats } from "../../rpc/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { type RunningService, serve } from "../server/mod.ts";
 import type { CallTotals } from "../../net/wire/mod.ts";
-import type { Role, RoleHost } from "./role.ts";
+import type { Role, RoleHost } from "./role_interface.ts";
 
 /** How long calls that are in flight when a role has stopped may take. */
 const DRAIN_MS_MAX = 2 * SECOND;

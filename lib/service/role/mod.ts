@@ -24,5 +24,5 @@
  * closes what the last calls needed. A successor finds nothing half done.
  */
 export { hostRole, roleHandlers } from "./host_role.ts";
-export { type Role, type RoleHost } from "./role.ts";
-export { findRole, type RoleEntry, roleSchema } from "./role_entry.ts";
+export { type Role, type RoleHost } from "./role_interface.ts";
+export { findRole, type RoleEntry, roleSchema } from "./role_descriptor.ts";

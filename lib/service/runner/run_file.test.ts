@@ -6,9 +6,9 @@ import { rejection } from "../../base/testing/mod.ts";
 import { listInstances } from "../discovery/list_instances.ts";
 import { connectService } from "../client/connect_service.ts";
 import { runFile } from "./run_file.ts";
-import { TestHome, TestProgram } from "../testing/mod.ts";
+import { CellRunLauncher, TestHome } from "../testing/mod.ts";
 
-const program = new TestProgram();
+const program = new CellRunLauncher();
 
 const HELLO = `export async function greet({ name }: { name: string }) {
   return { greeting: \`Hello, \${name}!\` };

@@ -12,4 +12,4 @@ export {
   type ScalingRules,
 } from "./scaling_rules.ts";
 export { decodeRules, encodeRules } from "./rule_encoding.ts";
-export { minimumAt } from "./timetable.ts";
+export { minimumAt } from "./scheduled_minimum.ts";

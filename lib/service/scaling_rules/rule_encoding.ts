@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter, ifWellFormed } from "../../base/mod.ts";
 import { ruleFlaw, type ScalingRules } from "./scaling_rules.ts";
-import { formatHours, parseHours } from "./timetable.ts";
+import { formatHours, parseHours } from "./scheduled_minimum.ts";
 
 /** The scaling of a kept service, as its size record holds it. */
 export interface KeptRules {

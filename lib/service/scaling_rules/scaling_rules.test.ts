@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { decodeRules, encodeRules } from "./rule_encoding.ts";
 import { rulesAfter } from "./scaling_rules.ts";
-import { minimumAt, parseHours } from "./timetable.ts";
+import { minimumAt, parseHours } from "./scheduled_minimum.ts";
 
 const TABLE = { "Mon-Fri 08:00-18:00": 5, "fri 22 – 6": 3, "SATURDAY, sun": 2 };
 

@@ -1,5 +1,5 @@
 import { MIB, MINUTE } from "../../base/mod.ts";
-import { isTimeZone, parseHours } from "./timetable.ts";
+import { isTimeZone, parseHours } from "./scheduled_minimum.ts";
 
 /** The keys of `[cell.biology]` that scale a service by its load. Each target is per instance. */
 export interface ScalingRules {

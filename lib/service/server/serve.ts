@@ -12,7 +12,7 @@ import { DHT_SERVICE, ServiceAnnouncer } from "../federation/mod.ts";
 import { saveFinalCounters } from "./final_counters.ts";
 import { listenForCalls } from "./listen_for_calls.ts";
 import { logLine } from "./log_line.ts";
-import { localAgent, NetworkPresence, type NodeAgent } from "../network/mod.ts";
+import { InstanceAdvertiser, localAgent, type NodeAgent } from "../network/mod.ts";
 import { adviser, type ServiceRouting } from "../client/mod.ts";
 import { logUncaughtErrors } from "../process/mod.ts";
 
@@ -126,9 +126,9 @@ function presenceOf(
   log: (line: string) => void,
   { allow, agent = localAgent() }: ServeOptions,
   clusters: ReadonlySet<string> | undefined,
-): NetworkPresence | undefined {
+): InstanceAdvertiser | undefined {
   if (service === NUCLEUS) return undefined;
-  return new NetworkPresence({
+  return new InstanceAdvertiser({
     agent,
     advertisement: { service, instance, species, release: origin?.release ?? null, isRestricted: allow !== undefined },
     admitsCluster: clusters && ((clusterKey) => clusters.has(clusterKey)),
@@ -144,7 +144,7 @@ interface Parts {
   readonly server: RpcServer;
   readonly listen: () => Promise<Listener>;
   readonly listener: Listener;
-  readonly presence: NetworkPresence | undefined;
+  readonly presence: InstanceAdvertiser | undefined;
   readonly announcer: ServiceAnnouncer | undefined;
   readonly tracer: OtlpTracer | undefined;
   readonly log: (line: string) => void;

@@ -4,5 +4,5 @@
  */
 export { type InstanceProcess, InstanceProcesses } from "./instance_process.ts";
 export { TestHome } from "./test_home.ts";
-export { type Finished, TestProgram } from "./test_program.ts";
+export { CellRunLauncher, type Finished } from "./cell_run_launcher.ts";
 export { schemaOf, serveHandlers, serveInstance, type TestMethods } from "./serve_handlers.ts";

@@ -8,7 +8,7 @@ import { type AgentMethods, METHODS } from "../method_table.ts";
 
 /** The files that declare the methods, and the interfaces in them. */
 const INTERFACES = {
-  "api.ts": "AgentApi",
+  "supervision_api.ts": "AgentApi",
   "sandbox_api.ts": "SandboxApi",
   "scaling_api.ts": "ScalingApi",
   "cluster_api.ts": "ClusterApi",
@@ -16,7 +16,7 @@ const INTERFACES = {
   "registry_api.ts": "RegistryApi",
   "secrets_api.ts": "SecretsApi",
   "authority_api.ts": "AuthorityApi",
-  "readings_api.ts": "ReadingsApi",
+  "process_counters_api.ts": "ReadingsApi",
   "events_api.ts": "EventsApi",
 };
 

@@ -7,7 +7,7 @@ import type {
 } from "../../agent_api/mod.ts";
 import { CellError } from "../../../base/mod.ts";
 import type { NodeIdentity } from "../../../net/identity/mod.ts";
-import type { AgentState, AgentStream, NodeAgent, OwnNode } from "../node_agent.ts";
+import type { AgentState, AgentStream, NodeAgent, OwnNode } from "../local_agent_client.ts";
 
 /** A stream whose items a test gives out. */
 export class FakeStream<T> implements AgentStream<T> {

@@ -3,7 +3,7 @@ import { until } from "../../../test/harness/until.ts";
 import { CellError } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
-import { setOwnService } from "../process/own_service.ts";
+import { setOwnService } from "../process/service_identity.ts";
 import type { RunningService } from "../server/serve.ts";
 import { serveInstance, TestHome } from "../testing/mod.ts";
 import { NetworkDialer } from "./mod.ts";

@@ -1,5 +1,5 @@
 import { home } from "../../host/home/mod.ts";
-import { LocalAgent, type NodeAgent } from "./node_agent.ts";
+import { LocalAgent, type NodeAgent } from "./local_agent_client.ts";
 
 let current: { readonly home: string; readonly agent: NodeAgent } | undefined;
 

@@ -2,7 +2,7 @@ import { sandboxOfProcess, serviceOfProcess } from "../../host/home/mod.ts";
 import type { LocalPeer, Peer } from "../../net/mod.ts";
 import type { ProcessOrigin } from "../../rpc/mod.ts";
 import { effectiveUserId, hasPeerEnded, isMarkedAsSandboxed } from "../../host/sys/mod.ts";
-import { askAgentAbout } from "./peer_lookup.ts";
+import { askAgentAbout } from "./peer_pid_lookup.ts";
 
 const origins = new WeakMap<LocalPeer, ProcessOrigin>();
 

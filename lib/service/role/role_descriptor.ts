@@ -1,6 +1,6 @@
 import { CellError, didYouMean } from "../../base/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
-import type { Role } from "./role.ts";
+import type { Role } from "./role_interface.ts";
 
 /** An option of a role at the command line. */
 export interface RoleOption {

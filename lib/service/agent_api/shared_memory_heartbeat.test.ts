@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { HEARTBEAT_PAGE_BYTES, HeartbeatPage } from "./heartbeat_page.ts";
+import { HEARTBEAT_PAGE_BYTES, HeartbeatPage } from "./shared_memory_heartbeat.ts";
 
 const BEAT = { load: { memoryBytes: 7e6, cpuShare: 0.001, eventLoopLagMs: 2 }, writtenAtMs: 1e12 };
 

@@ -8,7 +8,7 @@ import {
   RememberedRoutes,
   type Route,
   routesOf,
-} from "./route.ts";
+} from "./dial_routes.ts";
 
 const QUIC: Route = { transport: "quic", host: "192.0.2.7", port: 41641 };
 const TLS: Route = { transport: "tls", host: "192.0.2.7", port: 41642 };

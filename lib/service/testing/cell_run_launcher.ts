@@ -5,9 +5,9 @@ import type { TestHome } from "./test_home.ts";
 
 const FLAGS = ["--compile", "--bytecode", "--minify", "--format=esm", "--splitting"];
 
-/** `run_file_program.ts`, compiled. */
-export class TestProgram {
-  readonly path = compiledProgram("run-file", join(import.meta.dir, "run_file_program.ts"), FLAGS);
+/** `minimal_cell_run.ts`, compiled. */
+export class CellRunLauncher {
+  readonly path = compiledProgram("run-file", join(import.meta.dir, "minimal_cell_run.ts"), FLAGS);
 
   /** Starts a file in a test's home; it is killed with the home at the latest. */
   start(home: TestHome, file: string, ...args: string[]): Running {

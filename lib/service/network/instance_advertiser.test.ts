@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { until } from "../../../test/harness/until.ts";
 import { ManualTimers } from "../../rpc/testing/manual_timers.ts";
-import { NetworkPresence, POLL_FIRST_MS, POLL_MS } from "./network_presence.ts";
+import { InstanceAdvertiser, POLL_FIRST_MS, POLL_MS } from "./instance_advertiser.ts";
 import type { FakeAgent } from "./testing/fake_agent.ts";
 import { FakeCluster } from "./testing/fake_cluster.ts";
 
@@ -13,11 +13,11 @@ const ADVERTISEMENT = {
   isRestricted: false,
 };
 
-function presenceOn(agent: FakeAgent): { presence: NetworkPresence; refused: string[] } {
+function presenceOn(agent: FakeAgent): { presence: InstanceAdvertiser; refused: string[] } {
   const refused: string[] = [];
   const onRefused = ({ message }: Error) => void refused.push(message);
   return {
-    presence: new NetworkPresence({ agent, advertisement: ADVERTISEMENT, onLink: () => {}, onRefused }),
+    presence: new InstanceAdvertiser({ agent, advertisement: ADVERTISEMENT, onLink: () => {}, onRefused }),
     refused,
   };
 }

@@ -1,7 +1,7 @@
 import type { Advertisement } from "../agent_api/mod.ts";
 import { type CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
-import type { NodeAgent } from "./node_agent.ts";
+import type { NodeAgent } from "./local_agent_client.ts";
 import { type CredentialsHold, holdCredentials } from "./shared_credentials.ts";
 import type { ProcessCredentials } from "./process_credentials.ts";
 import { OFFLINE_POLL_MS, ReconnectingStream } from "./reconnecting_stream.ts";
@@ -13,7 +13,7 @@ export const POLL_FIRST_MS = 250 * MS;
 export const POLL_MS = 5 * SECOND;
 
 /** An instance that wants to be reached by other nodes. */
-export interface NetworkPresenceOptions {
+export interface InstanceAdvertiserOptions {
   readonly agent: NodeAgent;
   readonly advertisement: Omit<Advertisement, "quicPort" | "tlsPort">;
   /** Which other clusters are let in. @default none */
@@ -36,7 +36,7 @@ interface Listening {
  * goes, connections live on, and the instance is announced again as soon as there is one. Until there was a network once it
  * checks a lock every `POLL_MS`, beside an agent every `OFFLINE_POLL_MS`, and loads nothing.
  */
-export class NetworkPresence {
+export class InstanceAdvertiser {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #hold: CredentialsHold | undefined;
   #stopListening = (): void => {};
@@ -47,7 +47,7 @@ export class NetworkPresence {
   #waitMs = POLL_FIRST_MS;
   #lastTold = "";
 
-  constructor(private readonly options: NetworkPresenceOptions) {
+  constructor(private readonly options: InstanceAdvertiserOptions) {
     this.#poll();
   }
 

@@ -1,4 +1,4 @@
-import type { InstanceLoad } from "./api.ts";
+import type { InstanceLoad } from "./supervision_api.ts";
 
 /** The size of the shared memory that holds a `HeartbeatPage`. */
 export const HEARTBEAT_PAGE_BYTES = 64;
