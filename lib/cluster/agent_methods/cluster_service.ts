@@ -14,7 +14,7 @@ import {
 } from "../../service/agent_api/mod.ts";
 import { NO_COORDINATES } from "../coordinates/mod.ts";
 import { receivePackage } from "./receive_package.ts";
-import { logLines } from "./remote_logs.ts";
+import { logLines } from "./serve_node_logs.ts";
 import type { Cluster } from "../lifecycle/mod.ts";
 import type { MembershipApi } from "../authorities/mod.ts";
 import { issueCredentials, ProcessAttestor } from "../credentials/mod.ts";

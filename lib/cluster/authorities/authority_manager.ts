@@ -14,8 +14,8 @@ import {
 import type { KnownMembers } from "../persistence/mod.ts";
 import type { RemoteNodes } from "../service_discovery/mod.ts";
 import type { Tokens } from "../joining/mod.ts";
-import { demoteRemoved, reissueRemovals } from "./demotion_cleanup.ts";
-import { ProcessVersions } from "./version_check.ts";
+import { demoteRemoved, reissueRemovals } from "./removal_reissue.ts";
+import { ProcessVersions } from "./multi_root_support_check.ts";
 import { RootListSync } from "./root_list_sync.ts";
 
 /** The parts of a network that `AuthorityManager` works with. */

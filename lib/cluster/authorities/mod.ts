@@ -6,11 +6,12 @@
  *
  * **Promoting** (`promotions.ts`). The node makes a key of its own and shows the public half. An authority signs the grant. A
  * copy of the founder's key was turned down: it could never be taken back. The first grant waits until all agents and workers
- * understand several roots (`version_check.ts`), because the others would refuse the nodes that a new authority certifies.
+ * understand several roots (`multi_root_support_check.ts`), because the others would refuse the nodes that a new
+ * authority certifies.
  *
  * **Demoting** (`demotions.ts`) keeps all members that the signer knows. Each of them that has its certificate from the demoted
- * key asks an authority for another one at once, or when it is back (`../credentials/certificate_renewer.ts`). Authorities sign
- * anew the removals that the demoted key has signed (`demotion_cleanup.ts`).
+ * key asks an authority for another one at once, or when it is back (`../credentials/node_certificate_renewer.ts`).
+ * Authorities sign anew the removals that the demoted key has signed (`removal_reissue.ts`).
  *
  * **Spreading** (`root_list_sync.ts`). Nodes of 5e40779 refuse longer exchanges, so the list has a method of its own. A node that
  * changes the list tells all members. A node that hears of a change tells a few. Two nodes compare digests before each exchange

@@ -4,7 +4,7 @@ import { type Authority, nodeIdOf, PUBLIC_KEY_BYTES } from "../../net/identity/m
 import type { RootId } from "../../net/root_key_rules/mod.ts";
 import type { AuthorityNetwork } from "./dependencies.ts";
 import { assertStored, assertTaken } from "./demotions.ts";
-import { assertReady } from "./version_check.ts";
+import { assertReady } from "./multi_root_support_check.ts";
 
 /** A promotion that was asked for. */
 export interface PromotionRequest {

@@ -8,7 +8,7 @@ import type { ClusterMember } from "../gossip/mod.ts";
 import { type Coordinate, distanceMs } from "../../vivaldi/mod.ts";
 import { CoordinateManager, SAMPLES_MIN, SAVE } from "./coordinate_manager.ts";
 import { ExtraPings, HURRY_MS, PINGS_OWED_MAX } from "./extra_pings.ts";
-import { decodeSample, encodeSample, signStatement } from "./coordinate_statement.ts";
+import { decodeSample, encodeSample, signStatement } from "./signed_coordinate.ts";
 
 const PLACE: Coordinate = { vector: [9, 0, 0, 0, 0, 0, 0, 0], heightMs: 1, adjustmentMs: 0, error: 0.125 };
 

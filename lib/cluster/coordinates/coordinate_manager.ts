@@ -6,7 +6,7 @@ import { CoordinateTable } from "./coordinate_table.ts";
 import { CoordinateFile } from "./coordinate_file.ts";
 import { ExtraPings } from "./extra_pings.ts";
 import { RttEstimates, SHOWN_MS_MIN } from "./rtt_estimates.ts";
-import { decodeSample, encodeSample, signStatement } from "./coordinate_statement.ts";
+import { decodeSample, encodeSample, signStatement } from "./signed_coordinate.ts";
 
 /** A node publishes nothing and estimates nothing with fewer samples, unless it has the coordinate of an earlier run. */
 export const SAMPLES_MIN = 8;

@@ -1,5 +1,5 @@
 import type { Coordinate } from "../../vivaldi/mod.ts";
-import { decodeStatement, signedPartsOf, type Statement } from "./coordinate_statement.ts";
+import { decodeStatement, signedPartsOf, type Statement } from "./signed_coordinate.ts";
 
 /** How the table checks a statement. */
 export interface StatementChecks {

@@ -6,7 +6,7 @@
  * `extra_pings.ts` adds pings for the first seconds, and for near peers in a large cluster. A round trip without a
  * coordinate moves nothing, but callers are told it.
  *
- * **Published coordinates** are signed statements (`coordinate_statement.ts`) that travel as broadcasts. A node passes on only a
+ * **Published coordinates** are signed statements (`signed_coordinate.ts`) that travel as broadcasts. A node passes on only a
  * valid one that is newer than its own copy (`coordinate_table.ts`). All nodes together broadcast at most four a second.
  *
  * **Repair.** An answer to a ping also names the version of the node's statement. A node that has an older one asks that node

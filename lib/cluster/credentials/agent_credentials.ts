@@ -1,7 +1,7 @@
 import { toCellError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { createCredentials, createInstanceKey, type Credentials, type NodeIdentity } from "../../net/identity/mod.ts";
-import { RENEW_AFTER_MS } from "./issue_credentials.ts";
+import { RENEW_AFTER_MS } from "./issue_process_credentials.ts";
 
 /**
  * Who the agent itself is to others: an instance of its node like any other, with a key of its own. The node's key signs

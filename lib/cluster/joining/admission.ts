@@ -3,7 +3,7 @@ import { EVERY_NODE } from "../../host/home/mod.ts";
 import { type Authority, isNodeId } from "../../net/identity/mod.ts";
 import { type AdmissionContext, admit } from "./admit_node.ts";
 import type { JoinAnswer, JoinRequest } from "../peer_api/mod.ts";
-import { renewCertificate } from "./renew_certificate.ts";
+import { renewCertificate } from "./grant_certificate_renewal.ts";
 
 /**
  * A node that was let in is a member for the others when gossip has brought its record: nobody else gets its name until then. No

@@ -7,7 +7,7 @@ import {
   SECRET_BYTES,
   shortId,
 } from "../../net/identity/mod.ts";
-import { numbered } from "./numbered_name.ts";
+import { numbered } from "./numbered_node_name.ts";
 import { type JoinAnswer, type JoinRequest, KNOWS_ROOTS } from "../peer_api/mod.ts";
 import type { Tokens } from "./tokens.ts";
 import type { InvalidTokenLog } from "./invalid_token_log.ts";

@@ -11,7 +11,7 @@ import {
 } from "../../net/identity/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
 import type { Link } from "../../net/mod.ts";
-import { isNumbered, numbered } from "./numbered_name.ts";
+import { isNumbered, numbered } from "./numbered_node_name.ts";
 import { JOIN_SCHEMA, type JoinAnswer, KNOWS_ROOTS } from "../peer_api/mod.ts";
 
 /** For everything that is asked of a node that answers. */

@@ -19,6 +19,6 @@
 export { askToJoin, type JoinAttempt, type JoinDialer, type Joined } from "./ask_to_join.ts";
 export { joinDialerOf } from "./join_dialer.ts";
 export { Admission } from "./admission.ts";
-export { isNumbered } from "./numbered_name.ts";
+export { isNumbered } from "./numbered_node_name.ts";
 export { Tokens } from "./tokens.ts";
 export { InvalidTokenLog } from "./invalid_token_log.ts";

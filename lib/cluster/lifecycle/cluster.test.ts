@@ -12,7 +12,7 @@ import { fullDisk } from "../../host/sys/testing/failing_disk.ts";
 import { Cluster } from "./cluster.ts";
 import { ClusterFile } from "../persistence/cluster_file.ts";
 import { AuthorityService } from "../authorities/mod.ts";
-import type { LocalNode } from "../peer_api/local_node.ts";
+import type { LocalNode } from "../peer_api/local_node_interface.ts";
 
 const NETWORK: NetworkSettings = {
   host: "127.0.0.1",

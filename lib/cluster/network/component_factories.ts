@@ -7,7 +7,7 @@ import { PeerService } from "./peer_service.ts";
 import { SchemaCache } from "../service_discovery/mod.ts";
 import { startGossip } from "./start_gossip.ts";
 import { agentPeer } from "../peer_api/mod.ts";
-import { onMember, shutOut } from "./member_events.ts";
+import { onMember, shutOut } from "./member_change_handlers.ts";
 import type { NetworkContext } from "./network_context.ts";
 
 /** Nodes that a new member is told to gossip with. */

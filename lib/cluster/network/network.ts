@@ -22,8 +22,8 @@ import {
   type SchemaCache,
   ServiceLookup,
 } from "../service_discovery/mod.ts";
-import type { CopyFacts, SkewFacts } from "./network_condition.ts";
-import { PeriodicRefresh } from "./periodic_refresh.ts";
+import type { CopyFacts, SkewFacts } from "./network_condition_report.ts";
+import { PeriodicRefresh } from "./published_facts_refresh.ts";
 import {
   joinGossip,
   makeAdmission,
@@ -33,7 +33,7 @@ import {
   makeReverseTunnels,
   makeSchemas,
 } from "./component_factories.ts";
-import { shutOut } from "./member_events.ts";
+import { shutOut } from "./member_change_handlers.ts";
 import { NetworkContext, type NetworkInputs } from "./network_context.ts";
 
 /** What a network is made from, and whom it tells that it has to end. */

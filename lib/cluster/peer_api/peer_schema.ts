@@ -3,8 +3,8 @@ import { NODE_REQUEST_BYTES_MAX } from "../../net/identity/mod.ts";
 import { finishSchema, type Schema, type Type } from "../../schema/mod.ts";
 import { ARTIFACT_METHODS, type ArtifactPeer } from "./artifact_methods.ts";
 import { EVENT_METHODS, type EventPeer } from "./event_methods.ts";
-import { FLEET_METHODS } from "./fleet_methods.ts";
-import { ROOT_METHODS, type RootPeer } from "./root_methods.ts";
+import { FLEET_METHODS } from "./fleet_record_methods.ts";
+import { ROOT_METHODS, type RootPeer } from "./root_key_methods.ts";
 
 /** One piece of what a pipe carries. */
 export const PIECE_BYTES_MAX = 256 * 1024;

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
 import type { Advertisement } from "../../service/agent_api/mod.ts";
-import type { LocalNode } from "../peer_api/local_node.ts";
+import type { LocalNode } from "../peer_api/local_node_interface.ts";
 import { AdvertisementTable } from "./advertisement_table.ts";
 import { CatalogPublisher } from "./catalog_publisher.ts";
 

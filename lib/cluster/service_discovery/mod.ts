@@ -13,7 +13,7 @@
  * a second, and a node that has the service starts it.
  */
 export { AdvertisementTable } from "./advertisement_table.ts";
-export { compareInstances } from "./catalog_instance.ts";
+export { compareInstances } from "./instance_from_catalog.ts";
 export { CatalogPublisher } from "./catalog_publisher.ts";
 export { ChangeNotifier } from "./change_notifier.ts";
 export { InstanceWatchers } from "./instance_watchers.ts";

@@ -3,7 +3,7 @@ import { type ClusterMember, type GossipNode, type NodeRecord, targetOf } from "
 import { shortId } from "../../net/identity/mod.ts";
 import type { CatalogInstance, Member } from "../../service/agent_api/mod.ts";
 import { type PeerCalls, type PeerPool, rankRelays, RELAYS_PER_NODE } from "../connections/mod.ts";
-import { catalogInstance } from "./catalog_instance.ts";
+import { catalogInstance } from "./instance_from_catalog.ts";
 import { memberSummary } from "./member_summary.ts";
 
 /** The other nodes, as the gossip knows them, and how they are spoken to. */

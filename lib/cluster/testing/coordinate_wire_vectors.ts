@@ -1,7 +1,7 @@
 import { coordinatePayload, samplePayload } from "../gossip/broadcast_payload.ts";
 import { vectorWorld } from "../../net/identity/testing/mod.ts";
 import { type Coordinate, distanceMs } from "../../vivaldi/mod.ts";
-import { encodeSample, signStatement } from "../coordinates/coordinate_statement.ts";
+import { encodeSample, signStatement } from "../coordinates/signed_coordinate.ts";
 
 const VERSION = Date.UTC(2026, 0, 1);
 /** Numbers that 32 bits hold exactly. */

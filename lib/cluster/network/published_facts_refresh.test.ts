@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
 import { eachAtTime, eachOnSteadyClock } from "../../base/testing/mod.ts";
 import { eachWithInterfaces, four } from "../testing/fake_network_interfaces.ts";
-import { PeriodicRefresh } from "./periodic_refresh.ts";
+import { PeriodicRefresh } from "./published_facts_refresh.ts";
 
 const clock = eachAtTime(0);
 eachOnSteadyClock();

@@ -8,7 +8,7 @@ import {
   NodeIdentity,
 } from "../../net/identity/mod.ts";
 import { CellError, Notifier } from "../../base/mod.ts";
-import { type CredentialsIssuer, issueCredentials } from "./issue_credentials.ts";
+import { type CredentialsIssuer, issueCredentials } from "./issue_process_credentials.ts";
 
 const trusted = { identify: (service: string, instance: string) => ({ service, instance }) };
 

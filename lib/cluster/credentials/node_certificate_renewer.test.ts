@@ -10,7 +10,7 @@ import {
   NodeIdentity,
   type StoredIdentity,
 } from "../../net/identity/mod.ts";
-import { CertificateRenewer, RENEW_NODE_AFTER_MS } from "./certificate_renewer.ts";
+import { CertificateRenewer, RENEW_NODE_AFTER_MS } from "./node_certificate_renewer.ts";
 import type { PeerCalls } from "../connections/peer_pool.ts";
 
 const START_MS = Date.UTC(2030, 0, 1);

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { MINUTE } from "../../base/mod.ts";
-import { networkCondition, type NetworkFacts } from "./network_condition.ts";
+import { networkCondition, type NetworkFacts } from "./network_condition_report.ts";
 
 const ALONE: NetworkFacts = {
   knownAs: undefined,

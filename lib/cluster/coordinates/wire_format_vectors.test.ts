@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { readPayload } from "../gossip/broadcast_payload.ts";
 import { verifyNodeSignature } from "../../net/identity/mod.ts";
 import { distanceMs, flawOf } from "../../vivaldi/mod.ts";
-import { coordinatesDocument } from "../testing/coordinate_vectors.ts";
-import { decodeSample, decodeStatement, signedPartsOf } from "./coordinate_statement.ts";
+import { coordinatesDocument } from "../testing/coordinate_wire_vectors.ts";
+import { decodeSample, decodeStatement, signedPartsOf } from "./signed_coordinate.ts";
 
 const text = readFileSync(join(import.meta.dir, "../../../docs/vectors/coordinates.json"), "utf8");
 const { publicKey, nodeId, version, a, b, distance, sample, statement, refusedSamples } = JSON.parse(text);

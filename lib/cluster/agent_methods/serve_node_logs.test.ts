@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { TemporaryHome } from "../../host/logs/testing/temporary_home.ts";
-import { FOLLOWERS_OF_LOGS_MAX, logLines } from "./remote_logs.ts";
+import { FOLLOWERS_OF_LOGS_MAX, logLines } from "./serve_node_logs.ts";
 
 const line = (second: number, text: string) => `2026-11-21T12:00:0${second}.000Z o ${text}\n`;
 

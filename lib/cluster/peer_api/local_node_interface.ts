@@ -2,7 +2,7 @@ import type { Health } from "../gossip/catalog/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import type { ArtifactHost } from "./artifact_methods.ts";
 import type { EventListener } from "./event_methods.ts";
-import type { FleetListener } from "./fleet_methods.ts";
+import type { FleetListener } from "./fleet_record_methods.ts";
 
 /** How an instance does. */
 export interface Condition {

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { isNumbered, numbered } from "./numbered_name.ts";
+import { isNumbered, numbered } from "./numbered_node_name.ts";
 
 test("a name gets a number, however long it is, and is known again", () => {
   for (

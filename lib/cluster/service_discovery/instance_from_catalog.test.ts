@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import type { CatalogEntry } from "../gossip/catalog/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
-import { catalogInstance } from "./catalog_instance.ts";
+import { catalogInstance } from "./instance_from_catalog.ts";
 
 const entry = {
   service: "hello",
