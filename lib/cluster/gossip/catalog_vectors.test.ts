@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { type NodeId, verifyNodeSignature } from "../../net/identity/mod.ts";
 import { vectorWorld } from "../../net/identity/testing/mod.ts";
 import { hash64 } from "./catalog/content_hash.ts";
-import { areNames } from "./catalog/entry.ts";
+import { areNames } from "./catalog/instance_entry.ts";
 import { Catalog, type OwnEntry, type Refusal } from "./catalog/mod.ts";
-import { decodeRecord, makeRecord } from "./catalog/record.ts";
+import { decodeRecord, makeRecord } from "./catalog/signed_record.ts";
 import { parseSync } from "./catalog/sync_message.ts";
 import { catalogDocument, messageVector } from "./testing/vectors/catalog_vectors.ts";
 

@@ -1,6 +1,6 @@
 import { formatAddress, MINUTE, SECOND } from "../../base/mod.ts";
 import { type NodeId, REVOCATION_BYTES, shortId } from "../../net/identity/mod.ts";
-import { Cooldown } from "./cooldown.ts";
+import { Cooldown } from "./per_key_cooldown.ts";
 import type { Clocks } from "./gossip_options.ts";
 import type { GossipState } from "./gossip_state.ts";
 import type { ReceivedHello } from "./bootstrap/hello_handler.ts";

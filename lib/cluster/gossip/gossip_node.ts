@@ -2,9 +2,9 @@ import { CellError, DeadlineTimer, formatAddress, SECOND } from "../../base/mod.
 import type { NodeId, NodeIdentity } from "../../net/identity/mod.ts";
 import { samplePayload } from "./broadcast_payload.ts";
 import type { Catalog, OwnEntry } from "./catalog/mod.ts";
-import type { ClockSkew } from "./clock_skew.ts";
-import { COPIED_KEY_TOLD_MS, type CopiedNodeKey } from "./node_record/copied_node_key.ts";
-import { contactOf, formatContact } from "./bootstrap/contact.ts";
+import type { ClockSkew } from "./clock_skew_warning.ts";
+import { COPIED_KEY_TOLD_MS, type CopiedNodeKey } from "./node_record/copied_key_warning.ts";
+import { contactOf, formatContact } from "./bootstrap/contact_address.ts";
 import { REMEMBERED_MAX } from "./bootstrap/contact_list.ts";
 import type { MembershipStats } from "./membership/mod.ts";
 import { type MulticastOptions, validateMulticast } from "./discovery/mod.ts";

@@ -8,11 +8,11 @@ import {
 } from "../../net/identity/mod.ts";
 import { catalogPayload, coordinatePayload, keyPayload, readPayload, recordPayload } from "./broadcast_payload.ts";
 import { Catalog, hasMore, type Item, type OwnEntry } from "./catalog/mod.ts";
-import { ClockSkews } from "./clock_skew.ts";
+import { ClockSkewWarning } from "./clock_skew_warning.ts";
 import { KeyManager } from "./keys/key_manager.ts";
-import { type Contact, contactOf } from "./bootstrap/contact.ts";
-import { Cooldown } from "./cooldown.ts";
-import type { CopiedNodeKey } from "./node_record/copied_node_key.ts";
+import { type Contact, contactOf } from "./bootstrap/contact_address.ts";
+import { Cooldown } from "./per_key_cooldown.ts";
+import type { CopiedNodeKey } from "./node_record/copied_key_warning.ts";
 import { type Change, type Effect, isLive, Membership, type MemberView, type RecordFacts } from "./membership/mod.ts";
 import type { ExchangeState } from "./push_pull/exchanger.ts";
 import type { ClusterMember, ValidGossipOptions } from "./gossip_options.ts";
@@ -20,7 +20,7 @@ import { decodeKeys } from "./keys/key_rotation_policy.ts";
 import type { NodeFacts, NodeRecord } from "./node_record/node_record.ts";
 import { RateLimitedLog } from "./rate_limited_log.ts";
 import { NodeRecordVerifier } from "./node_record/node_record_verifier.ts";
-import { RouteTable } from "./transport/route_table.ts";
+import { RouteTable } from "./transport/member_route_table.ts";
 import { type ClusterKey, DatagramSeal, PAYLOAD_BYTES_MAX } from "./seal/mod.ts";
 import { LocalNodeRecord } from "./node_record/local_node_record.ts";
 import { CatalogChangeBatcher } from "./catalog_change_batcher.ts";
@@ -58,7 +58,7 @@ export class GossipState implements ExchangeState {
   readonly verifier: NodeRecordVerifier;
   readonly description: LocalNodeRecord;
   readonly routes = new RouteTable();
-  readonly skews = new ClockSkews();
+  readonly skews = new ClockSkewWarning();
   readonly limitedLog: RateLimitedLog;
   /** The last one that was noticed. */
   copiedKey: CopiedNodeKey | undefined;

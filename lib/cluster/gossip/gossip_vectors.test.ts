@@ -8,7 +8,7 @@ import type { Message } from "./membership/message.ts";
 import { decodePacket, encodeMessage } from "./membership/packet.ts";
 import { decodeState, digestOf, encodeState, type StateEntry } from "./membership/push_pull_state.ts";
 import { seekKeyOf, SeekResponder } from "./discovery/mod.ts";
-import { sealingKeyOf } from "./discovery/seek_key.ts";
+import { sealingKeyOf } from "./discovery/token_derived_key.ts";
 import { readAnswer, readQuestion } from "./discovery/seek_message.ts";
 import { decodeExchange, encodeExchange } from "./push_pull/exchange_message.ts";
 import { decodeHello, encodeHello } from "./bootstrap/hello_payload.ts";

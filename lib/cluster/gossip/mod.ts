@@ -46,7 +46,7 @@
  * versions ignore both.
  *
  * **Clocks** that differ by more than the tolerance part two nodes. A node that ignores a hello for that reason says
- * hello to the sender now and then, and is ignored in turn: so both can tell their owners (`ClockSkews`).
+ * hello to the sender now and then, and is ignored in turn: so both can tell their owners (`ClockSkewWarning`).
  *
  * **Revocation** is a statement signed by an authority. It travels as a broadcast and in every exchange, the owner keeps it
  * across restarts, and it comes first in a message. The receiver forgets the node and its entries, refuses its

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { Cooldown } from "./cooldown.ts";
+import { Cooldown } from "./per_key_cooldown.ts";
 import { LINES_MAX, LOG_INTERVAL_MS, RateLimitedLog } from "./rate_limited_log.ts";
 
 test("the same is said once a minute, whatever else is said", () => {

@@ -1,5 +1,5 @@
 import { MINUTE } from "../../base/mod.ts";
-import { Cooldown } from "./cooldown.ts";
+import { Cooldown } from "./per_key_cooldown.ts";
 
 /** The same is said again after this. */
 export const LOG_INTERVAL_MS = MINUTE;

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { parseContact } from "./contact.ts";
+import { parseContact } from "./contact_address.ts";
 import { ContactList, CONTACTS_MAX, dialDelayMs, REMEMBERED_MAX } from "./contact_list.ts";
 
 function contacts(...texts: string[]) {

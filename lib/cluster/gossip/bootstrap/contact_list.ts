@@ -1,5 +1,5 @@
 import { MINUTE, SECOND, setBounded } from "../../../base/mod.ts";
-import { type Contact, formatContact, parseContact } from "./contact.ts";
+import { type Contact, formatContact, parseContact } from "./contact_address.ts";
 
 /** Nodes that are remembered for the next start. */
 export const REMEMBERED_MAX = 16;

@@ -1,5 +1,5 @@
 import { formatAddress } from "../../../base/mod.ts";
-import type { Contact } from "./contact.ts";
+import type { Contact } from "./contact_address.ts";
 import { ContactList, dialDelayMs } from "./contact_list.ts";
 import { GOSSIP_PORT, NODE_PORT } from "../../../host/home/mod.ts";
 import type { DnsResolver } from "../transport/dns_resolver.ts";

@@ -1,6 +1,6 @@
-import type { NodeId } from "./entry.ts";
+import type { NodeId } from "./instance_entry.ts";
 import type { OwnerRecords } from "./owner_records.ts";
-import type { CatalogRecord } from "./record.ts";
+import type { CatalogRecord } from "./signed_record.ts";
 import type { RecordStore } from "./record_store.ts";
 import { type Digest, DIGEST_OWNERS_MAX, NO_NODE, type Outlined, type SyncMessage } from "./sync_message.ts";
 import { SyncWriter } from "./sync_writer.ts";

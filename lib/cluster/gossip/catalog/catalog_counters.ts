@@ -1,5 +1,5 @@
 import { assert } from "../../../base/mod.ts";
-import type { NodeId } from "./entry.ts";
+import type { NodeId } from "./instance_entry.ts";
 
 /** Why something from outside was not taken. */
 export const REFUSALS = [

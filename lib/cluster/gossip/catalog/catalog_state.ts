@@ -1,8 +1,8 @@
-import type { NodeId, OwnEntry } from "./entry.ts";
+import type { NodeId, OwnEntry } from "./instance_entry.ts";
 import type { CatalogOptions } from "./catalog_options.ts";
 import { kindOf, type OwnerRecords } from "./owner_records.ts";
 import type { Publisher } from "./publisher.ts";
-import type { CatalogRecord } from "./record.ts";
+import type { CatalogRecord } from "./signed_record.ts";
 import { RecordStore } from "./record_store.ts";
 import type { CatalogCounters } from "./catalog_counters.ts";
 import { CatalogView } from "./catalog_view.ts";

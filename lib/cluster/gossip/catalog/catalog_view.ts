@@ -1,4 +1,4 @@
-import type { CatalogEntry } from "./entry.ts";
+import type { CatalogEntry } from "./instance_entry.ts";
 
 /** The visible entries of one service. */
 interface ServiceEntries {

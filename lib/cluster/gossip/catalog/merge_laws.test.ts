@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import type { Catalog } from "./catalog.ts";
-import type { CatalogRecord } from "./record.ts";
+import type { CatalogRecord } from "./signed_record.ts";
 import { checkProperty } from "./testing/check_property.ts";
 import { nodeId } from "./testing/fake_keys.ts";
 import { catalogOf, pushPull, recordOf, START_MS } from "./testing/sample_entries.ts";

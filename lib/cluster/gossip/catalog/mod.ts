@@ -58,7 +58,7 @@
  * all in 11 rounds, 1.5 MB and 0.8 to 2 s. A catalog of 100,000 entries (`benchmark.ts 100 1000`) has 96 MB of heap.
  */
 export { Catalog, type Item } from "./catalog.ts";
-export { type CatalogEntry, type Health, LOAD_MAX, type OwnEntry } from "./entry.ts";
+export { type CatalogEntry, type Health, LOAD_MAX, type OwnEntry } from "./instance_entry.ts";
 export type { CatalogOptions } from "./catalog_options.ts";
 export { hasMore, SYNC_BYTES_MAX } from "./sync_message.ts";
 export type { Refusal } from "./catalog_counters.ts";

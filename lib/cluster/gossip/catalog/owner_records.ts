@@ -1,5 +1,5 @@
-import type { NodeId } from "./entry.ts";
-import { type CatalogRecord, isAbove } from "./record.ts";
+import type { NodeId } from "./instance_entry.ts";
+import { type CatalogRecord, isAbove } from "./signed_record.ts";
 
 /** The two kinds of records, which are counted and bounded apart. */
 export type RecordKind = "entries" | "tombstones";

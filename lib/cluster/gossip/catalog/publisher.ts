@@ -1,7 +1,7 @@
 import { assert, SECOND } from "../../../base/mod.ts";
-import { keyOf, type NodeId, type OwnEntry, sayTheSame } from "./entry.ts";
+import { keyOf, type NodeId, type OwnEntry, sayTheSame } from "./instance_entry.ts";
 import { LOAD_INTERVAL_MS, LOAD_STEP, VERSION_AHEAD_MS_MAX } from "./catalog_options.ts";
-import { type CatalogRecord, makeRecord, type Signer } from "./record.ts";
+import { type CatalogRecord, makeRecord, type Signer } from "./signed_record.ts";
 
 /** Corrections in one window: an owner that restarts may find as many old entries as it may have. */
 export const CORRECTIONS_MAX = 1_024;

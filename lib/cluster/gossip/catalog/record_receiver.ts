@@ -1,7 +1,7 @@
 import type { CatalogState } from "./catalog_state.ts";
 import { TOMBSTONE_MS, VERSION_AHEAD_MS_MAX } from "./catalog_options.ts";
 import type { Publisher } from "./publisher.ts";
-import { type CatalogRecord, decodeRecord, isAbove, isSigned, type Verifier } from "./record.ts";
+import { type CatalogRecord, decodeRecord, isAbove, isSigned, type Verifier } from "./signed_record.ts";
 import type { CatalogCounters, Refusal } from "./catalog_counters.ts";
 
 /** What came of a record that was taken. */

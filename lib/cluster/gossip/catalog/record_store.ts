@@ -1,7 +1,7 @@
-import type { NodeId } from "./entry.ts";
+import type { NodeId } from "./instance_entry.ts";
 import type { CatalogOptions } from "./catalog_options.ts";
 import { kindOf, OwnerRecords, type RecordKind } from "./owner_records.ts";
-import type { CatalogRecord } from "./record.ts";
+import type { CatalogRecord } from "./signed_record.ts";
 
 /** What became of a record that was filed. */
 export interface Filed {

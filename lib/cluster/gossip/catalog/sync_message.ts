@@ -1,5 +1,5 @@
 import { ByteReader, ifWellFormed, KIB, MalformedError } from "../../../base/mod.ts";
-import type { NodeId } from "./entry.ts";
+import type { NodeId } from "./instance_entry.ts";
 
 /** No message of anti-entropy is longer: some 600 records, whose signatures take 25 ms to verify. */
 export const SYNC_BYTES_MAX = 128 * KIB;

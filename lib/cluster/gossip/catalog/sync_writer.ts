@@ -1,7 +1,7 @@
 import { assert, ByteWriter } from "../../../base/mod.ts";
-import type { NodeId } from "./entry.ts";
+import type { NodeId } from "./instance_entry.ts";
 import type { OwnerRecords } from "./owner_records.ts";
-import type { CatalogRecord } from "./record.ts";
+import type { CatalogRecord } from "./signed_record.ts";
 import {
   CUT_BIT,
   DIGEST_OWNERS_MAX,

@@ -36,4 +36,4 @@ export { MulticastReceiver } from "./multicast_receiver.ts";
 export { MulticastSender } from "./multicast_sender.ts";
 export { type SeekKnowledge, SeekResponder } from "./seek_responder.ts";
 export { seekCluster } from "./seek_cluster.ts";
-export { seekKeyOf } from "./seek_key.ts";
+export { seekKeyOf } from "./token_derived_key.ts";

@@ -1,7 +1,7 @@
 import { CellError } from "../../../base/mod.ts";
 import { type MulticastOptions, validateMulticast } from "./multicast_options.ts";
 import { MulticastSender } from "./multicast_sender.ts";
-import { sealingKeyOf, seekKeyOf } from "./seek_key.ts";
+import { sealingKeyOf, seekKeyOf } from "./token_derived_key.ts";
 import { createQuestion, readAnswer } from "./seek_message.ts";
 
 /** The question is repeated with this gap, and doubled gaps after it. */

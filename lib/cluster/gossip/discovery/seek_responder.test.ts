@@ -8,7 +8,7 @@ import {
   SEEK_TOKENS_MAX,
   SeekResponder,
 } from "./seek_responder.ts";
-import { sealingKeyOf, seekKeyOf } from "./seek_key.ts";
+import { sealingKeyOf, seekKeyOf } from "./token_derived_key.ts";
 import { createQuestion, encodeAnswer, readAnswer, readQuestion, SEEK_ADDRESSES_MAX } from "./seek_message.ts";
 
 const SECRET = new Uint8Array(16).fill(7);

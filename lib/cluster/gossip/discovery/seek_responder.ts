@@ -1,6 +1,6 @@
 import { SECOND, TokenBucket } from "../../../base/mod.ts";
 import { keyIdOf, SEAL_OVERHEAD_BYTES, type SealingKey } from "../seal/mod.ts";
-import { sealingKeyOf } from "./seek_key.ts";
+import { sealingKeyOf } from "./token_derived_key.ts";
 import { encodeAnswer, QUESTION_BYTES, readQuestion } from "./seek_message.ts";
 
 /** Tokens that are tried; of more, the ones given first. */

@@ -1,4 +1,4 @@
-import { INDIRECT_PROBES_MAX } from "./packet_limits.ts";
+import { INDIRECT_PROBES_MAX } from "./protocol_limits.ts";
 
 /** A probe that this node makes for another. */
 export interface IndirectProbe {

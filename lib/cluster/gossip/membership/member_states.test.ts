@@ -5,7 +5,7 @@ import {
   INCARNATION_JUMP_MAX,
   INCARNATION_MAX,
   REFUSALS_PER_MERGE_MAX,
-} from "./packet_limits.ts";
+} from "./protocol_limits.ts";
 import { idOf, readFakeRecord } from "./testing/fake_record.ts";
 import { addressOf, aliveOf, changesIn, messagesIn, SingleNodeHarness } from "./testing/single_node_harness.ts";
 

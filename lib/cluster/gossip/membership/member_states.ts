@@ -1,7 +1,12 @@
 import { compareBytes } from "../../../base/mod.ts";
-import type { Awareness } from "./awareness.ts";
+import type { Awareness } from "./local_health_awareness.ts";
 import type { Change } from "./membership_effect.ts";
-import { ACCUSATIONS_PER_MERGE_MAX, CONFLICT_WINDOW_MS, GONE_ASKERS, REFUSALS_PER_MERGE_MAX } from "./packet_limits.ts";
+import {
+  ACCUSATIONS_PER_MERGE_MAX,
+  CONFLICT_WINDOW_MS,
+  GONE_ASKERS,
+  REFUSALS_PER_MERGE_MAX,
+} from "./protocol_limits.ts";
 import type { PacketBuilder } from "./packet_builder.ts";
 import { isLive, type Member, type NodeId, type RecordFacts, type RecordReader, type Self, viewOf } from "./member.ts";
 import { MemberTable } from "./member_table.ts";

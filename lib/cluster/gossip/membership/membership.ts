@@ -1,8 +1,8 @@
 import { CellError } from "../../../base/mod.ts";
-import { Awareness, AWARENESS_MAX } from "./awareness.ts";
+import { Awareness, AWARENESS_MAX } from "./local_health_awareness.ts";
 import { MemberStates } from "./member_states.ts";
 import type { Effect } from "./membership_effect.ts";
-import { ADDRESS_BYTES_MAX, BROADCAST_BYTES_MAX } from "./packet_limits.ts";
+import { ADDRESS_BYTES_MAX, BROADCAST_BYTES_MAX } from "./protocol_limits.ts";
 import { PacketBuilder } from "./packet_builder.ts";
 import { type MemberView, type NodeId, type RecordReader, type Self, viewOf } from "./member.ts";
 import type { Message } from "./message.ts";

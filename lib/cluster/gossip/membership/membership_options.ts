@@ -1,5 +1,5 @@
 import { MINUTE, MS, SECOND } from "../../../base/mod.ts";
-import { MEMBERS_MAX } from "./packet_limits.ts";
+import { MEMBERS_MAX } from "./protocol_limits.ts";
 
 /**
  * What membership can be told about its pace. `n` is the number of live members. The presets stand below; their values

@@ -16,7 +16,7 @@
  * order in which they hear claims (member_states.ts).
  *
  * **Lifeguard: doubt yourself first.** Most wrong accusations come from a slow accuser, which hears answers late.
- * - LHA-Probe (awareness.ts): a node that gets no answers, not even a nack from those it asked, or that is accused
+ * - LHA-Probe (local_health_awareness.ts): a node that gets no answers, not even a nack from those it asked, or that is accused
  *   itself, raises its awareness score and probes more slowly.
  * - LHA-Suspicion (suspicion.ts): a suspicion that nobody confirms lasts six times as long as one that three have.
  * - Buddy system: a ping to a suspect carries the suspicion, so its answer carries the refutation.
@@ -60,7 +60,7 @@
  * worth.
  */
 export type { Change, Effect } from "./membership_effect.ts";
-export { BROADCAST_BYTES_MAX, BROADCASTS_MAX, RECORD_BYTES_MAX } from "./packet_limits.ts";
+export { BROADCAST_BYTES_MAX, BROADCASTS_MAX, RECORD_BYTES_MAX } from "./protocol_limits.ts";
 export {
   isLive,
   type MemberState,

@@ -5,7 +5,7 @@ import {
   INCARNATION_JUMP_MAX,
   INCARNATION_MAX,
   RECORD_BYTES_MAX,
-} from "./packet_limits.ts";
+} from "./protocol_limits.ts";
 import type { RecordReader, Self } from "./member.ts";
 
 /** How an accusation of this node is taken. */

@@ -5,7 +5,7 @@ import {
   PACKET_BYTES_MAX,
   PACKET_MESSAGES_MAX,
   RECORD_BYTES_MAX,
-} from "./packet_limits.ts";
+} from "./protocol_limits.ts";
 import type { Message } from "./message.ts";
 import { decodePacket, encodeMessage, PACKET_VERSION } from "./packet.ts";
 import { idOf } from "./testing/fake_record.ts";

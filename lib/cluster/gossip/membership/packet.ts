@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, ifWellFormed, MalformedError } from "../../../base/mod.ts";
-import { BROADCAST_BYTES_MAX, PACKET_BYTES_MAX, PACKET_MESSAGES_MAX, RECORD_BYTES_MAX } from "./packet_limits.ts";
+import { BROADCAST_BYTES_MAX, PACKET_BYTES_MAX, PACKET_MESSAGES_MAX, RECORD_BYTES_MAX } from "./protocol_limits.ts";
 import { ID_BYTES, type NodeId } from "./member.ts";
 import type { Message } from "./message.ts";
 

@@ -1,6 +1,6 @@
 import { BroadcastQueue } from "./broadcast_queue.ts";
 import type { Effect } from "./membership_effect.ts";
-import { BROADCASTS_MAX, RUMOURS_MAX } from "./packet_limits.ts";
+import { BROADCASTS_MAX, RUMOURS_MAX } from "./protocol_limits.ts";
 import type { Member } from "./member.ts";
 import type { Message } from "./message.ts";
 import type { MembershipOptions } from "./membership_options.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { SECOND } from "../../../base/mod.ts";
-import { INDIRECT_PROBES_MAX } from "./packet_limits.ts";
+import { INDIRECT_PROBES_MAX } from "./protocol_limits.ts";
 import type { NodeId } from "./member.ts";
 import { LAN } from "./membership_options.ts";
 import { idOf } from "./testing/fake_record.ts";

@@ -1,5 +1,5 @@
 import { setBounded } from "../../../base/mod.ts";
-import type { Awareness } from "./awareness.ts";
+import type { Awareness } from "./local_health_awareness.ts";
 import type { MemberStates } from "./member_states.ts";
 import type { PacketBuilder } from "./packet_builder.ts";
 import { isLive, type Member, type NodeId } from "./member.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { MEMBERS_MAX, RECORD_BYTES_MAX } from "./packet_limits.ts";
+import { MEMBERS_MAX, RECORD_BYTES_MAX } from "./protocol_limits.ts";
 import {
   decodeState,
   DIGEST_BYTES,

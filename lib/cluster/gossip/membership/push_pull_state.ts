@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, ifWellFormed, MalformedError } from "../../../base/mod.ts";
-import { MEMBERS_MAX, RECORD_BYTES_MAX } from "./packet_limits.ts";
+import { MEMBERS_MAX, RECORD_BYTES_MAX } from "./protocol_limits.ts";
 import { ID_BYTES, isLive, type MemberState, type MemberView } from "./member.ts";
 
 /**

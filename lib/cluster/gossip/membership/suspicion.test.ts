@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { Awareness } from "./awareness.ts";
+import { Awareness } from "./local_health_awareness.ts";
 import { LAN, LOCAL, WAN } from "./membership_options.ts";
 import { confirmationsExpected, nackMs, pushPullMs, retransmissions, suspicionMsMin } from "./cluster_size_scaling.ts";
 import { Suspicion } from "./suspicion.ts";

@@ -8,12 +8,12 @@ import {
   DatagramKind,
   encodeDatagram,
   PAYLOAD_BYTES_MAX,
-} from "./datagram.ts";
+} from "./datagram_format.ts";
 import { DatagramSeal, type OpenedDatagram, type RefusedDatagram } from "./datagram_seal.ts";
 import { KeyRing } from "./key_ring.ts";
 import { REPLAY_WINDOW } from "./replay_window.ts";
 import { SealingKey } from "./sealing_key.ts";
-import { SENDER_BURST_MAX, SENDER_RATE_MAX, SENDERS_MAX, SenderTable } from "./sender_table.ts";
+import { SENDER_BURST_MAX, SENDER_RATE_MAX, SENDERS_MAX, SenderTable } from "./sender_replay_table.ts";
 
 const START = 1_800_000_000_000;
 const ADA = "aa".repeat(16);

@@ -8,10 +8,10 @@ import {
   decodeDatagram,
   encodeDatagram,
   PAYLOAD_BYTES_MAX,
-} from "./datagram.ts";
+} from "./datagram_format.ts";
 import type { KeyRing } from "./key_ring.ts";
 import { keyIdOf } from "./sealing_key.ts";
-import { type SenderRefusal, SenderTable } from "./sender_table.ts";
+import { type SenderRefusal, SenderTable } from "./sender_replay_table.ts";
 
 /** Why a datagram is refused. */
 export type Refusal =

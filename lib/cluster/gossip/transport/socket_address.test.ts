@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { formatAddress } from "../../../base/mod.ts";
-import { formatContact, parseContact } from "../bootstrap/contact.ts";
+import { formatContact, parseContact } from "../bootstrap/contact_address.ts";
 import { isHost, parseAddress, plainHost } from "./socket_address.ts";
 
 for (const text of ["192.0.2.7:9044", "[2001:db8::7]:1", "node.example:65535", "my_host:80"]) {

@@ -1,6 +1,6 @@
 import { hash64 } from "../content_hash.ts";
-import type { NodeId } from "../entry.ts";
-import { SIGNATURE_BYTES, type Signer, type Verifier } from "../record.ts";
+import type { NodeId } from "../instance_entry.ts";
+import { SIGNATURE_BYTES, type Signer, type Verifier } from "../signed_record.ts";
 
 /** The id of a node in tests: its number, in hex, with digits on both ends. */
 export function nodeId(number: number): NodeId {

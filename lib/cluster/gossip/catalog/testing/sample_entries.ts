@@ -1,6 +1,6 @@
 import { Catalog, type CatalogSetup, type Item } from "../catalog.ts";
-import type { OwnEntry } from "../entry.ts";
-import { type CatalogRecord, makeRecord } from "../record.ts";
+import type { OwnEntry } from "../instance_entry.ts";
+import { type CatalogRecord, makeRecord } from "../signed_record.ts";
 import { fakeSigner, fakeVerifier, nodeId } from "./fake_keys.ts";
 
 /** When tests begin: some day in 2026, in milliseconds since 1970. */

@@ -1,6 +1,6 @@
 import { MINUTE } from "../../../../base/mod.ts";
 import type { Catalog, Item } from "../catalog.ts";
-import type { CatalogEntry, OwnEntry } from "../entry.ts";
+import type { CatalogEntry, OwnEntry } from "../instance_entry.ts";
 import { SWEEP_INTERVAL_MS } from "../expiry_sweep.ts";
 import { nodeId } from "./fake_keys.ts";
 import { catalogOf, entryOf, pushPull, START_MS } from "./sample_entries.ts";

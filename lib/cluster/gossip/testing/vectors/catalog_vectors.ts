@@ -3,7 +3,7 @@ import { type NodeIdentity, verifyNodeSignature } from "../../../../net/identity
 import { VECTOR_TIME_MS, type VectorWorld, vectorWorld } from "../../../../net/identity/testing/mod.ts";
 import { Catalog, type OwnEntry } from "../../catalog/mod.ts";
 import { hash64 } from "../../catalog/content_hash.ts";
-import { type CatalogRecord, makeRecord } from "../../catalog/record.ts";
+import { type CatalogRecord, makeRecord } from "../../catalog/signed_record.ts";
 import { parseSync } from "../../catalog/sync_message.ts";
 
 const FULL: OwnEntry = {

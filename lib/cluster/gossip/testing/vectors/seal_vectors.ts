@@ -5,7 +5,7 @@ import { VECTOR_TIME_MS, type VectorWorld } from "../../../../net/identity/testi
 import { encodeAnswer, QUESTION_BYTES } from "../../discovery/seek_message.ts";
 import { encodeKeys } from "../../keys/key_rotation_policy.ts";
 import { DatagramKind } from "../../seal/mod.ts";
-import { type DatagramHeader, encodeDatagram } from "../../seal/datagram.ts";
+import { type DatagramHeader, encodeDatagram } from "../../seal/datagram_format.ts";
 import type { ClusterKey } from "../../seal/mod.ts";
 import { nonceOf, sealWith } from "./fixed_nonce_seal.ts";
 

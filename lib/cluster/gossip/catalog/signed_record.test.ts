@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { HEALTHS, type OwnEntry, SERVICE_LENGTH_MAX } from "./entry.ts";
-import { decodeRecord, isAbove, isSigned, ITEM_BYTES_MAX, makeRecord, RECORD_BYTES_MAX } from "./record.ts";
+import { HEALTHS, type OwnEntry, SERVICE_LENGTH_MAX } from "./instance_entry.ts";
+import { decodeRecord, isAbove, isSigned, ITEM_BYTES_MAX, makeRecord, RECORD_BYTES_MAX } from "./signed_record.ts";
 import { fakeSigner, fakeVerifier, nodeId } from "./testing/fake_keys.ts";
 import { entryOf, recordOf } from "./testing/sample_entries.ts";
 

@@ -9,7 +9,7 @@ import {
   type NodeId,
   type OwnEntry,
   SERVICE_LENGTH_MAX,
-} from "./entry.ts";
+} from "./instance_entry.ts";
 
 /** What an owner has said of one instance: an entry, or that there is none any more. Never changed once it is made. */
 export interface CatalogRecord {

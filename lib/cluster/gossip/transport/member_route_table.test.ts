@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { MAPPING_MS, MAPPING_QUIET_MS, ROUTES_MAX, RouteTable } from "./route_table.ts";
+import { MAPPING_MS, MAPPING_QUIET_MS, ROUTES_MAX, RouteTable } from "./member_route_table.ts";
 
 const ADA = "aa".repeat(16);
 const BOB = "bb".repeat(16);

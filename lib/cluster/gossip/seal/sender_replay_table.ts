@@ -1,6 +1,6 @@
 import { setBounded, TokenBucket } from "../../../base/mod.ts";
 import { CLOCK_TOLERANCE_MS } from "../../../net/identity/mod.ts";
-import type { DatagramHeader } from "./datagram.ts";
+import type { DatagramHeader } from "./datagram_format.ts";
 import { ReplayWindow } from "./replay_window.ts";
 
 /**

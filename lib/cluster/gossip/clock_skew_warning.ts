@@ -20,7 +20,7 @@ interface Noted extends Omit<ClockSkew, "aheadMs"> {
 }
 
 /** Remembers the last node that was ignored for its clock, until it is heard, or this node's own clock is set. */
-export class ClockSkews {
+export class ClockSkewWarning {
   #last: Noted | undefined;
 
   note(node: NodeId, from: string, clockMs: number, steadyMs: number): void {
