@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, ifWellFormed } from "../../base/mod.ts";
-import type { ClusterKey } from "./seal/mod.ts";
+import type { ClusterKey } from "./encryption/mod.ts";
 
 const Kind = { CATALOG: 1, REVOCATION: 2, KEY: 3, SAMPLE: 4, COORDINATE: 5, RECORD: 6 } as const;
 

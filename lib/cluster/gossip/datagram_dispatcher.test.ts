@@ -4,7 +4,7 @@ import type { NodeIdentity } from "../../net/identity/mod.ts";
 import type { ReceivedHello } from "./bootstrap/hello_handler.ts";
 import { encodeHello } from "./bootstrap/hello_payload.ts";
 import { DatagramDispatcher } from "./datagram_dispatcher.ts";
-import { createClusterKey, DatagramKind, DatagramSeal, KeyRing } from "./seal/mod.ts";
+import { createClusterKey, DatagramKind, DatagramSeal, KeyRing } from "./encryption/mod.ts";
 import type { SocketAddress } from "./transport/socket_address.ts";
 import { GossipStateHarness, meet } from "./testing/gossip_state_harness.ts";
 import { TestCluster } from "./testing/test_cluster.ts";

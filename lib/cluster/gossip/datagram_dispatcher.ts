@@ -5,7 +5,7 @@ import type { Clocks } from "./gossip_options.ts";
 import type { GossipState } from "./gossip_state.ts";
 import type { ReceivedHello } from "./bootstrap/hello_handler.ts";
 import { decodeHello } from "./bootstrap/hello_payload.ts";
-import { type DatagramHeader, DatagramKind, type RefusedDatagram } from "./seal/mod.ts";
+import { type DatagramHeader, DatagramKind, type RefusedDatagram } from "./encryption/mod.ts";
 import { parseAddress, type SocketAddress } from "./transport/socket_address.ts";
 import type { StreamTarget } from "./push_pull/stream_target.ts";
 

@@ -2,7 +2,7 @@ import { formatAddress } from "../../base/mod.ts";
 import type { Clocks } from "./gossip_options.ts";
 import type { GossipState } from "./gossip_state.ts";
 import { encodeHello } from "./bootstrap/hello_payload.ts";
-import { DatagramKind } from "./seal/mod.ts";
+import { DatagramKind } from "./encryption/mod.ts";
 import type { SocketAddress } from "./transport/socket_address.ts";
 
 /** Seals what this node says, and sends it. Says nothing while there is no key. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { MINUTE } from "../../base/mod.ts";
 import { encodeMessage, PACKET_VERSION } from "./membership/packet.ts";
 import { decodeKeys } from "./keys/key_rotation_policy.ts";
-import { DatagramKind, DatagramSeal, KeyRing } from "./seal/mod.ts";
+import { DatagramKind, DatagramSeal, KeyRing } from "./encryption/mod.ts";
 import { HELLO_ENTRY } from "./testing/sample_catalog_entry.ts";
 import { FAST, livingOf, TestCluster, type TestNode } from "./testing/test_cluster.ts";
 import { waitUntil } from "./testing/wait_until.ts";

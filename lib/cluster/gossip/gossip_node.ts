@@ -7,7 +7,7 @@ import { COPIED_KEY_TOLD_MS, type CopiedNodeKey } from "./node_record/copied_key
 import { contactOf, formatContact } from "./bootstrap/contact_address.ts";
 import { REMEMBERED_MAX } from "./bootstrap/contact_list.ts";
 import type { MembershipStats } from "./membership/mod.ts";
-import { type MulticastOptions, validateMulticast } from "./discovery/mod.ts";
+import { type MulticastOptions, validateMulticast } from "./lan_discovery/mod.ts";
 import { Exchanger } from "./push_pull/exchanger.ts";
 import { type ClusterMember, type GossipOptions, validateGossip, type ValidGossipOptions } from "./gossip_options.ts";
 import { GossipState } from "./gossip_state.ts";
@@ -19,7 +19,7 @@ import { LanDiscovery } from "./bootstrap/lan_discovery.ts";
 import type { NodeFacts } from "./node_record/node_record.ts";
 import { DatagramSender } from "./datagram_sender.ts";
 import { DnsResolver } from "./transport/dns_resolver.ts";
-import { DatagramKind, type Refusal } from "./seal/mod.ts";
+import { DatagramKind, type Refusal } from "./encryption/mod.ts";
 import type { SocketAddress } from "./transport/socket_address.ts";
 import { StreamClient } from "./push_pull/stream_client.ts";
 import { type StreamTarget, targetOf } from "./push_pull/stream_target.ts";

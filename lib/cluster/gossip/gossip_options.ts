@@ -2,9 +2,9 @@ import { optionError, PORT_MAX } from "../../base/mod.ts";
 import type { NodeId, NodeIdentity, RevocationSet, SignedRootList } from "../../net/identity/mod.ts";
 import type { CatalogOptions } from "./catalog/mod.ts";
 import { type Change, LAN, type MembershipOptions, type MemberState } from "./membership/mod.ts";
-import { DEFAULT_MULTICAST, type MulticastOptions } from "./discovery/mod.ts";
+import { DEFAULT_MULTICAST, type MulticastOptions } from "./lan_discovery/mod.ts";
 import type { NodeFacts, NodeRecord } from "./node_record/node_record.ts";
-import { DEFAULT_KEY_RING_OPTIONS, type KeyRingOptions } from "./seal/mod.ts";
+import { DEFAULT_KEY_RING_OPTIONS, type KeyRingOptions } from "./encryption/mod.ts";
 import type { StreamTarget } from "./push_pull/stream_target.ts";
 
 /** A member as the owner of a node is shown it. */

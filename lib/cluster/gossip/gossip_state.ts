@@ -21,7 +21,7 @@ import type { NodeFacts, NodeRecord } from "./node_record/node_record.ts";
 import { RateLimitedLog } from "./rate_limited_log.ts";
 import { NodeRecordVerifier } from "./node_record/node_record_verifier.ts";
 import { RouteTable } from "./transport/member_route_table.ts";
-import { type ClusterKey, DatagramSeal, PAYLOAD_BYTES_MAX } from "./seal/mod.ts";
+import { type ClusterKey, DatagramSeal, PAYLOAD_BYTES_MAX } from "./encryption/mod.ts";
 import { LocalNodeRecord } from "./node_record/local_node_record.ts";
 import { CatalogChangeBatcher } from "./catalog_change_batcher.ts";
 import { RevocationHandler } from "./keys/revocation_handler.ts";

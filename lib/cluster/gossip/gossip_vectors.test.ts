@@ -7,14 +7,14 @@ import { catalogPayload, keyPayload, readPayload, revocationPayload } from "./br
 import type { Message } from "./membership/message.ts";
 import { decodePacket, encodeMessage } from "./membership/packet.ts";
 import { decodeState, digestOf, encodeState, type StateEntry } from "./membership/push_pull_state.ts";
-import { seekKeyOf, SeekResponder } from "./discovery/mod.ts";
-import { sealingKeyOf } from "./discovery/token_derived_key.ts";
-import { readAnswer, readQuestion } from "./discovery/seek_message.ts";
+import { seekKeyOf, SeekResponder } from "./lan_discovery/mod.ts";
+import { sealingKeyOf } from "./lan_discovery/token_derived_key.ts";
+import { readAnswer, readQuestion } from "./lan_discovery/seek_message.ts";
 import { decodeExchange, encodeExchange } from "./push_pull/exchange_message.ts";
 import { decodeHello, encodeHello } from "./bootstrap/hello_payload.ts";
 import { decodeKeys, encodeKeys } from "./keys/key_rotation_policy.ts";
 import { NodeRecordVerifier } from "./node_record/node_record_verifier.ts";
-import { type DatagramHeader, DatagramSeal, KeyRing, SealingKey } from "./seal/mod.ts";
+import { type DatagramHeader, DatagramSeal, KeyRing, SealingKey } from "./encryption/mod.ts";
 import { sealWith } from "./testing/vectors/fixed_nonce_seal.ts";
 import { gossipDocument } from "./testing/vectors/gossip_vectors.ts";
 import { messageVector } from "./testing/vectors/membership_vectors.ts";

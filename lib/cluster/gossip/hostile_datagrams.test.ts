@@ -10,7 +10,7 @@ import {
   type Refusal,
   SENDER_BURST_MAX,
   SENDER_RATE_MAX,
-} from "./seal/mod.ts";
+} from "./encryption/mod.ts";
 import { HELLO_ENTRY } from "./testing/sample_catalog_entry.ts";
 import { hasMulticast, TEST_MULTICAST } from "./testing/has_multicast.ts";
 import { clockOff, FAST, livingOf, TestCluster, type TestNode } from "./testing/test_cluster.ts";

@@ -2,16 +2,16 @@
  * The cluster's members and the instances that run on them, known to every node without a master. Three cores without
  * I/O, and a driver that connects them with the network:
  *
- *     membership/   who is a member: SWIM with Lifeguard. Gives packets, and says when two nodes are to compare everything
- *     catalog/      which instances there are: signed entries that merge without conflict
- *     seal/         datagrams under a secret of the cluster, each to be opened once
- *     transport/    the UDP socket, DNS answers, and the address at which each member is reached
- *     node_record/  the signed record in which a node describes itself, and its verification
- *     keys/         rotation of the cluster's keys, and revocations
- *     push_pull/    exchanges of the whole state over streams
- *     discovery/    the local network: hello of members, seek of machines that want to join
- *     bootstrap/    the first contact: dials seeds, and answers hellos
- *     here          `GossipNode`: one UDP socket, one timer. `GossipState` ties the cores together and does no I/O either
+ *     membership/     who is a member: SWIM with Lifeguard. Gives packets, and says when two nodes are to compare everything
+ *     catalog/        which instances there are: signed entries that merge without conflict
+ *     encryption/     datagrams under a secret of the cluster, each to be opened once
+ *     transport/      the UDP socket, DNS answers, and the address at which each member is reached
+ *     node_record/    the signed record in which a node describes itself, and its verification
+ *     keys/           rotation of the cluster's keys, and revocations
+ *     push_pull/      exchanges of the whole state over streams
+ *     lan_discovery/  the local network: hello of members, seek of machines that want to join
+ *     bootstrap/      the first contact: dials seeds, and answers hellos
+ *     here            `GossipNode`: one UDP socket, one timer. `GossipState` ties the cores together and does no I/O either
  *
  * **Two ways between nodes.** Datagrams carry probes, rumours and hellos: small, sealed, allowed to get lost.
  * Everything that must arrive, is large or is secret (keys) goes over a stream, which the owner of `GossipNode` (the
@@ -64,7 +64,7 @@
  * **The runtime's UDP (Bun 1.4.5).** A send fails with ECONNREFUSED because of an *earlier* datagram to another
  * destination, and the error is gone then: `UdpSocket` tries twice. `error` handlers get the error alone, not the
  * socket first. A socket at "::" sends and hears IPv4 too, and gives such peers as ::ffff:a.b.c.d. Sending to names is
- * refused. `discovery/` says how it treats multicast.
+ * refused. `lan_discovery/` says how it treats multicast.
  *
  * **Invariants.** Nothing from outside throws out of a socket's or a timer's callback. All tables, queues and rates
  * have a bound with a name. A node believes nothing of a revoked one. A node without a key is silent. After `stop`
@@ -74,7 +74,7 @@
  * 0.14 % of a core, among 10 nodes and, as each node probes one other at a time, among 1,000. Reading the record of an
  * unknown node takes 0.2 ms.
  */
-export { seekCluster } from "./discovery/mod.ts";
+export { seekCluster } from "./lan_discovery/mod.ts";
 export { EXCHANGE_BYTES_MAX } from "./push_pull/exchange_message.ts";
 export { EXCHANGE_TIMEOUT_MS } from "./push_pull/exchange_runner.ts";
 export { GossipNode } from "./gossip_node.ts";

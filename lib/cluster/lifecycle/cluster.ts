@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { IssuedToken, NetworkCondition, TokenRequest } from "../../service/agent_api/mod.ts";
 import { CellError, type Notifier, toCellError } from "../../base/mod.ts";
-import { seekKeyOf } from "../gossip/discovery/mod.ts";
+import { seekKeyOf } from "../gossip/lan_discovery/mod.ts";
 import { nodeIdOfHost, type NodeSettings, parseHostPort } from "../../host/home/mod.ts";
 import {
   createTrust,

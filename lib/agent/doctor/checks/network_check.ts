@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { ClusterStatus, Member, NetworkCondition } from "../../../service/agent_api/mod.ts";
 import { connectToAgent } from "../../../service/agent_client/mod.ts";
 import { answerWithin, MINUTE, MS, SECOND } from "../../../base/mod.ts";
-import { DEFAULT_MULTICAST, ownInterfaces } from "../../../cluster/gossip/discovery/mod.ts";
+import { DEFAULT_MULTICAST, ownInterfaces } from "../../../cluster/gossip/lan_discovery/mod.ts";
 import { home, readNodeFile } from "../../../host/home/mod.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from "bun:test";
-import { MulticastReceiver, seekCluster, seekKeyOf, validateMulticast } from "../discovery/mod.ts";
+import { MulticastReceiver, seekCluster, seekKeyOf, validateMulticast } from "../lan_discovery/mod.ts";
 import { HURRIED_HELLO_MS, LanDiscovery } from "./lan_discovery.ts";
 import { hasMulticast, TEST_MULTICAST as multicast } from "../testing/has_multicast.ts";
 import { FAST, livingOf, TestCluster, type TestNode } from "../testing/test_cluster.ts";

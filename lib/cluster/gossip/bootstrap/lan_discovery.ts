@@ -6,7 +6,7 @@ import {
   MulticastSender,
   type SeekKnowledge,
   SeekResponder,
-} from "../discovery/mod.ts";
+} from "../lan_discovery/mod.ts";
 
 /** The shortest time from one hello to the next, however many reasons there are to hurry. */
 export const HURRIED_HELLO_MS = 250 * MS;

@@ -1,5 +1,5 @@
 import { encodeKeys, KEY_CHECK_MS, KeyRotationPolicy, type KeyUse } from "./key_rotation_policy.ts";
-import { type ClusterKey, KeyRing, type KeyRingOptions } from "../seal/mod.ts";
+import { type ClusterKey, KeyRing, type KeyRingOptions } from "../encryption/mod.ts";
 
 /** What keys a node begins with, and whom it tells of new ones. */
 export interface KeyManagerOptions {

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { MINUTE } from "../../../base/mod.ts";
 import { decodeKeys, encodeKeys, EXPOSED_KEY_MS, KEY_LIFETIME_MS, KeyRotationPolicy } from "./key_rotation_policy.ts";
-import { KeyRing, MESSAGES_PER_KEY_MAX } from "../seal/mod.ts";
+import { KeyRing, MESSAGES_PER_KEY_MAX } from "../encryption/mod.ts";
 
 const START = 1_800_000_000_000;
 const IDLE = { sealed: 0, live: 3, isFirst: true };

@@ -1,5 +1,12 @@
 import { ByteReader, ByteWriter, MINUTE } from "../../../base/mod.ts";
-import { type ClusterKey, type KeyRing, KEYS_MAX, MESSAGES_PER_KEY_MAX, readKeys, writeKeys } from "../seal/mod.ts";
+import {
+  type ClusterKey,
+  type KeyRing,
+  KEYS_MAX,
+  MESSAGES_PER_KEY_MAX,
+  readKeys,
+  writeKeys,
+} from "../encryption/mod.ts";
 
 /** How old the newest key becomes. */
 export const KEY_LIFETIME_MS = 24 * 60 * MINUTE;

@@ -3,7 +3,7 @@ import { ByteReader, ByteWriter, KIB, MalformedError } from "../../../base/mod.t
 import { REVOCATION_BYTES, REVOCATIONS_MAX } from "../../../net/identity/mod.ts";
 import { SYNC_BYTES_MAX } from "../catalog/mod.ts";
 import { DIGEST_BYTES, STATE_BYTES_MAX } from "../membership/mod.ts";
-import { type ClusterKey, KEYS_MAX, readKeys, writeKeys } from "../seal/mod.ts";
+import { type ClusterKey, KEYS_MAX, readKeys, writeKeys } from "../encryption/mod.ts";
 
 const VERSION = 1;
 const SENDER_BYTES = 16;

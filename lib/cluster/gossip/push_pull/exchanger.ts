@@ -2,7 +2,7 @@ import { CellError, KIB } from "../../../base/mod.ts";
 import type { NodeId } from "../../../net/identity/mod.ts";
 import { AnswerRateLimiter } from "./answer_rate_limiter.ts";
 import { decodeExchange, digestOf, encodeExchange, type ExchangeMessage } from "./exchange_message.ts";
-import type { ClusterKey } from "../seal/mod.ts";
+import type { ClusterKey } from "../encryption/mod.ts";
 
 /** A state of a few members is sent without being asked for: the round that asking takes costs more. */
 const SMALL_STATE_BYTES = 4 * KIB;

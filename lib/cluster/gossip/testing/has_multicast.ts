@@ -1,4 +1,4 @@
-import { MulticastReceiver, MulticastSender, validateMulticast } from "../discovery/mod.ts";
+import { MulticastReceiver, MulticastSender, validateMulticast } from "../lan_discovery/mod.ts";
 import { waitUntil } from "./wait_until.ts";
 
 /** Where tests speak: loopback only, on a port that no other test uses at the same time. */

@@ -2,11 +2,11 @@ import { hkdfSync } from "node:crypto";
 import { MINUTE } from "../../../../base/mod.ts";
 import { CLOCK_TOLERANCE_MS } from "../../../../net/identity/mod.ts";
 import { VECTOR_TIME_MS, type VectorWorld } from "../../../../net/identity/testing/mod.ts";
-import { encodeAnswer, QUESTION_BYTES } from "../../discovery/seek_message.ts";
+import { encodeAnswer, QUESTION_BYTES } from "../../lan_discovery/seek_message.ts";
 import { encodeKeys } from "../../keys/key_rotation_policy.ts";
-import { DatagramKind } from "../../seal/mod.ts";
-import { type DatagramHeader, encodeDatagram } from "../../seal/datagram_format.ts";
-import type { ClusterKey } from "../../seal/mod.ts";
+import { DatagramKind } from "../../encryption/mod.ts";
+import { type DatagramHeader, encodeDatagram } from "../../encryption/datagram_format.ts";
+import type { ClusterKey } from "../../encryption/mod.ts";
 import { nonceOf, sealWith } from "./fixed_nonce_seal.ts";
 
 /** The cluster's key in the vectors. */

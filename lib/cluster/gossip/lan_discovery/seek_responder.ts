@@ -1,5 +1,5 @@
 import { SECOND, TokenBucket } from "../../../base/mod.ts";
-import { keyIdOf, SEAL_OVERHEAD_BYTES, type SealingKey } from "../seal/mod.ts";
+import { keyIdOf, SEAL_OVERHEAD_BYTES, type SealingKey } from "../encryption/mod.ts";
 import { sealingKeyOf } from "./token_derived_key.ts";
 import { encodeAnswer, QUESTION_BYTES, readQuestion } from "./seek_message.ts";
 

@@ -1,5 +1,5 @@
 import { hkdfSync } from "node:crypto";
-import { SealingKey, SECRET_BYTES } from "../seal/mod.ts";
+import { SealingKey, SECRET_BYTES } from "../encryption/mod.ts";
 
 const SALT = new Uint8Array(0);
 const SECRET_LABEL = "cell seek secret 1";
