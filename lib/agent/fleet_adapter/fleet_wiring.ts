@@ -2,7 +2,7 @@ import { SEALED_VARIABLE } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import { type Cluster, ClusterService } from "../../cluster/mod.ts";
-import { Fleet, FleetEditor, FleetService } from "../../cluster/fleet/mod.ts";
+import { DesiredStateEditor, Fleet, FleetService } from "../../cluster/fleet/mod.ts";
 import { type NodeSettings, recordsFile, takeoversFile } from "../../host/home/mod.ts";
 import { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
 import type { StoredService } from "../state/mod.ts";
@@ -39,7 +39,7 @@ export function heldBackOf(services: readonly StoredService[], running: readonly
 /** Puts the fleet together with this agent's supervisor, network, artifacts and leases. */
 export class FleetWiring {
   readonly fleet: Fleet;
-  readonly editor: FleetEditor;
+  readonly editor: DesiredStateEditor;
   readonly leases: LeaseManager;
   /** They answer the agent's methods, and stand before the parts that answer for this node alone. */
   readonly parts: readonly object[];
@@ -79,7 +79,7 @@ export class FleetWiring {
     });
     scaled.join(new ClusterScope(fleet, deployed));
     const deploys = new DeployChecks(local, cluster);
-    const editor = this.editor = new FleetEditor({ fleet, deploys, artifacts, leases });
+    const editor = this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
     const service = new FleetService({
       fleet,
       editor,

@@ -9,7 +9,7 @@ import type {
   ScaledDeployRequest,
 } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
-import type { Fleet, FleetEditor, FleetService } from "../../cluster/fleet/mod.ts";
+import type { DesiredStateEditor, Fleet, FleetService } from "../../cluster/fleet/mod.ts";
 import { stoppedError } from "../supervisor/mod.ts";
 import type { FailoverWait } from "./failover_wait.ts";
 
@@ -24,7 +24,7 @@ export interface LocalCommandRedirectOptions {
   readonly others: Pick<ClusterApi, "lookup">;
   readonly failover: FailoverWait;
   readonly fleet: Fleet;
-  readonly editor: FleetEditor;
+  readonly editor: DesiredStateEditor;
   readonly service: FleetService;
   isHeldBack(service: string): boolean;
   /** Whether a service is deployed on this node. */

@@ -1,13 +1,13 @@
 import type { KeepAnswer, SecretsApi, SecretStatus } from "../../service/agent_api/mod.ts";
 import type { Reader } from "../../cluster/fleet/artifacts/mod.ts";
-import type { Fleet, FleetEditor } from "../../cluster/fleet/mod.ts";
+import type { DesiredStateEditor, Fleet } from "../../cluster/fleet/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 
 /** The parts of the agent that secrets pass through. */
 export interface SecretsParts {
   readonly fleet: Fleet;
-  readonly editor: FleetEditor;
+  readonly editor: DesiredStateEditor;
   readonly artifacts: FleetArtifacts;
 }
 

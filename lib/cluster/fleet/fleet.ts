@@ -13,9 +13,9 @@ import {
   type Plan,
   type SupervisorPort,
 } from "./core/mod.ts";
-import { FleetSession, type SessionOptions } from "./fleet_session.ts";
+import { FleetSession, type SessionOptions } from "./core_io_session.ts";
 import { localNodeSpec } from "./local_node_spec.ts";
-import type { ArtifactsPort, LeasePort, ReleaseArtifacts } from "./agent_ports.ts";
+import type { ArtifactsPort, LeasePort, ReleaseArtifacts } from "./agent_interfaces.ts";
 
 /** Members and instances change in bursts, and are looked at once for each. */
 const BURST_MS = 20 * MS;

@@ -14,8 +14,8 @@ import { CellError, MS } from "../../base/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import type { FleetCore, MemberNode } from "./core/mod.ts";
 import type { Fleet } from "./fleet.ts";
-import type { FleetEditor } from "./fleet_editor.ts";
-import type { DeployPort } from "./agent_ports.ts";
+import type { DesiredStateEditor } from "./desired_state_editor.ts";
+import type { DeployPort } from "./agent_interfaces.ts";
 
 /** A stream polls again after this time at the latest: silence and lost nodes are a matter of time. */
 const POLL_MS_MAX = 500 * MS;
@@ -25,7 +25,7 @@ const SERVICES_PER_SLICE = 20;
 /** The dependencies of a `FleetService`. */
 export interface FleetServiceOptions {
   readonly fleet: Fleet;
-  readonly editor: FleetEditor;
+  readonly editor: DesiredStateEditor;
   readonly deploys: DeployPort;
   members(): Promise<Member[]>;
   /** See `FleetApi.keptFailure`. */

@@ -25,8 +25,9 @@
  * - A change is on the writer's disk before any node or the caller hears of it.
  * - Nodes that can reach each other come to the same records, and then to exactly the planned instances.
  *
- * **The parts.** `core/` decides, without I/O. `Fleet` connects it to the network and the disk, `FleetEditor` makes changes,
- * and `FleetService` answers the agent's methods. Packages, secrets, leases and processes stand behind `agent_ports.ts`.
+ * **The parts.** `core/` decides, without I/O. `Fleet` connects it to the network and the disk, `DesiredStateEditor`
+ * makes changes, and `FleetService` answers the agent's methods. Packages, secrets, leases and processes stand behind
+ * `agent_interfaces.ts`.
  */
 export {
   type Candidate,
@@ -41,8 +42,8 @@ export {
   type SupervisorPort,
 } from "./core/mod.ts";
 export { Fleet } from "./fleet.ts";
-export { FleetEditor } from "./fleet_editor.ts";
+export { DesiredStateEditor } from "./desired_state_editor.ts";
 export { FleetService } from "./fleet_service.ts";
-export type { RuleCheck } from "./scaling_policy.ts";
-export type { ArtifactsPort, DeployPort, PreparedSettings, ReleaseArtifacts } from "./agent_ports.ts";
+export type { RuleCheck } from "./deploy_scaling_rules.ts";
+export type { ArtifactsPort, DeployPort, PreparedSettings, ReleaseArtifacts } from "./agent_interfaces.ts";
 export { sha256OfText } from "./sha256_of_text.ts";

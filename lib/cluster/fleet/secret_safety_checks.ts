@@ -3,8 +3,8 @@ import type { KeepRequest } from "../../service/agent_api/mod.ts";
 import { CellError, MS, SECOND } from "../../base/mod.ts";
 import { obeys } from "./core/mod.ts";
 import type { Fleet } from "./fleet.ts";
-import type { FleetSession } from "./fleet_session.ts";
-import type { ArtifactsPort, DeployPort } from "./agent_ports.ts";
+import type { FleetSession } from "./core_io_session.ts";
+import type { ArtifactsPort, DeployPort } from "./agent_interfaces.ts";
 
 /** A new release waits this long for changes of secrets, counted from its call, which has 30 s. */
 export const TRIAL_WAIT_MS_MAX = 20 * SECOND;

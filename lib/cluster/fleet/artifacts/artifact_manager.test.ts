@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { SECRETS_MAX } from "./envelope_list.ts";
+import { SECRETS_MAX } from "./secret_envelope_list.ts";
 import { rankSources } from "./source_ranking.ts";
 import type { ArtifactSet, SettingsChange } from "./mod.ts";
-import { EnvelopeStore } from "./envelope_store.ts";
+import { EnvelopeStore } from "./secret_envelope_store.ts";
 import { InMemoryCluster, type InMemoryNode } from "./testing/in_memory_cluster.ts";
 
 let cluster: InMemoryCluster;

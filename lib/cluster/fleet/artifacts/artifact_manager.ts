@@ -1,14 +1,14 @@
 import { CellError, MINUTE, MS, SECOND, toCellError } from "../../../base/mod.ts";
 import type { ArtifactHost } from "../../peer_api/mod.ts";
-import type { Envelope, Reader } from "./envelope.ts";
-import { envelopesOf } from "./envelope_list.ts";
+import type { Envelope, Reader } from "./secret_envelope.ts";
+import { envelopesOf } from "./secret_envelope_list.ts";
 import { Fetcher } from "./fetcher.ts";
 import { rankSources, SOURCE_COUNT } from "./source_ranking.ts";
 import { Prefetcher } from "./prefetcher.ts";
-import type { SealKey } from "./seal_key.ts";
+import type { SealKey } from "./node_seal_key.ts";
 import { notSealedHere, SealedSettings } from "./sealed_settings.ts";
-import { asEnvelope, EnvelopeStore } from "./envelope_store.ts";
-import type { ArtifactSet, ClusterPort, KeptArtifactSet, PackageStore } from "./cluster_port.ts";
+import { asEnvelope, EnvelopeStore } from "./secret_envelope_store.ts";
+import type { ArtifactSet, ClusterPort, KeptArtifactSet, PackageStore } from "./cluster_interface.ts";
 
 /** The nodes that can share a key may hear of a record a little later than this one. So long they are asked again. */
 const SHARE_PAUSES_MS = [100 * MS, 400 * MS, 1 * SECOND];

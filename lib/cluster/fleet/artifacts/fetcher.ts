@@ -1,11 +1,11 @@
 import { CellError, toCellError } from "../../../base/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
-import type { Envelope, Reader } from "./envelope.ts";
-import type { EnvelopeList } from "./envelope_list.ts";
+import type { Envelope, Reader } from "./secret_envelope.ts";
+import type { EnvelopeList } from "./secret_envelope_list.ts";
 import { rankSources } from "./source_ranking.ts";
-import type { SealKey } from "./seal_key.ts";
-import { asEnvelope, asList, type EnvelopeStore } from "./envelope_store.ts";
-import type { ArtifactSet, ClusterPort, PackageStore } from "./cluster_port.ts";
+import type { SealKey } from "./node_seal_key.ts";
+import { asEnvelope, asList, type EnvelopeStore } from "./secret_envelope_store.ts";
+import type { ArtifactSet, ClusterPort, PackageStore } from "./cluster_interface.ts";
 
 /** An error names so many of the nodes that did not answer. */
 const NAMED_MAX = 3;

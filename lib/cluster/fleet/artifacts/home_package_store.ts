@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { packagePath, readArchive, storeArchive, storedState } from "../../../project/package/mod.ts";
-import type { PackageStore } from "./cluster_port.ts";
+import type { PackageStore } from "./cluster_interface.ts";
 
 /** The packages in `packages/` of the home. */
 export const HOME_PACKAGE_STORE: PackageStore = {

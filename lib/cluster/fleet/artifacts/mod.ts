@@ -7,9 +7,9 @@
  * has to step in for a lost source (`prefetcher.ts`). Every byte is checked against its hash, so no node has to be
  * trusted.
  *
- * **Envelopes** (`envelope.ts`). The variables of a release are one envelope, and each secret is one. An envelope is a
- * text under a random AES-256-GCM key, and that key wrapped for each reader with X25519 (`seal_key.ts`). The record
- * names the hash of a list of envelopes (`envelope_list.ts`). No hash covers a plaintext, so none confirms a guessed
+ * **Envelopes** (`secret_envelope.ts`). The variables of a release are one envelope, and each secret is one. An envelope is a
+ * text under a random AES-256-GCM key, and that key wrapped for each reader with X25519 (`node_seal_key.ts`). The record
+ * names the hash of a list of envelopes (`secret_envelope_list.ts`). No hash covers a plaintext, so none confirms a guessed
  * password. A writer replaces one envelope and copies the ids of the others, so it need not be a reader.
  *
  * **Later readers.** The readers are outside of an envelope's hash. A node that the service's conditions allow asks for
@@ -24,10 +24,10 @@
  * **Turned down** (docs/decisions/0067, 0068): one key for the whole cluster; secrets in the Raft store; every package on
  * every node.
  */
-export type { Reader } from "./envelope.ts";
+export type { Reader } from "./secret_envelope.ts";
 export { ArtifactManager, type Spread } from "./artifact_manager.ts";
 export { SOURCE_COUNT } from "./source_ranking.ts";
 export { HOME_PACKAGE_STORE } from "./home_package_store.ts";
-export { SealKey } from "./seal_key.ts";
+export { SealKey } from "./node_seal_key.ts";
 export type { SettingsChange, Variables } from "./sealed_settings.ts";
-export type { ArtifactSet, ClusterPort, KeptArtifactSet } from "./cluster_port.ts";
+export type { ArtifactSet, ClusterPort, KeptArtifactSet } from "./cluster_interface.ts";

@@ -1,7 +1,7 @@
 import { MINUTE, SECOND, toCellError } from "../../../base/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import { rankSources, SOURCE_COUNT } from "./source_ranking.ts";
-import type { ClusterPort, KeptArtifactSet } from "./cluster_port.ts";
+import type { ClusterPort, KeptArtifactSet } from "./cluster_interface.ts";
 
 /** A round that has failed is repeated after this time, which doubles up to the second one. */
 const RETRY_MS_MIN = 1 * SECOND;

@@ -1,17 +1,17 @@
 import { CellError, didYouMean, KIB } from "../../../base/mod.ts";
 import { checkEnvironment } from "../../../project/package/mod.ts";
-import { Envelope, type Reader } from "./envelope.ts";
+import { Envelope, type Reader } from "./secret_envelope.ts";
 import {
   type EnvelopeList,
   envelopesOf,
   type ListedSecret,
   SECRET_NAME_LENGTH_MAX,
   SECRETS_MAX,
-} from "./envelope_list.ts";
+} from "./secret_envelope_list.ts";
 import type { Fetcher } from "./fetcher.ts";
-import type { SealKey } from "./seal_key.ts";
-import type { EnvelopeStore } from "./envelope_store.ts";
-import type { ArtifactSet, ClusterPort } from "./cluster_port.ts";
+import type { SealKey } from "./node_seal_key.ts";
+import type { EnvelopeStore } from "./secret_envelope_store.ts";
+import type { ArtifactSet, ClusterPort } from "./cluster_interface.ts";
 
 /** All secrets of a service together, as they are sealed. Every instance has them in its environment. */
 export const SECRETS_BYTES_MAX = 256 * KIB;

@@ -1,6 +1,6 @@
 import { MINUTE } from "../../../base/mod.ts";
 import { RecordEndorser } from "./record_endorser.ts";
-import { DowngradeDetector } from "./downgrade_detector.ts";
+import { DowngradeDetector } from "./node_downgrade_detector.ts";
 import type { NodeSpec, RecordBody, Signed } from "./record_types.ts";
 import { reportOf, type ServiceStatusReport } from "./service_status_report.ts";
 import { RecordStore, REFRESH_MS, type StoredEntry } from "./record_store.ts";

@@ -10,15 +10,15 @@
  * crashes at any step goes on from its records and from what runs.
  */
 export { FleetCore, type FleetCoreOptions } from "./fleet_core.ts";
-export type { Ending, FleetLeases, LocalState, Order, SupervisorPort } from "./supervisor_port.ts";
+export type { Ending, FleetLeases, LocalState, Order, SupervisorPort } from "./supervisor_interface.ts";
 export * from "./record_types.ts";
 export { type Candidate, place, scoreOf } from "./placement.ts";
 export { MANAGERS_BYTES_MAX, NOTE_BYTES_MAX, REPLICAS_MAX } from "./record_body_codec.ts";
 export type { StoredEntry } from "./record_store.ts";
 export { LISTEN_MS_MAX } from "./record_spreader.ts";
 export { type FleetMember, type MemberNode, obeys } from "./fleet_membership.ts";
-export { type Change, ServiceChanges } from "./service_changes.ts";
-export type { Sizing } from "./next_record_versions.ts";
+export { type Change, ServiceChanges } from "./service_change_commands.ts";
+export type { Sizing } from "./service_record_edits.ts";
 export { type DesiredState, desiredStateOf, type Plan } from "./service_plan.ts";
 export { isPersonal, readRecord } from "./signed_record.ts";
 export type { FleetKeys, RecordWriter } from "./writer_certificates.ts";

@@ -1,10 +1,10 @@
 import { MS, SECOND } from "../../../base/mod.ts";
-import { PendingAction } from "./pending_action.ts";
-import { LeaseFailureBackoff } from "./lease_failure_backoff.ts";
-import type { Ending, FleetLeases, LocalState, Order, SupervisorPort } from "./supervisor_port.ts";
+import { PendingAction } from "./pending_action_retry.ts";
+import { ExactlyOneFailureBackoff } from "./exactly_one_failure_backoff.ts";
+import type { Ending, FleetLeases, LocalState, Order, SupervisorPort } from "./supervisor_interface.ts";
 import { type Attempt, EMPTY_STATUS, NO_VERSION, type NodeStatus, type Release } from "./record_types.ts";
 import type { Sha256 } from "./placement.ts";
-import { RestartTracker } from "./restart_tracker.ts";
+import { RollingRestartTracker } from "./rolling_restart_tracker.ts";
 import { RolloutTracker } from "./rollout_tracker.ts";
 import { type MemberNode, obeys } from "./fleet_membership.ts";
 import { areChosenReady, areChosenUp, isFirstTrial, nodesWithData, partOf, type Plan } from "./service_plan.ts";
@@ -49,8 +49,8 @@ export class ServiceReconciler {
   /** Since when all chosen nodes are up, and since when this node waits for its wave. */
   #upSinceMs = Infinity;
   #waitsSinceMs = Infinity;
-  readonly #restarts = new RestartTracker();
-  readonly #leaseBackoff = new LeaseFailureBackoff();
+  readonly #restarts = new RollingRestartTracker();
+  readonly #leaseBackoff = new ExactlyOneFailureBackoff();
   #wantsLease: boolean | undefined;
   /** Whether the service has left its logs here without being removed. */
   #hasLeftLogs = false;

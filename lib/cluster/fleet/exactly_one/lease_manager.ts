@@ -3,7 +3,7 @@ import { PermitFile } from "../../../host/home/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import { isSilence, type StoreClient } from "../../../store/client/mod.ts";
 import { bootMs } from "../../../host/sys/mod.ts";
-import { PermitFileSlot } from "./permit_file_slot.ts";
+import { WorkerPermitFile } from "./worker_permit_file.ts";
 import { askStore, connectStore, KEY_PREFIX } from "./lease_store_requests.ts";
 import { LeaseRenewer, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
 
@@ -22,7 +22,7 @@ export interface LeaseManagerOptions {
 
 interface Entry {
   readonly renewer: LeaseRenewer;
-  readonly slot: PermitFileSlot;
+  readonly slot: WorkerPermitFile;
   timer?: Timer;
   /** As `onChange` has told them last. */
   fence?: number | undefined;
@@ -112,7 +112,7 @@ export class LeaseManager {
   }
 
   #add(service: string): Entry {
-    const slot = new PermitFileSlot(service);
+    const slot = new WorkerPermitFile(service);
     const entry = { renewer: new LeaseRenewer(slot, slot.inherit()), slot };
     this.#entries.set(service, entry);
     return entry;

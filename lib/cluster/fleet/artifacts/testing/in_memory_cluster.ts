@@ -5,7 +5,7 @@ import { CellError } from "../../../../base/mod.ts";
 import type { ArtifactPeer } from "../../../mod.ts";
 import { hashOf } from "../content_hash.ts";
 import { ArtifactManager, type KeptArtifactSet, type Reader, SealKey } from "../mod.ts";
-import type { PackageStore } from "../cluster_port.ts";
+import type { PackageStore } from "../cluster_interface.ts";
 
 /** A node whose packages are in memory, and whose envelopes are in a folder. */
 export class InMemoryNode implements PackageStore {

@@ -7,7 +7,7 @@ import {
   type Release,
   type SizeRecord,
 } from "../mod.ts";
-import { DEFAULT_SIZING } from "../next_record_versions.ts";
+import { DEFAULT_SIZING } from "../service_record_edits.ts";
 
 export const SAMPLE_TIME_MS = 1_800_000_000_000;
 

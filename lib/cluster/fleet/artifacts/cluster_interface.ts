@@ -1,5 +1,5 @@
 import type { ArtifactPeer } from "../../peer_api/mod.ts";
-import type { Reader } from "./envelope.ts";
+import type { Reader } from "./secret_envelope.ts";
 
 /** The part of a release that does not fit into its record. */
 export interface ArtifactSet {

@@ -3,7 +3,7 @@ import { ByteReader, ByteWriter, MalformedError } from "../../../base/mod.ts";
 import { SEALED_FILE_BYTES_MAX } from "../../peer_api/mod.ts";
 import { decrypt, encrypt, KEY_BYTES } from "./cipher.ts";
 import { hashOf } from "./content_hash.ts";
-import { SealKey, WRAPPED_BYTES } from "./seal_key.ts";
+import { SealKey, WRAPPED_BYTES } from "./node_seal_key.ts";
 
 /** Readers of one envelope. With the longest names and the longest text they fit into `SEALED_FILE_BYTES_MAX`. */
 export const READERS_MAX = 2048;

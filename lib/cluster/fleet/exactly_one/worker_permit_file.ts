@@ -2,7 +2,7 @@ import { type Permit, PermitFile } from "../../../host/home/mod.ts";
 import type { PermitSlot } from "./lease_renewer.ts";
 
 /** The agent's side of a service's permit file. */
-export class PermitFileSlot implements PermitSlot {
+export class WorkerPermitFile implements PermitSlot {
   /** Stays open while a worker may run: a file that is put in its place has another lock. */
   #file: PermitFile | undefined;
 

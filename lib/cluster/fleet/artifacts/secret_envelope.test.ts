@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SEALED_FILE_BYTES_MAX } from "../../mod.ts";
 import { ENVIRONMENT_BYTES_MAX } from "../../../project/package/format/package_limits.ts";
-import { Envelope, type Reader, READERS_MAX } from "./envelope.ts";
-import { SealKey, WRAPPED_BYTES } from "./seal_key.ts";
-import { asEnvelope } from "./envelope_store.ts";
+import { Envelope, type Reader, READERS_MAX } from "./secret_envelope.ts";
+import { SealKey, WRAPPED_BYTES } from "./node_seal_key.ts";
+import { asEnvelope } from "./secret_envelope_store.ts";
 
 const [ann, bob] = [new SealKey(), new SealKey()];
 const reader = (name: string, { publicKey }: SealKey): Reader => ({ id: name, name, sealKey: publicKey });

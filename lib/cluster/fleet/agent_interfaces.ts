@@ -1,7 +1,7 @@
 /** The parts of the agent that the fleet uses and does not contain. */
 import type { KeepRequest } from "../../service/agent_api/mod.ts";
 import type { FleetLeases, Release } from "./core/mod.ts";
-import type { RuleCheck } from "./scaling_policy.ts";
+import type { RuleCheck } from "./deploy_scaling_rules.ts";
 
 /** A release, as far as its package and settings go. */
 export interface ReleaseArtifacts extends Pick<Release, "package" | "settings"> {

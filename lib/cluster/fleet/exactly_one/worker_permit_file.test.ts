@@ -1,4 +1,6 @@
-/** The two sides of a permit's file: `PermitFileSlot` in this process, and `enforceLease` in processes that stand for workers. */
+/**
+ * The two sides of a permit's file: `WorkerPermitFile` in this process, and `enforceLease` in processes that stand for workers.
+ */
 import { afterEach, beforeEach, expect, setDefaultTimeout, test } from "bun:test";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,18 +8,18 @@ import { join } from "node:path";
 import { until } from "../../../../test/harness/until.ts";
 import { MINUTE, SECOND } from "../../../base/mod.ts";
 import { bootMs, processEntry } from "../../../host/sys/mod.ts";
-import { PermitFileSlot } from "./permit_file_slot.ts";
+import { WorkerPermitFile } from "./worker_permit_file.ts";
 
 setDefaultTimeout(2 * MINUTE);
 
 const homeBefore = process.env["CELL_HOME"];
 let home: string;
-let slot: PermitFileSlot;
+let slot: WorkerPermitFile;
 let workers: Bun.Subprocess[];
 
 beforeEach(() => {
   process.env["CELL_HOME"] = home = mkdtempSync(join(tmpdir(), "cell-permit-"));
-  slot = new PermitFileSlot("billing");
+  slot = new WorkerPermitFile("billing");
   workers = [];
 });
 

@@ -14,7 +14,7 @@ import {
   removedCode,
   type Sizing,
   withoutRepeats,
-} from "./next_record_versions.ts";
+} from "./service_record_edits.ts";
 import { desiredStateOf, nodesWithData, type Plan, planOf, type Report } from "./service_plan.ts";
 import { isSameBody } from "./signed_record.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";

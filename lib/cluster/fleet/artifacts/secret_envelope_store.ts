@@ -2,8 +2,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, type Stats, s
 import { join } from "node:path";
 import { ifWellFormed, MINUTE, tolerating } from "../../../base/mod.ts";
 import { replaceFile } from "../../../host/sys/mod.ts";
-import { Envelope } from "./envelope.ts";
-import { decodeEnvelopeList, encodeEnvelopeList, type EnvelopeList, envelopesOf } from "./envelope_list.ts";
+import { Envelope } from "./secret_envelope.ts";
+import { decodeEnvelopeList, encodeEnvelopeList, type EnvelopeList, envelopesOf } from "./secret_envelope_list.ts";
 import { hashOf, isHash } from "./content_hash.ts";
 
 /** Files arrive before the record that names them. A younger file may still be wanted. */

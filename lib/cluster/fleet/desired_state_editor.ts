@@ -2,17 +2,17 @@ import type { KeepAnswer, KeepRequest, ScalingChange } from "../../service/agent
 import { CellError, SECOND } from "../../base/mod.ts";
 import type { Change, CodeRecord, Release, Sizing } from "./core/mod.ts";
 import type { Fleet } from "./fleet.ts";
-import type { FleetSession } from "./fleet_session.ts";
-import { assertReplicas, sizingOf, withinBounds } from "./keep_request_validation.ts";
-import { type RuleCheck, withFixedNumber, withFreeNumber, withRules } from "./scaling_policy.ts";
+import type { FleetSession } from "./core_io_session.ts";
+import { assertReplicas, sizingOf, withinBounds } from "./sizing_validation.ts";
+import { type RuleCheck, withFixedNumber, withFreeNumber, withRules } from "./deploy_scaling_rules.ts";
 import { readRepair } from "./read_repair.ts";
-import type { ArtifactsPort, DeployPort, LeasePort, PreparedSettings, ReleaseArtifacts } from "./agent_ports.ts";
+import type { ArtifactsPort, DeployPort, LeasePort, PreparedSettings, ReleaseArtifacts } from "./agent_interfaces.ts";
 import { inheritedSettings, TRIAL_WAIT_MS_MAX, waitForSecretsRollout } from "./secret_safety_checks.ts";
 
 /** How long old and new run side by side on each node where nobody says. */
 const OBSERVE_MS_DEFAULT = 2 * SECOND;
 
-/** The dependencies of a `FleetEditor`. */
+/** The dependencies of a `DesiredStateEditor`. */
 export interface EditorOptions {
   readonly fleet: Fleet;
   readonly deploys: DeployPort;
@@ -24,7 +24,7 @@ export interface EditorOptions {
  * Makes the changes that commands ask for. Changes of one service come one after the other. Each is checked, its package is
  * brought to other nodes, and its records are on the disk before the caller or any node hears of it.
  */
-export class FleetEditor {
+export class DesiredStateEditor {
   readonly #queues = new Map<string, Promise<unknown>>();
 
   constructor(private readonly options: EditorOptions) {}

@@ -1,5 +1,5 @@
 /** This node's part of `cell restart`. A restart counts when its fresh instances are up, so one that fails is tried again. */
-export class RestartTracker {
+export class RollingRestartTracker {
   /** Undefined before the node's first order. */
   #done: number | undefined;
   #begun: number | undefined;

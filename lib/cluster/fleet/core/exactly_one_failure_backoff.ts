@@ -1,5 +1,5 @@
 import { SECOND } from "../../../base/mod.ts";
-import type { ActionFailure } from "./pending_action.ts";
+import type { ActionFailure } from "./pending_action_retry.ts";
 import type { Plan } from "./service_plan.ts";
 
 /** While no node runs the service, a node that has failed leaves the lease to the others for this long. */
@@ -9,7 +9,7 @@ const PAUSE_MS = 30 * SECOND;
  * Remembers that an `exactly-one` service has failed on this node after the node has given the lease up. Another try would
  * interrupt the instance on another node, so it waits for a new release, a new size, or the end of that instance.
  */
-export class LeaseFailureBackoff {
+export class ExactlyOneFailureBackoff {
   #failure: ActionFailure | undefined;
   #goal = "";
   #untilMs = 0;
