@@ -1,5 +1,6 @@
 /**
- * One desired state for the whole cluster: which services it keeps, in which release, how often and where.
+ * The scheduler, called the fleet on the wire and in the guides. It has one desired state for the whole cluster: which
+ * services it keeps, in which release, how often and where.
  *
  * **No leader.** The state is a set of signed records, and every node has all of them. Every node computes the same placement
  * from them, and then does its own part only. Turned down: a scheduler led by Raft, which stops two boards exactly when one
