@@ -3,7 +3,7 @@ import { CellError, MINUTE, Notifier, toCellError } from "../base/mod.ts";
 import { dataDirectory, HERE_SUFFIX, home, NETWORK_DEFAULTS, readNodeFile } from "../host/home/mod.ts";
 import type { Role, RoleHost } from "../service/role/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
-import { clusterBootstrapNodes, DhtNetwork, type DhtSettings, openKeyFile, readDhtSettings } from "./network/mod.ts";
+import { clusterBootstrapNodes, type DhtSettings, MultihomedDht, openKeyFile, readDhtSettings } from "./network/mod.ts";
 import { DhtService, noAnswer } from "./service/mod.ts";
 import type { PublicServices } from "./federation/mod.ts";
 import { InstanceFiles, readSavedTable, restoreQueryRate, saveQueryRate, saveTable } from "./persistence/mod.ts";
@@ -28,7 +28,7 @@ export class DhtRole implements Role, Pick<typeof Api, "expose"> {
     const who = { service: name, instance };
     const files = InstanceFiles.take(dataDirectory(name));
     const saved = readSavedTable(files.tableFile, settings.isPublic);
-    const network = await DhtNetwork.open(settings, saved).catch((error: unknown) => {
+    const network = await MultihomedDht.open(settings, saved).catch((error: unknown) => {
       files[Symbol.dispose]();
       throw error;
     });
@@ -126,7 +126,7 @@ export async function openTemporaryNode(env: RoleHost["env"], log: RoleHost["log
   const key = openKeyFile();
   const sources = [() => Promise.resolve(settings.bootstrapNodes)];
   const queryRateFile = join(dataDirectory("dht"), `pace${HERE_SUFFIX}`);
-  const network = await DhtNetwork.open(settings);
+  const network = await MultihomedDht.open(settings);
   restoreQueryRate(queryRateFile, network);
   const service = new DhtService(network, { key, sources, log, onClose: () => saveQueryRate(queryRateFile, network) });
   await service.ready();

@@ -41,7 +41,7 @@ export {
   VALID_COORDINATE,
 } from "./coordinate.ts";
 export { decodeCoordinate, encodeCoordinate } from "./coordinate_codec.ts";
-export { nearestOf } from "./nearest_items.ts";
+export { nearestOf } from "./lowest_cost_items.ts";
 export { pcaProjection } from "./pca_projection.ts";
 export { SPRINGS_MAX } from "./springs.ts";
 export { SAMPLES_PER_NEAR, Vivaldi } from "./vivaldi.ts";

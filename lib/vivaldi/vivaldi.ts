@@ -8,7 +8,7 @@ import {
   movementMs,
   origin,
 } from "./coordinate.ts";
-import { nearestOf } from "./nearest_items.ts";
+import { nearestOf } from "./lowest_cost_items.ts";
 import { SampledPeer } from "./sampled_peer.ts";
 import { SpringRelaxation } from "./spring_relaxation.ts";
 

@@ -9,7 +9,7 @@ import {
   targetOf,
   toBinary,
 } from "../../../lib/dht/core/mod.ts";
-import { CRYPTOGRAPHY, signItem } from "../../../lib/dht/network/signing_keys.ts";
+import { CRYPTOGRAPHY, signItem } from "../../../lib/dht/network/item_signing.ts";
 import type { Stats } from "../../../lib/dht/mod.ts";
 import { createKeyPair } from "../../../lib/net/identity/mod.ts";
 import {

@@ -39,8 +39,15 @@ export {
 export { DhtNode } from "./dht_node.ts";
 export type { DhtOptions, Limited } from "./dht_options.ts";
 export { type Id, ID_BYTES, sharedBits } from "./xor_distance.ts";
-export { findItem, findPeers, isNewer, type ItemRequest, type ItemResult, type PeersResult } from "./item_search.ts";
-export { announcePeer, putItem, type WriteResult } from "./item_writes.ts";
+export {
+  findItem,
+  findPeers,
+  isNewer,
+  type ItemRequest,
+  type ItemResult,
+  type PeersResult,
+} from "./item_and_peer_search.ts";
+export { announcePeer, putItem, type WriteResult } from "./send_put_and_announce.ts";
 export type { LookupEvent, LookupResult } from "./iterative_lookup.ts";
 export { contactsIn, decodeKrpc, encodeQuery, stringAt } from "./krpc.ts";
 export type { PublishedEntry } from "./republisher.ts";

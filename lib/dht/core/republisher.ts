@@ -5,8 +5,8 @@ import { isSameItem, type Item, saltOf, targetOf } from "./dht_item.ts";
 import type { DhtNode } from "./dht_node.ts";
 import { ITEM_LIFETIME_MS, K } from "./dht_options.ts";
 import type { Id } from "./xor_distance.ts";
-import { findItem, findPeers, isNewer, type ItemResult } from "./item_search.ts";
-import { announcePeer, putItem, storingNodesOf } from "./item_writes.ts";
+import { findItem, findPeers, isNewer, type ItemResult } from "./item_and_peer_search.ts";
+import { announcePeer, putItem, storingNodesOf } from "./send_put_and_announce.ts";
 
 /** An item is put again after this (BEP 44). */
 export const REPUBLISH_MS = 60 * MINUTE;

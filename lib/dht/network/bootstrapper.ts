@@ -3,7 +3,7 @@ import { isIP } from "node:net";
 import { answerWithin, MINUTE, SECOND } from "../../base/mod.ts";
 import { parseHostPort } from "../../host/home/mod.ts";
 import { type Address, packAddress } from "../core/mod.ts";
-import type { DhtNetwork } from "./dht_network.ts";
+import type { MultihomedDht } from "./multihomed_dht.ts";
 
 /** A node that is alone tries again after this, then after twice as long each time. */
 const FIRST_RETRY_MS = 1 * SECOND;
@@ -23,7 +23,7 @@ export class Bootstrapper {
   #retryMs = FIRST_RETRY_MS;
   #isClosed = false;
 
-  constructor(private readonly network: DhtNetwork, private readonly sources: readonly BootstrapSource[]) {}
+  constructor(private readonly network: MultihomedDht, private readonly sources: readonly BootstrapSource[]) {}
 
   /** Resolves when a lookup is as good as it can be now. A node that is alone tries its bootstrap nodes first. */
   async ready(): Promise<void> {

@@ -11,7 +11,7 @@ import {
   portOf,
   randomBinary,
 } from "../core/mod.ts";
-import { CRYPTOGRAPHY } from "./signing_keys.ts";
+import { CRYPTOGRAPHY } from "./item_signing.ts";
 
 /** So many signed puts take a tenth of a second. The answers to eight lookups side by side are far fewer. */
 const FLOOD_MIN = 1_024;

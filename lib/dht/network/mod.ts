@@ -1,13 +1,13 @@
 /**
- * Connects the protocol core to the network. `DhtSocket` drives one node with a UDP socket and a timer, and `DhtNetwork` has all
- * nodes of a machine. `Bootstrapper` joins them to the other nodes. `dht_settings.ts` reads the variables `DHT_*`, and
- * `signing_keys.ts` signs and verifies items.
+ * Connects the protocol core to the network. `DhtSocket` drives one node with a UDP socket and a timer, and
+ * `MultihomedDht` has all nodes of a machine. `Bootstrapper` joins them to the other nodes. `dht_settings.ts` reads the
+ * variables `DHT_*`, and `item_signing.ts` signs and verifies items.
  *
  * **Nothing dials the internet unasked.** Bootstrap nodes are the addresses that were given, the nodes of the last run, and the
  * other instances of the role in the cluster (`cluster_bootstrap_nodes.ts`). Only `--public` adds BitTorrent's routers.
  */
 export { Bootstrapper, type BootstrapSource, resolveAll } from "./bootstrapper.ts";
 export { clusterBootstrapNodes, otherRoles } from "./cluster_bootstrap_nodes.ts";
-export { cutOff, DhtNetwork, type FormerSockets, type Search } from "./dht_network.ts";
+export { cutOff, type FormerSockets, MultihomedDht, type Search } from "./multihomed_dht.ts";
 export { type DhtSettings, parseBootstrapNode, readDhtSettings } from "./dht_settings.ts";
-export { clusterKey, CRYPTOGRAPHY, openKeyFile, signItem, utf8Of } from "./signing_keys.ts";
+export { clusterKey, CRYPTOGRAPHY, openKeyFile, signItem, utf8Of } from "./item_signing.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { replaceFile } from "../../host/sys/mod.ts";
 import { addressText, toHex } from "../core/mod.ts";
-import type { DhtNetwork, FormerSockets } from "../network/mod.ts";
+import type { FormerSockets, MultihomedDht } from "../network/mod.ts";
 import { hashIn } from "../values/mod.ts";
 
 /** Nodes of each socket that are saved: the nearest ones. */
@@ -43,7 +43,7 @@ export function readSavedTable(path: string, isPublic: boolean): SavedTable | un
 /** A node that knows nobody keeps the nodes of `before`. Returns those that it has saved. Throws as `replaceFile`. */
 export function saveTable(
   path: string,
-  network: DhtNetwork,
+  network: MultihomedDht,
   isPublic: boolean,
   before: readonly string[],
 ): readonly string[] {

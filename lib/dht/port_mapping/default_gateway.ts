@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { packAddress, scopeOf } from "../core/mod.ts";
-import type { Gateway } from "./port_lease.ts";
+import type { Gateway } from "./port_lease_types.ts";
 
 const PCP_PORT = 5351;
 const SSDP = { host: "239.255.255.250", port: 1900 };

@@ -1,5 +1,5 @@
 import { askGateway } from "./ask_gateway.ts";
-import type { Gateway, LeaseProtocol } from "./port_lease.ts";
+import type { Gateway, LeaseProtocol } from "./port_lease_types.ts";
 
 const OPCODES = { address: 0, udp: 1, tcp: 2 };
 const IS_ANSWER = 0x80;

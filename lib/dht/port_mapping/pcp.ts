@@ -1,6 +1,6 @@
 import { packIp } from "../../base/mod.ts";
 import { askGateway, ownHostTowards } from "./ask_gateway.ts";
-import type { LeaseProtocol } from "./port_lease.ts";
+import type { LeaseProtocol } from "./port_lease_types.ts";
 
 const VERSION = 2;
 const MAP = 1;

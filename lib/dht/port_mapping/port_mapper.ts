@@ -1,7 +1,7 @@
 import { answerWithin, MINUTE, SECOND } from "../../base/mod.ts";
 import { leaseByNatPmp } from "./nat_pmp.ts";
 import { leaseByPcp } from "./pcp.ts";
-import type { Gateway, Lease, LeaseProtocol, LeaseRequest } from "./port_lease.ts";
+import type { Gateway, Lease, LeaseProtocol, LeaseRequest } from "./port_lease_types.ts";
 import { leaseByUpnp } from "./upnp.ts";
 
 const PROTOCOLS: ReadonlyMap<string, LeaseProtocol> = new Map([

@@ -2,7 +2,7 @@ import { request as httpRequest } from "node:http";
 import { isIP } from "node:net";
 import { KIB, SECOND } from "../../base/mod.ts";
 import { askGateway, ownHostTowards } from "./ask_gateway.ts";
-import type { Gateway, LeaseProtocol } from "./port_lease.ts";
+import type { Gateway, LeaseProtocol } from "./port_lease_types.ts";
 
 const DEVICE = "urn:schemas-upnp-org:device:InternetGatewayDevice:1";
 const CONNECTION = /^urn:schemas-upnp-org:service:WAN(?:IP|PPP)Connection:\d$/;

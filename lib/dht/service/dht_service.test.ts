@@ -20,11 +20,11 @@ import {
 } from "../core/mod.ts";
 import { encodeRefusal } from "../core/krpc.ts";
 import { mutatePacket } from "../core/testing/mutate_packet.ts";
-import { CRYPTOGRAPHY, signItem } from "../network/signing_keys.ts";
+import { CRYPTOGRAPHY, signItem } from "../network/item_signing.ts";
 import type { DhtService } from "./dht_service.ts";
-import { InstanceFiles } from "../persistence/instance_files.ts";
-import { REPUBLISHED_MAX } from "../values/publications.ts";
-import { restoreQueryRate, saveQueryRate } from "../persistence/query_rate_file.ts";
+import { InstanceFiles } from "../persistence/per_instance_state_files.ts";
+import { REPUBLISHED_MAX } from "../values/republish_list.ts";
+import { restoreQueryRate, saveQueryRate } from "../persistence/rate_limiter_state_file.ts";
 import { readSavedTable, saveTable } from "../persistence/routing_table_file.ts";
 import { listenOf, LoopbackNodes } from "../testing/loopback_nodes.ts";
 

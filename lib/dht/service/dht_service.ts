@@ -6,13 +6,13 @@ import {
   Bootstrapper,
   type BootstrapSource,
   CRYPTOGRAPHY,
-  type DhtNetwork,
+  type MultihomedDht,
   parseBootstrapNode,
   resolveAll,
   utf8Of,
 } from "../network/mod.ts";
 import { networkStats } from "./network_stats.ts";
-import { copiesOf, hashIn, locationOf, Publications, ttlMsOf, ValueReader, ValueWriter } from "../values/mod.ts";
+import { copiesOf, hashIn, locationOf, RepublishList, ttlMsOf, ValueReader, ValueWriter } from "../values/mod.ts";
 import type * as Api from "../role_api.ts";
 import { tracedLookup } from "./traced_lookup.ts";
 
@@ -39,16 +39,16 @@ export interface DhtServiceOptions {
 
 /** The methods of the service `dht`. It enters the network when it is made, and owns the sockets. */
 export class DhtService implements DhtApi {
-  readonly publications: Publications;
+  readonly publications: RepublishList;
   /** Writes without waiting for the disk: for values that their owner writes again after a restart. */
   readonly writer: ValueWriter;
   readonly #bootstrapper: Bootstrapper;
   readonly #reader: ValueReader;
   readonly #closed = new AbortController();
 
-  constructor(readonly network: DhtNetwork, private readonly options: DhtServiceOptions) {
+  constructor(readonly network: MultihomedDht, private readonly options: DhtServiceOptions) {
     const { key, sources, publicationsFile, log } = options;
-    this.publications = new Publications(network, publicationsFile, log);
+    this.publications = new RepublishList(network, publicationsFile, log);
     this.#reader = new ValueReader(network, toBinary(key.publicKey));
     this.writer = new ValueWriter(network, this.publications, key, log);
     this.#bootstrapper = new Bootstrapper(network, sources);

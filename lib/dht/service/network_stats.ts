@@ -1,9 +1,9 @@
 import { addressText, type DhtNode, LOOKUP_BOUNDS_MS, toHex } from "../core/mod.ts";
-import type { DhtNetwork } from "../network/mod.ts";
+import type { MultihomedDht } from "../network/mod.ts";
 import type { Bar, Stats } from "../role_api.ts";
 
 /** What the nodes of a machine say of themselves, added up. */
-export function networkStats({ sockets, nodes }: DhtNetwork): Omit<Stats, "key" | "published" | "relays"> {
+export function networkStats({ sockets, nodes }: MultihomedDht): Omit<Stats, "key" | "published" | "relays"> {
   const sum = (of: (node: DhtNode) => number): number => sockets.reduce((total, { node }) => total + of(node), 0);
   const bars = (name: "hops" | "times", boundOf: (at: number) => number): Bar[] =>
     sockets[0]!.node.counters[name].map((_, at, { length }) => ({

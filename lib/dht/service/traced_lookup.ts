@@ -1,11 +1,11 @@
 import { Notifier } from "../../base/mod.ts";
 import { addressText, contactsIn, familyOf, type LookupEvent, sharedBits, toHex } from "../core/mod.ts";
-import type { DhtNetwork } from "../network/mod.ts";
+import type { MultihomedDht } from "../network/mod.ts";
 import type { Step } from "../role_api.ts";
 import type { ItemLocation } from "../values/mod.ts";
 
 /** The steps of a lookup as they happen, then the nearest nodes. */
-export async function* tracedLookup(network: DhtNetwork, location: ItemLocation): AsyncGenerator<Step, void, void> {
+export async function* tracedLookup(network: MultihomedDht, location: ItemLocation): AsyncGenerator<Step, void, void> {
   const startMs = performance.now();
   const steps: Step[] = [];
   const notifier = new Notifier();

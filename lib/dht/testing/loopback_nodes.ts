@@ -1,5 +1,5 @@
 import { createKeyPair } from "../../net/identity/mod.ts";
-import { DhtNetwork } from "../network/dht_network.ts";
+import { MultihomedDht } from "../network/multihomed_dht.ts";
 import { DhtService, type DhtServiceOptions } from "../service/dht_service.ts";
 import type { DhtSettings } from "../network/dht_settings.ts";
 
@@ -18,7 +18,7 @@ export class LoopbackNodes implements Disposable {
   /** Starts a node and waits until it has entered, by default through the first one. */
   async add(options: Partial<DhtSettings & DhtServiceOptions> = {}): Promise<DhtService> {
     const bootstrapNodes = options.bootstrapNodes ?? this.all.slice(0, 1).map(listenOf);
-    const network = await DhtNetwork.open({
+    const network = await MultihomedDht.open({
       hosts: ["127.0.0.1"],
       port: 0,
       isReadOnly: false,

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { VALUE_BYTES_MAX } from "../core/mod.ts";
-import { CRYPTOGRAPHY } from "../network/signing_keys.ts";
+import { CRYPTOGRAPHY } from "../network/item_signing.ts";
 import { decodeValue, encodeValue, LARGE_VALUE_BYTES_MAX, TOMBSTONE } from "./value_encoding.ts";
 
 function from(chunks: readonly string[]) {

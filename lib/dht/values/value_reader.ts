@@ -1,7 +1,7 @@
 import { CellError, formatPublicKey, parsePublicKey } from "../../base/mod.ts";
-import { AuthorList } from "./author_list.ts";
+import { KeyAuthorList } from "./key_author_list.ts";
 import { type Binary, fromHex, type Id, type Item, targetOf, toBinary, toBytes, toHex } from "../core/mod.ts";
-import { CRYPTOGRAPHY, cutOff, type DhtNetwork, type Search, utf8Of } from "../network/mod.ts";
+import { CRYPTOGRAPHY, cutOff, type MultihomedDht, type Search, utf8Of } from "../network/mod.ts";
 import type { Found, Wanted } from "../role_api.ts";
 import { decodeValue, TOMBSTONE } from "./value_encoding.ts";
 
@@ -50,7 +50,7 @@ export async function fewAtOnce<T, Result>(all: readonly T[], act: (one: T) => P
 /** Finds values by key or hash. */
 export class ValueReader {
   /** `self` is the node's own public key. */
-  constructor(private readonly network: DhtNetwork, private readonly self: Binary) {}
+  constructor(private readonly network: MultihomedDht, private readonly self: Binary) {}
 
   /** The root of a value; undefined if there is none or it was removed. Throws as `get` of the service. */
   async root(wanted: Wanted): Promise<Item | undefined> {
@@ -83,7 +83,7 @@ export class ValueReader {
   }
 
   async #readListed(key: string, salt: Binary): Promise<Search[]> {
-    const authors = (await new AuthorList(this.network, key).read()).filter((author) => author !== this.self);
+    const authors = (await new KeyAuthorList(this.network, key).read()).filter((author) => author !== this.self);
     return await fewAtOnce(authors, (author) => this.#read({ target: CRYPTOGRAPHY.sha1(author + salt), salt }));
   }
 

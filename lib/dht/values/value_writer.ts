@@ -1,9 +1,9 @@
 import { CellError, Notifier, SECOND } from "../../base/mod.ts";
 import { type KeyPair, readPrivateKey } from "../../net/identity/mod.ts";
-import { AuthorList } from "./author_list.ts";
+import { KeyAuthorList } from "./key_author_list.ts";
 import { type Binary, type Item, type MutableItem, nextSeq, toBinary, toHex, type WriteResult } from "../core/mod.ts";
-import { CRYPTOGRAPHY, cutOff, type DhtNetwork, signItem } from "../network/mod.ts";
-import { type Publications, TOMBSTONE_MS } from "./publications.ts";
+import { CRYPTOGRAPHY, cutOff, type MultihomedDht, signItem } from "../network/mod.ts";
+import { type RepublishList, TOMBSTONE_MS } from "./republish_list.ts";
 import type { Stored, StoreRequest, Wanted } from "../role_api.ts";
 import { encodeValue, TOMBSTONE } from "./value_encoding.ts";
 import { authorOf, fewAtOnce, type ItemLocation, locationOf } from "./value_reader.ts";
@@ -26,8 +26,8 @@ export class ValueWriter {
   readonly #lastWrites = new Map<string, Promise<unknown>>();
 
   constructor(
-    private readonly network: DhtNetwork,
-    private readonly publications: Publications,
+    private readonly network: MultihomedDht,
+    private readonly publications: RepublishList,
     private readonly ownKey: KeyPair,
     private readonly log: (line: string) => void,
   ) {}
@@ -82,7 +82,7 @@ export class ValueWriter {
   }
 
   async #list(key: string, author: KeyPair): Promise<Item[]> {
-    const list = await new AuthorList(this.network, key).add(toBinary(author.publicKey));
+    const list = await new KeyAuthorList(this.network, key).add(toBinary(author.publicKey));
     if (list !== undefined) return [list];
     this.log(`warn: somebody has frozen the list of authors of ${JSON.stringify(key)}: readers need --author`);
     return [];

@@ -1,6 +1,6 @@
 import { MinHeap } from "../../base/mod.ts";
 import type { Handling } from "../../schema/mod.ts";
-import type { StoredEvent } from "./event_host.ts";
+import type { StoredEvent } from "./driver_interfaces.ts";
 import { ShardMap, shardOf } from "./shard_map.ts";
 
 /** A stored event in memory. */

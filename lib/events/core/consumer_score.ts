@@ -1,8 +1,8 @@
 import { sum } from "../../base/mod.ts";
 import { type Handling, LEVELS } from "../../schema/mod.ts";
 import { AGING_MS } from "./event_limits.ts";
-import type { NodeResources } from "./channel_messages.ts";
-import type { Consumer } from "./channel_table.ts";
+import type { NodeResources } from "./peer_channel_messages.ts";
+import type { Consumer } from "./outbound_peer_channels.ts";
 
 /** The four parts of a score, each from 0 to 1. Greater is better. */
 export interface ScoreParts {

@@ -1,13 +1,13 @@
 import { SECOND } from "../../base/mod.ts";
 import { keyRuleOf } from "../../schema/mod.ts";
 import type { Backlog, Job } from "./backlog.ts";
-import type { EventHost } from "./event_host.ts";
+import type { EventHost } from "./driver_interfaces.ts";
 import { ORPHAN_MS, SUSPECT_CRASHES, WINDOW } from "./event_limits.ts";
 import { handlerParts, type HandlerRegistry, type KnownHandler } from "./handler_registry.ts";
 import type { JobTracker } from "./job_tracker.ts";
-import { hasFreeSlot } from "./reserved_slots.ts";
-import { LOCAL, type Outcome, plainOutcome } from "./channel_messages.ts";
-import type { ChannelTable, Consumer } from "./channel_table.ts";
+import { hasFreeSlot } from "./handler_slot_reservation.ts";
+import { LOCAL, type Outcome, plainOutcome } from "./peer_channel_messages.ts";
+import type { Consumer, OutboundPeerChannels } from "./outbound_peer_channels.ts";
 import { betterOfTwo, fittingConsumers, levelOf, urgencyOf } from "./consumer_score.ts";
 import { ShardMap } from "./shard_map.ts";
 
@@ -33,7 +33,7 @@ export class Dispatcher {
   constructor(
     private readonly host: EventHost,
     private readonly registry: HandlerRegistry,
-    private readonly channels: ChannelTable,
+    private readonly channels: OutboundPeerChannels,
     private readonly tracker: JobTracker,
   ) {}
 

@@ -1,15 +1,15 @@
 import { type CellError, hashText } from "../../base/mod.ts";
 import { eventKey, isForHandler, keyRuleOf } from "../../schema/mod.ts";
 import { Dispatcher } from "./dispatcher.ts";
-import type { EventHost, WaitingEvent } from "./event_host.ts";
+import type { EventHost, WaitingEvent } from "./driver_interfaces.ts";
 import { KEY_LENGTH_MAX, REPORT_MS } from "./event_limits.ts";
 import type { HandlerRegistry } from "./handler_registry.ts";
-import { DeliveryQueue, type LocalInstance } from "./delivery_queue.ts";
+import { InboundDeliveryQueue, type LocalInstance } from "./inbound_delivery_queue.ts";
 import { JobTracker, type NewEvent } from "./job_tracker.ts";
-import { type ChannelReply, type ChannelRequest, LOCAL } from "./channel_messages.ts";
-import { ChannelTable } from "./channel_table.ts";
+import { type ChannelReply, type ChannelRequest, LOCAL } from "./peer_channel_messages.ts";
+import { OutboundPeerChannels } from "./outbound_peer_channels.ts";
 import { ShardLocks } from "./shard_locks.ts";
-import { REVIEW_MS, SlowConsumerMonitor } from "./slow_consumer_monitor.ts";
+import { REVIEW_MS, SlowConsumerRebalancer } from "./slow_consumer_rebalancer.ts";
 
 /** The unfinished events of one handler on one node. */
 export interface BacklogCounts {
@@ -35,10 +35,10 @@ function shortKey(key: string | undefined): string | null {
 
 /** The events of one node. Its methods only take note; `advance` acts, and is to be called after them and at `nextDueMs`. */
 export class EventCore {
-  readonly #channels: ChannelTable;
+  readonly #channels: OutboundPeerChannels;
   readonly #locks: ShardLocks;
-  readonly #slow: SlowConsumerMonitor;
-  readonly #deliveryQueue: DeliveryQueue;
+  readonly #slow: SlowConsumerRebalancer;
+  readonly #deliveryQueue: InboundDeliveryQueue;
   readonly #tracker: JobTracker;
   readonly #dispatcher: Dispatcher;
   /** The messages of the channel from this node to itself. */
@@ -60,13 +60,13 @@ export class EventCore {
       request: (node, one) => (node === LOCAL ? later(() => this.onRequest(node, one)) : outer.request(node, one)),
       reply: (node, one) => (node === LOCAL ? later(() => this.onReply(node, one)) : outer.reply(node, one)),
     };
-    this.#channels = new ChannelTable(host, (node) => {
+    this.#channels = new OutboundPeerChannels(host, (node) => {
       this.#dispatcher.onChannelEnded(node);
       this.#locks.forgetGrants(node);
     });
     this.#locks = new ShardLocks(host);
-    this.#slow = new SlowConsumerMonitor(host, registry, this.#channels);
-    this.#deliveryQueue = new DeliveryQueue(host, registry, this.#channels, this.#locks, this.#slow);
+    this.#slow = new SlowConsumerRebalancer(host, registry, this.#channels);
+    this.#deliveryQueue = new InboundDeliveryQueue(host, registry, this.#channels, this.#locks, this.#slow);
     this.#tracker = new JobTracker(host, stored);
     this.#dispatcher = new Dispatcher(host, registry, this.#channels, this.#tracker);
   }

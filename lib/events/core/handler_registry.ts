@@ -1,6 +1,6 @@
 import { MINUTE, SECOND } from "../../base/mod.ts";
 import type { Handling } from "../../schema/mod.ts";
-import { LOCAL } from "./channel_messages.ts";
+import { LOCAL } from "./peer_channel_messages.ts";
 
 /** The events of one release, or of one process of `cell run`. */
 export interface Party {

@@ -1,7 +1,7 @@
 import { CellError, MIB, MinHeap } from "../../base/mod.ts";
 import { RETRIES } from "../../schema/mod.ts";
 import { Backlog, type Job, type OpenEvent } from "./backlog.ts";
-import type { EventHost, StoreChange, StoredJob, WaitingEvent } from "./event_host.ts";
+import type { EventHost, StoreChange, StoredJob, WaitingEvent } from "./driver_interfaces.ts";
 import {
   CRASHES_MAX,
   RETRY_MS_FIRST,
@@ -10,7 +10,7 @@ import {
   WAITING_BYTES_MAX,
   WAITING_EVENTS_MAX,
 } from "./event_limits.ts";
-import type { Outcome } from "./channel_messages.ts";
+import type { Outcome } from "./peer_channel_messages.ts";
 import { PublisherQuota } from "./publisher_quota.ts";
 
 /** An instance without headroom is left alone for this long. */

@@ -6,10 +6,10 @@
  * done or dead. A `Backlog` keeps the jobs of one key in order. `Dispatcher` sends ready jobs: with a key to the owner
  * of its shard (`ShardMap`), without one to the better of two instances (`consumer_score.ts`).
  *
- * **The handler's side.** `DeliveryQueue` queues the events of all publishing nodes, and starts each when its instance
- * has headroom and `ShardLocks` has its shard. `SlowConsumerMonitor` moves shards away from slow instances.
+ * **The handler's side.** `InboundDeliveryQueue` queues the events of all publishing nodes, and starts each when its instance
+ * has headroom and `ShardLocks` has its shard. `SlowConsumerRebalancer` moves shards away from slow instances.
  *
- * **Between the two** runs a channel (`channel_messages.ts`, `ChannelTable`). A node has one to itself, too, so near
+ * **Between the two** runs a channel (`peer_channel_messages.ts`, `OutboundPeerChannels`). A node has one to itself, too, so near
  * and far are one path. `HandlerRegistry` says which nodes have which handlers.
  *
  * **Invariants**, checked in `delivery_simulation.test.ts`:
@@ -21,7 +21,7 @@
  * - While all nodes know and reach each other, the whole cluster runs one event of a key at a time.
  */
 export { type BacklogCounts, EventCore, jobsFor } from "./event_core.ts";
-export type { EventHost, EventJournal, StoreChange, StoredJob, WaitingEvent } from "./event_host.ts";
+export type { EventHost, EventJournal, StoreChange, StoredJob, WaitingEvent } from "./driver_interfaces.ts";
 export * from "./event_limits.ts";
 export {
   type Declaration,
@@ -32,4 +32,4 @@ export {
   type SyncMessage,
 } from "./handler_registry.ts";
 export type { NewEvent } from "./job_tracker.ts";
-export * from "./channel_messages.ts";
+export * from "./peer_channel_messages.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { MIB } from "../../base/mod.ts";
 import { thrownBy } from "../../base/testing/mod.ts";
-import type { EventHost } from "./event_host.ts";
+import type { EventHost } from "./driver_interfaces.ts";
 import { JobTracker } from "./job_tracker.ts";
 import { PublisherQuota } from "./publisher_quota.ts";
 

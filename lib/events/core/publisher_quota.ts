@@ -1,5 +1,5 @@
 import { CellError, MIB } from "../../base/mod.ts";
-import type { StoredEvent } from "./event_host.ts";
+import type { StoredEvent } from "./driver_interfaces.ts";
 import { PUBLISHER_SHARE_MAX, WAITING_BYTES_MAX, WAITING_EVENTS_MAX } from "./event_limits.ts";
 
 /** An amount of waiting events. */

@@ -1,5 +1,5 @@
-import type { EventHost } from "./event_host.ts";
-import type { ShardMessage } from "./channel_messages.ts";
+import type { EventHost } from "./driver_interfaces.ts";
+import type { ShardMessage } from "./peer_channel_messages.ts";
 
 /** One shard of one handler on this node. */
 export interface ShardLock {

@@ -2,7 +2,7 @@ import { hashText, mixBits } from "../../base/mod.ts";
 import type { Handling } from "../../schema/mod.ts";
 import { SHARDS } from "./event_limits.ts";
 import type { KnownHandler } from "./handler_registry.ts";
-import type { Consumer } from "./channel_table.ts";
+import type { Consumer } from "./outbound_peer_channels.ts";
 import { isLargeEnough } from "./consumer_score.ts";
 
 /** The shard of a key. */

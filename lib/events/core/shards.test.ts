@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { MIB, MINUTE, SECOND, seededRandom } from "../../base/mod.ts";
 import type { Handling } from "../../schema/mod.ts";
-import type { Consumer } from "./channel_table.ts";
+import type { Consumer } from "./outbound_peer_channels.ts";
 import { type InstanceReport, type NodeResources, SHARDS } from "./mod.ts";
 import { betterOfTwo, fittingConsumers, scoreParts, totalScore } from "./consumer_score.ts";
 import { ShardMap } from "./shard_map.ts";

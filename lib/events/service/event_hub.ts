@@ -4,8 +4,8 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import { parseServiceEvents } from "../../schema/mod.ts";
 import { EventCore, type EventHost, type NewEvent, type Party } from "../core/mod.ts";
 import { EventStore } from "../storage/mod.ts";
-import { ResourceMeter } from "./resource_meter.ts";
-import { type InstanceSupervisor, LocalHandlers, type LocalParty } from "../instances/mod.ts";
+import { CpuMemoryMeter } from "./cpu_memory_meter.ts";
+import { HandlerConnectionPool, type InstanceSupervisor, type LocalParty } from "../instances/mod.ts";
 import { type EventCluster, HandlerSyncer, PeerChannels } from "../peers/mod.ts";
 
 /** After the agent's start, processes of `cell run` have this long to offer their events again. */
@@ -30,7 +30,7 @@ export class EventHub {
   readonly syncer: HandlerSyncer;
   readonly channels: PeerChannels;
   #core!: EventCore;
-  readonly #handlers: LocalHandlers;
+  readonly #handlers: HandlerConnectionPool;
   readonly #offered = new Set<LocalParty>();
   /** The parties of the agent before this one that are no releases. */
   #expected: readonly Party[] = [];
@@ -45,7 +45,7 @@ export class EventHub {
     this.store = new EventStore(join(folder, "events.db"), log, () => this.#advanceSoon());
     this.syncer = new HandlerSyncer(join(folder, "handlers"), cluster, () => this.#advanceSoon(), log);
     this.channels = new PeerChannels({ link: () => this.syncer.link, tell, log });
-    this.#handlers = new LocalHandlers({ tell, onChange: () => this.refresh(), supervisor: options });
+    this.#handlers = new HandlerConnectionPool({ tell, onChange: () => this.refresh(), supervisor: options });
   }
 
   /** Reads what waits, and begins to deliver it. */
@@ -139,7 +139,7 @@ export class EventHub {
 
   #host(): EventHost {
     const { channels, options: { wake, log } } = this;
-    const machine = new ResourceMeter();
+    const machine = new CpuMemoryMeter();
     return {
       journal: this.store,
       selfId: () => this.syncer.link?.selfId ?? "",

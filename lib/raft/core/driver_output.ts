@@ -1,7 +1,7 @@
 import type { Entry } from "./log_entry.ts";
 import type { Message } from "./raft_message.ts";
 import type { SnapshotPieceRequest } from "./snapshot.ts";
-import type { Write } from "./pending_writes.ts";
+import type { Write } from "./pending_disk_writes.ts";
 
 /** The driver's work. The parts do not wait for each other. */
 export interface Output {

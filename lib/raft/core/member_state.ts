@@ -10,13 +10,13 @@ import type { RaftOptions } from "./options.ts";
 import { RaftOutbox } from "./raft_outbox.ts";
 import type { Base, Snapshot } from "./snapshot.ts";
 import type { StoredState } from "./stored_state.ts";
-import { type Ballot, PendingWrites } from "./pending_writes.ts";
+import { type Ballot, PendingDiskWrites } from "./pending_disk_writes.ts";
 
 /** The part of a member that outlives its roles. They change it by these methods only. */
 export class MemberState {
   readonly log: Log;
   readonly configurations: ConfigurationHistory;
-  readonly writes: PendingWrites;
+  readonly writes: PendingDiskWrites;
   readonly outbox: RaftOutbox;
   readonly applyQueue: ApplyQueue;
   /** Everything up to here is decided for ever. */
@@ -36,7 +36,7 @@ export class MemberState {
   ) {
     this.log = new Log(stored.base, stored.entries);
     this.configurations = new ConfigurationHistory(stored.base, stored.entries);
-    this.writes = new PendingWrites(this.log.lastIndex);
+    this.writes = new PendingDiskWrites(this.log.lastIndex);
     this.outbox = new RaftOutbox(this.writes);
     this.applyQueue = new ApplyQueue(stored.appliedIndex);
     this.commitIndex = stored.appliedIndex;

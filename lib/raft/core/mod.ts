@@ -90,4 +90,4 @@ export { Raft } from "./raft.ts";
 export type { Base, Snapshot, SnapshotChunk, SnapshotPiece, SnapshotPieceRequest } from "./snapshot.ts";
 export type { RaftStatus } from "./status.ts";
 export { foundingState, NOTHING_STORED, type StoredState } from "./stored_state.ts";
-export type { Ballot, Write } from "./pending_writes.ts";
+export type { Ballot, Write } from "./pending_disk_writes.ts";

@@ -1,6 +1,6 @@
 import { HELD_MESSAGES_MAX } from "./raft_limits.ts";
 import type { Message } from "./raft_message.ts";
-import type { PendingWrites } from "./pending_writes.ts";
+import type { PendingDiskWrites } from "./pending_disk_writes.ts";
 
 interface Held {
   /** The write that has to be durable first. */
@@ -13,7 +13,7 @@ export class RaftOutbox {
   #ready: Message[] = [];
   #held: Held[] = [];
 
-  constructor(private readonly writes: PendingWrites) {}
+  constructor(private readonly writes: PendingDiskWrites) {}
 
   /** Sends a message as soon as the term and the vote of this member are durable: now, nearly always. */
   send(message: Message): void {

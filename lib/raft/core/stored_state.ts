@@ -3,7 +3,7 @@ import { configurationOf, EMPTY_CONFIGURATION, encodeConfiguration, type MemberI
 import type { PartialSnapshot } from "./accept_snapshot.ts";
 import type { Entry } from "./log_entry.ts";
 import type { Base } from "./snapshot.ts";
-import type { Ballot } from "./pending_writes.ts";
+import type { Ballot } from "./pending_disk_writes.ts";
 
 /** A member finds this on its disk when it starts: all writes that are durable, put together. */
 export interface StoredState {

@@ -2,7 +2,7 @@ import { SECOND } from "../../../base/mod.ts";
 import type { Item } from "../dht_item.ts";
 import { ANSWER_NODES, K } from "../dht_options.ts";
 import { compareDistance, type Id, sharedBits } from "../xor_distance.ts";
-import { findItem } from "../item_search.ts";
+import { findItem } from "../item_and_peer_search.ts";
 import { decodeKrpc, encodeReply, packContacts, stringAt } from "../krpc.ts";
 import { secureId } from "../secure_node_id.ts";
 import { publish, requestFor, type SimulatedDht, type SimulatedHost, simulatedItem } from "./simulated_dht.ts";

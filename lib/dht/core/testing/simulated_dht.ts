@@ -6,8 +6,8 @@ import { type Cryptography, type Item, type MutableItem, saltOf, signedBytes, ta
 import { DhtNode } from "../dht_node.ts";
 import { type DhtOptions, K } from "../dht_options.ts";
 import { compareDistance, type Id, ID_BYTES, randomIdSharing } from "../xor_distance.ts";
-import { findItem, type ItemResult } from "../item_search.ts";
-import { putItem, type WriteResult } from "../item_writes.ts";
+import { findItem, type ItemResult } from "../item_and_peer_search.ts";
+import { putItem, type WriteResult } from "../send_put_and_announce.ts";
 import { secureId } from "../secure_node_id.ts";
 
 /** A NAT lets packets in from an address for so long after a packet to it. */

@@ -2,7 +2,7 @@ import type { Random } from "../../../base/sim/mod.ts";
 import type { Entry } from "../log_entry.ts";
 import type { SnapshotChunk } from "../snapshot.ts";
 import { NOTHING_STORED, type StoredState } from "../stored_state.ts";
-import type { Write } from "../pending_writes.ts";
+import type { Write } from "../pending_disk_writes.ts";
 import type { DigestStateMachine, MachineKind, StateMachine } from "./digest_state_machine.ts";
 
 /** A disk that loses what was not synced when the power fails, and tears the last of it. */

@@ -7,7 +7,7 @@ import { MemberChanges } from "../member_changes.ts";
 import { MemberState } from "../member_state.ts";
 import { RaftOutbox } from "../raft_outbox.ts";
 import { ReadIndexQueue } from "../read_index_queue.ts";
-import { PendingWrites } from "../pending_writes.ts";
+import { PendingDiskWrites } from "../pending_disk_writes.ts";
 import { FaultyDisk } from "./faulty_disk.ts";
 import { SimulatedMember } from "./simulated_member.ts";
 
@@ -90,8 +90,8 @@ export const BUGS: readonly Bug[] = [
     name: "a leader counts itself before its disk has the entry",
     seeds: 100,
     inject: () =>
-      replaceMethod(PendingWrites.prototype, "take", (original) =>
-        function (this: PendingWrites, log, nowMs) {
+      replaceMethod(PendingDiskWrites.prototype, "take", (original) =>
+        function (this: PendingDiskWrites, log, nowMs) {
           const write = original.call(this, log, nowMs);
           this.durableIndex = log.lastIndex;
           return write;
@@ -109,7 +109,7 @@ export const BUGS: readonly Bug[] = [
   {
     name: "a write counts for entries that have replaced its own",
     seeds: 2_000,
-    inject: () => replaceMethod(PendingWrites.prototype, "invalidateFrom", () => () => {}),
+    inject: () => replaceMethod(PendingDiskWrites.prototype, "invalidateFrom", () => () => {}),
   },
   {
     name: "entries are applied before they are committed",

@@ -1,6 +1,6 @@
 import type { Entry } from "../log_entry.ts";
 import type { Raft } from "../raft.ts";
-import type { Write } from "../pending_writes.ts";
+import type { Write } from "../pending_disk_writes.ts";
 
 /** The log of a member as it should be, put together from its writes, durable or not. */
 interface Shadow {

@@ -6,7 +6,7 @@ import type { RaftOptions } from "../options.ts";
 import type { Output } from "../driver_output.ts";
 import { Raft } from "../raft.ts";
 import type { SnapshotPieceRequest } from "../snapshot.ts";
-import type { Write } from "../pending_writes.ts";
+import type { Write } from "../pending_disk_writes.ts";
 import type { FaultyDisk } from "./faulty_disk.ts";
 import type { Invariants } from "./invariants.ts";
 import type { DigestStateMachine, StateMachine } from "./digest_state_machine.ts";

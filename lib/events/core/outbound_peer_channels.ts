@@ -1,6 +1,6 @@
 import { MINUTE, SECOND } from "../../base/mod.ts";
 import { SILENCE_MS_MAX } from "./event_limits.ts";
-import type { EventHost } from "./event_host.ts";
+import type { EventHost } from "./driver_interfaces.ts";
 import type { KnownHandler } from "./handler_registry.ts";
 import {
   type HandlerReport,
@@ -8,7 +8,7 @@ import {
   LOCAL,
   type NodeReport,
   type NodeResources,
-} from "./channel_messages.ts";
+} from "./peer_channel_messages.ts";
 
 /** Events wait this long for the first report of a new channel, so that they go to the right instance at once. */
 const FIRST_REPORT_WAIT_MS = 2 * SECOND;
@@ -40,7 +40,7 @@ interface Channel {
 }
 
 /** The channels that this node has opened, with the last report on each. A channel exists only while something needs it. */
-export class ChannelTable {
+export class OutboundPeerChannels {
   /** Grows with every report and every loss. */
   revision = 0;
   readonly #channels = new Map<string, Channel>();

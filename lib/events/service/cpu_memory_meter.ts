@@ -7,7 +7,7 @@ import type { NodeResources } from "../core/mod.ts";
 const FRESH_MS = 2 * SECOND;
 
 /** The cores and the memory of this machine, and how much of them was free lately. */
-export class ResourceMeter {
+export class CpuMemoryMeter {
   #last:
     | { readonly atMs: number; readonly idle: number; readonly all: number; readonly resources: NodeResources }
     | undefined;

@@ -1,14 +1,14 @@
 import { LEVELS } from "../../schema/mod.ts";
-import type { EventHost } from "./event_host.ts";
+import type { EventHost } from "./driver_interfaces.ts";
 import { AGING_MS, WINDOW } from "./event_limits.ts";
 import type { HandlerRegistry } from "./handler_registry.ts";
-import { hasFreeSlot } from "./reserved_slots.ts";
-import { type Delivery, type InstanceReport, LOCAL, type Outcome, plainOutcome } from "./channel_messages.ts";
-import type { ChannelTable } from "./channel_table.ts";
+import { hasFreeSlot } from "./handler_slot_reservation.ts";
+import { type Delivery, type InstanceReport, LOCAL, type Outcome, plainOutcome } from "./peer_channel_messages.ts";
+import type { OutboundPeerChannels } from "./outbound_peer_channels.ts";
 import { levelOf } from "./consumer_score.ts";
 import type { ShardLock, ShardLocks } from "./shard_locks.ts";
 import { shardOf } from "./shard_map.ts";
-import type { SlowConsumerMonitor } from "./slow_consumer_monitor.ts";
+import type { SlowConsumerRebalancer } from "./slow_consumer_rebalancer.ts";
 
 /** An instance of this node that takes events now. */
 export interface LocalInstance {
@@ -43,7 +43,7 @@ interface InstanceQueue {
 }
 
 /** Takes the events of all publishing nodes for this node's instances, and starts each when its instance and its key are free. */
-export class DeliveryQueue {
+export class InboundDeliveryQueue {
   /** The next report differs in more than load. */
   isReportStale = false;
   readonly #sources = new Map<string, Source>();
@@ -52,9 +52,9 @@ export class DeliveryQueue {
   constructor(
     private readonly host: EventHost,
     private readonly registry: HandlerRegistry,
-    private readonly channels: ChannelTable,
+    private readonly channels: OutboundPeerChannels,
     private readonly locks: ShardLocks,
-    private readonly slow: SlowConsumerMonitor,
+    private readonly slow: SlowConsumerRebalancer,
   ) {}
 
   /** The nodes that have a channel to this one. */

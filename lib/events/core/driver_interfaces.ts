@@ -1,5 +1,5 @@
 import type { CellError } from "../../base/mod.ts";
-import type { ChannelReply, ChannelRequest, Delivery, NodeResources, Outcome } from "./channel_messages.ts";
+import type { ChannelReply, ChannelRequest, Delivery, NodeResources, Outcome } from "./peer_channel_messages.ts";
 
 /** An event without its payload. */
 export interface StoredEvent {

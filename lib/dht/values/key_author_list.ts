@@ -1,6 +1,6 @@
 import { type KeyPair, keyPairOfSeed, PUBLIC_KEY_BYTES } from "../../net/identity/mod.ts";
 import { type Binary, decodeBencode, encodeBencode, type Item, nextSeq, toBinary } from "../core/mod.ts";
-import { CRYPTOGRAPHY, type DhtNetwork, type Search, signItem } from "../network/mod.ts";
+import { CRYPTOGRAPHY, type MultihomedDht, type Search, signItem } from "../network/mod.ts";
 import { pieces } from "./value_encoding.ts";
 
 /** So many keys fill an item. The author that was listed first makes room. */
@@ -12,10 +12,10 @@ const ATTEMPTS_MAX = 3;
  * Who has written a key, for readers that name no author. The list is an item whose private key is derived from the key's
  * name, so anybody can write it. It is a hint: the values that it leads to are signed by their authors.
  */
-export class AuthorList {
+export class KeyAuthorList {
   readonly #owner: KeyPair;
 
-  constructor(private readonly network: DhtNetwork, key: string) {
+  constructor(private readonly network: MultihomedDht, key: string) {
     this.#owner = keyPairOfSeed(Bun.SHA256.hash(`cell dht authors 1 ${key}`) as Uint8Array);
   }
 

@@ -27,7 +27,7 @@ interface TrackedInstance {
 }
 
 /** The dependencies of the connections. */
-export interface LocalHandlersOptions {
+export interface HandlerConnectionPoolOptions {
   /** Tells the core something, and has it act. */
   tell(action: (core: EventCore) => void): void;
   /** A connection has opened or ended: `follow` is to be called again. */
@@ -36,7 +36,7 @@ export interface LocalHandlersOptions {
 }
 
 /** Keeps a connection to each instance of this node that has handlers. An instance takes events exactly while it is connected. */
-export class LocalHandlers {
+export class HandlerConnectionPool {
   /** By name and pid. */
   readonly #connections = new Map<string, TrackedInstance>();
   /** By name: the connections that the core knows. */
@@ -44,7 +44,7 @@ export class LocalHandlers {
   readonly #guard: PoisonEventGuard;
   #isClosed = false;
 
-  constructor(private readonly options: LocalHandlersOptions) {
+  constructor(private readonly options: HandlerConnectionPoolOptions) {
     this.#guard = new PoisonEventGuard(options.supervisor);
   }
 

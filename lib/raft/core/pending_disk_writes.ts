@@ -37,7 +37,7 @@ interface InFlight {
 }
 
 /** Everything that has to reach the disk, is on its way there, or has arrived. */
-export class PendingWrites {
+export class PendingDiskWrites {
   /** The log up to here is on this member's disk. */
   durableIndex: number;
   #ballot: Ballot | undefined;

@@ -41,7 +41,7 @@ export interface Search {
 }
 
 /** This machine in the DHT: a node at each of its addresses. Reads and writes go through all that know other nodes. */
-export class DhtNetwork {
+export class MultihomedDht {
   /** It was given nodes to enter by, so it is not meant to be alone. */
   hasBootstrapNodes = false;
 
@@ -53,13 +53,13 @@ export class DhtNetwork {
   static async open(
     settings: Pick<DhtSettings, "hosts" | "port" | "isReadOnly" | "limited">,
     former?: FormerSockets,
-  ): Promise<DhtNetwork> {
+  ): Promise<MultihomedDht> {
     // A port that is free in one family may be taken in the other, so "any" has several tries.
     // The former one comes first: others know the node's id at that port.
     const ports = settings.port ? [settings.port] : [former?.port ?? settings.port ?? DHT_PORT, 0, 0, 0];
     for (;;) {
       try {
-        return new DhtNetwork(await openAll(settings, ports.shift()!, former));
+        return new MultihomedDht(await openAll(settings, ports.shift()!, former));
       } catch (error) {
         if (ports.length === 0 || errorCode((error as Error).cause) !== "EADDRINUSE") throw error;
       }

@@ -3,7 +3,7 @@ import { type Item, itemFields } from "./dht_item.ts";
 import type { DhtNode } from "./dht_node.ts";
 import { K } from "./dht_options.ts";
 import { compareDistance } from "./xor_distance.ts";
-import type { ItemResult } from "./item_search.ts";
+import type { ItemResult } from "./item_and_peer_search.ts";
 import type { LookupResult, Responder } from "./iterative_lookup.ts";
 import { type Fields, stringAt } from "./krpc.ts";
 

@@ -2,16 +2,16 @@ import { expect, test } from "bun:test";
 import type { Entry } from "./log_entry.ts";
 import { WRITES_IN_FLIGHT_MAX } from "./raft_limits.ts";
 import { Log } from "./log.ts";
-import { PendingWrites } from "./pending_writes.ts";
+import { PendingDiskWrites } from "./pending_disk_writes.ts";
 
-function add(log: Log, writes: PendingWrites, term: number): void {
+function add(log: Log, writes: PendingDiskWrites, term: number): void {
   const entry: Entry = { index: log.lastIndex + 1, term, kind: "command", data: new Uint8Array(1) };
   log.append(entry);
   writes.addEntriesFrom(entry.index);
 }
 
-function setUp(): { log: Log; writes: PendingWrites } {
-  return { log: new Log({ index: 0, term: 0 }), writes: new PendingWrites(0) };
+function setUp(): { log: Log; writes: PendingDiskWrites } {
+  return { log: new Log({ index: 0, term: 0 }), writes: new PendingDiskWrites(0) };
 }
 
 test("a write says nothing about entries that have replaced its own, even if they are the same again", () => {

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { eachInHome } from "../../base/testing/mod.ts";
 import { createKeyPair } from "../../net/identity/mod.ts";
 import { fromHex, signedBytes, targetOf, toHex } from "../core/mod.ts";
-import { CRYPTOGRAPHY, openKeyFile, signItem } from "./signing_keys.ts";
+import { CRYPTOGRAPHY, openKeyFile, signItem } from "./item_signing.ts";
 
 const key = fromHex("77ff84905a91936367c01360803104f92432fcd904a43511876df5cdf3e7e548");
 const value = "12:Hello World!";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { replaceFile } from "../../host/sys/mod.ts";
 import type { Binary } from "../core/mod.ts";
-import type { DhtNetwork } from "../network/mod.ts";
+import type { MultihomedDht } from "../network/mod.ts";
 
 /** By host: the receivers, each with the time of the wall clock at which its allowance is whole again. */
 type Document = Record<string, [receiver: Binary, restedAtMs: number][]>;
@@ -10,7 +10,7 @@ type Document = Record<string, [receiver: Binary, restedAtMs: number][]>;
  * Restores the rate limiter of the last command's node. Receivers count by address, so a loop of commands that each began with a
  * full burst would get the machine banned.
  */
-export function restoreQueryRate(path: string, { sockets }: DhtNetwork): void {
+export function restoreQueryRate(path: string, { sockets }: MultihomedDht): void {
   try {
     const saved = JSON.parse(readFileSync(path, "utf8")) as Document;
     for (const { host, node } of sockets) {
@@ -24,7 +24,7 @@ export function restoreQueryRate(path: string, { sockets }: DhtNetwork): void {
 }
 
 /** For `restoreQueryRate`. Never throws. */
-export function saveQueryRate(path: string, { sockets }: DhtNetwork): void {
+export function saveQueryRate(path: string, { sockets }: MultihomedDht): void {
   const saved: Document = {};
   for (const { host, node } of sockets) {
     const debts = node.rateLimiter.debts(performance.now());

@@ -1,10 +1,10 @@
 import { MINUTE, SECOND } from "../../base/mod.ts";
 import { SlidingHistogram } from "./sliding_histogram.ts";
-import type { EventHost } from "./event_host.ts";
+import type { EventHost } from "./driver_interfaces.ts";
 import { SHARDS } from "./event_limits.ts";
 import type { HandlerRegistry, KnownHandler } from "./handler_registry.ts";
-import { type HandlerReport, LOCAL } from "./channel_messages.ts";
-import type { ChannelTable } from "./channel_table.ts";
+import { type HandlerReport, LOCAL } from "./peer_channel_messages.ts";
+import type { OutboundPeerChannels } from "./outbound_peer_channels.ts";
 import { betterOfTwo, fittingConsumers, urgencyOf } from "./consumer_score.ts";
 import { ShardMap } from "./shard_map.ts";
 
@@ -32,7 +32,7 @@ interface HandlerLatency {
 }
 
 /** Moves shards away from slow instances of this node. This node alone picks their new owners, so all publishers agree. */
-export class SlowConsumerMonitor {
+export class SlowConsumerRebalancer {
   /** By instance, then by handler. */
   readonly #latencies = new Map<string, Map<string, HandlerLatency>>();
   /** By handler, over this node's instances. */
@@ -43,7 +43,7 @@ export class SlowConsumerMonitor {
   constructor(
     private readonly host: EventHost,
     private readonly registry: HandlerRegistry,
-    private readonly channels: ChannelTable,
+    private readonly channels: OutboundPeerChannels,
   ) {}
 
   /** Whether a review may change something although no event runs. */

@@ -2,7 +2,7 @@ import { readFileSync, renameSync, rmSync } from "node:fs";
 import { CellError, DeadlineTimer, errorCode, MINUTE, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import { isNewer, type Item, type MutableItem, type PublishedEntry, targetOf } from "../core/mod.ts";
-import { CRYPTOGRAPHY, type DhtNetwork } from "../network/mod.ts";
+import { CRYPTOGRAPHY, type MultihomedDht } from "../network/mod.ts";
 
 /** Items and announcements that one node republishes: three lookups a second. */
 export const REPUBLISHED_MAX = 10_000;
@@ -23,7 +23,7 @@ export interface Publication {
 }
 
 /** What a node has published, by name. It outlives a restart, and ends on time. */
-export class Publications {
+export class RepublishList {
   readonly #all = new Map<string, Publication>();
   readonly #timer = new DeadlineTimer(Date.now, () => this.#expire());
   readonly #saves = new Notifier();
@@ -35,7 +35,7 @@ export class Publications {
 
   /** Without a `path` nothing is saved. What is read from it is due at once. */
   constructor(
-    private readonly network: DhtNetwork,
+    private readonly network: MultihomedDht,
     private readonly path: string | undefined,
     private readonly log: (line: string) => void,
   ) {
