@@ -35,7 +35,7 @@ export function publishCommand(): AnyCommand {
       warn(await verifyPins([entry.file]));
       const { withProposal } = await import("./signed_history_update.ts");
       const { release, isNew, isFirst, pushed, failures } = await withProposal(() =>
-        registry.publishService({
+        registry.publishRelease({
           path,
           entry,
           mirrors,

@@ -37,7 +37,7 @@ export {
   addKey,
   type Amendment,
   type KeyChange,
-  publishService,
+  publishRelease,
   readProposal,
   removeKey,
   revokeStolenKey,

@@ -2,7 +2,7 @@ import { answerWithin, SECOND, toCellError } from "../base/mod.ts";
 import { dataDirectory } from "../host/home/mod.ts";
 import type { Role, RoleHost } from "../service/role/mod.ts";
 import type { Schema } from "../schema/mod.ts";
-import { GroupService, StoreService } from "./service/mod.ts";
+import { AdminAndPeerService, StoreService } from "./service/mod.ts";
 import document from "./role_schema.json" with { type: "json" };
 import { type ExitKind, StoreMember } from "./member/mod.ts";
 import { GroupMembership } from "./membership/mod.ts";
@@ -39,7 +39,7 @@ export class ConsensusRole implements Role {
       membership.leaveWithNode().catch((error) => this.#warnOnce("leaving the store with this node", error));
       membership.handOverIfDiskFull().catch((error) => this.#warnOnce("handing over leadership", error));
     }, LEADER_CHECK_MS);
-    return [new StoreService(member), new GroupService(name, member, membership)];
+    return [new StoreService(member), new AdminAndPeerService(name, member, membership)];
   }
 
   /** A member that is stopped stays one. One that its node shall not have any more leaves the group first. */

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { rejection } from "../../lib/base/testing/mod.ts";
 import { ANONYMOUS_JOBS_MAX } from "../../lib/registry/git/git_limits.ts";
-import { GitRepository, parseGitAddress } from "../../lib/registry/git/mod.ts";
+import { parseGitAddress, RemoteGitRepository } from "../../lib/registry/git/mod.ts";
 import { git, GitServer } from "../../lib/registry/git/testing/mod.ts";
 
 const MAIN = "refs/heads/main";
@@ -14,10 +14,10 @@ afterEach(() => void (server.interfere = (_, serve) => serve()));
 
 function create(way: "url" | "path" = "url") {
   const place = server.create(`${made++}.git`);
-  return { ...place, repository: new GitRepository(parseGitAddress(place[way])) };
+  return { ...place, repository: new RemoteGitRepository(parseGitAddress(place[way])) };
 }
 
-function write(repository: GitRepository, path: string, text: string) {
+function write(repository: RemoteGitRepository, path: string, text: string) {
   return repository.change(MAIN, path, async () => ({ content: Buffer.from(text), message: `Write ${path}` }));
 }
 
@@ -57,7 +57,9 @@ describe.each(["url", "path"] as const)("by its %s", (way) => {
 test("a push that arrives just before ours wins, too", async () => {
   const { repository, path } = create();
   server.interfere = async (request, serve) => {
-    if (request.url.endsWith("/git-receive-pack")) await write(new GitRepository(parseGitAddress(path)), "a", "first");
+    if (request.url.endsWith("/git-receive-pack")) {
+      await write(new RemoteGitRepository(parseGitAddress(path)), "a", "first");
+    }
     return serve();
   };
   expect(await write(repository, "a", "second")).toBe("lost");
@@ -83,7 +85,7 @@ test("a stranger's address waits while the most such reads run, and the user's o
   };
   const reads = Promise.allSettled(
     [...Array(ANONYMOUS_JOBS_MAX).fill(silent.url), waiting.url].map((url) =>
-      new GitRepository(parseGitAddress(url), { isAnonymous: true }).read(MAIN, [""], abort.signal)
+      new RemoteGitRepository(parseGitAddress(url), { isAnonymous: true }).read(MAIN, [""], abort.signal)
     ),
   );
   await full.promise;

@@ -2,7 +2,7 @@ import { afterAll, afterEach, expect, test } from "bun:test";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { MIB } from "../../lib/base/mod.ts";
-import { GitRepository, parseGitAddress } from "../../lib/registry/git/mod.ts";
+import { parseGitAddress, RemoteGitRepository } from "../../lib/registry/git/mod.ts";
 import { git, GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { authorPath } from "../../lib/registry/mod.ts";
 import { AuthorMachine, releasesIn } from "./author_machine.ts";
@@ -29,7 +29,7 @@ function collide(count: number): void {
 test("a release goes into a repository beside its files, and an unchanged service makes no second one", async () => {
   await using alice = new AuthorMachine();
   const { path, url } = server.create("layout.git");
-  await new GitRepository(parseGitAddress(path)).change(
+  await new RemoteGitRepository(parseGitAddress(path)).change(
     "refs/heads/main",
     "README.md",
     async () => ({ content: Buffer.from("Hello"), message: "Begin" }),
@@ -131,7 +131,7 @@ test("a damaged file of the author is replaced, and a fork is left alone", async
   const { authority } = await alice.publish(alice.service("exchange", 1));
   await using twin = alice.twin();
   await twin.publish(twin.service("other", 1), [forked.path]);
-  await new GitRepository(parseGitAddress(damaged.path)).change(
+  await new RemoteGitRepository(parseGitAddress(damaged.path)).change(
     "refs/heads/main",
     authorPath(authority),
     async () => ({ content: Buffer.from("x\n"), message: "Damage" }),
@@ -154,7 +154,7 @@ test("a damaged file keeps the lines of another machine, and is left alone if th
   const whole = file();
   const aliveAfter = async (text: string) => {
     const damage = async () => ({ content: Buffer.from(text), message: "Damage" });
-    await new GitRepository(parseGitAddress(path)).change("refs/heads/main", authorPath(authority), damage);
+    await new RemoteGitRepository(parseGitAddress(path)).change("refs/heads/main", authorPath(authority), damage);
     return await twin.cell(["registry", "alive", "--mirror", path]);
   };
   const later = whole.replace('"withdraw"', '"later"');

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { skipsWithout } from "../../lib/base/testing/mod.ts";
 import vectors from "../../docs/vectors/registry.json" with { type: "json" };
-import { GitRepository, parseGitAddress } from "../../lib/registry/git/mod.ts";
+import { parseGitAddress, RemoteGitRepository } from "../../lib/registry/git/mod.ts";
 import { GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { authorPath } from "../../lib/registry/mod.ts";
 import { AuthorMachine } from "./author_machine.ts";
@@ -34,7 +34,7 @@ withVerifier("the verifier in Python accepts what was published, and notices cha
   const verify = () => alice.cell([path, authority], { command });
   expect(await verify()).toEqual({ exit: 0, stdout: "exchange 1: valid\nexchange 2: valid\n5 lines\n", stderr: "" });
 
-  const repository = new GitRepository(parseGitAddress(path));
+  const repository = new RemoteGitRepository(parseGitAddress(path));
   const ref = `refs/cell/package/${sha256}`;
   await repository.snapshot(
     ref,

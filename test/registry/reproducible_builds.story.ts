@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from "bun:test";
 import { chmodSync, existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { GitRepository, parseGitAddress } from "../../lib/registry/git/mod.ts";
+import { parseGitAddress, RemoteGitRepository } from "../../lib/registry/git/mod.ts";
 import { git, GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { AuthorMachine } from "./author_machine.ts";
 
@@ -170,7 +170,7 @@ test("a mirror with another source is named, none of its code runs, and the next
   const [bad, good] = [server.create("bad.git"), server.create("good.git")];
   const { authority, package: sha256 } = await alice.publish(alice.service("exchange", 42), [bad.path, good.path]);
   await using bob = await verifierOf(authority, bad.path);
-  const repository = new GitRepository(parseGitAddress(bad.path));
+  const repository = new RemoteGitRepository(parseGitAddress(bad.path));
   const ref = `refs/cell/source/${sha256}`;
   const original = await repository.read(ref, [""]);
   const verifyWith = async (files: Files, ...words: string[]) => {

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
-import { GitRepository, parseGitAddress } from "../../lib/registry/git/mod.ts";
+import { parseGitAddress, RemoteGitRepository } from "../../lib/registry/git/mod.ts";
 import { git, GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { AuthorMachine, releasesIn } from "./author_machine.ts";
 
@@ -65,6 +65,6 @@ test.skipIf(lacksTools(SSHD, "ssh"))(
 );
 
 test("an address that a stranger has named is not reached over ssh", async () => {
-  const repository = new GitRepository(parseGitAddress("ssh://127.0.0.1:1/a.git"), { isAnonymous: true });
+  const repository = new RemoteGitRepository(parseGitAddress("ssh://127.0.0.1:1/a.git"), { isAnonymous: true });
   await expect(repository.read("refs/heads/main", [""])).rejects.toThrow("only for an address that you named");
 });

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { FolderDisk, MemberStore } from "../../../lib/store/storage/mod.ts";
+import { FolderDisk, RaftLogStore } from "../../../lib/store/storage/mod.ts";
 import type { Entry } from "../../../lib/raft/mod.ts";
 import { type Case, compare, interleave } from "../../harness/mod.ts";
 
@@ -33,7 +33,7 @@ export const open: Case = {
 };
 
 async function fill(folder: string): Promise<void> {
-  const { store } = await MemberStore.open(FolderDisk.open(folder), {});
+  const { store } = await RaftLogStore.open(FolderDisk.open(folder), {});
   for (let first = 1; first < ENTRIES; first += GROUP) {
     const entries = Array.from({ length: GROUP }, (_, at): Entry => {
       return { index: first + at, term: 1, kind: "command", data: DATA };
@@ -51,7 +51,7 @@ async function* machine(): AsyncGenerator<Uint8Array> {
 }
 
 async function openMember(folder: string): Promise<void> {
-  const { store } = await MemberStore.open(FolderDisk.open(folder), {});
+  const { store } = await RaftLogStore.open(FolderDisk.open(folder), {});
   for await (const _ of store.readCheckpoint());
   await store.close();
 }

@@ -1,6 +1,6 @@
 import { fdatasyncSync, mkdirSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { FolderDisk, MemberStore } from "../../../lib/store/storage/mod.ts";
+import { FolderDisk, RaftLogStore } from "../../../lib/store/storage/mod.ts";
 import type { Entry } from "../../../lib/raft/mod.ts";
 import { workerUrl } from "./sqlite_worker.ts";
 
@@ -11,7 +11,7 @@ export type Store = (entries: readonly Entry[]) => Promise<void>;
 export const SIDES = {
   /** The store of a member. */
   async ours(folder: string): Promise<Store> {
-    const { store } = await MemberStore.open(FolderDisk.open(folder), {});
+    const { store } = await RaftLogStore.open(FolderDisk.open(folder), {});
     return (entries) => store.write({ sequence: 1, ballot: undefined, chunks: [], base: undefined, entries });
   },
 

@@ -8,9 +8,9 @@
  * **Names are local.** `exchange` means the service of the one trusted author who has that name (`find_author.ts`), and `alice`
  * is this machine's name for a key (`trusted_authors.ts`).
  *
- * `own_signer.ts` and `authority_key_file.ts` store the signing keys. `registry_lock.ts` serializes changes to the files.
+ * `own_signer.ts` and `offline_author_key.ts` store the signing keys. `registry_file_mutex.ts` serializes changes to the files.
  */
-export { authorityKeyOf, exportAuthority, readCarriedFile } from "./authority_key_file.ts";
+export { authorityKeyOf, exportAuthority, readCarriedFile } from "./offline_author_key.ts";
 export { askSources, currentHistory, type HistorySource, refreshHistory, storeBestHistory } from "./fetch_history.ts";
 export { authorTitle, findService, knownAuthors, type SourcesOf } from "./find_author.ts";
 export {
@@ -28,6 +28,6 @@ export {
 } from "./own_signer.ts";
 export { bytesIfThere, readJsonFile } from "./read_registry_file.ts";
 export { registrySettings } from "./registry_settings.ts";
-export { assertSigned, sealOf, signedSources } from "./signed_sources.ts";
+export { assertSigned, sealOf, signedSources } from "./source_hash_check.ts";
 export { storedAuthorities, storedHistory, storedHistoryBytes, storeHistory } from "./stored_histories.ts";
 export { authorityOf, authorNameOf, distrustAuthor, OWN_NAME, trustAuthor, trustedAuthors } from "./trusted_authors.ts";

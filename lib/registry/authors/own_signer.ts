@@ -14,7 +14,7 @@ import {
   signingKeyOf,
 } from "../core/mod.ts";
 import { readJsonFile } from "./read_registry_file.ts";
-import { underRegistryLock } from "./registry_lock.ts";
+import { underRegistryLock } from "./registry_file_mutex.ts";
 import { storedHistoryBytes, writeHistory } from "./stored_histories.ts";
 import { authorityOf, mirrorList } from "./trusted_authors.ts";
 

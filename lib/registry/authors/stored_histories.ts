@@ -14,7 +14,7 @@ import {
   shortKey,
 } from "../core/mod.ts";
 import { bytesIfThere } from "./read_registry_file.ts";
-import { underRegistryLock } from "./registry_lock.ts";
+import { underRegistryLock } from "./registry_file_mutex.ts";
 
 /** The authors whose histories this machine has stored, trusted or not. */
 export function storedAuthorities(): PublicKey[] {

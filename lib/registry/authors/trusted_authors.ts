@@ -4,7 +4,7 @@ import { home, registryDirectory } from "../../host/home/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import { MIRRORS_MAX, type PublicKey } from "../core/mod.ts";
 import { readJsonFile } from "./read_registry_file.ts";
-import { underRegistryLock } from "./registry_lock.ts";
+import { underRegistryLock } from "./registry_file_mutex.ts";
 
 const FILE = "trusted.json";
 const NAME = /^[a-z0-9](?:[a-z0-9._-]{0,61}[a-z0-9])?$/;

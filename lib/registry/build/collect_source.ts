@@ -5,8 +5,8 @@ import { isGitPath } from "../git/mod.ts";
 import { CONFIG_FILE, listBuildInputs, type SourceEntry, sourceEntry } from "../../project/package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
-import { reproducibleFiles } from "./reproducible_files.ts";
-import { type PackageSource, SOURCE_BYTES_MAX } from "./package_source.ts";
+import { reproducibleFiles } from "./reproducible_input_files.ts";
+import { type PackageSource, SOURCE_BYTES_MAX } from "./source_archive_format.ts";
 
 /** A service where its author works on it. */
 export interface WorkingSource {

@@ -7,7 +7,7 @@ import { packageFiles } from "../../project/package/mod.ts";
 import { type Problem, SchemaErrors } from "../../schema/typescript/mod.ts";
 import { foldersAbove } from "../../host/file_trust/mod.ts";
 import type { WorkingSource } from "./collect_source.ts";
-import { type PackageSource, sourceBytes, sourceOfBytes } from "./package_source.ts";
+import { type PackageSource, sourceBytes, sourceOfBytes } from "./source_archive_format.ts";
 
 /** The names in a build's temporary folder. */
 const SOURCE_FILE = "source";

@@ -2,9 +2,9 @@
  * Reproducible builds: anybody can build the same bytes from the source files of a release.
  *
  * Publishing builds a copy of exactly the files that were read (`collect_source.ts`), and pushes that copy beside the package
- * (`package_source.ts`). A build that depends on anything else is refused (`reproducible_files.ts`). Publisher and verifier both
- * build in a child process with an empty home (`isolated_build.ts`), which loads `collect_source.ts` and `rebuild_source.ts` on
- * demand.
+ * (`source_archive_format.ts`). A build that depends on anything else is refused (`reproducible_input_files.ts`).
+ * Publisher and verifier both build in a child process with an empty home (`isolated_build.ts`), which loads
+ * `collect_source.ts` and `rebuild_source.ts` on demand.
  */
 export type { WorkingSource } from "./collect_source.ts";
 export { buildIsolated, type IsolatedBuild, serveBuild } from "./isolated_build.ts";
@@ -17,4 +17,4 @@ export {
   sourceOfTree,
   type SourceProvider,
   sourceTree,
-} from "./package_source.ts";
+} from "./source_archive_format.ts";

@@ -8,8 +8,8 @@ import {
   sourceEntry,
 } from "../../project/package/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
-import { reproducibleFiles } from "./reproducible_files.ts";
-import { layOut, type PackageSource } from "./package_source.ts";
+import { reproducibleFiles } from "./reproducible_input_files.ts";
+import { layOut, type PackageSource } from "./source_archive_format.ts";
 
 /**
  * Builds a source below `parent`, and runs none of its code: it may be an untrusted author's. Throws like

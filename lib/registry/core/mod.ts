@@ -38,4 +38,4 @@ export {
 } from "./registry_record.ts";
 export { type LockedRelease, type ReleaseCatalog, resolveReleases, type Want } from "./resolve_releases.ts";
 export { admissionOf, revokeKey } from "./revoke_key.ts";
-export { bestClaim, type Claim, matchServices, queryWords, type ServiceMatch } from "./match_services.ts";
+export { bestClaim, type Claim, matchServices, queryWords, type ServiceMatch } from "./match_search_query.ts";

@@ -1,5 +1,5 @@
 import { CellError, type Code, toCellError } from "../../base/mod.ts";
-import type { GitJob, JobHost, JobResults } from "./git_job.ts";
+import type { GitJob, JobHost, JobResults } from "./thread_job_types.ts";
 
 /** The messages of a job's thread. It has at most one question open. */
 type Report =
@@ -50,7 +50,7 @@ async function serve({ data: job }: MessageEvent<GitJob>): Promise<void> {
       self.onmessage = ({ data }) => resolve(data.answer as never);
       report({ question, parameters });
     });
-  const { runJob } = await import("./run_job.ts");
+  const { runJob } = await import("./run_fetch_or_push.ts");
   try {
     report({
       result: await runJob(job, { advertise: ask("advertise"), exchange: ask("exchange"), change: ask("change") }),

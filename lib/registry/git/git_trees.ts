@@ -1,6 +1,6 @@
 import type * as Git from "isomorphic-git";
 import { CellError, MIB } from "../../base/mod.ts";
-import type { GitFiles, Selection } from "./git_job.ts";
+import type { GitFiles, Selection } from "./thread_job_types.ts";
 import { OBJECTS_MAX, UNPACKED_BYTES_MAX } from "./git_limits.ts";
 import { HASH_BYTES, type ObjectReader } from "./pack_entry.ts";
 

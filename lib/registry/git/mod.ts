@@ -3,7 +3,7 @@
  * folder as a commit.
  *
  * **The problem.** A node has no `git`, and a repository is untrusted. So isomorphic-git speaks the protocol
- * (`run_job.ts`), and every size and every wait has a limit (`git_limits.ts`).
+ * (`run_fetch_or_push.ts`), and every size and every wait has a limit (`git_limits.ts`).
  *
  * **Transports.** isomorphic-git knows HTTP only. It gets a client of that shape (`ref_client.ts`), which leads to a
  * `GitTransport`: HTTP (`http_transport.ts`), or a program on pipes (`pipe_transport.ts`). That program is `ssh`, or
@@ -26,5 +26,5 @@
 export { parseGitAddress } from "./git_address.ts";
 export { GIT_FILES_BYTES_MAX } from "./git_limits.ts";
 export { isGitPath } from "./git_trees.ts";
-export { type Change, GitRepository } from "./git_repository.ts";
-export type { GitFiles } from "./git_job.ts";
+export { type Change, RemoteGitRepository } from "./remote_git_repository.ts";
+export type { GitFiles } from "./thread_job_types.ts";

@@ -11,7 +11,7 @@ import {
   skimHistory,
 } from "../core/mod.ts";
 import { clusterAuthors, clusterHistorySources } from "../peers/mod.ts";
-import { checkedInstall, type EventTerms, type InstallOutcome } from "./event_checked_install.ts";
+import { checkedInstall, type EventTerms, type InstallOutcome } from "./event_type_checked_install.ts";
 import { releasesAt, renamedService } from "./installed_releases.ts";
 import { RegistryFetcher } from "./registry_fetcher.ts";
 

@@ -15,7 +15,7 @@ import {
 import { mirrorText } from "../mirror/mod.ts";
 import { ownAuthor, registrySettings, storedHistory } from "../authors/mod.ts";
 import { hasAgent } from "../peers/mod.ts";
-import { checkedInstall, type EventTerms, type InstallOutcome } from "./event_checked_install.ts";
+import { checkedInstall, type EventTerms, type InstallOutcome } from "./event_type_checked_install.ts";
 import { withoutDependencies } from "./omit_dependencies.ts";
 import type { NamedRoot } from "./install_plan.ts";
 import { type Installation, stepsFor } from "./install_releases.ts";

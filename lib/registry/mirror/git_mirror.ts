@@ -1,5 +1,5 @@
 import { CellError, toCellError } from "../../base/mod.ts";
-import { type GitFiles, GitRepository, parseGitAddress } from "../git/mod.ts";
+import { type GitFiles, parseGitAddress, RemoteGitRepository } from "../git/mod.ts";
 import { storeFiles } from "../../project/package/mod.ts";
 import type { HistorySource } from "../authors/mod.ts";
 import { type PackageSource, sourceOfTree } from "../build/mod.ts";
@@ -39,7 +39,7 @@ export class GitMirror implements HistorySource {
 
   /**
    * Fetches a package, checks every file, and stores it. Resolves to false if the mirror lacks it. Throws with the mirror's name:
-   * DATA_LOSS for a wrong hash, and like `GitRepository`.
+   * DATA_LOSS for a wrong hash, and like `RemoteGitRepository`.
    */
   async fetchPackage(sha256: string, signal?: AbortSignal): Promise<boolean> {
     return await this.#fetch(packageRef("package", sha256), signal, (files) => storeFiles(sha256, files)) !== undefined;
@@ -65,7 +65,7 @@ export class GitMirror implements HistorySource {
     if (this.#isHint && address.kind === "path" && address.text !== this.name) {
       throw new CellError("PERMISSION_DENIED", "a record may name a folder only by its absolute path");
     }
-    return await new GitRepository(address, { isAnonymous: this.#isHint }).read(
+    return await new RemoteGitRepository(address, { isAnonymous: this.#isHint }).read(
       ref,
       [folder],
       signal,

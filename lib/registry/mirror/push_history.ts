@@ -1,5 +1,5 @@
 import { CellError, MS } from "../../base/mod.ts";
-import { type Change, type GitFiles, GitRepository, parseGitAddress } from "../git/mod.ts";
+import { type Change, type GitFiles, parseGitAddress, RemoteGitRepository } from "../git/mod.ts";
 import { askSources, type HistorySource, storeBestHistory, storedHistory, storeHistory } from "../authors/mod.ts";
 import {
   authorPath,
@@ -12,7 +12,7 @@ import {
 } from "../core/mod.ts";
 import { GitMirror, MAIN_REF, mirrorError } from "./git_mirror.ts";
 import { PushJournal } from "./push_journal.ts";
-import { assertNothingUnread, validPart } from "./salvage_history.ts";
+import { assertNothingUnread, validPart } from "./valid_history_prefix.ts";
 
 /** Each lost push is another publisher's success, so five publishers at once all get through. */
 const PUSHES_MAX = 5;
@@ -144,7 +144,7 @@ async function pushTo({ name, authority, snapshots, next, journal, warnings }: P
     };
   };
   try {
-    const repository = new GitRepository(parseGitAddress(name));
+    const repository = new RemoteGitRepository(parseGitAddress(name));
     for (const [ref, files] of snapshots) await untilNotLost(() => repository.snapshot(ref, files, ref));
     await untilNotLost(async () => {
       const outcome = await repository.change(MAIN_REF, authorPath(authority), edit);

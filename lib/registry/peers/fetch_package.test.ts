@@ -16,11 +16,11 @@ import {
 import { writePackage } from "../../project/package/store/write_package.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import type { PublishedRelease } from "../core/mod.ts";
-import { sealOf } from "../authors/signed_sources.ts";
+import { sealOf } from "../authors/source_hash_check.ts";
 import { fetchPackage } from "./fetch_package.ts";
-import { serveItem } from "./serve_item.ts";
+import { serveItem } from "./serve_package_or_history.ts";
 import { fetchWholeItem, type PeerSource } from "./peer_source.ts";
-import { ADDRESS_DOWNLOADS_MAX, startItemServer } from "./item_server.ts";
+import { ADDRESS_DOWNLOADS_MAX, startItemServer } from "./public_download_server.ts";
 import { httpPeer, ITEMS_PATH } from "./dht_peers.ts";
 
 const SPECIES = "0123456789abcdef";

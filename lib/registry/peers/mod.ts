@@ -1,6 +1,7 @@
 /**
- * Every node that has a package is a mirror. It serves items, such as packages and histories (`serve_item.ts`), to its cluster
- * through the agents, and to unauthenticated peers over HTTP (`item_server.ts`, `announce_to_dht.ts`).
+ * Every node that has a package is a mirror. It serves items, such as packages and histories
+ * (`serve_package_or_history.ts`), to its cluster through the agents, and to unauthenticated peers over HTTP
+ * (`public_download_server.ts`, `announce_to_dht.ts`).
  *
  * A `PeerSource` is such a node as the fetching side sees it. `find_peers.ts` lists those of the cluster (`cluster_peers.ts`) and
  * of the DHT (`dht_peers.ts`). All peers and mirrors that have a package race to deliver it (`download_race.ts`), and
@@ -10,5 +11,5 @@ export { announceToDht } from "./announce_to_dht.ts";
 export { hasAgent } from "./cluster_peers.ts";
 export { fetchPackage } from "./fetch_package.ts";
 export { clusterAuthors, clusterHistorySources, peerHistorySources, peerSourceProviders } from "./find_peers.ts";
-export { startItemServer } from "./item_server.ts";
-export { serveItem } from "./serve_item.ts";
+export { startItemServer } from "./public_download_server.ts";
+export { serveItem } from "./serve_package_or_history.ts";

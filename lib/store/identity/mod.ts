@@ -1,13 +1,22 @@
 /**
  * Says which member a process is and which store it belongs to. `member_name.ts` and `group_name.ts` make the names,
- * `member_folder.ts` and `store_record.ts` keep them on disk, and `local_node.ts` asks the agent about this node and its cluster.
+ * `member_folder.ts` and `store_id_file.ts` keep them on disk, and `local_agent_queries.ts` asks the agent about this
+ * node and its cluster.
  *
  * **A member is its log.** Its name has its node, its folder and a random part. When the log is gone or damaged, the
  * folder begins anew under another name, learns from the others, and takes the place of the old one. When nobody else
  * has the store, a damaged member waits for an operator: nothing is guessed.
  */
 export { chosenGroup, newGroupName } from "./group_name.ts";
-export { clusterId, hasLeftCluster, isAlone, machineName, nodeId, nodes, wantedInstances } from "./local_node.ts";
+export {
+  clusterId,
+  hasLeftCluster,
+  isAlone,
+  machineName,
+  nodeId,
+  nodes,
+  wantedInstances,
+} from "./local_agent_queries.ts";
 export { MemberFolder, restoredFolders } from "./member_folder.ts";
 export { locationOfMember, newMemberName, nodeOfMember } from "./member_name.ts";
 export {
@@ -18,4 +27,4 @@ export {
   readStoreRecord,
   replaceStore,
   type StoreRecord,
-} from "./store_record.ts";
+} from "./store_id_file.ts";

@@ -1,6 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 import type { Answer } from "./answer.ts";
-import { RevisionChanges } from "./revision_changes.ts";
+import { RevisionWriteBatch } from "./revision_write_batch.ts";
 import type { Action, Command, Transaction } from "./command.ts";
 import { LeaseAccess } from "./lease_access.ts";
 import { changesToEnd, newLease, orderedName } from "./leases.ts";
@@ -8,7 +8,7 @@ import { CHANGES_MAX } from "./store_limits.ts";
 import { ALL_KEYS, boundsOf } from "./key_selection.ts";
 import { changedSettings } from "./store_settings.ts";
 import type { State } from "./state.ts";
-import { checkPermissions, runTransaction } from "./transaction.ts";
+import { checkPermissions, runTransaction } from "./run_transaction.ts";
 
 /**
  * Does a command, once if it is numbered. Everything that it depends on is in the command and the state. Whatever is
@@ -71,7 +71,7 @@ function transact(state: State, caller: string, action: Transaction): Answer {
   checkPermissions(state.permissions, caller, action);
   const { keyspace, settings: { bytesMax } } = state;
   const bytesBefore = keyspace.bytes;
-  const changes = new RevisionChanges(keyspace, state.revision + 1);
+  const changes = new RevisionWriteBatch(keyspace, state.revision + 1);
   const access = new LeaseAccess(state, caller);
   try {
     const answer = runTransaction(keyspace, changes, (lease) => access.assert(lease), action);
@@ -95,14 +95,14 @@ function endLeases(state: State, caller: string, leases: readonly number[]): Ans
   let count = 0;
   const ending = there.filter((lease, at) => (count += changesToEnd(lease, state.leases)) <= CHANGES_MAX || at === 0);
   const keys = ending.flatMap((lease) => state.keyspace.keysOf(lease));
-  const changes = new RevisionChanges(state.keyspace, state.revision + 1);
+  const changes = new RevisionWriteBatch(state.keyspace, state.revision + 1);
   for (const key of keys) changes.delete(key);
   for (const lease of ending) state.leases.delete(orderedName(lease));
   commit(state, changes);
   return { kind: "leases_ended", leases: ending, keys: keys.length, revision: state.revision };
 }
 
-function commit(state: State, changes: RevisionChanges): void {
+function commit(state: State, changes: RevisionWriteBatch): void {
   const list = changes.list();
   if (list.length === 0) return;
   state.revision++;

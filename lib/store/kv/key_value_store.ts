@@ -5,7 +5,7 @@ import type { RangeOptions } from "./command.ts";
 import { COMMAND_VERSION, commandVersionOf, decodeCommand } from "./codec/command_codec.ts";
 import { keyValueOf } from "./key_entry.ts";
 import { execute, refusing } from "./execute_command.ts";
-import type { Change, ChangeBatch } from "./history.ts";
+import type { Change, ChangeBatch } from "./change_history.ts";
 import { textOf } from "./key.ts";
 import { LeaseAccess } from "./lease_access.ts";
 import { type Lease, type LeasesNow, orderedName } from "./leases.ts";

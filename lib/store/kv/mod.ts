@@ -52,7 +52,7 @@ export { CheckpointLoader } from "./checkpoint/checkpoint_loader.ts";
 export type { Action, Command, Condition, NumberedRequest, Operation, RangeOptions, Transaction } from "./command.ts";
 export { decodeCommand, encodeCommand } from "./codec/command_codec.ts";
 export type { KeyValue } from "./key_entry.ts";
-export type { Change } from "./history.ts";
+export type { Change } from "./change_history.ts";
 export { LeaseClock, OWNER_SHARE } from "./lease_clock.ts";
 export { noLease } from "./leases.ts";
 export { KEY_BYTES_MAX, OPERATIONS_MAX, PIECE_BYTES_MAX, VALUE_BYTES_MAX } from "./store_limits.ts";

@@ -1,6 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 import type { Entry } from "./key_entry.ts";
-import type { History } from "./history.ts";
+import type { History } from "./change_history.ts";
 import type { Keyspace } from "./keyspace.ts";
 import { HELD_REVISIONS_MAX } from "./store_limits.ts";
 import { type OrderedItems, OrderedMap } from "./btree/ordered_map.ts";

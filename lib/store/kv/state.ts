@@ -1,10 +1,10 @@
 import type { Entry } from "./key_entry.ts";
-import { type Change, History } from "./history.ts";
+import { type Change, History } from "./change_history.ts";
 import { Keyspace } from "./keyspace.ts";
 import { type Lease, Leases } from "./leases.ts";
 import type { OrderedItems } from "./btree/ordered_map.ts";
 import { Permissions, type Rule } from "./permissions.ts";
-import { type Session, Sessions } from "./sessions.ts";
+import { type Session, Sessions } from "./deduplication_sessions.ts";
 import { DEFAULT_SETTINGS, type Settings } from "./store_settings.ts";
 
 /**

@@ -13,7 +13,7 @@ import {
   noteFounded,
 } from "../identity/mod.ts";
 import { restoreStore } from "../replica/mod.ts";
-import { MemberStore } from "../storage/mod.ts";
+import { RaftLogStore } from "../storage/mod.ts";
 
 /** The store in a snapshot. Throws `MalformedError` if that is damaged. */
 export async function loadSnapshot(snapshot: AsyncIterable<Uint8Array>): Promise<KeyValueStore> {
@@ -40,7 +40,7 @@ export async function bootstrapFromSnapshot(service: string, snapshot: AsyncIter
   const folder = MemberFolder.claim(parent);
   try {
     const member = folder.memberId(undefined, () => newMemberName(node, folder.number));
-    const { store: files } = await MemberStore.open(folder.disk, {});
+    const { store: files } = await RaftLogStore.open(folder.disk, {});
     await restoreStore(files, member, store).finally(() => files.close());
     noteFounded(parent, group);
     return store.revision;

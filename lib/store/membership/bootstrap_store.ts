@@ -5,7 +5,7 @@ import { dataDirectory } from "../../host/home/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import { connectService } from "../../service/mod.ts";
 import { callerName, type StoreMember } from "../member/mod.ts";
-import { bootstrapNode } from "./bootstrap_node.ts";
+import { bootstrapNode } from "./choose_bootstrap_node.ts";
 import { isAlone, nodeId, nodes, readStoreRecord } from "../identity/mod.ts";
 import type * as Api from "../role_api.ts";
 import { UNREACHED } from "./group_membership.ts";

@@ -4,9 +4,9 @@
  *
  * **Founding happens once.** A store begins with one member, always, and all others join it: so two halves of a founding cannot
  * miss each other. On a machine that belongs to no cluster, the first process founds, and a file decides which that is
- * (`../identity/store_record.ts`). A node of a cluster never founds by itself, since the others may only be out of reach or not
+ * (`../identity/store_id_file.ts`). A node of a cluster never founds by itself, since the others may only be out of reach or not
  * known yet: an operator does, on a node that holds the authority's key (`../member/store_discovery.ts`), and among several such
- * nodes always on the same one (`bootstrap_node.ts`). A snapshot becomes a store before any member runs
+ * nodes always on the same one (`choose_bootstrap_node.ts`). A snapshot becomes a store before any member runs
  * (`bootstrap_from_snapshot.ts`), since agents write to an empty one at once.
  *
  * **A member goes only when the others can do without it.** `cell rm` and `cell leave` have it removed from the store first,

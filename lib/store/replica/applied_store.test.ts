@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { encodeCommand, KeyValueStore } from "../kv/mod.ts";
 import type { Entry } from "../../raft/mod.ts";
 import { AppliedStore } from "./applied_store.ts";
-import { STORE_TAG, tagCommand } from "./tagged_command.ts";
+import { STORE_TAG, tagCommand } from "./command_origin_tag.ts";
 
 test("a turn whose time is over ends after the next entry, however few there are", () => {
   const put = { kind: "put", key: "a", value: new Uint8Array(1_000_000), isText: false, lease: 0 } as const;

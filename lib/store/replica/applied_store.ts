@@ -3,7 +3,7 @@ import type { Answer, KeyValueStore } from "../kv/mod.ts";
 import type { Entry } from "../../raft/mod.ts";
 import type { CheckpointSaver } from "./checkpoint_saver.ts";
 import type { ReplicaObserver } from "./replica_options.ts";
-import { commandOf, tagOf } from "./tagged_command.ts";
+import { commandOf, tagOf } from "./command_origin_tag.ts";
 
 /** The keys and values of a replica, to which it applies the log as far as that is decided. */
 export class AppliedStore {

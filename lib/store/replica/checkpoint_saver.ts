@@ -1,6 +1,6 @@
 import { MIB, MINUTE, toCellError } from "../../base/mod.ts";
 import type { Answer, KeyValueStore } from "../kv/mod.ts";
-import type { MemberStore } from "../storage/mod.ts";
+import type { RaftLogStore } from "../storage/mod.ts";
 
 /**
  * The store is saved after so many bytes of log, at least: they are in memory, and are applied again by the next start.
@@ -24,7 +24,7 @@ export class CheckpointSaver {
   #logBytes = 0;
   #dueAtMs: number;
 
-  constructor(private readonly files: MemberStore, nowMs: number, private readonly log: (line: string) => void) {
+  constructor(private readonly files: RaftLogStore, nowMs: number, private readonly log: (line: string) => void) {
     this.#dueAtMs = nowMs + SAVE_EVERY_MS;
   }
 

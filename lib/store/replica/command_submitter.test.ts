@@ -2,8 +2,8 @@ import { expect, test } from "bun:test";
 import { CellError, MIB, Notifier } from "../../base/mod.ts";
 import { type Answer, decodeAnswer, encodeAnswer } from "../kv/mod.ts";
 import { CommandSubmitter, type SubmitterReplica } from "./command_submitter.ts";
-import type { Submission } from "./forwarded_commands.ts";
-import { tagCommand, tagOf } from "./tagged_command.ts";
+import type { Submission } from "./forwarded_command_deduplicator.ts";
+import { tagCommand, tagOf } from "./command_origin_tag.ts";
 
 const DONE: Answer = { kind: "done" };
 const COMMAND = new Uint8Array(1);

@@ -1,10 +1,10 @@
 import { CellError, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { type Answer, decodeAnswer, encodeAnswer } from "../kv/mod.ts";
 import { CommandLimiter } from "./command_limiter.ts";
-import { ForwardedCommands, type Submission } from "./forwarded_commands.ts";
+import { ForwardedCommandDeduplicator, type Submission } from "./forwarded_command_deduplicator.ts";
 import { type Outcome, PendingProposals } from "./pending_proposals.ts";
 import type { Replica } from "./replica.ts";
-import { type Tag, tagCommand, tagOf } from "./tagged_command.ts";
+import { type Tag, tagCommand, tagOf } from "./command_origin_tag.ts";
 
 /** What cannot be done now, as while there is no leader, is tried again after so long. */
 const RETRY_MS = 20 * MS;
@@ -37,7 +37,7 @@ export interface CommandSubmitterOptions {
  */
 export class CommandSubmitter {
   readonly #own = new PendingProposals();
-  readonly #forwarded = new ForwardedCommands();
+  readonly #forwarded = new ForwardedCommandDeduplicator();
   readonly #limiter = new CommandLimiter();
   /** Tells this incarnation of the member from all others. */
   readonly #origin = 1 + Math.floor(Math.random() * (Number.MAX_SAFE_INTEGER - 1));

@@ -20,7 +20,7 @@
  * 0.8 s at most to apply the log instead.
  */
 export { CommandSubmitter } from "./command_submitter.ts";
-export type { Submission } from "./forwarded_commands.ts";
+export type { Submission } from "./forwarded_command_deduplicator.ts";
 export { Replica } from "./replica.ts";
 export type { Founding, ReplicaObserver } from "./replica_options.ts";
 export { readWholeStore, restoreStore, type WholeStore } from "./store_loader.ts";

@@ -12,14 +12,14 @@ import {
   type SnapshotPieceRequest,
   type Write,
 } from "../../raft/mod.ts";
-import { MemberStore } from "../storage/mod.ts";
+import { RaftLogStore } from "../storage/mod.ts";
 import { AppliedStore } from "./applied_store.ts";
 import { CheckpointSaver } from "./checkpoint_saver.ts";
 import { LeaseExpirer } from "./lease_expirer.ts";
 import type { ReplicaOptions } from "./replica_options.ts";
 import { copyStore, loadStore, restoreStore } from "./store_loader.ts";
 import { ReadBatcher } from "./read_batcher.ts";
-import { STORE_TAG, tagCommand } from "./tagged_command.ts";
+import { STORE_TAG, tagCommand } from "./command_origin_tag.ts";
 
 /** The event loop has a turn after so long, however many entries are to be applied. */
 const TURN_MS_MAX = 5 * MS;
@@ -44,7 +44,7 @@ export class Replica {
 
   private constructor(
     private readonly options: ReplicaOptions,
-    private readonly files: MemberStore,
+    private readonly files: RaftLogStore,
     private readonly raft: Raft,
     store: KeyValueStore,
   ) {
@@ -59,7 +59,7 @@ export class Replica {
   static async open(options: ReplicaOptions): Promise<Replica> {
     const { member, disk, founding, log } = options;
     const isEmpty = founding === undefined || founding.restored !== undefined;
-    const { store: files, stored, notice } = await MemberStore.open(
+    const { store: files, stored, notice } = await RaftLogStore.open(
       disk,
       isEmpty ? {} : { founding: foundingState([member]) },
     );

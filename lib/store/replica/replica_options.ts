@@ -2,7 +2,7 @@ import type { CellError } from "../../base/mod.ts";
 import type { Answer, KeyValueStore } from "../kv/mod.ts";
 import type { Message } from "../../raft/mod.ts";
 import type { FolderDisk } from "../storage/mod.ts";
-import type { Tag } from "./tagged_command.ts";
+import type { Tag } from "./command_origin_tag.ts";
 
 /** What a replica is made of. */
 export interface ReplicaOptions {

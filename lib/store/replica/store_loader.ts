@@ -9,12 +9,12 @@ import {
   type Position,
   type StoredState,
 } from "../../raft/mod.ts";
-import { FolderDisk, MemberStore } from "../storage/mod.ts";
+import { FolderDisk, RaftLogStore } from "../storage/mod.ts";
 import { applyLog } from "./applied_store.ts";
 import { paced } from "./checkpoint_saver.ts";
 
 /** The store as it was saved last. */
-export async function loadStore(files: MemberStore): Promise<KeyValueStore> {
+export async function loadStore(files: RaftLogStore): Promise<KeyValueStore> {
   if (files.checkpointIndex === 0) return new KeyValueStore();
   const loader = new CheckpointLoader();
   for await (const piece of files.readCheckpoint()) loader.add(piece);
@@ -31,7 +31,7 @@ export async function copyStore(store: KeyValueStore, entries: readonly Entry[])
 }
 
 /** Begins the log of a new group with a copy of another store. */
-export async function restoreStore(files: MemberStore, member: string, store: KeyValueStore): Promise<StoredState> {
+export async function restoreStore(files: RaftLogStore, member: string, store: KeyValueStore): Promise<StoredState> {
   store.beginAnew();
   const { index } = store;
   const base = { index, term: 1, configuration: configurationOf([member]) };
@@ -60,7 +60,7 @@ export async function readWholeStore(folder: string): Promise<WholeStore> {
     await disk.close();
     throw new CellError("FAILED_PRECONDITION", `reading ${folder}: another process has removed it`);
   }
-  const { store: files, stored: { base, entries } } = await MemberStore.open(disk, {});
+  const { store: files, stored: { base, entries } } = await RaftLogStore.open(disk, {});
   try {
     const store = await loadStore(files);
     applyLog(store, entries);

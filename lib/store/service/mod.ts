@@ -1,7 +1,7 @@
 /**
  * Answers the methods that `../role_api.ts` declares. `StoreService` has those for keys, leases and access; it converts their
- * arguments with `api_conversions.ts`, and streams watches with `watch_stream.ts`. `GroupService` has the methods that operators
- * call, and those that members call on each other.
+ * arguments with `api_conversions.ts`, and streams watches with `watch_stream.ts`. `AdminAndPeerService` has the
+ * methods that operators call, and those that members call on each other.
  */
-export { GroupService } from "./group_service.ts";
+export { AdminAndPeerService } from "./admin_and_peer_service.ts";
 export { StoreService } from "./store_service.ts";

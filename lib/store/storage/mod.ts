@@ -30,4 +30,4 @@
  * core holds in memory what it may need.
  */
 export { FolderDisk, LOCK_FILE } from "./folder_disk.ts";
-export { MemberStore } from "./member_store.ts";
+export { RaftLogStore } from "./raft_log_store.ts";

@@ -4,13 +4,13 @@ import { BLOCK_HEADER_BYTES, checksumOf, FORM, GIVEN, RECORDS } from "./checkpoi
 import type { Entry } from "../key_entry.ts";
 import { readEntry } from "../codec/entry_codec.ts";
 import { readKey, readOneOf } from "../codec/field_codec.ts";
-import { History } from "../history.ts";
+import { History } from "../change_history.ts";
 import { type StoredKey, storedKey } from "../key.ts";
 import { orderedName } from "../leases.ts";
 import { CALLER_BYTES_MAX } from "../store_limits.ts";
 import { Permissions, type Rule } from "../permissions.ts";
 import { readRule } from "../codec/permission_rule_codec.ts";
-import type { Session } from "../sessions.ts";
+import type { Session } from "../deduplication_sessions.ts";
 import { State } from "../state.ts";
 import { KeyValueStore } from "../key_value_store.ts";
 

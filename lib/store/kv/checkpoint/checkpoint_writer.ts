@@ -3,7 +3,7 @@ import { writeAnswer } from "../codec/answer_codec.ts";
 import { BLOCK_HEADER_BYTES, checksumOf, FORM, GIVEN, RECORDS } from "./checkpoint_block.ts";
 import { writeEntry } from "../codec/entry_codec.ts";
 import { writeCaller, writeOneOf, writeStoredKey } from "../codec/field_codec.ts";
-import type { Change } from "../history.ts";
+import type { Change } from "../change_history.ts";
 import { PIECE_BYTES_MAX } from "../store_limits.ts";
 import { writeRule } from "../codec/permission_rule_codec.ts";
 import type { HeldState } from "../state.ts";

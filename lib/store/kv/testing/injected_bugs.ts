@@ -1,10 +1,10 @@
 import { replaceMethod } from "../../../base/testing/mod.ts";
 import { FaultStorm } from "../../../raft/core/testing/fault_storm.ts";
-import { History } from "../history.ts";
+import { History } from "../change_history.ts";
 import { LeaseClock } from "../lease_clock.ts";
 import { LeasedKeys } from "../leases.ts";
 import { OrderedMap } from "../btree/ordered_map.ts";
-import { Sessions } from "../sessions.ts";
+import { Sessions } from "../deduplication_sessions.ts";
 import { ModelComparison } from "./model_comparison.ts";
 import { StormClients } from "./storm_clients.ts";
 import { STORE } from "./store_state_machine.ts";

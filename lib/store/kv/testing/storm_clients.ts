@@ -2,7 +2,7 @@ import type { OtherClients } from "../../../raft/core/testing/fault_storm.ts";
 import { RetryingClient, type StoreGroup } from "./retrying_client.ts";
 import { SimulatedLeaseExpirers } from "./simulated_lease_expirers.ts";
 import { LockClient, LockRecord } from "./lock_client.ts";
-import { SessionClient } from "./session_client.ts";
+import { ExactlyOnceClient } from "./exactly_once_client.ts";
 import { WatchClient } from "./watch_client.ts";
 
 /** What was done in all storms, to know that they let something through. */
@@ -19,7 +19,7 @@ const HISTORIES = [5, 50, 100_000];
 export class StormClients implements OtherClients {
   readonly #client: RetryingClient;
   readonly #expirers: SimulatedLeaseExpirers;
-  readonly #sessions: readonly SessionClient[];
+  readonly #sessions: readonly ExactlyOnceClient[];
   readonly #watchers: readonly WatchClient[];
   readonly #lock = new LockRecord();
 
@@ -28,7 +28,7 @@ export class StormClients implements OtherClients {
     const historyChangesMax = group.chance.pick(HISTORIES);
     retrying.command({ caller: "", action: { kind: "configure", settings: { historyChangesMax } } }, () => {});
     this.#expirers = new SimulatedLeaseExpirers(retrying);
-    this.#sessions = ["one", "two"].map((name) => new SessionClient(retrying, name));
+    this.#sessions = ["one", "two"].map((name) => new ExactlyOnceClient(retrying, name));
     this.#watchers = [new WatchClient(retrying), new WatchClient(retrying)];
     for (let client = 0; client < 3; client++) new LockClient(retrying, this.#expirers, this.#lock);
   }

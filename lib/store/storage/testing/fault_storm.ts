@@ -3,7 +3,7 @@ import { type Base, type Entry, foundingState, Raft, type SnapshotChunk, type Wr
 import { Random } from "../../../base/sim/mod.ts";
 import { drainMicrotasks } from "../../../host/sys/mod.ts";
 import { beginFrame, finishFrame } from "../checksummed_frame.ts";
-import { MemberStore, type OpenedStore } from "../member_store.ts";
+import { type OpenedStore, RaftLogStore } from "../raft_log_store.ts";
 import { entryAt, ReferenceModel } from "./reference_model.ts";
 import { SimulatedDisk } from "./simulated_disk.ts";
 
@@ -34,7 +34,7 @@ export class FaultStorm {
   readonly #chance: Random;
   readonly #disk: SimulatedDisk;
   readonly #model = new ReferenceModel();
-  #store!: MemberStore;
+  #store!: RaftLogStore;
   #inFlight = 0;
   #hasFailed = false;
   #problem: Error | undefined;
@@ -78,7 +78,7 @@ export class FaultStorm {
   }
 
   #open(stepsMax = Infinity): OpenedStore | Error | undefined {
-    return this.#wait(MemberStore.open(this.#disk, { founding: FOUNDING, fileBytes: FILE_BYTES }), stepsMax);
+    return this.#wait(RaftLogStore.open(this.#disk, { founding: FOUNDING, fileBytes: FILE_BYTES }), stepsMax);
   }
 
   /** What a promise gives, or why not; undefined if that takes more steps of the disk. */
@@ -111,7 +111,7 @@ export class FaultStorm {
     if (partial !== undefined) this.#incoming = { ...this.#snapshots.get(partial.id)!, offset: partial.offset };
   }
 
-  #checkMachine(store: MemberStore, index: number): void {
+  #checkMachine(store: RaftLogStore, index: number): void {
     const read = this.#wait(Array.fromAsync(store.readCheckpoint()));
     if (!Array.isArray(read)) throw read;
     const expected = index === 0 ? new Uint8Array() : machineAt(index);

@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import * as git from "isomorphic-git";
 import { CellError, SECOND } from "../../base/mod.ts";
 import { objectsOfPack, withoutPack } from "./fetched_pack.ts";
-import type { GitFiles, GitJob, JobHost, JobResults } from "./git_job.ts";
+import type { GitFiles, GitJob, JobHost, JobResults } from "./thread_job_types.ts";
 import { COMPLAINT_LENGTH_MAX } from "./git_limits.ts";
 import type { GitTransport } from "./git_transport.ts";
 import { readFiles, type Store, writeFiles } from "./git_trees.ts";

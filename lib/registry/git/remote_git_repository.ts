@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, MINUTE, Notifier, toCellError } from "../../base/mod.ts";
 import type { GitAddress } from "./git_address.ts";
-import type { GitFiles, GitJob, JobHost, JobResults, Selection } from "./git_job.ts";
+import type { GitFiles, GitJob, JobHost, JobResults, Selection } from "./thread_job_types.ts";
 import { ANONYMOUS_JOBS_MAX, JOB_MS_MAX } from "./git_limits.ts";
 import type { GitTransport } from "./git_transport.ts";
 import { HttpTransport } from "./http_transport.ts";
@@ -27,7 +27,7 @@ const anonymousJobs = { running: 0, ends: new Notifier() };
  * A git repository elsewhere. Its methods throw CellError with a message that goes on after the repository's name:
  * NOT_FOUND, UNAVAILABLE, UNAUTHENTICATED, PERMISSION_DENIED, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED or DATA_LOSS.
  */
-export class GitRepository {
+export class RemoteGitRepository {
   readonly address: GitAddress;
   readonly #isAnonymous: boolean;
 

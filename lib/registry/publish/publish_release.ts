@@ -25,7 +25,7 @@ export interface PublishRequest extends Omit<WorkingSource, "name" | "schemas"> 
   warn(line: string): void;
 }
 
-/** The outcome of `publishService`. */
+/** The outcome of `publishRelease`. */
 export interface Publication {
   readonly release: PublishedRelease;
   /** False if the last release has this package and source already. It was pushed all the same. */
@@ -41,7 +41,7 @@ export interface Publication {
  * Builds a service, signs its next release, pushes it, and offers it to peers. The first call makes the author's keys. Throws like
  * `buildIsolated`, `signRecord` and `pushHistory`.
  */
-export async function publishService(request: PublishRequest): Promise<Publication> {
+export async function publishRelease(request: PublishRequest): Promise<Publication> {
   const { entry, mirrors, buildCommand, warn, ...working } = request;
   const schemas = await lockedSchemas(request);
   const build = await buildIsolated({ ...working, name: entry.name, schemas }, buildCommand);

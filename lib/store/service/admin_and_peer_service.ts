@@ -5,7 +5,7 @@ import type { Submission } from "../replica/mod.ts";
 import type * as Api from "../role_api.ts";
 
 /** The methods for the group as a whole: what operators ask, and what members say to each other. */
-export class GroupService {
+export class AdminAndPeerService {
   constructor(
     private readonly service: string,
     private readonly member: StoreMember,

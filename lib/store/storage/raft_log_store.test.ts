@@ -6,7 +6,7 @@ import { eachInFolder, rejection, thrownBy } from "../../base/testing/mod.ts";
 import { type Base, foundingState, type SnapshotPiece } from "../../raft/mod.ts";
 import { Random } from "../../base/sim/mod.ts";
 import { FolderDisk } from "./folder_disk.ts";
-import { MemberStore, type OpenedStore, type StoreOptions } from "./member_store.ts";
+import { type OpenedStore, RaftLogStore, type StoreOptions } from "./raft_log_store.ts";
 import { SimulatedDisk } from "./testing/simulated_disk.ts";
 import { commands, NOTHING } from "./testing/sample_writes.ts";
 
@@ -16,7 +16,7 @@ eachInFolder((path) => folder = join(path, "member"));
 const CONFIGURATION = { voters: ["a"], outgoing: [], learners: [], learnersNext: [], joining: [], autoLeave: false };
 
 function open(options: StoreOptions = {}, path = folder): Promise<OpenedStore> {
-  return MemberStore.open(FolderDisk.open(path), options);
+  return RaftLogStore.open(FolderDisk.open(path), options);
 }
 
 function baseAt(index: number): Base {
@@ -163,7 +163,7 @@ test("clients' writes end before the disk is full", async () => {
   const disk = new SimulatedDisk(new Random(1));
   disk.runByItself();
   disk.capacityBytes = 66 * MIB;
-  const { store } = await MemberStore.open(disk, {});
+  const { store } = await RaftLogStore.open(disk, {});
   store.assertHeadroom();
   await store.write(commands(1, 20, 200_000));
   const error = thrownBy(() => store.assertHeadroom());
@@ -181,7 +181,7 @@ test("clients' writes end before the disk is full", async () => {
 test("a checkpoint that does not fit leaves the last one, and the store goes on", async () => {
   const disk = new SimulatedDisk(new Random(1));
   disk.runByItself();
-  const { store } = await MemberStore.open(disk, {});
+  const { store } = await RaftLogStore.open(disk, {});
   await store.write(commands(1, 10));
   await store.saveCheckpoint(3, machineOf(10, 3));
   disk.capacityBytes = 3 * MIB;
@@ -194,7 +194,7 @@ test("a checkpoint that does not fit leaves the last one, and the store goes on"
 test("a sync that fails ends the store: nothing is tried again", async () => {
   const disk = new SimulatedDisk(new Random(1));
   disk.runByItself();
-  const { store } = await MemberStore.open(disk, {});
+  const { store } = await RaftLogStore.open(disk, {});
   disk.badSyncs = 1;
   const writes = [store.write(commands(1, 1)), store.write(commands(2, 2))];
   for (const error of await Promise.all(writes.map(rejection))) expect(error).toMatchObject({ code: "UNAVAILABLE" });

@@ -2,7 +2,7 @@ import type { KeyValueStore } from "../mod.ts";
 import type { RetryingClient } from "./retrying_client.ts";
 
 /** Writes one key after the other, each in a numbered request that is sent again and again: each has to happen once. */
-export class SessionClient {
+export class ExactlyOnceClient {
   /** Requests that were answered. */
   done = 0;
 

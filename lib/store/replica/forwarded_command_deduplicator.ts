@@ -1,6 +1,6 @@
 import { setBounded } from "../../base/mod.ts";
 import { type Outcome, PendingProposals } from "./pending_proposals.ts";
-import { tagOf } from "./tagged_command.ts";
+import { tagOf } from "./command_origin_tag.ts";
 
 /** Members whose commands are remembered; one that starts anew is another. */
 const ORIGINS_MAX = 64;
@@ -24,7 +24,7 @@ interface Origin {
  * first copy may come after the second. Each gets into the log once: it is remembered until the sender has its answer, and
  * older ones are refused. All are forgotten with the term, since nobody takes them in another one.
  */
-export class ForwardedCommands {
+export class ForwardedCommandDeduplicator {
   readonly #origins = new Map<number, Origin>();
   #term = 0;
 

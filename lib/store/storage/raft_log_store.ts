@@ -54,7 +54,7 @@ interface Item {
 
 /** A store and what it held when it was opened. */
 export interface OpenedStore {
-  readonly store: MemberStore;
+  readonly store: RaftLogStore;
   /** For the core. */
   readonly stored: StoredState;
   /** For the log of the program: something that a crash has left and that was put right. */
@@ -62,7 +62,7 @@ export interface OpenedStore {
 }
 
 /** The disk of one member: its log, and the checkpoints of its state machine. */
-export class MemberStore {
+export class RaftLogStore {
   #queue: Item[] = [];
   #work: Promise<void> | undefined;
   #failure: Error | undefined;
@@ -85,11 +85,11 @@ export class MemberStore {
     disk: Disk,
     { founding = NOTHING_STORED, fileBytes = 16 * MIB }: StoreOptions,
   ): Promise<OpenedStore> {
-    let store: MemberStore | undefined;
+    let store: RaftLogStore | undefined;
     try {
       const { metadata, files, entries, lastGroup, notice } = await LogReader.read(disk);
       const isNew = files.length === 0;
-      store = new MemberStore(disk, new LogFiles(disk, files, fileBytes), metadata);
+      store = new RaftLogStore(disk, new LogFiles(disk, files, fileBytes), metadata);
       await store.log.resume(lastGroup);
       if (isNew) await store.write({ ...founding, sequence: 0, chunks: [] });
       await store.#removeUnneeded();

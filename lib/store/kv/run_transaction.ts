@@ -1,6 +1,6 @@
 import { CellError, compareBytes } from "../../base/mod.ts";
 import { type Answer, type Result, resultBytes } from "./answer.ts";
-import type { RevisionChanges } from "./revision_changes.ts";
+import type { RevisionWriteBatch } from "./revision_write_batch.ts";
 import type { Comparison, Condition, Operation, Transaction } from "./command.ts";
 import type { Entry } from "./key_entry.ts";
 import { storedKey, validKey } from "./key.ts";
@@ -29,7 +29,7 @@ export function checkPermissions(permissions: Permissions, caller: string, trans
  */
 export function runTransaction(
   keyspace: Keyspace,
-  changes: RevisionChanges,
+  changes: RevisionWriteBatch,
   assertLease: (lease: number) => void,
   { conditions, success, failure }: Transaction,
 ): Omit<Extract<Answer, { kind: "transaction" }>, "revision"> {
@@ -52,7 +52,7 @@ export function runTransaction(
 
 function run(
   keyspace: Keyspace,
-  changes: RevisionChanges,
+  changes: RevisionWriteBatch,
   assertLease: (lease: number) => void,
   operation: Operation,
 ): Result {
@@ -77,7 +77,7 @@ function run(
 
 function deleteAll(
   keyspace: Keyspace,
-  changes: RevisionChanges,
+  changes: RevisionWriteBatch,
   operation: Extract<Operation, { kind: "delete" }>,
 ): number {
   const { from, end } = boundsOf(operation.selection);

@@ -1,5 +1,5 @@
 import { CellError, ConnectionQuota, errorCode, toCellError } from "../../base/mod.ts";
-import { serveItem } from "./serve_item.ts";
+import { serveItem } from "./serve_package_or_history.ts";
 import { ITEMS_PATH } from "./dht_peers.ts";
 
 /** Items that are sent at once, and how many of them to one address. Each holds a file open. */

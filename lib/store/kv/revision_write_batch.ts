@@ -1,6 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 import type { Entry } from "./key_entry.ts";
-import type { Change } from "./history.ts";
+import type { Change } from "./change_history.ts";
 import type { StoredKey } from "./key.ts";
 import type { Keyspace } from "./keyspace.ts";
 import { CHANGES_MAX } from "./store_limits.ts";
@@ -9,7 +9,7 @@ import { CHANGES_MAX } from "./store_limits.ts";
  * What one command changes, in one revision: all of it or nothing. Changes are made in the keyspace at once, so that
  * later operations see them, and the entries from before are kept to take them back.
  */
-export class RevisionChanges {
+export class RevisionWriteBatch {
   readonly #changed = new Map<StoredKey, { readonly before: Entry | undefined; now: Entry | undefined }>();
 
   /** With those that a later operation has overwritten. */

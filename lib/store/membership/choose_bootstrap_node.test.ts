@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import type { Member as Node } from "../../service/agent_api/mod.ts";
-import { bootstrapNode } from "./bootstrap_node.ts";
+import { bootstrapNode } from "./choose_bootstrap_node.ts";
 
 function node(id: string, isAuthority: boolean, state: Node["state"] = "alive"): Node {
   const place = { address: "", region: "", zone: "", version: "", instances: 0 };

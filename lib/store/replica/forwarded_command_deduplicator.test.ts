@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import type { Answer } from "../kv/mod.ts";
-import { ForwardedCommands } from "./forwarded_commands.ts";
-import { tagCommand } from "./tagged_command.ts";
+import { ForwardedCommandDeduplicator } from "./forwarded_command_deduplicator.ts";
+import { tagCommand } from "./command_origin_tag.ts";
 
 const DONE: Answer = { kind: "done" };
 const ORIGIN = 7;
@@ -9,7 +9,7 @@ const commandOf = (number: number) => tagCommand({ origin: ORIGIN, number }, new
 
 /** The commands of one member, and those of them that were proposed. */
 function submitting() {
-  const forwarded = new ForwardedCommands();
+  const forwarded = new ForwardedCommandDeduplicator();
   const proposed: Uint8Array[] = [];
   const propose = (data: Uint8Array) => {
     proposed.push(data);
