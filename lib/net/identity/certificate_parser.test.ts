@@ -265,7 +265,9 @@ test("the library that writes certificates is loaded by issuing one, and by noth
   const eager = sources.filter((name) => {
     const text = readFileSync(join(import.meta.dir, name), "utf8");
     return name !== "x509_library_import.ts" &&
-      /^(?:import|export)\s+(?!type\b)[^"();]*"(?:@peculiar\/x509|reflect-metadata|\.\/x509\.ts)"/m.test(text);
+      /^(?:import|export)\s+(?!type\b)[^"();]*"(?:@peculiar\/x509|reflect-metadata|\.\/x509_library_import\.ts)"/m.test(
+        text,
+      );
   });
   expect(eager).toEqual([]);
   const script = `await import(${

@@ -1,5 +1,5 @@
 import type { RootList } from "./root_list.ts";
-import { type Demotion, majorityOf, type RootId } from "../roots/statement_types.ts";
+import { type Demotion, majorityOf, type RootId } from "./statement_types.ts";
 
 /** A demotion before it is signed. */
 export type DemotionDraft = Omit<Demotion, "kind" | "id" | "bytes">;

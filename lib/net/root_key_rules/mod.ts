@@ -3,7 +3,7 @@
  * certificates are in `lib/net/identity`, the agent's part in `lib/cluster/authorities`.
  *
  * A **root** is a key that certifies nodes. An **authority** is a root that has not been demoted. The list begins with the
- * founder's key and grows by three kinds of signed statements (`../roots/statement_types.ts`):
+ * founder's key and grows by three kinds of signed statements (`statement_types.ts`):
  *
  * | statement | says                               | may be signed by                                                   |
  * | --------- | ---------------------------------- | ------------------------------------------------------------------ |
@@ -44,4 +44,4 @@ export {
   type Statement,
   type Vote,
   VOTE_LIFETIME_MS,
-} from "../roots/statement_types.ts";
+} from "./statement_types.ts";

@@ -7,7 +7,7 @@ import {
   type RootId,
   type Statement,
   type Vote,
-} from "../roots/statement_types.ts";
+} from "./statement_types.ts";
 
 /** Roots in a cluster's whole life, demoted ones included. */
 export const ROOTS_MAX = 128;

@@ -5,7 +5,7 @@ import { rejection } from "../../base/testing/mod.ts";
 import { finishSchema } from "../../schema/mod.ts";
 import { createClient } from "../client/client.ts";
 import { EVENTS_AHEAD_MAX } from "./event_sequencer.ts";
-import { markNested } from "../protocol/nested_call_error.ts";
+import { markNested } from "../call_conventions/nested_call_error.ts";
 import { createServer } from "../server/server.ts";
 import { currentCall } from "../server/call_context.ts";
 

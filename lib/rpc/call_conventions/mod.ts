@@ -1,6 +1,6 @@
 /**
  * What client and server agree on above the frames of `lib/net/wire`: the limits, the reserved methods of every server
- * (`../protocol/reflection_messages.ts`), the payload of an error, the reasons of a cancellation, and the W3C trace context.
+ * (`reflection_messages.ts`), the payload of an error, the reasons of a cancellation, and the W3C trace context.
  *
  * **Errors say whether anything happened.** `data.started === false` promises that the call was not executed: it was
  * refused, it never left, or the server's goaway excludes it. Only Cell's own code may promise that. A handler that
@@ -15,9 +15,9 @@ export {
   TIMEOUT_MS_MAX,
   validateLimits,
 } from "./call_limits.ts";
-export { LATE, OVERTAKEN } from "../protocol/cancel_error_constants.ts";
+export { LATE, OVERTAKEN } from "./cancel_error_constants.ts";
 export { readError, writeError } from "./error_payload.ts";
-export { markNested, passedOn } from "../protocol/nested_call_error.ts";
+export { markNested, passedOn } from "./nested_call_error.ts";
 export { maybeStarted, notStarted } from "./not_started_error.ts";
 export {
   type CallTiming,
@@ -28,7 +28,7 @@ export {
   Reflection,
   REFLECTION_FIRST,
   type ServerStats,
-} from "../protocol/reflection_messages.ts";
+} from "./reflection_messages.ts";
 export {
   childContext,
   continueTrace,

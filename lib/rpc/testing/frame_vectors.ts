@@ -12,7 +12,7 @@ import {
   writeUint,
 } from "../../net/wire/mod.ts";
 import { writeError } from "../call_conventions/error_payload.ts";
-import { type Hello, PROTOCOL_VERSION, Reflection } from "../protocol/reflection_messages.ts";
+import { type Hello, PROTOCOL_VERSION, Reflection } from "../call_conventions/reflection_messages.ts";
 import { UPGRADE_SECRET, UPGRADE_VECTORS } from "./shm_upgrade_vectors.ts";
 
 /** One golden frame: the bytes, and what a reader must find in them. */

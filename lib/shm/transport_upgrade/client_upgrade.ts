@@ -1,6 +1,6 @@
 import { assert } from "../../base/mod.ts";
 import { RING_BYTES_MAX } from "../memory/mod.ts";
-import { messageOf, NO_ACTIONS, outOfOrder, unreadable, type UpgradeAction } from "../upgrade/state_machine_action.ts";
+import { messageOf, NO_ACTIONS, outOfOrder, unreadable, type UpgradeAction } from "./state_machine_action.ts";
 import { isRingBytes, UPGRADE_VERSION } from "./message_fields.ts";
 import { type MemoryHandle, readUpgrade, type UpgradeChallenge, type UpgradeMessage } from "./upgrade_message.ts";
 import { freshNonce, isProof, prove } from "./secret_proof.ts";

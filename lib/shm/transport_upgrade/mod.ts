@@ -20,7 +20,7 @@
  * **Two state machines** without I/O, time or memory of their own: payloads come in, actions go out, and a driver of a
  * few lines performs them (`lib/shm/link/transport_upgrade_driver.ts`). So the tests try every message in every state.
  */
-export type { MailedMemory, UpgradeAction } from "../upgrade/state_machine_action.ts";
+export type { MailedMemory, UpgradeAction } from "./state_machine_action.ts";
 export { ClientUpgrade } from "./client_upgrade.ts";
 export { type MemoryHandle, readUpgrade, type UpgradeMessage, writeUpgrade } from "./upgrade_message.ts";
 export { ServerUpgrade } from "./server_upgrade.ts";

@@ -6,7 +6,7 @@ import {
   unreadable,
   type UpgradeAction,
   violation,
-} from "../upgrade/state_machine_action.ts";
+} from "./state_machine_action.ts";
 import { isRingBytes } from "./message_fields.ts";
 import { readUpgrade, refusal, type UpgradeHello, type UpgradeMessage, type UpgradeOffer } from "./upgrade_message.ts";
 import { freshNonce, isProof, type Nonces, prove } from "./secret_proof.ts";

@@ -2,7 +2,7 @@ import { GrowableBuffer } from "../../../base/mod.ts";
 import { unknownCodec } from "../../../schema/mod.ts";
 import { HEADER_BYTES } from "../../../net/wire/mod.ts";
 import { RING_BYTES_INITIAL } from "../../memory/layout.ts";
-import type { UpgradeAction } from "../../upgrade/state_machine_action.ts";
+import type { UpgradeAction } from "../state_machine_action.ts";
 import { ClientUpgrade } from "../client_upgrade.ts";
 import { type UpgradeMessage, writeUpgrade } from "../upgrade_message.ts";
 import { NONCE_BYTES, prove, SECRET_BYTES } from "../secret_proof.ts";

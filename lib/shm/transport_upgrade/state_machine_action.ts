@@ -1,5 +1,5 @@
 import { CellError, type Code, toCellError } from "../../base/mod.ts";
-import type { MemoryHandle, UpgradeMessage } from "../transport_upgrade/mod.ts";
+import type { MemoryHandle, UpgradeMessage } from "./mod.ts";
 
 /** How memory travels to a server that cannot open the client's descriptors. */
 export interface MailedMemory {
