@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { AgentHome, type Case, type CaseContext, compare, compileFloor, interleave } from "../harness/mod.ts";
+import { AgentHome, type Case, type CaseContext, compare, compileBaseline, interleave } from "../harness/mod.ts";
 
 const ROUNDS = { warmUps: 1, rounds: 7 };
 const INSTANCES = 20;
@@ -13,7 +13,7 @@ export const deploy: Case = {
   needsBinary: true,
   async measure(context) {
     const home = await AgentHome.up(context);
-    const listener = compileFloor("echo_server.ts", context.resources);
+    const listener = compileBaseline("echo_server.ts", context.resources);
     let edit = 0;
     const comparison = await interleave(
       ROUNDS,

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import {
   type Case,
   compare,
-  compileFloor,
+  compileBaseline,
   freePort,
   HelloService,
   interleave,
@@ -43,11 +43,11 @@ export const gateway: Case = {
       if (await fetch(`http://127.0.0.1:${port}/healthz`).catch(() => false)) break;
     }
     const echoPort = freePort();
-    await resources.start([compileFloor("hono_echo.ts", resources), String(echoPort)]).answer();
+    await resources.start([compileBaseline("hono_echo.ts", resources), String(echoPort)]).answer();
     const socket = join(resources.temporaryDirectory(), "echo.sock");
-    await resources.start([compileFloor("echo_server.ts", resources), socket, "1", "1"]).answer();
+    await resources.start([compileBaseline("echo_server.ts", resources), socket, "1", "1"]).answer();
     const relayPort = freePort();
-    await resources.start([compileFloor("hono_relay.ts", resources), String(relayPort), socket]).answer();
+    await resources.start([compileBaseline("hono_relay.ts", resources), String(relayPort), socket]).answer();
     const [ours, echo, relay] = [await clientOf(port), await clientOf(echoPort), await clientOf(relayPort)];
 
     const rate = (client: LoadClient) => () => client.callsPerSecond(IN_FLIGHT, ROUND_MS);

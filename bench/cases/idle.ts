@@ -4,14 +4,14 @@ import {
   type Case,
   type CaseContext,
   compare,
-  compileFloor,
+  compileBaseline,
   HelloService,
   installPeers,
   type Measurement,
   moleculerCommand,
   type Program,
 } from "../harness/mod.ts";
-import { contextSwitchesSince, readCosts } from "./process_costs.ts";
+import { contextSwitchesSince, readCosts } from "./read_process_costs.ts";
 
 const ROUNDS = 3;
 /** A process that has just started still compiles and collects. */
@@ -40,7 +40,7 @@ export const idle: Case = {
       throw new CellError("FAILED_PRECONDITION", "the idle case reads /proc: Linux only");
     }
     await installPeers(context.progress);
-    const listener = compileFloor("echo_server.ts", context.resources);
+    const listener = compileBaseline("echo_server.ts", context.resources);
     const rounds: Round[] = [];
     for (let round = 0; round < ROUNDS; round++) rounds.push(await measureRound(context, listener));
     return [...measurements(rounds, "cold", "schema not cached"), ...measurements(rounds, "warm", "schema cached")];

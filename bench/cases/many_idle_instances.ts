@@ -4,14 +4,14 @@ import {
   AgentHome,
   type Case,
   compare,
-  compileFloor,
+  compileBaseline,
   installPeers,
   type Measurement,
   median,
   moleculerCommand,
   percentile,
 } from "../harness/mod.ts";
-import { cpuClockOf, readCosts, readOwnCosts } from "./process_costs.ts";
+import { cpuClockOf, readCosts, readOwnCosts } from "./read_process_costs.ts";
 
 const INSTANCES = 200;
 /** Processes that have just started still compile and collect. */
@@ -40,7 +40,7 @@ export const crowd: Case = {
       throw new CellError("FAILED_PRECONDITION", "the crowd case reads /proc: Linux only");
     }
     await installPeers(context.progress);
-    const listenerBinary = compileFloor("echo_server.ts", context.resources);
+    const listenerBinary = compileBaseline("echo_server.ts", context.resources);
     const home = await AgentHome.up(context);
     context.progress(`deploying ${INSTANCES} instances`);
     await home.cell("deploy", home.writeHello("hello"), "--instances", String(INSTANCES));

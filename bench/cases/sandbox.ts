@@ -12,7 +12,7 @@ import {
   type Program,
   takeTurns,
 } from "../harness/mod.ts";
-import { readCosts } from "./process_costs.ts";
+import { readCosts } from "./read_process_costs.ts";
 
 const STARTS = { warmUps: 1, rounds: 15 };
 const LATENCIES = { warmUps: 5, rounds: 21 };

@@ -5,7 +5,7 @@ import type { InstanceStatus } from "../../lib/service/agent_api/mod.ts";
 import { dialUnix } from "../../lib/net/mod.ts";
 import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
 import type { CaseContext } from "./case.ts";
-import type { Program } from "./program.ts";
+import type { Program } from "./json_lines_process.ts";
 
 /** A command of ours that takes longer than this hangs. */
 const COMMAND_MS_MAX = 60 * SECOND;

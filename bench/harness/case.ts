@@ -1,4 +1,4 @@
-import type { Resources } from "./resources.ts";
+import type { Resources } from "./resource_cleanup.ts";
 
 /** What a measurement has to reach. Every bound that is present must hold. */
 export interface Target {

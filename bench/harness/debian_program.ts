@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { CellError } from "../../lib/base/mod.ts";
-import type { Resources } from "./resources.ts";
+import type { Resources } from "./resource_cleanup.ts";
 
 /**
  * The program at `path` in a Debian package, unpacked into a temporary folder: installing a server would start it. Throws

@@ -1,6 +1,6 @@
 import { CellError } from "../../lib/base/mod.ts";
 import type { LatencyAnswer, LoadAnswer, LoadRequest, RateAnswer, TimesAnswer } from "../load/requests.ts";
-import type { Program } from "./program.ts";
+import type { Program } from "./json_lines_process.ts";
 
 /** A program of `load/`, `floor/` or `peers/` that makes calls and measures them. */
 export class LoadClient {

@@ -13,21 +13,21 @@
  * too; processes are ended by their pid. An agent and its workers are nobody's children: they are found by their home.
  */
 export { AgentHome } from "./agent_home.ts";
-export { buildGoPeers, buildIceoryx2, cachedPeerFolder, runTool, skipsWithout } from "./built_peers.ts";
+export { buildGoPeers, buildIceoryx2, cachedPeerFolder, runTool, skipsWithout } from "./build_native_competitors.ts";
 export { ClusterHome } from "./cluster_home.ts";
 export { type Case, type CaseContext, type Measurement, type Target } from "./case.ts";
-export { compare, type Comparison, interleave, takeTurns } from "./compare.ts";
-export { compileFloor } from "./compile.ts";
-export { findEtcd } from "./etcd.ts";
+export { compare, type Comparison, interleave, takeTurns } from "./interleaved_comparison.ts";
+export { compileBaseline } from "./compile_baseline.ts";
+export { findEtcd } from "./find_etcd.ts";
 export { freePort } from "./free_port.ts";
 export { LoadClient } from "./load_client.ts";
 export { findAnyNatsServer, findNatsServer } from "./nats_server.ts";
-export { anywhere, onOneCore, onTwoCores, type Placement } from "./placement.ts";
-export { startGrpc, startMoleculer } from "./peer_clients.ts";
-export { bundleForNode, grpcCommand, installPeers, moleculerCommand, PEERS_DIRECTORY } from "./peers.ts";
-export { Program } from "./program.ts";
-export { bulkyCode, installMs, publishCode, PUBLISHED } from "./published_service.ts";
-export { Resources } from "./resources.ts";
+export { anywhere, onOneCore, onTwoCores, type Placement } from "./cpu_pinning.ts";
+export { startGrpc, startMoleculer } from "./competitor_clients.ts";
+export { bundleForNode, grpcCommand, installPeers, moleculerCommand, PEERS_DIRECTORY } from "./npm_competitors.ts";
+export { Program } from "./json_lines_process.ts";
+export { bulkyCode, installMs, publishCode, PUBLISHED } from "./registry_package_fixture.ts";
+export { Resources } from "./resource_cleanup.ts";
 export { type Result, resultsTable, toResult } from "./report.ts";
-export { greet, HelloService, ServiceProcess } from "./service.ts";
+export { greet, HelloService, ServiceProcess } from "./service_process.ts";
 export { geometricMean, median, percentile } from "./statistics.ts";

@@ -2,8 +2,8 @@ import { join } from "node:path";
 import { CellError } from "../../lib/base/mod.ts";
 import { unpackDebian } from "./debian_program.ts";
 import type { CaseContext } from "./case.ts";
-import { PEERS_DIRECTORY } from "./peers.ts";
-import type { Resources } from "./resources.ts";
+import { PEERS_DIRECTORY } from "./npm_competitors.ts";
+import type { Resources } from "./resource_cleanup.ts";
 
 /** The version of Debian 13. Debian 12 has 2.9, which cannot sync each write. */
 const MODULE = "github.com/nats-io/nats-server/v2@v2.10.27";

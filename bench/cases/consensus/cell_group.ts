@@ -1,6 +1,6 @@
 import type { MemberStatus } from "../../../lib/store/role_api.ts";
 import { AgentHome, type CaseContext } from "../../harness/mod.ts";
-import { MEMBERS, type StoreGroup, until } from "./store_group.ts";
+import { MEMBERS, type StoreGroup, until } from "./store_group_interface.ts";
 
 const SERVICE = "consensus";
 

@@ -7,7 +7,7 @@ import {
   PEERS_DIRECTORY,
   type Program,
 } from "../../harness/mod.ts";
-import { MEMBERS, type StoreGroup, until } from "./store_group.ts";
+import { MEMBERS, type StoreGroup, until } from "./store_group_interface.ts";
 
 interface Member {
   readonly name: string;

@@ -1,6 +1,6 @@
 import { type Case, compare, type Measurement, median } from "../../harness/mod.ts";
-import { readOwnCosts } from "../process_costs.ts";
-import { type GroupSide, Stores } from "./stores.ts";
+import { readOwnCosts } from "../read_process_costs.ts";
+import { type GroupSide, Stores } from "./cell_and_etcd_setup.ts";
 
 const MEGABYTE = 1_000_000;
 const EMPTY_MEGABYTES_MAX = 16;

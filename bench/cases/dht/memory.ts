@@ -1,6 +1,6 @@
 import { CellError, SECOND } from "../../../lib/base/mod.ts";
-import { AgentHome, type Case, compileFloor, type Measurement, median } from "../../harness/mod.ts";
-import { readOwnCosts } from "../process_costs.ts";
+import { AgentHome, type Case, compileBaseline, type Measurement, median } from "../../harness/mod.ts";
+import { readOwnCosts } from "../read_process_costs.ts";
 
 const MEGABYTE = 1_000_000;
 const ADDED_MEGABYTES_MAX = 8;
@@ -15,7 +15,7 @@ export const dhtMemory: Case = {
   needsBinary: false,
   async measure(context) {
     if (process.platform !== "linux") return [];
-    const small = { ...context, binary: compileFloor("small_board.ts", context.resources) };
+    const small = { ...context, binary: compileBaseline("small_board.ts", context.resources) };
     const [bare, playing] = [[] as number[], [] as number[]];
     for (let pair = 0; pair < PAIRS; pair++) {
       const [one, other] = [await AgentHome.up(small), await AgentHome.up(small)];

@@ -1,6 +1,6 @@
 import type { CatalogInstance, Member } from "../../../lib/service/agent_api/mod.ts";
 import type { Case, ClusterHome } from "../../harness/mod.ts";
-import { KeptCluster, secondsOf, waitFor } from "./kept_cluster.ts";
+import { KeptCluster, secondsOf, waitFor } from "./cluster_fixture.ts";
 
 const ANSWER_SECONDS_MAX = 15;
 const FULL_SECONDS_MAX = 50;

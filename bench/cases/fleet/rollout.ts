@@ -1,5 +1,5 @@
 import { type Case, compare, takeTurns } from "../../harness/mod.ts";
-import { KeptCluster, secondsOf } from "./kept_cluster.ts";
+import { KeptCluster, secondsOf } from "./cluster_fixture.ts";
 
 const ROUNDS = { warmUps: 0, rounds: 3 };
 const SECONDS_MAX = 10;

@@ -1,5 +1,5 @@
 import { type Case, compare, installPeers, onTwoCores, startMoleculer, takeTurns } from "../../harness/mod.ts";
-import { QuicSides } from "./sides.ts";
+import { QuicSides } from "./process_launcher.ts";
 
 const ROUNDS = { warmUps: 3, rounds: 11 };
 const CALLS_PER_ROUND = 3_000;

@@ -1,5 +1,5 @@
 import { anywhere, type Case, compare, takeTurns } from "../../harness/mod.ts";
-import { QuicSides } from "./sides.ts";
+import { QuicSides } from "./process_launcher.ts";
 
 const ROUNDS = { warmUps: 2, rounds: 9 };
 const HANDSHAKES_PER_ROUND = 20;

@@ -1,6 +1,6 @@
 /** Calls between machines: what they cost beside what the network and the runtime's QUIC cost. Needs no compiled executable. */
 import type { Case } from "../../harness/mod.ts";
-import { BESIDE_TLS } from "./beside_tls.ts";
+import { BESIDE_TLS } from "./quic_versus_tls.ts";
 import { call } from "./call.ts";
 import { handshake } from "./handshake.ts";
 import { items, rate } from "./rate.ts";

@@ -1,5 +1,5 @@
 import { anywhere, type Case, compare, installPeers, interleave, startMoleculer } from "../../harness/mod.ts";
-import { QuicSides } from "./sides.ts";
+import { QuicSides } from "./process_launcher.ts";
 
 const ROUNDS = { warmUps: 2, rounds: 7 };
 const ROUND_MS = 1_000;

@@ -1,6 +1,6 @@
 import { SECOND } from "../../../lib/base/mod.ts";
 import { type Case, compare, takeTurns } from "../../harness/mod.ts";
-import { assertTransports, figure, startGreeting } from "./sides.ts";
+import { assertTransports, figure, startGreeting } from "./shm_and_socket_setup.ts";
 
 const IDLE_MS = 1 * SECOND;
 const ROUNDS = { warmUps: 1, rounds: 25 };

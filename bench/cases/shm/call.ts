@@ -7,7 +7,7 @@ import {
   startMoleculer,
   takeTurns,
 } from "../../harness/mod.ts";
-import { assertTransports, startGreeting } from "./sides.ts";
+import { assertTransports, startGreeting } from "./shm_and_socket_setup.ts";
 
 const ROUNDS = { warmUps: 5, rounds: 11 };
 /** About a tenth of a second each. */

@@ -5,9 +5,9 @@
  */
 import type { Case } from "../../harness/mod.ts";
 import { afterIdle } from "./after_idle.ts";
-import { busy } from "./busy.ts";
+import { busy } from "./latency_on_busy_cores.ts";
 import { call } from "./call.ts";
-import { echo } from "./echo.ts";
+import { echo } from "./large_message_echo.ts";
 import { rate } from "./rate.ts";
 import { ring } from "./ring.ts";
 import { synchronous } from "./synchronous.ts";

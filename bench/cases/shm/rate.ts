@@ -1,5 +1,5 @@
 import { type Case, compare, installPeers, startMoleculer, takeTurns } from "../../harness/mod.ts";
-import { assertTransports, startGreeting } from "./sides.ts";
+import { assertTransports, startGreeting } from "./shm_and_socket_setup.ts";
 
 const ROUNDS = { warmUps: 3, rounds: 9 };
 const ROUND_MS = 400;

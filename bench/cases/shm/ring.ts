@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { type Case, type CaseContext, compare, type Comparison, type Program, takeTurns } from "../../harness/mod.ts";
-import { figure } from "./sides.ts";
+import { figure } from "./shm_and_socket_setup.ts";
 
 const ROUNDS = { warmUps: 4, rounds: 15 };
 /** Some tens of milliseconds a round: shorter than the turns that the scheduler gives to other work. */

@@ -1,5 +1,5 @@
 import { type Case, compare, HelloService, takeTurns } from "../../harness/mod.ts";
-import { figure } from "./sides.ts";
+import { figure } from "./shm_and_socket_setup.ts";
 
 const ROUNDS = { warmUps: 8, rounds: 21 };
 const CALLS_PER_ROUND = 50_000;

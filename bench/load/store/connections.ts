@@ -2,7 +2,7 @@ import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { MIB } from "../../../lib/base/mod.ts";
 import { connectService } from "../../../lib/service/mod.ts";
-import { PEERS_DIRECTORY } from "../../harness/peers.ts";
+import { PEERS_DIRECTORY } from "../../harness/npm_competitors.ts";
 
 /** What both stores can do. Each call goes to some member, as the store's own client chooses. */
 export interface StoreConnection {

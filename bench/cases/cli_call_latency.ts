@@ -3,7 +3,7 @@ import {
   AgentHome,
   type Case,
   compare,
-  compileFloor,
+  compileBaseline,
   freePort,
   HelloService,
   skipsWithout,
@@ -25,8 +25,8 @@ export const commandLine: Case = {
     const agent = await AgentHome.up(context);
     await agent.cell("deploy", agent.writeHello("hello"));
     const port = freePort();
-    await resources.start([compileFloor("hono_echo.ts", resources), String(port)]).answer();
-    const empty = compileFloor("empty.ts", resources);
+    await resources.start([compileBaseline("hono_echo.ts", resources), String(port)]).answer();
+    const empty = compileBaseline("empty.ts", resources);
 
     const call = [binary, "call", "hello", "greet", "name=World"];
     const request = ["--header", "Content-Type: application/json", "--data", '{"name":"World"}'];

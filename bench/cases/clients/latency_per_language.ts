@@ -11,7 +11,7 @@ import {
   type Program,
 } from "../../harness/mod.ts";
 import { countBytes } from "../count_wire_bytes.ts";
-import { PROGRAMS } from "./programs.ts";
+import { PROGRAMS } from "./build_load_programs.ts";
 import { Toolchain } from "./toolchain.ts";
 
 /** The servers and the JVM need some ten thousand calls until their code is compiled. */

@@ -1,5 +1,5 @@
 import { type Case, compare, interleave } from "../../harness/mod.ts";
-import { type GroupSide, Stores } from "./stores.ts";
+import { type GroupSide, Stores } from "./cell_and_etcd_setup.ts";
 
 const ROUNDS = { warmUps: 0, rounds: 3 };
 const KEYS = 1_000_000;

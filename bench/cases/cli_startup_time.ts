@@ -1,5 +1,5 @@
 import { CellError } from "../../lib/base/mod.ts";
-import { type Case, compare, compileFloor, interleave } from "../harness/mod.ts";
+import { type Case, compare, compileBaseline, interleave } from "../harness/mod.ts";
 
 const ROUNDS = { warmUps: 5, rounds: 60 };
 
@@ -9,7 +9,7 @@ export const start: Case = {
   summary: "`cell --version` from spawn to exit, beside an empty compiled Bun program",
   needsBinary: true,
   async measure({ resources, binary }) {
-    const empty = compileFloor("empty.ts", resources);
+    const empty = compileBaseline("empty.ts", resources);
     const comparison = await interleave(
       ROUNDS,
       () => spawnToExitMs([binary, "--version"]),

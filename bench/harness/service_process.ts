@@ -5,8 +5,8 @@ import { dialUnix } from "../../lib/net/mod.ts";
 import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
 import type { CaseContext } from "./case.ts";
 import { LoadClient } from "./load_client.ts";
-import { anywhere, type Placement } from "./placement.ts";
-import type { Program } from "./program.ts";
+import { anywhere, type Placement } from "./cpu_pinning.ts";
+import type { Program } from "./json_lines_process.ts";
 
 /** A service that does not answer within this has failed. */
 const READY_TIMEOUT_MS = 20_000;

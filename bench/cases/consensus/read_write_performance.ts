@@ -1,6 +1,6 @@
 import { type Case, compare, type Measurement, takeTurns, type Target } from "../../harness/mod.ts";
 import type { LoadAnswer, LoadRequest } from "../../load/store/requests.ts";
-import { Stores } from "./stores.ts";
+import { Stores } from "./cell_and_etcd_setup.ts";
 
 const ROUNDS = { warmUps: 1, rounds: 7 };
 const ROUND_MS = 700;

@@ -12,7 +12,7 @@ import {
   skipsWithout,
   takeTurns,
 } from "../../harness/mod.ts";
-import { figure } from "../shm/sides.ts";
+import { figure } from "../shm/shm_and_socket_setup.ts";
 import { countBytes } from "../count_wire_bytes.ts";
 
 const LATENCY_ROUNDS = { warmUps: 5, rounds: 21 };

@@ -2,7 +2,7 @@ import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../../lib/base/mod.ts";
 import type { CaseContext } from "./case.ts";
-import { PEERS_DIRECTORY } from "./peers.ts";
+import { PEERS_DIRECTORY } from "./npm_competitors.ts";
 
 const CACHE_DIRECTORY = join(import.meta.dir, "../../node_modules/.cache/cell-bench");
 

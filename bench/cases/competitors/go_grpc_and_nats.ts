@@ -11,9 +11,9 @@ import {
   skipsWithout,
   takeTurns,
 } from "../../harness/mod.ts";
-import { QuicSides } from "../quic/sides.ts";
-import { figure } from "../shm/sides.ts";
-import { GoSides } from "./go_sides.ts";
+import { QuicSides } from "../quic/process_launcher.ts";
+import { figure } from "../shm/shm_and_socket_setup.ts";
+import { GoSides } from "./go_process_launcher.ts";
 
 const ROUNDS = { warmUps: 2, rounds: 9 };
 /** About a tenth of a second each. */

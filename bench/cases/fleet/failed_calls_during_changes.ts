@@ -1,6 +1,6 @@
 import type { Case, Measurement } from "../../harness/mod.ts";
 import type { PacedAnswer } from "../../load/paced.ts";
-import { KeptCluster, waitFor } from "./kept_cluster.ts";
+import { KeptCluster, waitFor } from "./cluster_fixture.ts";
 
 const CALLS_PER_SECOND = 1_000;
 /** The load goes on for this long before and after each change. */

@@ -8,7 +8,7 @@ import {
   takeTurns,
   type Target,
 } from "../../harness/mod.ts";
-import { type Kind, QuicSides } from "./sides.ts";
+import { type Kind, QuicSides } from "./process_launcher.ts";
 
 const IN_FLIGHT = 512;
 /** The chosen transport may be a tenth slower than the other one. */

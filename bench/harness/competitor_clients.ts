@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { freePort } from "./free_port.ts";
 import { LoadClient } from "./load_client.ts";
-import { bundleForNode, grpcCommand, moleculerCommand } from "./peers.ts";
-import { anywhere, type Placement } from "./placement.ts";
-import type { Resources } from "./resources.ts";
+import { bundleForNode, grpcCommand, moleculerCommand } from "./npm_competitors.ts";
+import { anywhere, type Placement } from "./cpu_pinning.ts";
+import type { Resources } from "./resource_cleanup.ts";
 
 const CLOSED_LOOP = join(import.meta.dir, "..", "load", "closed_loop.ts");
 

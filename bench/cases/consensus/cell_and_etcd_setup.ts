@@ -12,7 +12,7 @@ import type {
 } from "../../load/store/requests.ts";
 import { CellGroup } from "./cell_group.ts";
 import { EtcdGroup } from "./etcd_group.ts";
-import type { StoreGroup } from "./store_group.ts";
+import type { StoreGroup } from "./store_group_interface.ts";
 
 const CLIENT = join(import.meta.dir, "..", "..", "load", "store", "client.ts");
 

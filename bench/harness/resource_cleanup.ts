@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { killHomeProcesses, processesOf } from "../../test/harness/mod.ts";
-import { Program } from "./program.ts";
+import { Program } from "./json_lines_process.ts";
 
 /** An agent may start a worker while its home is being emptied; after this many looks nobody is left to start any. */
 const LOOKS_MAX = 20;

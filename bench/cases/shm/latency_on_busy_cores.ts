@@ -10,7 +10,7 @@ import {
   percentile,
   takeTurns,
 } from "../../harness/mod.ts";
-import { assertTransports, figure, type Sides, startGreeting } from "./sides.ts";
+import { assertTransports, figure, type Sides, startGreeting } from "./shm_and_socket_setup.ts";
 
 /** Many, because the p99 of a round is either some 50 us or a whole time slice, over either transport. */
 const ROUNDS = { warmUps: 1, rounds: 31 };

@@ -1,10 +1,10 @@
 import { basename, join } from "node:path";
 import { CellError } from "../../lib/base/mod.ts";
 import { BUILD_FLAGS } from "../../scripts/build.ts";
-import type { Resources } from "./resources.ts";
+import type { Resources } from "./resource_cleanup.ts";
 
 /** Compiles a program of `floor/` with the flags of `make build`; returns the executable's path. */
-export function compileFloor(name: string, resources: Resources): string {
+export function compileBaseline(name: string, resources: Resources): string {
   const directory = resources.temporaryDirectory();
   const source = join(import.meta.dir, "..", "floor", name);
   const executable = join(directory, basename(name, ".ts"));

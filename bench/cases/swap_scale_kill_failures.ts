@@ -1,7 +1,7 @@
 import { CellError, SECOND } from "../../lib/base/mod.ts";
 import { AgentHome, type Case, type CaseContext, installPeers, type Measurement } from "../harness/mod.ts";
-import { MoleculerPool } from "./moleculer_pool.ts";
-import { countFailedCalls, type Side } from "./failures_under_load.ts";
+import { MoleculerPool } from "./moleculer_cluster_fixture.ts";
+import { countFailedCalls, type Side } from "./count_failed_calls.ts";
 
 const INSTANCES = 3;
 /** How long old and new version run side by side: ten swaps, the peer's rounds included, are not to take a minute. */

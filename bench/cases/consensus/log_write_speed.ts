@@ -3,7 +3,7 @@ import { MIB } from "../../../lib/base/mod.ts";
 import { type Case, type CaseContext, compare, type Measurement, type Program, takeTurns } from "../../harness/mod.ts";
 import type { SideName } from "../../load/log/sides.ts";
 import type { WritersAnswer, WritersRequest } from "../../load/log/writers.ts";
-import { readOwnCosts } from "../process_costs.ts";
+import { readOwnCosts } from "../read_process_costs.ts";
 
 const ROUNDS = { warmUps: 1, rounds: 7 };
 const ROUND_MS = 300;

@@ -1,5 +1,5 @@
 import { unpackDebian } from "./debian_program.ts";
-import type { Resources } from "./resources.ts";
+import type { Resources } from "./resource_cleanup.ts";
 
 /** The etcd of this machine, else that of Debian's package. Throws UNAVAILABLE where neither can be had. */
 export function findEtcd(resources: Resources): string {

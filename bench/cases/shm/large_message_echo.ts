@@ -9,7 +9,7 @@ import {
   takeTurns,
   type Target,
 } from "../../harness/mod.ts";
-import { assertTransports, type Sides, startSides } from "./sides.ts";
+import { assertTransports, type Sides, startSides } from "./shm_and_socket_setup.ts";
 
 const ROUNDS = { warmUps: 3, rounds: 11 };
 const ROUND_MS = 300;

@@ -21,7 +21,7 @@ import {
   takeTurns,
   type Target,
 } from "../../harness/mod.ts";
-import { readOwnCosts } from "../process_costs.ts";
+import { readOwnCosts } from "../read_process_costs.ts";
 import { type MakeQuery, QueryLoad } from "./query_load.ts";
 
 const ROUNDS = { warmUps: 3, rounds: 5 };
