@@ -42,7 +42,7 @@ $(OUT): node_modules/.installed $(SOURCES) package.json scripts/build.ts scripts
 
 # The checks of `make test` alone: types, format and lint.
 check: node_modules/.installed
-	@$(BUN) scripts/test_runner/checks.ts
+	@$(BUN) scripts/test_runner/static_checks.ts
 
 fmt: node_modules/.installed
 	@scripts/deno.sh fmt
@@ -64,7 +64,7 @@ vectors: node_modules/.installed
 
 # Rewrites the tables and the plot of docs/routing from the simulation; takes some minutes.
 routing-figures: node_modules/.installed
-	@$(BUN) bench/routing/report.ts
+	@$(BUN) bench/routing_simulator/report.ts
 	@scripts/deno.sh fmt --quiet docs/routing/simulation.md
 
 # Rewrites the tables and the plot of docs/vivaldi.md from the simulation; takes some minutes.

@@ -12,10 +12,10 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { MISSING_FILE_VARIABLE } from "../lib/base/testing/missing_tools.ts";
-import { runTests } from "./test_runner/bun_test.ts";
-import { CHECKS, runCheck } from "./test_runner/checks.ts";
+import { runTests } from "./test_runner/run_bun_test.ts";
+import { CHECKS, runCheck } from "./test_runner/static_checks.ts";
 import { installersOf, selectTests } from "./test_runner/find_tests.ts";
-import { type Outcome, total } from "./test_runner/outcome.ts";
+import { type Outcome, total } from "./test_runner/pass_fail_counts.ts";
 import { adviceOnMissing, installSystemPackages } from "./test_runner/system_packages.ts";
 
 const [length, ...paths] = process.argv.slice(2);

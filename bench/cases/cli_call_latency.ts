@@ -26,7 +26,7 @@ export const commandLine: Case = {
     await agent.cell("deploy", agent.writeHello("hello"));
     const port = freePort();
     await resources.start([compileBaseline("hono_echo.ts", resources), String(port)]).answer();
-    const empty = compileBaseline("empty.ts", resources);
+    const empty = compileBaseline("empty_program.ts", resources);
 
     const call = [binary, "call", "hello", "greet", "name=World"];
     const request = ["--header", "Content-Type: application/json", "--data", '{"name":"World"}'];

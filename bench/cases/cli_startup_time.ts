@@ -9,7 +9,7 @@ export const start: Case = {
   summary: "`cell --version` from spawn to exit, beside an empty compiled Bun program",
   needsBinary: true,
   async measure({ resources, binary }) {
-    const empty = compileBaseline("empty.ts", resources);
+    const empty = compileBaseline("empty_program.ts", resources);
     const comparison = await interleave(
       ROUNDS,
       () => spawnToExitMs([binary, "--version"]),

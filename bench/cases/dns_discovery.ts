@@ -52,7 +52,7 @@ export const discovery: Case = {
 
     await here.cell("deploy", here.writeHello("hello"));
     await until(isInDns, "hello to be listed");
-    const echoServer = resources.start([process.execPath, join(import.meta.dir, "../floor/datagram_echo.ts")]);
+    const echoServer = resources.start([process.execPath, join(import.meta.dir, "../baselines/datagram_echo.ts")]);
     using echo = await Asker.of((await echoServer.answer() as { port: number }).port);
     const latency = await interleave(ROUNDS, () => dns.p50Micros(), () => echo.p50Micros());
     return [

@@ -19,7 +19,7 @@ const ROUNDS = { warmUps: 1, rounds: 5 };
 const FLOOD: EventRound = { inFlight: 64, durationMs: 1000, pauseMs: 0 };
 const SINGLY: EventRound = { inFlight: 1, durationMs: 500, pauseMs: 0 };
 const PACED: EventRound = { inFlight: 1, durationMs: 700, pauseMs: 5 };
-const SERVICE = join(import.meta.dir, "..", "services", "yields.ts");
+const SERVICE = join(import.meta.dir, "../services/pubsub.ts");
 
 type Side = (round: EventRound) => Promise<EventFigures>;
 
@@ -33,7 +33,7 @@ export const events: Case = {
     const { path, version, canSync } = findNatsServer(context);
     const home = await AgentHome.up(context);
     await home.cell("deploy", SERVICE);
-    const cell: Side = (round) => home.askInstance("yields@1", "round", round);
+    const cell: Side = (round) => home.askInstance("pubsub@1", "round", round);
     const unsynced = await startNats(context, path, "");
     const nats = canSync ? await startNats(context, path, "sync_interval: always") : unsynced;
     const reference = `nats-server ${version}, JetStream files, ${canSync ? "synced" : "NOT synced: it is too old"}`;

@@ -2,7 +2,7 @@
  * The cases, in the order of a first look: how it starts, how fast it answers, how much it does, the same over
  * shared memory, what it costs at rest; then
  * what an agent adds: waking, deploying, a crowd, and what may happen to instances without a caller noticing.
- * Each has its file; what a case starts as a process of its own lies in `floor/` (the least that Bun can do), `load/`
+ * Each has its file; what a case starts as a process of its own lies in `baselines/` (the least that Bun can do), `load/`
  * (our client) and `peers/` (other frameworks). A case asks for nothing that a user would not have: the compiled
  * executable, a service file, and the client that a service gets.
  */

@@ -28,7 +28,7 @@ export const node: Case = {
     const folder = resources.temporaryDirectory();
     const client = join(folder, "core.cjs");
     await Bun.write(client, bundledForNode("sdk/portable/mod.ts"));
-    const load = await bundleForNode(join(import.meta.dir, "../load/portable_client.ts"), folder);
+    const load = await bundleForNode(join(import.meta.dir, "../load/nodejs_client.ts"), folder);
     const program = resources.start(onOneCore(["node", load, client, service.name], "client"), {
       env: { CELL_HOME: service.home },
     });

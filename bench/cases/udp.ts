@@ -4,7 +4,7 @@ import { type Case, type CaseContext, compare, type Measurement, takeTurns } fro
 
 const ROUNDS = { warmUps: 1, rounds: 7 };
 const ROUND_MS = 400;
-const OURS = [process.execPath, join(import.meta.dir, "..", "load", "datagrams.ts")];
+const OURS = [process.execPath, join(import.meta.dir, "../load/udp_sender_and_receiver.ts")];
 
 /** The result of one round of a program. */
 interface Count {
@@ -70,8 +70,8 @@ function compileC({ resources, progress }: CaseContext): string[] | undefined {
     "-O2",
     "-o",
     executable,
-    join(import.meta.dir, "..", "floor", "udp.c"),
+    join(import.meta.dir, "../baselines/udp.c"),
   ]);
-  if (!success) throw new CellError("INTERNAL", `compiling bench/floor/udp.c failed:\n${stderr}`);
+  if (!success) throw new CellError("INTERNAL", `compiling bench/baselines/udp.c failed:\n${stderr}`);
   return [executable];
 }

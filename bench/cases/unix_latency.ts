@@ -6,7 +6,7 @@ const ROUNDS = { warmUps: 5, rounds: 15 };
 /** Long enough for a stable median, short enough that the two sides meet the same state of the machine. */
 const CALLS_PER_ROUND = 3_000;
 
-const FLOOR = join(import.meta.dir, "..", "floor");
+const FLOOR = join(import.meta.dir, "../baselines");
 
 /** One call after the other over a Unix socket, beside an echo of as many bytes; two processes each, all on one core. */
 export const unixLatency: Case = {

@@ -1,8 +1,8 @@
 import { CellError } from "../../lib/base/mod.ts";
-import type { LatencyAnswer, LoadAnswer, LoadRequest, RateAnswer, TimesAnswer } from "../load/requests.ts";
+import type { LatencyAnswer, LoadAnswer, LoadRequest, RateAnswer, TimesAnswer } from "../load/stdin_protocol.ts";
 import type { Program } from "./json_lines_process.ts";
 
-/** A program of `load/`, `floor/` or `peers/` that makes calls and measures them. */
+/** A program of `load/`, `baselines/` or `peers/` that makes calls and measures them. */
 export class LoadClient {
   /** What carried the calls of the last answer; undefined where there is no choice. */
   transport: string | undefined;
@@ -14,7 +14,9 @@ export class LoadClient {
     return await this.ask({ calls, ...(pauseMs === undefined ? {} : { pauseMs }) }) as LatencyAnswer;
   }
 
-  /** Microseconds of each of so many calls, with a pause before each. Only programs that use `load/requests.ts` can. */
+  /**
+   * Microseconds of each of so many calls, with a pause before each. Only programs that use `bench/load/stdin_protocol.ts` can.
+   */
   async timeEach(timedCalls: number, pauseMs: number): Promise<number[]> {
     return (await this.ask({ timedCalls, pauseMs }) as TimesAnswer).micros;
   }

@@ -3,7 +3,7 @@
  * peers', bundled, in Node. A call of a microsecond is easily distorted by its measurement (a look at the clock takes 35 ns, an async
  * function around the call about as long), so there is one look per call, or per many, and nothing around the call.
  */
-import { answerRequests, type Load } from "./requests.ts";
+import { answerRequests, type Load } from "./stdin_protocol.ts";
 
 /** How many calls are answered between two looks at the clock when only their number counts. A power of two. */
 const CALLS_PER_LOOK = 64;

@@ -1,5 +1,5 @@
 /**
- * Encodes and decodes the payloads with the codecs that the schema of services/payloads.ts compiles to, and with
+ * Encodes and decodes the payloads with the codecs that the schema of bench/services/codec_payload_types.ts compiles to, and with
  * @msgpack/msgpack: `bun codec.ts`, a request per line of stdin. Both sides reuse their buffers as they are meant to, and
  * both carry the value as the one element of an argument array.
  */
@@ -36,7 +36,7 @@ type RoundTrip = () => unknown;
 /** Between two looks at the clock; the smallest payload takes a tenth of a microsecond. */
 const BATCH = 16;
 
-const { schema } = await readService(join(import.meta.dir, "..", "services", "payloads.ts"), {
+const { schema } = await readService(join(import.meta.dir, "../services/codec_payload_types.ts"), {
   name: "payloads",
   remoteDeclarations: () => undefined,
 });

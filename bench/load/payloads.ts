@@ -1,4 +1,4 @@
-import type { CustomerList, Entry, Greeting, Order, Profile, Telemetry } from "../services/payloads.ts";
+import type { CustomerList, Entry, Greeting, Order, Profile, Telemetry } from "../services/codec_payload_types.ts";
 
 /** Samples of the telemetry payload: a minute at about 4 Hz. */
 const SAMPLES = 256;
@@ -86,7 +86,7 @@ const customers: CustomerList = {
   error: null,
 };
 
-/** The value for each method of services/payloads.ts. */
+/** The value for each method of bench/services/codec_payload_types.ts. */
 export const PAYLOADS = { greeting, order, telemetry, profile, tree: folder("src", TREE_DEPTH), customers };
 
 export type PayloadName = keyof typeof PAYLOADS;

@@ -169,7 +169,7 @@ if (chosen === undefined) {
   console.error(`There is no stage "${chosen}". The stages are:\n  ${Object.keys(STAGES).join("\n  ")}`);
   process.exit(2);
 } else {
-  // `rpc_steps.ts` makes calls slow, and a server times every slow call. It also ends this process.
+  // `rpc_instruction_count.ts` makes calls slow, and a server times every slow call. It also ends this process.
   const isStepped = manner === "stepped";
   if (isStepped) performance.now = () => 1;
   const run = await STAGES[chosen]!();

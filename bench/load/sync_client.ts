@@ -3,7 +3,7 @@
  * a request per line of stdin.
  */
 import { connectService } from "../../lib/service/mod.ts";
-import { answerRequests } from "./requests.ts";
+import { answerRequests } from "./stdin_protocol.ts";
 
 const [name = ""] = process.argv.slice(2);
 const service = await connectService(name, { transport: "shm" });

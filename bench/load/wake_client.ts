@@ -3,7 +3,7 @@
  * `bun wake_client.ts SERVICE` with the CELL_HOME of the service; a request per line of stdin.
  */
 import { connectService } from "../../lib/service/mod.ts";
-import { answerRequests } from "./requests.ts";
+import { answerRequests } from "./stdin_protocol.ts";
 
 const [name = ""] = process.argv.slice(2);
 

@@ -14,9 +14,9 @@ import { connectOptions, SOCKET_OPTIONS } from "../../lib/net/quic/session_optio
 import { dialTls } from "../../lib/net/tls/mod.ts";
 import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
 import { answerWithCalls } from "../load/closed_loop.ts";
-import { answerRequests, type Load } from "../load/requests.ts";
+import { answerRequests, type Load } from "../load/stdin_protocol.ts";
 import { SCHEMA } from "./schema.ts";
-import { readSide } from "./sides.ts";
+import { readSide } from "./credentials.ts";
 
 /** What the call of the cases takes on the wire, roughly. */
 const ECHO_BYTES = 40;

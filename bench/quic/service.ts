@@ -11,7 +11,7 @@ import { listenOptions, SOCKET_OPTIONS } from "../../lib/net/quic/session_option
 import { listenTls } from "../../lib/net/tls/mod.ts";
 import { createServer } from "../../lib/rpc/mod.ts";
 import { SCHEMA } from "./schema.ts";
-import { readSide } from "./sides.ts";
+import { readSide } from "./credentials.ts";
 
 const [folder = "", host = ""] = process.argv.slice(2);
 const { credentials, trust } = readSide(folder, "server");

@@ -1,4 +1,4 @@
-import type { Figures, Preset } from "./runs.ts";
+import type { Figures, Preset } from "./simulation_runs.ts";
 
 const PANELS = [
   { title: "median error, %", ticks: [5, 10, 20, 50, 100], value: ({ median }: Figures) => 100 * median },

@@ -16,7 +16,7 @@ import {
   twoClusters,
 } from "../../lib/vivaldi/testing/topologies.ts";
 import { convergencePlot } from "./convergence_plot.ts";
-import { type Figures, figuresOf, picksOf, type Preset, type Scenario } from "./runs.ts";
+import { type Figures, figuresOf, picksOf, type Preset, type Scenario } from "./simulation_runs.ts";
 
 const DOCS = join(import.meta.dir, "..", "..", "docs");
 const NEIGHBOURS = 32;

@@ -19,7 +19,7 @@ export const bridge: Case = {
     const module = join(context.resources.temporaryDirectory(), "core.cjs");
     await Bun.write(module, bundledForNode("sdk/portable/mod.ts"));
     const programs = [
-      here.startClient("portable_client.ts", module, "hello"),
+      here.startClient("nodejs_client.ts", module, "hello"),
       here.startClient("cell_client.ts", "hello"),
     ];
     await Promise.all(programs.map((program) => program.answer()));

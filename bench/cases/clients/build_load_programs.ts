@@ -71,6 +71,6 @@ async function buildJava(tools: Toolchain): Promise<Programs> {
 async function buildC(tools: Toolchain): Promise<Programs> {
   await tools.generate("hello.h");
   await tools.run(["gcc", "-std=c11", "-O2", "-pthread", "-o", "calls", tools.copy("load/generated/calls.c")]);
-  await tools.run(["gcc", "-std=c11", "-O2", "-o", "echo", tools.copy("floor/echo_client.c")]);
+  await tools.run(["gcc", "-std=c11", "-O2", "-o", "echo", tools.copy("baselines/echo_client.c")]);
   return { ours: [join(tools.folder, "calls")], reference: [join(tools.folder, "echo")] };
 }

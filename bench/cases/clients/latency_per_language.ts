@@ -65,7 +65,7 @@ async function startEchoServer({ resources }: CaseContext, service: HelloService
   const folder = resources.temporaryDirectory();
   const { request, response } = await countBytes(service, server, join(folder, "tap.sock"));
   const args = [join(folder, "echo.sock"), String(request), String(response)];
-  const source = join(import.meta.dir, "../../floor/echo_server.ts");
+  const source = join(import.meta.dir, "../../baselines/echo_server.ts");
   await resources.start(onOneCore([process.execPath, source, ...args], "server")).answer();
   return args;
 }

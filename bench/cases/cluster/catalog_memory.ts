@@ -4,7 +4,7 @@ import { type Case, type CaseContext, compare, interleave } from "../../harness/
 const ROUNDS = { warmUps: 0, rounds: 3 };
 const MEGABYTES_MAX = 100;
 const MEASURE = join(import.meta.dir, "../../../lib/cluster/gossip/catalog/testing/benchmark.ts");
-const FLOOR = join(import.meta.dir, "..", "..", "floor", "catalog_objects.ts");
+const FLOOR = join(import.meta.dir, "../../baselines/plain_catalog_memory.ts");
 
 /** What every node holds of every other's instances. */
 export const catalog: Case = {

@@ -9,7 +9,7 @@ import type {
   OutageRequest,
   PressRequest,
   StoreSide,
-} from "../../load/store/requests.ts";
+} from "../../load/store/stdin_protocol.ts";
 import { CellGroup } from "./cell_group.ts";
 import { EtcdGroup } from "./etcd_group.ts";
 import type { StoreGroup } from "./store_group_interface.ts";

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { MIB } from "../../../lib/base/mod.ts";
 import { type Case, type CaseContext, compare, type Measurement, type Program, takeTurns } from "../../harness/mod.ts";
-import type { SideName } from "../../load/log/sides.ts";
-import type { WritersAnswer, WritersRequest } from "../../load/log/writers.ts";
+import type { SideName } from "../../load/log/log_backends.ts";
+import type { WritersAnswer, WritersRequest } from "../../load/log/concurrent_writers.ts";
 import { readOwnCosts } from "../read_process_costs.ts";
 
 const ROUNDS = { warmUps: 1, rounds: 7 };
@@ -31,7 +31,7 @@ export const log: Case = {
       measurements.push(...figures(answers, "writesPerSecond", `writes of 100 bytes, ${writers} waiting`, "writes/s"));
       measurements.push(...figures(answers, "p99Ms", `p99 of them, ${writers} waiting`, "ms"));
     }
-    const hog = context.resources.start([process.execPath, join(BENCH, "floor", "disk_hog.ts"), folderOf(context)]);
+    const hog = context.resources.start([process.execPath, join(BENCH, "baselines", "disk_hog.ts"), folderOf(context)]);
     await hog.answer();
     context.progress("beside a process that syncs");
     const answers = await measureAll(programs, { writers: 64, durationMs: ROUND_MS });
@@ -49,7 +49,12 @@ function folderOf({ resources }: CaseContext): string {
 
 async function start(context: CaseContext, side: SideName): Promise<Program> {
   const folder = join(folderOf(context), "log");
-  const program = context.resources.start([process.execPath, join(BENCH, "load", "log", "writers.ts"), side, folder]);
+  const program = context.resources.start([
+    process.execPath,
+    join(BENCH, "load", "log", "concurrent_writers.ts"),
+    side,
+    folder,
+  ]);
   await program.answer();
   return program;
 }

@@ -1,5 +1,5 @@
 import { type Case, compare, type Measurement, takeTurns, type Target } from "../../harness/mod.ts";
-import type { LoadAnswer, LoadRequest } from "../../load/store/requests.ts";
+import type { LoadAnswer, LoadRequest } from "../../load/store/stdin_protocol.ts";
 import { Stores } from "./cell_and_etcd_setup.ts";
 
 const ROUNDS = { warmUps: 1, rounds: 7 };

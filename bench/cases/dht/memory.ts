@@ -15,7 +15,7 @@ export const dhtMemory: Case = {
   needsBinary: false,
   async measure(context) {
     if (process.platform !== "linux") return [];
-    const small = { ...context, binary: compileBaseline("small_board.ts", context.resources) };
+    const small = { ...context, binary: compileBaseline("cell_with_low_memory.ts", context.resources) };
     const [bare, playing] = [[] as number[], [] as number[]];
     for (let pair = 0; pair < PAIRS; pair++) {
       const [one, other] = [await AgentHome.up(small), await AgentHome.up(small)];

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { type CaseContext, LoadClient, type Placement } from "../../harness/mod.ts";
-import { writeSides } from "../../quic/sides.ts";
+import { writeSides } from "../../quic/credentials.ts";
 
 const PROGRAMS = join(import.meta.dir, "..", "..", "quic");
 

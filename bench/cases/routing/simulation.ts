@@ -1,6 +1,6 @@
 import type { Case, Measurement } from "../../harness/mod.ts";
-import { FAULTS, RAMP, TARGET_LOADS, UNIFORM } from "../../routing/scenarios.ts";
-import { runAll } from "../../routing/table.ts";
+import { FAULTS, RAMP, TARGET_LOADS, UNIFORM } from "../../routing_simulator/scenarios.ts";
+import { runAll } from "../../routing_simulator/comparison_table.ts";
 
 const LEAST_REQUEST = "reference: least request of 2";
 /** At the two target loads, adaptive's p99 is at most this part of that of least request. */

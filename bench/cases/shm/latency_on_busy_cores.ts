@@ -29,7 +29,7 @@ const ABOUT = { unit: "us", reference: "the same over a Unix socket" };
 /** Microseconds of each call, by round or by pool. */
 type Calls = Record<"ours" | "reference", number[][]>;
 
-const HOG = join(import.meta.dir, "..", "..", "floor", "hog.ts");
+const HOG = join(import.meta.dir, "../../baselines/cpu_hog.ts");
 
 /** Other processes want every core all the time: who waits by polling takes time away from whom it waits for. */
 export const busy: Case = {

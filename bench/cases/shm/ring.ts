@@ -57,7 +57,7 @@ async function measure(context: CaseContext, floor: string, mode: Mode): Promise
 }
 
 async function startOurs({ resources }: CaseContext, mode: Mode): Promise<Measure> {
-  const program = join(root, "load", "ring.ts");
+  const program = join(root, "load", "shm_ring_peer.ts");
   const near = resources.start([process.execPath, program, "near", mode]);
   const { handle } = (await near.answer()) as { handle: unknown };
   const far = resources.start([process.execPath, program, "far", mode, String(near.pid), JSON.stringify(handle)]);
@@ -80,6 +80,6 @@ async function ask(program: Program, records: number): Promise<number> {
 
 function compileC({ resources }: CaseContext, compiler: string): string {
   const executable = join(resources.temporaryDirectory(), "ring");
-  Bun.spawnSync([compiler, "-O2", "-o", executable, join(root, "floor", "ring.c")], { stderr: "inherit" });
+  Bun.spawnSync([compiler, "-O2", "-o", executable, join(root, "baselines", "ring.c")], { stderr: "inherit" });
   return executable;
 }

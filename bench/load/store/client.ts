@@ -12,7 +12,7 @@ import type {
   PressRequest,
   StoreRequest,
   StoreSide,
-} from "./requests.ts";
+} from "./stdin_protocol.ts";
 
 const KEYS = 1_000;
 const VALUE_BYTES = 100;

@@ -18,7 +18,7 @@ func greet(name string) string { return "Hello, " + name + "!" }
 
 func sayReady() { fmt.Println(`{"ready":true}`) }
 
-// answerWithCalls answers the requests of bench/load/requests.ts, and measures as bench/load/closed_loop.ts does.
+// answerWithCalls answers the requests of bench/load/stdin_protocol.ts, and measures as bench/load/closed_loop.ts does.
 func answerWithCalls(call func() string) {
 	checked := func() {
 		if found := call(); found != greeting {

@@ -1,6 +1,6 @@
 //! Round trips over iceoryx2 between two processes, a core each: `program FOLDER REQUEST_BYTES RESPONSE_BYTES`. Linux only.
 //!
-//! The client answers the requests of bench/load/requests.ts, and starts the server itself. Both spin during a round.
+//! The client answers the requests of bench/load/stdin_protocol.ts, and starts the server itself. Both spin during a round.
 //! Between rounds both sleep on their stdin, because another side of the comparison needs the cores then.
 mod ports;
 

@@ -1,6 +1,6 @@
 /**
  * Picks an instance for a call, and learns from how calls end. The core has no I/O, no clock and no randomness of its own: the
- * pool drives it in a process, `bench/routing` in the simulator.
+ * pool drives it in a process, `bench/routing_simulator` in the simulator.
  *
  * **The parts.** A `TrackedInstance` is all that one caller knows of one instance: its reports, its measured latency, its
  * penalty for failures and its `CircuitBreaker`. The `Balancer` decides which instances may get calls, and a strategy picks among

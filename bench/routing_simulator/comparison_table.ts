@@ -1,6 +1,6 @@
 import { SECOND } from "../../lib/base/mod.ts";
 import { OURS } from "./callers.ts";
-import { REFERENCES } from "./references.ts";
+import { REFERENCES } from "./reference_balancers.ts";
 import type { Scenario } from "./scenarios.ts";
 import { DEADLINE_MS, type Figures, simulate, type Size } from "./simulate.ts";
 

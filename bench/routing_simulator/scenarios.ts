@@ -1,6 +1,6 @@
 import { SECOND } from "../../lib/base/mod.ts";
 import type { Random, Timeline } from "../../lib/base/sim/mod.ts";
-import { ALLOCATED_CORES, type SimulatedServer } from "./server.ts";
+import { ALLOCATED_CORES, type SimulatedServer } from "./simulated_server.ts";
 
 /** The settings that a scenario can change. */
 export interface World {

@@ -2,7 +2,7 @@
  * How many streams a connection's calls should take: one for all, some that calls are pinned to by their id, or one per
  * call. The bare streams of the runtime, a client process and a server process, frames of 64 bytes that are sent back:
  *
- *     bun bench/quic/streams.ts
+ *     bun bench/quic/stream_count_experiment.ts
  *
  * First on loopback as it is: one call at a time, and 512 in flight. Then through a relay that takes 20 ms each way and loses
  * some datagrams, 1,000 calls a second: a lost datagram holds up what is behind it on its stream, and nothing else.
@@ -15,7 +15,7 @@ import { connectOptions, listenOptions } from "../../lib/net/quic/session_option
 import { DEFAULT_QUIC_OPTIONS } from "../../lib/net/quic/quic_options.ts";
 import { LossyRelay } from "../../lib/net/quic/testing/mod.ts";
 import { percentile } from "../harness/mod.ts";
-import { readSide, writeSides } from "./sides.ts";
+import { readSide, writeSides } from "./credentials.ts";
 
 const FRAME_BYTES = 64;
 const IN_FLIGHT = 512;

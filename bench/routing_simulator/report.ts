@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { plotOf } from "./plot.ts";
 import { FAULTS, RAMP, type Scenario, TARGET_LOADS, UNIFORM } from "./scenarios.ts";
 import type { Figures } from "./simulate.ts";
-import { type Column, msText, runAll, tableOf } from "./table.ts";
+import { type Column, msText, runAll, tableOf } from "./comparison_table.ts";
 
 const DOCS = join(import.meta.dir, "..", "..", "docs", "routing");
 /** The tables between these two lines of the page are replaced. */

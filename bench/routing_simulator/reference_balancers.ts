@@ -1,6 +1,6 @@
 import { SECOND } from "../../lib/base/mod.ts";
 import type { Caller, Environment } from "./callers.ts";
-import type { SimulatedServer } from "./server.ts";
+import type { SimulatedServer } from "./simulated_server.ts";
 
 /** The peak EWMA decays with this time, as in Finagle and Linkerd. */
 const DECAY_MS = 10 * SECOND;

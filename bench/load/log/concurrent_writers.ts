@@ -1,10 +1,10 @@
 /**
- * Writers that each wait for their last entry of 100 bytes before they write the next: `bun writers.ts SIDE FOLDER`. A
+ * Writers that each wait for their last entry of 100 bytes before they write the next: `bun concurrent_writers.ts SIDE FOLDER`. A
  * line of stdin says how many and for how long.
  */
 import type { Entry } from "../../../lib/raft/mod.ts";
 import { percentile } from "../../harness/statistics.ts";
-import { type SideName, SIDES } from "./sides.ts";
+import { type SideName, SIDES } from "./log_backends.ts";
 
 const DATA = new Uint8Array(100).fill(7);
 const LOOK_EVERY_MS = 1;

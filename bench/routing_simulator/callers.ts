@@ -9,7 +9,7 @@ import {
   TrackedInstance,
 } from "../../lib/rpc/routing/core/mod.ts";
 import type { Random, Timeline } from "../../lib/base/sim/mod.ts";
-import type { SimulatedServer } from "./server.ts";
+import type { SimulatedServer } from "./simulated_server.ts";
 
 /** By distance, the way there and back. */
 export const ROUND_TRIP_MS = [0, 0.4, 2, 50];

@@ -1,8 +1,8 @@
 /**
- * One of two processes with lib/shm's rings between them: `bun ring.ts near one-way|round-trip` creates the memory and
- * says how it is found; `bun ring.ts far one-way|round-trip PID HANDLE` opens it. Then both answer the same requests, a line of
- * stdin each: {"records": N}. The near side's answer is the nanoseconds that a record, or a round trip, took. What is done is
- * what `floor/ring.c` does.
+ * One of two processes with lib/shm's rings between them: `bun shm_ring_peer.ts near one-way|round-trip` creates the memory and
+ * says how it is found; `bun shm_ring_peer.ts far one-way|round-trip PID HANDLE` opens it. Then both answer the same
+ * requests, a line of stdin each: {"records": N}. The near side's answer is the nanoseconds that a record, or a round
+ * trip, took. What is done is what `baselines/ring.c` does.
  */
 import { assert } from "../../lib/base/mod.ts";
 import { RECORDS_PER_POLL, RING_BYTES_MAX, RingConsumer, RingProducer, Segment } from "../../lib/shm/mod.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { OURS } from "./callers.ts";
-import { REFERENCES } from "./references.ts";
+import { REFERENCES } from "./reference_balancers.ts";
 import { FAULTS, TARGET_LOADS } from "./scenarios.ts";
 import { simulate } from "./simulate.ts";
 

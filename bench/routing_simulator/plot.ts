@@ -1,6 +1,6 @@
 import type { Scenario } from "./scenarios.ts";
 import type { Figures } from "./simulate.ts";
-import type { Column } from "./table.ts";
+import type { Column } from "./comparison_table.ts";
 
 /** One diagram: a figure over the load. */
 interface Panel {

@@ -1,7 +1,7 @@
 /**
  * Counts the instructions of one call, by compiled function. The counts do not depend on what else the machine does.
  *
- *     bun bench/load/rpc_steps.ts ["both sides, synchronously"]
+ *     bun bench/load/rpc_instruction_count.ts ["both sides, synchronously"]
  *
  * Runs a stage of `rpc_cost.ts` until its code is compiled, then steps through it as a debugger does. The runtime's own code
  * has no symbols: it counts for the function that has called it. Linux on x64 only.

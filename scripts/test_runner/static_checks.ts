@@ -1,6 +1,6 @@
-/** The checks of types, format and lint. `bun scripts/test_runner/checks.ts` runs them alone. */
+/** The checks of types, format and lint. `bun scripts/test_runner/static_checks.ts` runs them alone. */
 import { skipsWithout } from "../../lib/base/testing/missing_tools.ts";
-import type { Outcome } from "./outcome.ts";
+import type { Outcome } from "./pass_fail_counts.ts";
 
 /** A command that counts as one test. It runs in the root of the project. */
 export interface Check {

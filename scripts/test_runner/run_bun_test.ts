@@ -2,7 +2,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { HOUR, MINUTE } from "../../lib/base/mod.ts";
-import type { Outcome } from "./outcome.ts";
+import type { Outcome } from "./pass_fail_counts.ts";
 
 /** The number of files that run at a time: two for each core, since many tests wait for processes of their own. */
 const FILES_AT_ONCE = Math.min(4, 2 * availableParallelism());

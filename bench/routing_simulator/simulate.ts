@@ -2,7 +2,7 @@ import { SECOND } from "../../lib/base/mod.ts";
 import { Random, Timeline } from "../../lib/base/sim/mod.ts";
 import { type Caller, type Environment, ROUND_TRIP_MS } from "./callers.ts";
 import type { Scenario } from "./scenarios.ts";
-import { ALLOCATED_CORES, type Job, SimulatedServer } from "./server.ts";
+import { ALLOCATED_CORES, type Job, SimulatedServer } from "./simulated_server.ts";
 
 /** A call without an answer after this time fails. */
 export const DEADLINE_MS = 5 * SECOND;

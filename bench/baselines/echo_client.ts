@@ -2,7 +2,7 @@
  * The least that a Unix-socket client in Bun can do: sends `requestBytes`, waits for `responseBytes`, again and again.
  * `bun echo_client.ts SOCKET REQUEST_BYTES RESPONSE_BYTES`; a request per line of stdin.
  */
-import { answerRequests } from "../load/requests.ts";
+import { answerRequests } from "../load/stdin_protocol.ts";
 
 const [path = "", requestBytes = "", responseBytes = ""] = process.argv.slice(2);
 const request = new Uint8Array(Number(requestBytes));

@@ -1,4 +1,7 @@
-/** Our side of the case `udp`: the commands of `floor/udp.c`, and "flood" for sends that are joined, over the socket that CELL_UDP names. */
+/**
+ * Our side of the case `udp`: the commands of `baselines/udp.c`, and "flood" for sends that are joined, over the socket
+ * that CELL_UDP names.
+ */
 import { openDatagramSocket } from "../../lib/net/udp/mod.ts";
 
 const HOST = "127.0.0.1";
