@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { heldMax } from "../../lib/gateway/catalog/consul_api.ts";
 import { until } from "../harness/mod.ts";
-import { reportsOf, startTool, testWith } from "./clients/tools.ts";
+import { reportsOf, startTool, testWith } from "./clients/third_party_tools.ts";
 import { GREETER, type HealthEntry, ListedCluster } from "./discovery_fixture.ts";
 import { TestGateway } from "./test_gateway.ts";
 

@@ -7,7 +7,7 @@ import { listenDns } from "../../lib/gateway/catalog/dns_server.ts";
 import { DnsZone } from "../../lib/gateway/catalog/dns_zone.ts";
 import { listed as paperListing } from "../../lib/gateway/catalog/testing/cluster_states.ts";
 import { until } from "../harness/mod.ts";
-import { runTool, startTool, testWith } from "./clients/tools.ts";
+import { runTool, startTool, testWith } from "./clients/third_party_tools.ts";
 import { ListedCluster } from "./discovery_fixture.ts";
 
 let listed: ListedCluster;

@@ -2,7 +2,7 @@ import { expect } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ClusterNode } from "../harness/mod.ts";
-import { runTool, testWith } from "./clients/tools.ts";
+import { runTool, testWith } from "./clients/third_party_tools.ts";
 import { SHOP } from "./shop_service.ts";
 import { TestGateway } from "./test_gateway.ts";
 

@@ -9,10 +9,10 @@ import {
   type NodeStatus,
 } from "../../lib/service/agent_api/mod.ts";
 import { createClient } from "../../lib/rpc/mod.ts";
-import { COMMAND, CommandMachine } from "./command_machine.ts";
+import { COMMAND, CommandMachine } from "./cli_test_machine.ts";
 import { processesOf } from "./kill_home_processes.ts";
 import type { LanHost } from "./emulated_lan.ts";
-import type { CommandOptions } from "./machine.ts";
+import type { CommandOptions } from "./isolated_machine.ts";
 import type { Running } from "./running_process.ts";
 import type { Finished } from "./run_to_end.ts";
 import { until } from "./until.ts";

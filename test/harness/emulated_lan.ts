@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { noteMissing, skipsWithout } from "../../lib/base/testing/mod.ts";
-import { BINARY } from "./machine.ts";
+import { BINARY } from "./isolated_machine.ts";
 
 /** Network namespaces of the tests have names that nobody else's have. */
 const PREFIX = "celltest";

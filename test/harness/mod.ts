@@ -4,9 +4,9 @@
  */
 export { TestCluster } from "./cluster.ts";
 export { ClusterNode, type ClusterNodeOptions } from "./cluster_node.ts";
-export { COMMAND, CommandMachine } from "./command_machine.ts";
+export { COMMAND, CommandMachine } from "./cli_test_machine.ts";
 export { killHomeProcesses, processesOf } from "./kill_home_processes.ts";
-export { BINARY, type CommandOptions, Machine } from "./machine.ts";
+export { BINARY, type CommandOptions, Machine } from "./isolated_machine.ts";
 export { Lan, type LanHost, whyNoLan, whyNoRouter } from "./emulated_lan.ts";
 export { Running } from "./running_process.ts";
 export { type Finished } from "./run_to_end.ts";

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { type ClusterNode, TestCluster } from "../harness/mod.ts";
-import { publish, type Published, writeService } from "./publishing_node.ts";
+import { publish, type Published, writeService } from "./publish_service_fixture.ts";
 
 const LEDGER = `import { writeFileSync } from "node:fs";
 writeFileSync("ran", "");

@@ -3,7 +3,7 @@ import { expect, test } from "bun:test";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { ClusterNode } from "../harness/mod.ts";
-import { publish } from "./publishing_node.ts";
+import { publish } from "./publish_service_fixture.ts";
 
 test.skipIf(lacksTools("git"))("a node installs a published service once it trusts the author", async () => {
   await using server = new GitServer();

@@ -6,7 +6,7 @@ import { inSoak } from "../../lib/base/testing/mod.ts";
 import type { MemberStatus } from "../../lib/store/role_api.ts";
 import { type ClusterNode, Lan, TestCluster, until, whyNoLan } from "../harness/mod.ts";
 import { untilVoters } from "./wait_for_voters.ts";
-import { RegisterClients } from "./register_clients.ts";
+import { RegisterClients } from "./history_recording_clients.ts";
 import { StoreMachine } from "./store_machine.ts";
 
 /** Real members on damaged disks, full disks and half-broken networks. Mounts and networks need root. */

@@ -1,6 +1,6 @@
 import type { RoundTrip } from "../../../cmd/cluster/rtt.ts";
 import { SECOND } from "../../../lib/base/mod.ts";
-import { FourSites } from "../../../test/cluster/vivaldi/four_sites.ts";
+import { FourSites } from "../../../test/cluster/vivaldi/four_sites_fixture.ts";
 import { whyNoWan } from "../../../test/cluster/vivaldi/emulated_wan.ts";
 import type { Case, Measurement } from "../../harness/mod.ts";
 

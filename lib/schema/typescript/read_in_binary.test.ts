@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { BINARY } from "../../../test/harness/machine.ts";
+import { BINARY } from "../../../test/harness/isolated_machine.ts";
 import { folderWith, removeFolders } from "./testing/fixture.ts";
 
 afterAll(removeFolders);

@@ -3,6 +3,6 @@
  * the kernel says about processes.
  */
 export { Load, type LoadOptions } from "./call_load.ts";
-export { NodeMachine } from "./node_machine.ts";
+export { NodeMachine } from "./machine_with_agent.ts";
 export { childrenOf, factsOf, HAS_PROC, isAlive, openFile, privateBytesOf, zombiesOf } from "./process_info.ts";
-export { SEED } from "./seed.ts";
+export { SEED } from "./random_seed.ts";

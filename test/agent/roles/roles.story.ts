@@ -2,7 +2,7 @@ import { afterAll, expect, test } from "bun:test";
 import { copyFileSync, mkdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { processesOf, until } from "../../harness/mod.ts";
-import { RoleMachine, RoleProgram } from "./role_machine.ts";
+import { RoleMachine, RoleProgram } from "./test_role_fixture.ts";
 
 const program = new RoleProgram();
 afterAll(() => program[Symbol.dispose]());

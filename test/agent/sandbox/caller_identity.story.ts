@@ -3,7 +3,7 @@ import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { isAlive } from "../harness/mod.ts";
 import { releasedBinary, whyNoReleasedBinary } from "../../release/previous/released_binary.ts";
 import { deployProbe } from "./deploy_probe.ts";
-import { lacksLevel } from "./levels.ts";
+import { lacksLevel } from "./skip_unsupported_levels.ts";
 
 // The binary of 5e40779 may have to be built first.
 setDefaultTimeout(600_000);

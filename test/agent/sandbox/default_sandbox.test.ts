@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { landlockAbi } from "../../../lib/host/sys/mod.ts";
 import { NodeMachine } from "../harness/mod.ts";
-import { lacksLevel } from "./levels.ts";
+import { lacksLevel } from "./skip_unsupported_levels.ts";
 import { tenant } from "./tenant_service.ts";
 
 test.skipIf(landlockAbi() <= 0 && lacksLevel("bubblewrap"))(

@@ -8,7 +8,7 @@ import { landlockAbi } from "../../../lib/host/sys/mod.ts";
 import { Machine, processesOf, until } from "../../harness/mod.ts";
 import { isAlive, Load, NodeMachine } from "../harness/mod.ts";
 import { deployProbe, outcome } from "./deploy_probe.ts";
-import { lacksLevel } from "./levels.ts";
+import { lacksLevel } from "./skip_unsupported_levels.ts";
 
 setDefaultTimeout(180_000);
 

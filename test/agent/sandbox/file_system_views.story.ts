@@ -17,7 +17,7 @@ import { dirname, join } from "node:path";
 import { storedSandboxes } from "../../../lib/host/sandbox/mod.ts";
 import { until } from "../../harness/mod.ts";
 import { Load, NodeMachine } from "../harness/mod.ts";
-import { lacksLevel } from "./levels.ts";
+import { lacksLevel } from "./skip_unsupported_levels.ts";
 import { tenant } from "./tenant_service.ts";
 
 /** The file that /etc/localtime links to directly; empty if it is no such link. */

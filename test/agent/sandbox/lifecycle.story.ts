@@ -9,7 +9,7 @@ import { LOG_BYTES_MAX } from "../../../lib/host/logs/mod.ts";
 import { allPids } from "../../../lib/host/sys/mod.ts";
 import { until } from "../../harness/mod.ts";
 import { isAlive, Load, NodeMachine } from "../harness/mod.ts";
-import { lacksLevel } from "./levels.ts";
+import { lacksLevel } from "./skip_unsupported_levels.ts";
 import { tenant } from "./tenant_service.ts";
 
 /** Undefined for a process that has ended. */

@@ -7,7 +7,7 @@ import { allPids } from "../../../lib/host/sys/mod.ts";
 import { until } from "../../harness/mod.ts";
 import { isAlive, NodeMachine } from "../harness/mod.ts";
 import { deployWith } from "./greedy_service.ts";
-import { lacksLevel, LEVELS } from "./levels.ts";
+import { lacksLevel, LEVELS } from "./skip_unsupported_levels.ts";
 
 // The agent of `cell up` shares the control group of this test, so it keeps the limits itself on every machine.
 const LIMITS = 'memory = "128MB"\ncpu = "50%"\nprocesses = 64';

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import { lacksLevel } from "./levels.ts";
+import { lacksLevel } from "./skip_unsupported_levels.ts";
 import { tenant } from "./tenant_service.ts";
 
 test.skipIf(lacksLevel("bubblewrap"))(

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { NodeMachine } from "../harness/mod.ts";
 import { deployWith } from "./greedy_service.ts";
-import { lacksLevel, LEVELS } from "./levels.ts";
+import { lacksLevel, LEVELS } from "./skip_unsupported_levels.ts";
 
 /** Numbers on x64 and arm64. Without a filter their invalid arguments give EINVAL, EFAULT, ESRCH or EOPNOTSUPP. */
 const REFUSED = {

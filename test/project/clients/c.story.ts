@@ -1,4 +1,4 @@
-import { driver } from "./c/driver.ts";
+import { driver } from "./c/build_driver.ts";
 import { testClient } from "./suite/client_suite.ts";
 
 testClient(driver);

@@ -1,4 +1,4 @@
-import { driver } from "./go/driver.ts";
+import { driver } from "./go/build_driver.ts";
 import { testClient } from "./suite/client_suite.ts";
 
 testClient(driver);

@@ -1,4 +1,4 @@
-import { driver } from "./java/driver.ts";
+import { driver } from "./java/build_driver.ts";
 import { testClient } from "./suite/client_suite.ts";
 
 testClient(driver);

@@ -1,4 +1,4 @@
-import { driver } from "./python/driver.ts";
+import { driver } from "./python/build_driver.ts";
 import { testClient } from "./suite/client_suite.ts";
 
 testClient(driver);

@@ -1,4 +1,4 @@
-import { driver } from "./rust/driver.ts";
+import { driver } from "./rust/build_driver.ts";
 import { testClient } from "./suite/client_suite.ts";
 
 testClient(driver);

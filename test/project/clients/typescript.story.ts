@@ -1,4 +1,4 @@
-import { driver } from "./typescript/driver.ts";
+import { driver } from "./typescript/build_driver.ts";
 import { testClient } from "./suite/client_suite.ts";
 
 testClient(driver);

@@ -2,7 +2,7 @@ import { beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";
 import { BINARY, type ClusterNode, COMMAND, TestCluster } from "../../harness/mod.ts";
 import { BUILD_MS_MAX, RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
-import { IN_PLACE, install } from "./upgrade.ts";
+import { IN_PLACE, install } from "./upgrade_methods.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);
 

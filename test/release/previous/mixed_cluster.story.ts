@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
-import { countUp, makeLeader } from "./store_members.ts";
+import { countUp, makeLeader } from "./store_member_controls.ts";
 import { deployVault, setPassword, type VaultView, viewOn } from "./secret_service_fixture.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);

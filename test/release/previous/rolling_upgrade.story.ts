@@ -1,8 +1,8 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
-import { countUp, untilVoting } from "./store_members.ts";
-import { AFTER_STOP, IN_PLACE, install, untilHealthy } from "./upgrade.ts";
+import { countUp, untilVoting } from "./store_member_controls.ts";
+import { AFTER_STOP, IN_PLACE, install, untilHealthy } from "./upgrade_methods.ts";
 import { deployVault, setPassword, viewOn } from "./secret_service_fixture.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);

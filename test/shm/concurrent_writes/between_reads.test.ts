@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { seededRandom } from "../../../lib/base/mod.ts";
 import { propertySeeds, SOAK_LIMIT_MS, soakSize } from "../../../lib/base/testing/mod.ts";
-import { CANARY, holdsCanary } from "./arena.ts";
-import type * as Decoders from "./decoders.ts";
-import type { Decoder } from "./decoders.ts";
-import { importWatched, type Watcher } from "./instrumented.ts";
+import { CANARY, holdsCanary } from "./shared_memory_layout.ts";
+import type * as Decoders from "./decoders_under_test.ts";
+import type { Decoder } from "./decoders_under_test.ts";
+import { importWatched, type Watcher } from "./read_instrumentation.ts";
 
 /**
  * What a peer does to a message while it is read, decided by a seed: before each read of a byte, and before the runtime
@@ -153,7 +153,10 @@ class Trial {
 
 async function trials(seed: number): Promise<{ peer: Peer; trials: Trial[] }> {
   const peer = new Peer();
-  const { CellError, makeDecoders } = await importWatched<typeof Decoders>(join(import.meta.dir, "decoders.ts"), peer);
+  const { CellError, makeDecoders } = await importWatched<typeof Decoders>(
+    join(import.meta.dir, "decoders_under_test.ts"),
+    peer,
+  );
   const isRefusal = (e: unknown): boolean => e instanceof CellError && e.code === "INVALID_ARGUMENT";
   return { peer, trials: makeDecoders(seed).map((decoder) => new Trial(decoder, peer, isRefusal)) };
 }

@@ -14,8 +14,8 @@ import {
   Word,
   WRITTEN_BYTES,
   WRITTEN_OFFSET,
-} from "./arena.ts";
-import { CellError, makeDecoders } from "./decoders.ts";
+} from "./shared_memory_layout.ts";
+import { CellError, makeDecoders } from "./decoders_under_test.ts";
 
 /** Changes to one message before it is the next one's turn, unless they take longer than so many readings. */
 const CHANGES_PER_TURN = 8_192;

@@ -4,7 +4,15 @@
  */
 import { seededRandom } from "../../../lib/base/mod.ts";
 import { effectiveUserId, openSharedMemory } from "../../../lib/host/sys/mod.ts";
-import { Arena, ARENA_BYTES, CANARY, MESSAGE_OFFSET, Word, WRITTEN_BYTES, WRITTEN_OFFSET } from "./arena.ts";
+import {
+  Arena,
+  ARENA_BYTES,
+  CANARY,
+  MESSAGE_OFFSET,
+  Word,
+  WRITTEN_BYTES,
+  WRITTEN_OFFSET,
+} from "./shared_memory_layout.ts";
 
 /** Changes between two checks of whether it is time to end. */
 const BATCH = 20_000;

@@ -8,7 +8,7 @@ export { HostileClient } from "./hostile_client.ts";
 export { HostileServer, type HostileServerSide, type Script } from "./hostile_server.ts";
 export { malformedMemfd, Seal } from "./malformed_memfd.ts";
 export { descriptorsOf, sharedBytesOf, sharedDescriptorsOf, sharedMappingsOf, sharedNames } from "./process_memory.ts";
-export { mainThreadMicrosOf, type ProcessTime, timeOf } from "./process_time.ts";
+export { mainThreadMicrosOf, type ProcessTime, timeOf } from "./process_cpu_time.ts";
 export { segmentBytes, SegmentCorrupter, type Victim } from "./segment_corrupter.ts";
 export { ShmMachine } from "./shm_machine.ts";
 export { MOVING_TRANSPORTS, type Transport, TRANSPORTS } from "./transports.ts";

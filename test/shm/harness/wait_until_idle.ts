@@ -1,5 +1,5 @@
 import { until } from "../../harness/mod.ts";
-import { cpuMicrosOf } from "./process_time.ts";
+import { cpuMicrosOf } from "./process_cpu_time.ts";
 
 /** In an interval of this length a process at rest uses at most so much CPU time, which is the runtime's own. */
 const INTERVAL_MS = 100;

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { answerWithin, MINUTE } from "../../../../lib/base/mod.ts";
 import { modelOf } from "../../../../lib/project/codegen/mod.ts";
 import { Running } from "../../../harness/running_process.ts";
-import { type BuildFolder, CLIENTS } from "./driver.ts";
-import { ROOT, type Services } from "./services.ts";
+import { type BuildFolder, CLIENTS } from "./driver_interface.ts";
+import { ROOT, type Services } from "./real_services.ts";
 
 /** The slowest build or download takes a fraction of this, on a busy machine too. */
 const RUN_MS_MAX = 8 * MINUTE;

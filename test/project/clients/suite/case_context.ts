@@ -1,10 +1,10 @@
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import type { Schema } from "../../../../lib/schema/mod.ts";
-import type { ClientName } from "./driver.ts";
+import type { ClientName } from "./driver_interface.ts";
 import { list } from "./hex_values.ts";
 import { type Script, ScriptedServer } from "./scripted_server.ts";
-import type { Services } from "./services.ts";
+import type { Services } from "./real_services.ts";
 import type { Answer, ClientProcess } from "./client_process.ts";
 
 /** A case: its name, and what it does. It throws when it fails. */

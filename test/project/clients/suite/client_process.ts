@@ -1,7 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import type { Program } from "./driver.ts";
+import type { Program } from "./driver_interface.ts";
 import { waitWithTimeout } from "./wait_with_timeout.ts";
 
 /** A command of `../README.md`. */

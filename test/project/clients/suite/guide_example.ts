@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { BINARY } from "../../../harness/mod.ts";
-import type { BuildFolder } from "./driver.ts";
+import type { BuildFolder } from "./driver_interface.ts";
 
 /** For each language the file that its example is, and the shell's command that runs it. */
 const WAYS: Readonly<Record<string, readonly [file: string, command: string]>> = {

@@ -1,6 +1,6 @@
-import type { Program } from "./driver.ts";
+import type { Program } from "./driver_interface.ts";
 import { WaitTimeout } from "./wait_with_timeout.ts";
-import type { Services } from "./services.ts";
+import type { Services } from "./real_services.ts";
 import { type Case, CaseContext } from "./case_context.ts";
 import { ClientProcess } from "./client_process.ts";
 

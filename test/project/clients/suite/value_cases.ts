@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { type Definitions, partsOf, resolve, type Schema, type Type } from "../../../../lib/schema/mod.ts";
 import { Kind } from "../../../../lib/net/wire/mod.ts";
-import { NAMES_SCHEMA } from "../services/names.ts";
-import { ARGUMENTS, methodFor, ODD_TYPES, REFUSED, VALUES, VECTORS_SCHEMA } from "../services/vectors.ts";
+import { NAMES_SCHEMA } from "../services/awkward_names_schema.ts";
+import { ARGUMENTS, methodFor, ODD_TYPES, REFUSED, VALUES, VECTORS_SCHEMA } from "../services/golden_vectors_schema.ts";
 import { hex, samples, unhex } from "./hex_values.ts";
 import { reply, type ScriptedServer } from "./scripted_server.ts";
 import type { Case, CaseContext } from "./case_context.ts";

@@ -4,7 +4,7 @@ import { loadBuiltInMacro } from "../../../../lib/project/codegen/mod.ts";
 import type { MacroInput, Schema } from "../../../../lib/schema/mod.ts";
 import * as t from "../../../../lib/schema/testing/type_builders.ts";
 import { readService } from "../../../../lib/schema/typescript/mod.ts";
-import { NAMES_SCHEMA } from "../../clients/services/names.ts";
+import { NAMES_SCHEMA } from "../../clients/services/awkward_names_schema.ts";
 
 /** The input for a type with these properties. Names that end with "?" are optional. */
 export function inputOf(name: string, properties: Parameters<typeof t.object>[0], options = {}): MacroInput {

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { git, GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { type ClusterNode, TestCluster } from "../harness/mod.ts";
-import { publish, type Published } from "./publishing_node.ts";
+import { publish, type Published } from "./publish_service_fixture.ts";
 
 const EXCHANGE = `import { balance } from "cell:ledger";
 /** Prices of coins. */

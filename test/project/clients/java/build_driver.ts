@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { BuildFolder, Driver } from "../suite/driver.ts";
+import type { BuildFolder, Driver } from "../suite/driver_interface.ts";
 
 /** The last version that runs on Java 17. */
 const FORMATTER_VERSION = "1.28.0";

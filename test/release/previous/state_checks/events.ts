@@ -1,6 +1,6 @@
 import { expect } from "bun:test";
 import { type ClusterNode, until } from "../../../harness/mod.ts";
-import type { StoredThing } from "./stored_thing.ts";
+import type { StoredThing } from "./check_interface.ts";
 
 /** Fails on parcel 0 until `mend` is called. All parcels have one key, so they keep their order. */
 const COURIER = `

@@ -1,6 +1,6 @@
 import { expect } from "bun:test";
 import type { ClusterNode } from "../../../harness/mod.ts";
-import type { StoredThing } from "./stored_thing.ts";
+import type { StoredThing } from "./check_interface.ts";
 
 const SETTINGS = ["GATEWAY_HTTP=127.0.0.1:0", "GATEWAY_CONSUL=false", "GATEWAY_DNS=false", "GATEWAY_TOKENS=true"];
 

@@ -1,5 +1,5 @@
 import type { ClusterNode } from "../../../harness/mod.ts";
-import type { Upgrade } from "../upgrade.ts";
+import type { Upgrade } from "../upgrade_methods.ts";
 
 /** Asserts that a stored thing is whole after the upgrade, and that this binary can go on with it. */
 export type Check = (upgrade: Upgrade) => Promise<void>;

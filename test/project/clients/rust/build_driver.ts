@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Model, Operation, Parameter, Shape } from "../../../../lib/project/codegen/mod.ts";
 import { isCopied, rustMethodNames, rustService, type RustTypes } from "../../../../lib/project/codegen/rust/mod.ts";
-import { CLIENTS, type Driver } from "../suite/driver.ts";
+import { CLIENTS, type Driver } from "../suite/driver_interface.ts";
 
 const SOURCES = ["main.rs", "dispatch.rs", "executor.rs", "own_cases.rs"];
 const STRICT = ["--edition", "2021", "-D", "warnings"];

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { git } from "../../../../lib/registry/git/testing/mod.ts";
 import { type ClusterNode, TestCluster } from "../../../harness/mod.ts";
-import type { StoredThing } from "./stored_thing.ts";
+import type { StoredThing } from "./check_interface.ts";
 
 interface Published {
   release: number;

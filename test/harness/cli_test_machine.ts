@@ -1,7 +1,7 @@
 import { Glob } from "bun";
 import { existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { BINARY, type CommandOptions, Machine } from "./machine.ts";
+import { BINARY, type CommandOptions, Machine } from "./isolated_machine.ts";
 import { type Finished, runToEnd } from "./run_to_end.ts";
 import type { Running } from "./running_process.ts";
 

@@ -1,6 +1,6 @@
 import { expect } from "bun:test";
 import { deployVault, setPassword, viewOn } from "../secret_service_fixture.ts";
-import type { StoredThing } from "./stored_thing.ts";
+import type { StoredThing } from "./check_interface.ts";
 
 const PASSWORD = "sesame = ö";
 

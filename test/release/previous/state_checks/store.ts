@@ -2,8 +2,8 @@ import { Glob } from "bun";
 import { expect } from "bun:test";
 import { join } from "node:path";
 import { type ClusterNode, TestCluster, until } from "../../../harness/mod.ts";
-import { FROM_BACKUP } from "../upgrade.ts";
-import type { StoredThing } from "./stored_thing.ts";
+import { FROM_BACKUP } from "../upgrade_methods.ts";
+import type { StoredThing } from "./check_interface.ts";
 
 const RULES = [{ prefix: "", caller: "cell", access: "admin" }, { prefix: "shop/", caller: "shop", access: "write" }];
 const BYTES_MAX = 123_456_789;

@@ -5,7 +5,7 @@ import { generateClient } from "../../../../lib/project/codegen/generate_client.
 import { python as pythonLanguage } from "../../../../lib/project/codegen/python/mod.ts";
 import { finishSchema } from "../../../../lib/schema/mod.ts";
 import * as t from "../../../../lib/schema/testing/type_builders.ts";
-import { type BuildFolder, CLIENTS, type Driver } from "../suite/driver.ts";
+import { type BuildFolder, CLIENTS, type Driver } from "../suite/driver_interface.ts";
 
 const REQUIREMENTS = join(import.meta.dir, "requirements.txt");
 const SOURCES = ["program.py", "own_cases.py"];

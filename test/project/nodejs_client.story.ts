@@ -91,8 +91,8 @@ test("the bundle calls nothing that Node 20 lacks", () => {
 
 withNode("the link over node:net passes the suites of links and of calls under Node", async () => {
   await using machine = new Machine();
-  machine.write("runner.cjs", bundledForNode("test/project/node_test_shim.ts"));
-  const suite = bundledForNode("test/project/node_transport_suite.ts").replaceAll(
+  machine.write("runner.cjs", bundledForNode("test/project/nodejs_test_shim.ts"));
+  const suite = bundledForNode("test/project/nodejs_transport_suite.ts").replaceAll(
     'require("bun:test")',
     'require("./runner.cjs")',
   );

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { lacksTools } from "../../../../lib/base/testing/mod.ts";
 import { cClient, type CTypes, isUnit, passingOf, streamNames } from "../../../../lib/project/codegen/c/mod.ts";
 import type { Model, Operation } from "../../../../lib/project/codegen/mod.ts";
-import { type BuildFolder, CLIENTS, type Driver } from "../suite/driver.ts";
+import { type BuildFolder, CLIENTS, type Driver } from "../suite/driver_interface.ts";
 
 const FORMATTER = "clang-format-14";
 const WARNINGS = ["-Wall", "-Wextra", "-Werror", "-Wpedantic", "-Wshadow", "-Wconversion"];

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, setDefaultTimeout, test } from "bun:test";
 import { TestCluster } from "../../harness/mod.ts";
 import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
-import { type Check, STORED_THINGS, type StoredThing } from "./stored/mod.ts";
-import { AFTER_STOP, FROM_BACKUP, IN_PLACE, install, untilHealthy } from "./upgrade.ts";
+import { type Check, STORED_THINGS, type StoredThing } from "./state_checks/mod.ts";
+import { AFTER_STOP, FROM_BACKUP, IN_PLACE, install, untilHealthy } from "./upgrade_methods.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);
 

@@ -1,6 +1,6 @@
 /** Everything that reads what a peer wrote, each with a message that it reads. */
 import { CellError, GrowableBuffer, seededRandom } from "../../../lib/base/mod.ts";
-import { CANARY } from "./arena.ts";
+import { CANARY } from "./shared_memory_layout.ts";
 import { readError, writeError } from "../../../lib/rpc/call_conventions/error_payload.ts";
 import { compileCodec, type Definitions, randomValue, type Type, unknownCodec } from "../../../lib/schema/mod.ts";
 import { TypeGenerator } from "../../../lib/schema/testing/random_type.ts";

@@ -3,7 +3,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { inSoak, IS_SOAK, soakSize } from "../../lib/base/testing/mod.ts";
 import { until } from "../harness/mod.ts";
-import { RegisterClients } from "./register_clients.ts";
+import { RegisterClients } from "./history_recording_clients.ts";
 import { StoreMachine } from "./store_machine.ts";
 
 /** Enough to have passed through whoever leads. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { GoNames } from "../../../../lib/project/codegen/go/go_names.ts";
 import { spell, spellSlot } from "../../../../lib/project/codegen/go/go_type_expressions.ts";
 import type { Model, Parameter } from "../../../../lib/project/codegen/mod.ts";
-import { CLIENTS, type Driver } from "../suite/driver.ts";
+import { CLIENTS, type Driver } from "../suite/driver_interface.ts";
 
 const source = (file: string): string => readFileSync(join(import.meta.dir, file), "utf8");
 

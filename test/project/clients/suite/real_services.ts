@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseSchema, type Schema } from "../../../../lib/schema/mod.ts";
 import { killHomeProcesses, Machine, TestCluster, until } from "../../../harness/mod.ts";
-import { NAMES_SCHEMA } from "../services/names.ts";
-import { VECTORS_SCHEMA } from "../services/vectors.ts";
-import type { ClientName } from "./driver.ts";
+import { NAMES_SCHEMA } from "../services/awkward_names_schema.ts";
+import { VECTORS_SCHEMA } from "../services/golden_vectors_schema.ts";
+import type { ClientName } from "./driver_interface.ts";
 import { waitWithTimeout } from "./wait_with_timeout.ts";
 
 /** The repository. */

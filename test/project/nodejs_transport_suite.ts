@@ -1,4 +1,6 @@
-/** The suites that every transport runs, for links over `node:net`. `node_client.story.ts` bundles this and gives it to Node. */
+/**
+ * The suites that every transport runs, for links over `node:net`. `nodejs_client.story.ts` bundles this and gives it to Node.
+ */
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";

@@ -1,7 +1,7 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { BUILD_MS_MAX, RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
-import { AFTER_STOP, untilHealthy } from "./upgrade.ts";
+import { AFTER_STOP, untilHealthy } from "./upgrade_methods.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);
 

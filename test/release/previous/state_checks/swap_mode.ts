@@ -1,5 +1,5 @@
 import { expect } from "bun:test";
-import type { StoredThing } from "./stored_thing.ts";
+import type { StoredThing } from "./check_interface.ts";
 
 /** Tells whether the process before it was still there when it began. Backups leave out files named `*.here`. */
 const solo = (code: string): string => `

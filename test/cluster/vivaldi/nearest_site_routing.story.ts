@@ -7,7 +7,7 @@ import type { CatalogInstance, Coordinates } from "../../../lib/service/agent_ap
 import { CoordinateSnapshot } from "../../../lib/cluster/vivaldi_role/mod.ts";
 import type { Position, Route } from "../../../lib/cluster/vivaldi_role/role_api.ts";
 import { type ClusterNode, until } from "../../harness/mod.ts";
-import { FourSites, RTTS_MS, SITES } from "./four_sites.ts";
+import { FourSites, RTTS_MS, SITES } from "./four_sites_fixture.ts";
 import { whyNoWan } from "./emulated_wan.ts";
 
 const why = whyNoWan();
