@@ -53,7 +53,7 @@
  * - a member's incarnation never falls while it is remembered, and its owner has signed its record;
  * - a node that is alive and can be reached ends up alive with all, whatever was lost, doubled, late, cut, stalled or
  *   restarted;
- * - tables, queues and packets stay within the bounds of packet_limits.ts; no input throws or loops;
+ * - tables, queues and packets stay within the bounds of protocol_limits.ts; no input throws or loops;
  * - the tick that `nextAtMs` asks for leaves nothing due.
  *
  * `docs/decisions/0019-membership-is-swim-with-lifeguard.md` has the alternatives, and figures for what Lifeguard is
