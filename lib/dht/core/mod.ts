@@ -6,7 +6,7 @@
  *     wire       binary_string  bencode  krpc  compact_address              BEP 3, 5, 32, 43
  *     ids        xor_distance  secure_node_id  external_address_votes       BEP 42
  *     routing    routing_table  table_refresher  pending_queries
- *     asking     iterative_lookup  lookup_gaps  item_search  item_writes  republisher
+ *     asking     iterative_lookup  lookup_gaps  item_and_peer_search  send_put_and_announce  republisher
  *     answering  query_server  write_tokens  item_store  peer_store  rate_limits    BEP 44, 51
  *
  * **One node is one socket.** It has its own id, table, tokens and stores (BEP 45). A machine with IPv4 and IPv6 runs two,
