@@ -12,7 +12,7 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { MISSING_FILE_VARIABLE } from "../lib/base/testing/missing_tools.ts";
-import { runTests } from "./test_runner/run_bun_test.ts";
+import { runTests } from "./test_runner/run_tests.ts";
 import { CHECKS, runCheck } from "./test_runner/static_checks.ts";
 import { installersOf, selectTests } from "./test_runner/find_tests.ts";
 import { type Outcome, total } from "./test_runner/pass_fail_counts.ts";

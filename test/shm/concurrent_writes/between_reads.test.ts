@@ -4,8 +4,8 @@ import { isDeepStrictEqual } from "node:util";
 import { seededRandom } from "../../../lib/base/mod.ts";
 import { propertySeeds, SOAK_LIMIT_MS, soakSize } from "../../../lib/base/testing/mod.ts";
 import { CANARY, holdsCanary } from "./shared_memory_layout.ts";
-import type * as Decoders from "./decoders_under_test.ts";
-import type { Decoder } from "./decoders_under_test.ts";
+import type * as Decoders from "./decoders_with_samples.ts";
+import type { Decoder } from "./decoders_with_samples.ts";
 import { importWatched, type Watcher } from "./read_instrumentation.ts";
 
 /**
@@ -154,7 +154,7 @@ class Trial {
 async function trials(seed: number): Promise<{ peer: Peer; trials: Trial[] }> {
   const peer = new Peer();
   const { CellError, makeDecoders } = await importWatched<typeof Decoders>(
-    join(import.meta.dir, "decoders_under_test.ts"),
+    join(import.meta.dir, "decoders_with_samples.ts"),
     peer,
   );
   const isRefusal = (e: unknown): boolean => e instanceof CellError && e.code === "INVALID_ARGUMENT";

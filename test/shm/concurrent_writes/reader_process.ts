@@ -15,7 +15,7 @@ import {
   WRITTEN_BYTES,
   WRITTEN_OFFSET,
 } from "./shared_memory_layout.ts";
-import { CellError, makeDecoders } from "./decoders_under_test.ts";
+import { CellError, makeDecoders } from "./decoders_with_samples.ts";
 
 /** Changes to one message before it is the next one's turn, unless they take longer than so many readings. */
 const CHANGES_PER_TURN = 8_192;
