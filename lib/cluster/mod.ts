@@ -13,7 +13,7 @@
  * and relay connections to a node behind a router. `peer_api/` declares the methods, `connections/` carries the calls, and
  * `network/peer_service.ts` answers them.
  *
- * **Kept services** (`scheduler/`) stand on top of all this: the cluster places their replicas, replaces lost ones and rolls
+ * **Kept services** (`fleet/`) stand on top of all this: the cluster places their replicas, replaces lost ones and rolls
  * their releases out.
  *
  * **The network is off until somebody asks for it.** A single machine opens no port and makes no certificate. `lifecycle/`
@@ -34,7 +34,7 @@
  *     lifecycle/          `Cluster`: turns the network on and off, joins and leaves
  *     agent_methods/      the agent's methods about the cluster, for commands and processes
  *     vivaldi_role/       estimated round trips as a service
- *     scheduler/          the fleet: places kept services and rolls their releases out
+ *     fleet/              the scheduler: places kept services and rolls their releases out
  *
  * **Invariants.** An instance is certified only while its process holds its lock. An instance's published entry ends
  * with its process. No call to a service passes through this module, except those that are relayed.

@@ -17,7 +17,7 @@
  * values. `lib/store` drives both, with a disk and with connections between the members.
  *
  * **Only the store uses Raft**, and `exactly-one` through it. Raft stops without a majority, so two machines would stop
- * when one dies. Membership (`lib/cluster/gossip`), kept services (`lib/cluster/scheduler`) and events (`lib/events`)
+ * when one dies. Membership (`lib/cluster/gossip`), kept services (`lib/cluster/fleet`) and events (`lib/events`)
  * therefore do without it.
  */
 export * from "./core/mod.ts";

@@ -35,7 +35,7 @@ const PURE = [
   "lib/store/kv",
   "lib/cluster/gossip/membership",
   "lib/cluster/gossip/catalog",
-  "lib/cluster/scheduler/core",
+  "lib/cluster/fleet/core",
   "lib/events/core",
   "lib/dht/core",
   "lib/agent/core",

@@ -1,7 +1,7 @@
 import { decodeDemand, encodeDemand, type Member, type Outcome } from "./core/mod.ts";
 import { decodeRules } from "../../service/scaling_rules/mod.ts";
 import { MINUTE } from "../../base/mod.ts";
-import { type Fleet, type Plan, scoreOf, sha256OfText } from "../../cluster/scheduler/mod.ts";
+import { type Fleet, type Plan, scoreOf, sha256OfText } from "../../cluster/fleet/mod.ts";
 import type { DeployedServices } from "../deployed/mod.ts";
 import type { ScalingSettings } from "./effective_policy.ts";
 import { modeOf } from "./rule_store.ts";

@@ -1,7 +1,7 @@
 import { CANARY_VARIABLE, INSTALLED_VARIABLE, type KeepRequest, SEALED_VARIABLE } from "../../service/agent_api/mod.ts";
 import { CellError, counted } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import type { DeployPort, Release, RuleCheck } from "../../cluster/scheduler/mod.ts";
+import type { DeployPort, Release, RuleCheck } from "../../cluster/fleet/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
 import { packageSchema, roleOf } from "../../project/package/mod.ts";
 import { compareSchemas, parseSchema } from "../../schema/mod.ts";

@@ -1,5 +1,5 @@
 import { CellError, MS, SECOND } from "../../base/mod.ts";
-import type { Fleet } from "../../cluster/scheduler/mod.ts";
+import type { Fleet } from "../../cluster/fleet/mod.ts";
 
 /** A lease, an election and a start. */
 const FAILOVER_MS_MAX = 20 * SECOND;

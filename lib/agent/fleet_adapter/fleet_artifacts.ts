@@ -9,8 +9,8 @@ import {
   type SettingsChange,
   SOURCE_COUNT,
   type Spread,
-} from "../../cluster/scheduler/artifacts/mod.ts";
-import type { ArtifactsPort, PreparedSettings, Release, ReleaseArtifacts } from "../../cluster/scheduler/mod.ts";
+} from "../../cluster/fleet/artifacts/mod.ts";
+import type { ArtifactsPort, PreparedSettings, Release, ReleaseArtifacts } from "../../cluster/fleet/mod.ts";
 import { keysDirectory, sealedFolder } from "../../host/home/mod.ts";
 
 /** A warning gives the reasons of so many nodes. */
@@ -32,7 +32,7 @@ export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "other
   current(service: string): ReleaseArtifacts | undefined;
 }
 
-/** Connects the fleet, which knows releases and conditions, with `lib/cluster/scheduler/artifacts`, which moves and seals. */
+/** Connects the fleet, which knows releases and conditions, with `lib/cluster/fleet/artifacts`, which moves and seals. */
 export class FleetArtifacts implements ArtifactsPort {
   readonly key = SealKey.load(keysDirectory());
   readonly manager: ArtifactManager;

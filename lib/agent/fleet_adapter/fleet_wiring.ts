@@ -1,10 +1,10 @@
 import { SEALED_VARIABLE } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
-import type { Variables } from "../../cluster/scheduler/artifacts/mod.ts";
+import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import { type Cluster, ClusterService } from "../../cluster/mod.ts";
-import { DesiredStateEditor, Fleet, FleetService } from "../../cluster/scheduler/mod.ts";
+import { DesiredStateEditor, Fleet, FleetService } from "../../cluster/fleet/mod.ts";
 import { type NodeSettings, recordsFile, takeoversFile } from "../../host/home/mod.ts";
-import { LeaseManager } from "../../cluster/scheduler/exactly_one/mod.ts";
+import { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 import { FleetArtifacts } from "./fleet_artifacts.ts";
 import { DeployChecks } from "./deploy_checks.ts";

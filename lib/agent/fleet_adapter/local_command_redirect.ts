@@ -9,7 +9,7 @@ import type {
   ScaledDeployRequest,
 } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
-import type { DesiredStateEditor, Fleet, FleetService } from "../../cluster/scheduler/mod.ts";
+import type { DesiredStateEditor, Fleet, FleetService } from "../../cluster/fleet/mod.ts";
 import { stoppedError } from "../supervisor/mod.ts";
 import type { FailoverWait } from "./failover_wait.ts";
 

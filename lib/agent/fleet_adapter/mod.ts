@@ -1,5 +1,5 @@
 /**
- * Ties the fleet (`lib/cluster/scheduler`), which places kept services on nodes, to this node's supervisor.
+ * Ties the fleet (`lib/cluster/fleet`), which places kept services on nodes, to this node's supervisor.
  *
  * `FleetWiring` puts the pieces together. `OrderExecutor` carries the fleet's orders out as local deploys, with packages
  * and sealed settings from `FleetArtifacts`. `ReplacedLocalDeploys` remembers a deployment by hand until the kept release that

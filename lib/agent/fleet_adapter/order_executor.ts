@@ -9,7 +9,7 @@ import {
   NO_VERSION,
   type Order,
   type SupervisorPort,
-} from "../../cluster/scheduler/mod.ts";
+} from "../../cluster/fleet/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import type { StoredService, StoredSettings } from "../state/mod.ts";
 import { type Code, codeOf, type LocalServices, refuseTaken } from "../services/mod.ts";

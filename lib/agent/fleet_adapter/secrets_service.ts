@@ -1,6 +1,6 @@
 import type { KeepAnswer, SecretsApi, SecretStatus } from "../../service/agent_api/mod.ts";
-import type { Reader } from "../../cluster/scheduler/artifacts/mod.ts";
-import type { DesiredStateEditor, Fleet } from "../../cluster/scheduler/mod.ts";
+import type { Reader } from "../../cluster/fleet/artifacts/mod.ts";
+import type { DesiredStateEditor, Fleet } from "../../cluster/fleet/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 

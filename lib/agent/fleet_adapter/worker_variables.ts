@@ -1,6 +1,6 @@
 import { FENCE_VARIABLE, LEASED_VARIABLE, SEALED_VARIABLE } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
-import type { Variables } from "../../cluster/scheduler/artifacts/mod.ts";
+import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
 
 /** The sources of the variables that `state.db` does not have. */
 export interface KeptSources {

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import type { IdleLoad, InstanceLoad } from "../../service/agent_api/mod.ts";
 import { CellError, type Code, SECOND, toCellError } from "../../base/mod.ts";
 import type { StoredSandbox } from "../../host/sandbox/mod.ts";
-import type { Variables } from "../../cluster/scheduler/artifacts/mod.ts";
+import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import { formatInstanceId, runDirectory } from "../../host/home/mod.ts";
 import { appendSystemLine, removeLogs } from "../../host/logs/mod.ts";
 import { ActivationWaiters, type Availability, endingError, isStopped, stoppedError } from "./activation_waiters.ts";

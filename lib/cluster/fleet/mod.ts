@@ -1,5 +1,5 @@
 /**
- * The scheduler, called the fleet on the wire and in the guides. It has one desired state for the whole cluster: which
+ * The fleet is the scheduler of kept services. It has one desired state for the whole cluster: which
  * services it keeps, in which release, how often and where.
  *
  * **No leader.** The state is a set of signed records, and every node has all of them. Every node computes the same placement
