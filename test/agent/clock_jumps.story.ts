@@ -10,7 +10,7 @@ const JUMPING = `
 import { readFileSync } from "node:fs";
 const realNow = Date.now;
 const Real = Date;
-const offset = () => { try { return Number(readFileSync(process.env.CELL_HOME + "/../offset", "utf8")); } catch { return 0; } };
+const offset = () => { try { return Number(readFileSync(process.env.CELL_HOME + "/data/timely/offset", "utf8")); } catch { return 0; } };
 globalThis.Date = class extends Real {
   constructor(...args) { args.length === 0 ? super(realNow() + offset()) : super(...args); }
   static now() { return realNow() + offset(); }
@@ -39,7 +39,7 @@ test("a clock that jumps by days in either direction disturbs neither agent nor 
   await machine.deploy("timely", `${JUMPING}\n${SERVICE}`, ["--instances", "2"]);
   const before = await machine.untilUp("timely", 2);
   for (const offset of [DAY_MS * 400, -DAY_MS * 400, 0]) {
-    machine.write("offset", String(offset));
+    machine.write("home/data/timely/offset", String(offset));
     await until(async () => {
       const now = await machine.call<number>("timely", "now");
       return Math.abs(now - Date.now() - offset) < DAY_MS;
