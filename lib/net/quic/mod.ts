@@ -50,7 +50,7 @@
  *   switched off. A process that is gone without a word is therefore noticed by the idle time only. An ICMP
  *   "unreachable" ends nothing either.
  * - When the kernel refuses a packet (no route, a firewall of this machine), the runtime takes that for a full buffer. It
- *   sends nothing more through the socket, and begins with the same packet again a second later. So `send_stall_watch.ts`
+ *   sends nothing more through the socket, and begins with the same packet again a second later. So `shared_socket_unblocker.ts`
  *   notices that nothing leaves, and `flush_held_packets.ts` has the refused packet lost: the other connections wait for 50 ms
  *   instead of up to 11 s. On macOS a packet cannot be lost: there they wait until the connection is over that the packet
  *   belongs to, or the handshake that a client has begun.

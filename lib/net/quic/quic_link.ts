@@ -6,7 +6,7 @@ import { CloseCode, REASON_LENGTH_MAX } from "./close_codes.ts";
 import { type ConnectionBasis, sendHeldPackets } from "./flush_held_packets.ts";
 import type { QuicByteStream } from "./quic_stream.ts";
 import type { QuicEndpoint } from "./runtime_bindings.ts";
-import { SendStallWatch } from "./send_stall_watch.ts";
+import { SendStallWatch } from "./shared_socket_unblocker.ts";
 import { unrefLinger } from "./unref_linger.ts";
 import { whyUnroutable } from "./route_check.ts";
 

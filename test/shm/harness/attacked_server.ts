@@ -4,7 +4,7 @@ import { createSharedMemory, type SharedMemory } from "../../../lib/host/sys/mod
 import { type Running, until } from "../../harness/mod.ts";
 import { privateBytesOf } from "../../agent/harness/mod.ts";
 import { untilIdle } from "./wait_until_idle.ts";
-import { HostileClient } from "./hostile_client.ts";
+import { HostileClient } from "./hostile_handshake_client.ts";
 import { descriptorsOf, sharedDescriptorsOf, sharedMappingsOf } from "./process_memory.ts";
 import { segmentBytes } from "./segment_corrupter.ts";
 import { ShmMachine } from "./shm_machine.ts";

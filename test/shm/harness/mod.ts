@@ -4,7 +4,7 @@
  */
 export { untilIdle } from "./wait_until_idle.ts";
 export { AttackedServer } from "./attacked_server.ts";
-export { HostileClient } from "./hostile_client.ts";
+export { HostileClient } from "./hostile_handshake_client.ts";
 export { HostileServer, type HostileServerSide, type Script } from "./hostile_server.ts";
 export { malformedMemfd, Seal } from "./malformed_memfd.ts";
 export { descriptorsOf, sharedBytesOf, sharedDescriptorsOf, sharedMappingsOf, sharedNames } from "./process_memory.ts";

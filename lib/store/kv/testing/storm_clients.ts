@@ -3,7 +3,7 @@ import { RetryingClient, type StoreGroup } from "./retrying_client.ts";
 import { SimulatedLeaseExpirers } from "./simulated_lease_expirers.ts";
 import { LockClient, LockRecord } from "./lock_client.ts";
 import { ExactlyOnceClient } from "./exactly_once_client.ts";
-import { WatchClient } from "./watch_client.ts";
+import { WatchClient } from "./watch_checker.ts";
 
 /** What was done in all storms, to know that they let something through. */
 export interface StoreReport {

@@ -1,6 +1,6 @@
 import { afterEach, expect, jest, test } from "bun:test";
 import type { QuicEndpoint } from "./runtime_bindings.ts";
-import { CHECK_MS, FURTHER_CHECKS, SendStallWatch } from "./send_stall_watch.ts";
+import { CHECK_MS, FURTHER_CHECKS, SendStallWatch } from "./shared_socket_unblocker.ts";
 
 afterEach(() => void jest.useRealTimers());
 
