@@ -6,7 +6,7 @@ import { CloseCode, REASON_LENGTH_MAX } from "./close_codes.ts";
 import { type ConnectionBasis, sendHeldPackets } from "./flush_held_packets.ts";
 import type { QuicByteStream } from "./quic_stream.ts";
 import type { QuicEndpoint } from "./runtime_bindings.ts";
-import { SendStallWatch } from "./shared_socket_unblocker.ts";
+import { SharedSocketUnblocker } from "./shared_socket_unblocker.ts";
 import { unrefLinger } from "./unref_linger.ts";
 import { whyUnroutable } from "./route_check.ts";
 
@@ -18,7 +18,7 @@ const links = new Set<QuicLink>();
 
 /** A link over the one stream of a QUIC connection. */
 export class QuicLink extends StreamLink<RemotePeer> {
-  private readonly sendWatch: SendStallWatch | undefined;
+  private readonly sendWatch: SharedSocketUnblocker | undefined;
 
   constructor(
     private readonly bytes: QuicByteStream,
@@ -29,7 +29,7 @@ export class QuicLink extends StreamLink<RemotePeer> {
   ) {
     super(bytes, peer, "quic");
     if (bytes.endpoint !== null) {
-      this.sendWatch = SendStallWatch.of(bytes.endpoint, (endpoint) => freeOthers(endpoint, basis));
+      this.sendWatch = SharedSocketUnblocker.of(bytes.endpoint, (endpoint) => freeOthers(endpoint, basis));
     }
     links.add(this);
     bytes.handOver({

@@ -1,6 +1,6 @@
 import { afterEach, expect, jest, test } from "bun:test";
 import type { QuicEndpoint } from "./runtime_bindings.ts";
-import { CHECK_MS, FURTHER_CHECKS, SendStallWatch } from "./shared_socket_unblocker.ts";
+import { CHECK_MS, FURTHER_CHECKS, SharedSocketUnblocker } from "./shared_socket_unblocker.ts";
 
 afterEach(() => void jest.useRealTimers());
 
@@ -10,7 +10,7 @@ function watched() {
   const stats = { packetsSent: 0n };
   const endpoint = { stats, destroyed: false } as Partial<QuicEndpoint> as QuicEndpoint;
   const found = { stats, asked: 0, isRefused: false };
-  const watch = SendStallWatch.of(endpoint, () => {
+  const watch = SharedSocketUnblocker.of(endpoint, () => {
     found.asked++;
     return Promise.resolve(found.isRefused);
   });

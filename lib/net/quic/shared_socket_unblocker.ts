@@ -16,8 +16,8 @@ export type SendHeld = (endpoint: QuicEndpoint) => Promise<boolean>;
  * holds back what all connections of a socket send while the kernel refuses a packet of one, such as a packet to a peer without a
  * route. A full congestion window looks the same, so `sendHeld` has to find out. The watch costs nothing at rest.
  */
-export class SendStallWatch {
-  private static readonly ofEndpoints = new WeakMap<QuicEndpoint, SendStallWatch>();
+export class SharedSocketUnblocker {
+  private static readonly ofEndpoints = new WeakMap<QuicEndpoint, SharedSocketUnblocker>();
   private isChecking = false;
   private furtherChecks = 0;
   /** What the socket had sent when a connection last had something to send. */
@@ -26,9 +26,11 @@ export class SendStallWatch {
   private constructor(private readonly endpoint: QuicEndpoint, private readonly sendHeld: SendHeld) {}
 
   /** The one that all connections of a socket share. */
-  static of(endpoint: QuicEndpoint, sendHeld: SendHeld): SendStallWatch {
-    let watch = SendStallWatch.ofEndpoints.get(endpoint);
-    if (watch === undefined) SendStallWatch.ofEndpoints.set(endpoint, watch = new SendStallWatch(endpoint, sendHeld));
+  static of(endpoint: QuicEndpoint, sendHeld: SendHeld): SharedSocketUnblocker {
+    let watch = SharedSocketUnblocker.ofEndpoints.get(endpoint);
+    if (watch === undefined) {
+      SharedSocketUnblocker.ofEndpoints.set(endpoint, watch = new SharedSocketUnblocker(endpoint, sendHeld));
+    }
     return watch;
   }
 

@@ -3,7 +3,7 @@ import { RetryingClient, type StoreGroup } from "./retrying_client.ts";
 import { SimulatedLeaseExpirers } from "./simulated_lease_expirers.ts";
 import { LockClient, LockRecord } from "./lock_client.ts";
 import { ExactlyOnceClient } from "./exactly_once_client.ts";
-import { WatchClient } from "./watch_checker.ts";
+import { WatchChecker } from "./watch_checker.ts";
 
 /** What was done in all storms, to know that they let something through. */
 export interface StoreReport {
@@ -20,7 +20,7 @@ export class StormClients implements OtherClients {
   readonly #client: RetryingClient;
   readonly #expirers: SimulatedLeaseExpirers;
   readonly #sessions: readonly ExactlyOnceClient[];
-  readonly #watchers: readonly WatchClient[];
+  readonly #watchers: readonly WatchChecker[];
   readonly #lock = new LockRecord();
 
   constructor(private readonly group: StoreGroup, private readonly report: StoreReport) {
@@ -29,7 +29,7 @@ export class StormClients implements OtherClients {
     retrying.command({ caller: "", action: { kind: "configure", settings: { historyChangesMax } } }, () => {});
     this.#expirers = new SimulatedLeaseExpirers(retrying);
     this.#sessions = ["one", "two"].map((name) => new ExactlyOnceClient(retrying, name));
-    this.#watchers = [new WatchClient(retrying), new WatchClient(retrying)];
+    this.#watchers = [new WatchChecker(retrying), new WatchChecker(retrying)];
     for (let client = 0; client < 3; client++) new LockClient(retrying, this.#expirers, this.#lock);
   }
 

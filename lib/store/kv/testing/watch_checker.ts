@@ -9,7 +9,7 @@ const ALL = { prefix: "" };
  * Follows all keys from member to member, and keeps its own copy of them. Every change tells what was there before, so
  * one that is missing or comes twice does not fit.
  */
-export class WatchClient {
+export class WatchChecker {
   /** Changes that were seen. */
   seen = 0;
   readonly #keys = new Map<string, KeyValue>();
