@@ -9,7 +9,7 @@ const LEDGER = `import { writeFileSync } from "node:fs";
 writeFileSync("ran", "");
 export const balance = (): number => 40;
 export const setting = (): string => process.env.RATE ?? "none";
-export const sees = (path: string): Promise<boolean> => Bun.file(path).exists();`;
+export const canRead = (path: string): Promise<boolean> => Bun.file(path).text().then(() => true, () => false);`;
 const LEDGER_OF_TEXTS = `export const balance = (): string => "forty-one";`;
 const BOBS_LEDGER = `import { name } from "cell:shop";
 export async function owner(): Promise<string> { return "ledger of " + await name(); }`;
@@ -103,7 +103,7 @@ test("--as lets both authors' services live on one node, and a cycle finds the r
 test("--env swaps a service that is awake, and it stays in the sandbox of installed code", async () => {
   expect((await install("alice/ledger", "--env", "RATE=7")).exit).toBe(0);
   expect(await node.call<string>("ledger", "setting")).toBe("7");
-  expect(await node.call<boolean>("ledger", "sees", join(node.folder, "report/report.ts"))).toBe(false);
+  expect(await node.call<boolean>("ledger", "canRead", join(node.folder, "report/report.ts"))).toBe(false);
 });
 
 test("a release that breaks callers runs beside the old one, and each caller reaches its own", async () => {
