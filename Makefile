@@ -16,8 +16,6 @@ SOURCES += $(wildcard lib/gateway/dashboard/page/*.css lib/gateway/dashboard/pag
 # The binary names its commit, and git appends to this log whenever HEAD moves.
 SOURCES += $(wildcard $(shell git rev-parse --git-path logs/HEAD 2>/dev/null))
 
-SOAK_TESTS = $(shell grep -rlE 'IS_SOAK|inSoak|soakSize|propertySeeds|seedCount' $(or $(TESTS),lib test) --include='*.test.ts' --include='*.story.ts')
-
 .PHONY: demo test test-long test-all build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture bytecode-order
 
 demo: build
@@ -56,7 +54,7 @@ bench: build
 
 # The long forms of all tests that have one. DEPTH=10 runs ten times their seeds and rounds; TESTS names folders or files.
 soak: build
-	@CELL_SOAK=$(DEPTH) $(BUN) scripts/test.ts short $(or $(SOAK_TESTS),$(TESTS))
+	@CELL_SOAK=$(DEPTH) $(BUN) scripts/test.ts soak $(TESTS)
 
 # Rewrites the golden vectors in docs/vectors from the code. A test fails when they differ from it.
 vectors: node_modules/.installed

@@ -4,6 +4,7 @@
  *     bun scripts/test.ts short [PATH...]    every `*.test.ts`; without a path, the checks of types, format and lint as well
  *     bun scripts/test.ts long [PATH...]     every `*.story.ts`, and the further seeds of the simulations
  *     bun scripts/test.ts all [PATH...]      both
+ *     bun scripts/test.ts soak [PATH...]     every test and story that has a long form; CELL_SOAK sets its depth
  *
  * A path is a folder or a file. ONLY=word runs only the tests with that word in their title. Only `all` and CI=true install
  * system packages; otherwise a test that lacks one is skipped, and the last lines say how to get it.
@@ -14,34 +15,35 @@ import { dirname, join } from "node:path";
 import { MISSING_FILE_VARIABLE } from "../lib/base/testing/missing_tools.ts";
 import { runTests } from "./test_runner/run_tests.ts";
 import { CHECKS, runCheck } from "./test_runner/static_checks.ts";
-import { installersOf, selectTests } from "./test_runner/find_tests.ts";
+import { installersOf, selectTests, TARGETS } from "./test_runner/find_tests.ts";
 import { type Outcome, total } from "./test_runner/pass_fail_counts.ts";
 import { adviceOnMissing, installSystemPackages } from "./test_runner/system_packages.ts";
 
-const [length, ...paths] = process.argv.slice(2);
-if (length !== "short" && length !== "long" && length !== "all") fail("usage: test.ts short|long|all [PATH...]");
+const [word, ...paths] = process.argv.slice(2);
+const target = TARGETS.find((name) => name === word) ?? fail(`usage: test.ts ${TARGETS.join("|")} [PATH...]`);
 process.chdir(join(import.meta.dir, ".."));
 
 const startedAtMs = performance.now();
 for (const path of paths) {
   if (!existsSync(path)) fail(`${path}: no such file or folder`);
-  if (Object.values(selectTests(length, [path])).flat().length === 0) {
-    fail(`${path}: no tests for this target; make test runs *.test.ts, and make test-long runs *.story.ts`);
+  if (Object.values(selectTests(target, [path])).flat().length === 0) {
+    fail(`${path}: no tests for this target; docs/developing.md says which target runs which files`);
   }
 }
-const { tests, stories, simulations } = selectTests(length, paths);
+const { tests, stories, simulations } = selectTests(target, paths);
 
 const reports = mkdtempSync(join(tmpdir(), "cell-report-"));
 const missingFile = join(reports, "missing");
 process.env[MISSING_FILE_VARIABLE] = missingFile;
 const outcomes: Outcome[] = [];
 try {
-  if (length === "all" || process.env["CI"] === "true") installSystemPackages();
+  if (target === "all" || process.env["CI"] === "true") installSystemPackages();
   for (const installer of installersOf(stories)) {
     // A failure is printed here, and the stories that lack the tool then skip or fail.
     Bun.spawnSync([process.execPath, installer], { env: process.env, stdio: ["ignore", "inherit", "inherit"] });
   }
-  if (length !== "long" && paths.length === 0 && !process.env["ONLY"]) outcomes.push(...CHECKS.map(runCheck));
+  const isWhole = paths.length === 0 && !process.env["ONLY"];
+  if (isWhole && (target === "short" || target === "all")) outcomes.push(...CHECKS.map(runCheck));
   if (tests.length > 0) outcomes.push(runTests(tests, reports));
   if (simulations.length > 0) outcomes.push(runTests(simulations, reports, { CELL_LONG: "1" }));
   // One folder at a time, so that compilers and emulators do not starve the stories that depend on timing.

@@ -2,6 +2,9 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 
+/** The kinds of runs, as `scripts/test.ts` describes them. */
+export const TARGETS = ["short", "long", "all", "soak"] as const;
+
 /** The files of a run. */
 export interface Selection {
   /** Files named `*.test.ts`. */
@@ -18,16 +21,16 @@ const FOREIGN = /^bench\/peers\/|(?:^|\/)node_modules\//;
 /** A script of this name installs what the stories in its folder and below need. */
 const INSTALLER = "install_tools.ts";
 
-/** The tests in these folders and files, or in the whole project without any. A file that is named always runs. */
-export function selectTests(length: "short" | "long" | "all", paths: readonly string[]): Selection {
+/** The tests in these folders and files, or in the whole project without any. `short` and `long` run any test that is named. */
+export function selectTests(target: typeof TARGETS[number], paths: readonly string[]): Selection {
   const given = paths.length > 0 ? paths.map((path) => relative(".", path) || ".") : FOLDERS;
-  const files = [...new Set(given.flatMap(filesIn))].sort();
+  const files = [...new Set(given.flatMap(filesIn))].sort().filter((file) => target !== "soak" || hasSoakForm(file));
   const unitTests = files.filter((file) => file.endsWith(".test.ts"));
-  const simulations = length === "short" ? [] : unitTests.filter(hasFurtherSeeds);
-  const runs = (file: string, inLength: boolean): boolean => inLength || given.includes(file);
+  const simulations = target === "long" || target === "all" ? unitTests.filter(hasFurtherSeeds) : [];
+  const runs = (file: string, isInTarget: boolean): boolean => isInTarget || given.includes(file);
   return {
-    tests: unitTests.filter((file) => runs(file, length !== "long") && !simulations.includes(file)),
-    stories: files.filter((file) => file.endsWith(".story.ts") && runs(file, length !== "short")),
+    tests: unitTests.filter((file) => runs(file, target !== "long") && !simulations.includes(file)),
+    stories: files.filter((file) => file.endsWith(".story.ts") && runs(file, target !== "short")),
     simulations,
   };
 }
@@ -44,6 +47,10 @@ function filesIn(path: string): string[] {
   if (path === ".") return FOLDERS.flatMap(filesIn);
   const found = [...new Bun.Glob("**/*.{test,story}.ts").scanSync(path)].map((file) => join(path, file));
   return found.filter((file) => !FOREIGN.test(file));
+}
+
+function hasSoakForm(file: string): boolean {
+  return /IS_SOAK|inSoak|soakSize|propertySeeds|seedCount/.test(readFileSync(file, "utf8"));
 }
 
 function hasFurtherSeeds(file: string): boolean {

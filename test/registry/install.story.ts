@@ -103,6 +103,7 @@ test("--as lets both authors' services live on one node, and a cycle finds the r
 test("--env swaps a service that is awake, and it stays in the sandbox of installed code", async () => {
   expect((await install("alice/ledger", "--env", "RATE=7")).exit).toBe(0);
   expect(await node.call<string>("ledger", "setting")).toBe("7");
+  expect(await node.call<boolean>("ledger", "canRead", "ran")).toBe(true);
   expect(await node.call<boolean>("ledger", "canRead", join(node.folder, "report/report.ts"))).toBe(false);
 });
 

@@ -5,7 +5,7 @@ import { MINUTE } from "../mod.ts";
 const DEPTH = Number(process.env["CELL_SOAK"] ?? 0);
 if (!Number.isInteger(DEPTH) || DEPTH < 0) throw new Error("CELL_SOAK has to be a whole number, such as 1");
 
-/** True under `make soak`, which finds its test files by the names in SOAK_TESTS of the Makefile. */
+/** True under `make soak`, which finds its test files by the names of these exports (`scripts/test_runner/find_tests.ts`). */
 export const IS_SOAK: boolean = DEPTH > 0;
 
 /** True from CELL_SOAK=10 on: for single simulations that take many minutes and gigabytes. */
