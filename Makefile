@@ -9,6 +9,9 @@ OUT  ?= dist/cell
 PREFIX ?= /usr/local
 DEPTH ?= 1
 
+# A git hook sets these. They would send the git commands of the build and the tests to the hook's repository.
+unexport GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE GIT_COMMON_DIR GIT_OBJECT_DIRECTORY GIT_PREFIX
+
 SOURCES := main.ts $(shell find cmd sdk lib \( -name '*.ts' -o -name '*schema.json' \) -not -name '*.test.ts' 2>/dev/null)
 # The runtimes of generated clients are embedded as text.
 SOURCES += $(shell find lib/project/codegen -type f -not -name '*.ts')

@@ -21,7 +21,7 @@ export function sourceCommit(): string | null {
   if (!existsSync(join(ROOT, ".git")) || Bun.which("git") === null) return null;
   const commit = git("rev-parse", "--verify", "HEAD");
   if (commit === undefined) return null;
-  return git("status", "--porcelain", "--", ...SOURCES) === "" ? commit : `${commit}-dirty`;
+  return git("status", "--porcelain", "--untracked-files=normal", "--", ...SOURCES) === "" ? commit : `${commit}-dirty`;
 }
 
 function git(...args: string[]): string | undefined {
