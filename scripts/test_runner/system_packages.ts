@@ -26,7 +26,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "rustc": ["rustc"],
   "rustfmt": ["rustfmt"],
   "systemd": ["systemd-analyze"],
-  "util-linux": ["prlimit", "setpriv", "setsid", "taskset"],
+  "util-linux": ["nsenter", "prlimit", "setpriv", "setsid", "taskset"],
   "zsh": ["zsh"],
 };
 

@@ -21,13 +21,7 @@ export class TestCluster implements AsyncDisposable {
   static async start(nodes: number | { [name: string]: ClusterNodeOptions }): Promise<TestCluster> {
     const cluster = TestCluster.ofHomes(nodes);
     try {
-      await Promise.all(cluster.nodes.map((node) => node.up()));
-      const [first, ...others] = cluster.nodes;
-      if (first !== undefined && others.length > 0) {
-        const token = await first.token(others.length);
-        await Promise.all(others.map((node) => node.join(token)));
-        await cluster.untilAgreed();
-      }
+      await cluster.form();
       return cluster;
     } catch (error) {
       await cluster[Symbol.asyncDispose]();
@@ -43,6 +37,16 @@ export class TestCluster implements AsyncDisposable {
     const cluster = new TestCluster();
     for (const [name, options] of Object.entries(described)) cluster.nodes.push(new ClusterNode(name, options));
     return cluster;
+  }
+
+  /** Starts all agents, and lets the other nodes join the first one. */
+  async form(): Promise<void> {
+    await Promise.all(this.nodes.map((node) => node.up()));
+    const [first, ...others] = this.nodes;
+    if (first === undefined || others.length === 0) return;
+    const token = await first.token(others.length);
+    await Promise.all(others.map((node) => node.join(token)));
+    await this.untilAgreed();
   }
 
   /** The node of this name. */

@@ -1,4 +1,4 @@
-import { mkdirSync } from "node:fs";
+import { chownSync, mkdirSync } from "node:fs";
 import { toCellError } from "../../lib/base/mod.ts";
 import { dialUnix } from "../../lib/net/mod.ts";
 import {
@@ -57,7 +57,14 @@ export class ClusterNode extends CommandMachine {
     super();
     this.command = options.command ?? options.host?.command ?? COMMAND;
     mkdirSync(this.home, { mode: 0o700 });
+    this.#giveToUser(this.folder, this.home);
     this.configure();
+  }
+
+  override write(name: string, text: string): string {
+    const path = super.write(name, text);
+    this.#giveToUser(path);
+    return path;
   }
 
   override cell(args: string[], options: CommandOptions = {}): Promise<Finished> {
@@ -194,6 +201,11 @@ export class ClusterNode extends CommandMachine {
   /** Lets them go on. */
   thaw(): void {
     for (const pid of this.pids()) signal(pid, "SIGCONT");
+  }
+
+  #giveToUser(...paths: string[]): void {
+    const user = this.options.host?.user;
+    if (user !== undefined) { for (const path of paths) chownSync(path, user, user); }
   }
 }
 

@@ -1,46 +1,13 @@
 import { execFileSync } from "node:child_process";
-import { noteMissing, skipsWithout } from "../../lib/base/testing/mod.ts";
 import { BINARY } from "./isolated_machine.ts";
+import { enableForwarding, ip, nft, uniqueNamespacePrefix } from "./network_namespaces.ts";
 
-/** Network namespaces of the tests have names that nobody else's have. */
-const PREFIX = "celltest";
-
-/** Why this process cannot make networks of its own; undefined when it can. For root with CI=true it throws instead. */
-export function whyNoLan(): string | undefined {
-  if (process.geteuid?.() !== 0) {
-    noteMissing("root (for network namespaces)");
-    return "network namespaces need root";
-  }
-  if (Bun.which("ip") === null) return excuse("ip", "ip is not installed");
-  const probe = `${PREFIX}-${process.pid}-probe`;
-  try {
-    ip("netns", "add", probe);
-    ip("netns", "del", probe);
-    return undefined;
-  } catch (error) {
-    return excuse(
-      "network namespaces",
-      `network namespaces cannot be made here: ${(error as Error).message.split("\n")[0]}`,
-    );
-  }
-}
-
-/** Why this process cannot make a router; undefined when it can. For root with CI=true it throws instead. */
-export function whyNoRouter(): string | undefined {
-  return whyNoLan() ?? (Bun.which("nft") === null ? excuse("nft", "nft is not installed") : undefined);
-}
-
-function excuse(need: string, why: string): string {
-  if (!skipsWithout(need)) throw new Error(`tests with networks of their own have to run: ${why}`);
-  return why;
-}
-
-/** A home router: it gives each connection a port by chance, and lets nothing in that was not asked for. */
-const ROUTER_RULES = `
+/** A home router between eth0 and home0. It gives each connection a random port, and lets only answers in. */
+export const ROUTER_RULES: string = `
 table ip home {
-  chain out { type nat hook postrouting priority 100; oifname "eth0" masquerade random; }
-  chain in { type filter hook input priority 0; policy drop; }
-  chain through { type filter hook forward priority 0; policy drop; ct state established,related accept; iifname "home0" accept; }
+  chain out { type nat hook postrouting priority 100; oifname "eth0" masquerade random; };
+  chain in { type filter hook input priority 0; policy drop; };
+  chain through { type filter hook forward priority 0; policy drop; ct state established,related accept; iifname "home0" accept; };
 }`;
 
 /** One machine of a `Lan`. */
@@ -48,6 +15,8 @@ export interface LanHost {
   readonly address: string;
   /** Runs the binary under test on it: `command` of `Machine.cell`. */
   readonly command: string[];
+  /** The id of the user and of the group that `command` runs as. @default those of the test */
+  readonly user?: number;
 }
 
 /**
@@ -61,7 +30,7 @@ export class Lan implements Disposable {
   #walls = 0;
 
   constructor(hostCount: number) {
-    const id = `${PREFIX}-${process.pid}-${Math.random().toString(36).slice(2, 6)}`;
+    const id = uniqueNamespacePrefix();
     this.#bridge = `${id}-br`;
     try {
       this.#add(this.#bridge);
@@ -96,11 +65,10 @@ export class Lan implements Disposable {
 
   /** A host drops the incoming packets that an nftables expression matches, until the result is disposed of. */
   dropping(index: number, packets: string): Disposable {
-    const nft = (input: string) =>
-      void execFileSync("ip", ["netns", "exec", this.#namespaces[index + 1]!, "nft", "-f", "-"], { input });
+    const namespace = this.#namespaces[index + 1]!;
     const table = `table ip wall${this.#walls++}`;
-    nft(`${table} {\n chain in {\n type filter hook input priority 0\n ${packets} drop\n }\n}`);
-    return { [Symbol.dispose]: () => nft(`delete ${table}`) };
+    nft(namespace, `${table} { chain in { type filter hook input priority 0; ${packets} drop; }; }`);
+    return { [Symbol.dispose]: () => nft(namespace, `delete ${table}`) };
   }
 
   /** Limits what a host sends to a rate of tc(8), such as "1mbit". */
@@ -121,8 +89,8 @@ export class Lan implements Disposable {
     ip("-n", namespace, "addr", "add", `${address}/24`, "dev", "eth0");
     for (const device of ["lo", "eth0"]) ip("-n", namespace, "link", "set", device, "up");
     ip("-n", namespace, "route", "add", "default", "via", "192.168.1.1");
-    ip("netns", "exec", router, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/ip_forward");
-    execFileSync("ip", ["netns", "exec", router, "nft", "-f", "-"], { input: ROUTER_RULES.replaceAll("; }", ";\n}") });
+    enableForwarding(router);
+    nft(router, ROUTER_RULES);
     return { address, command: ["ip", "netns", "exec", namespace, BINARY] };
   }
 
@@ -158,8 +126,4 @@ export class Lan implements Disposable {
     ip("netns", "add", namespace);
     this.#namespaces.push(namespace);
   }
-}
-
-function ip(...args: string[]): void {
-  execFileSync("ip", args, { stdio: ["ignore", "ignore", "pipe"] });
 }

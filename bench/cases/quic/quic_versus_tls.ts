@@ -1,4 +1,4 @@
-import { type LineQuality, Wan, whyNoWan } from "../../../test/cluster/vivaldi/emulated_wan.ts";
+import { type LineQuality, Wan, whyNoWan } from "../../../test/harness/mod.ts";
 import {
   type Case,
   compare,

@@ -1,7 +1,7 @@
 import type { RoundTrip } from "../../../cmd/cluster/rtt.ts";
 import { SECOND } from "../../../lib/base/mod.ts";
 import { FourSites } from "../../../test/cluster/vivaldi/four_sites_fixture.ts";
-import { whyNoWan } from "../../../test/cluster/vivaldi/emulated_wan.ts";
+import { whyNoWan } from "../../../test/harness/mod.ts";
 import type { Case, Measurement } from "../../harness/mod.ts";
 
 /** The targets hold from this time after the nodes began to join. Calls are made for twice as long. */

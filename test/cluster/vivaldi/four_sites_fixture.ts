@@ -1,5 +1,4 @@
-import { type ClusterNode, TestCluster } from "../../harness/mod.ts";
-import { Wan } from "./emulated_wan.ts";
+import { type ClusterNode, TestCluster, Wan } from "../../harness/mod.ts";
 
 export const SITES = ["home", "near", "east", "west"] as const;
 /** Long enough that a busy machine's delays count little. */

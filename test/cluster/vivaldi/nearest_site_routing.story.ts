@@ -6,9 +6,8 @@ import type { RoundTrip } from "../../../cmd/cluster/rtt.ts";
 import type { CatalogInstance, Coordinates } from "../../../lib/service/agent_api/mod.ts";
 import { CoordinateSnapshot } from "../../../lib/cluster/vivaldi_role/mod.ts";
 import type { Position, Route } from "../../../lib/cluster/vivaldi_role/role_api.ts";
-import { type ClusterNode, until } from "../../harness/mod.ts";
+import { type ClusterNode, until, whyNoWan } from "../../harness/mod.ts";
 import { FourSites, RTTS_MS, SITES } from "./four_sites_fixture.ts";
-import { whyNoWan } from "./emulated_wan.ts";
 
 const why = whyNoWan();
 

@@ -1,11 +1,12 @@
 /**
  * A program: the internet between some sites. It makes a TUN device for each site, and passes IPv4 packets between them after
- * half of the round trip. Site N has the address 10.43.0.(N+1). The arguments are the matrix of round trips and a
- * `LineQuality`, as JSON. It says "ready" when the devices exist, and ends with its stdin.
+ * half of the round trip. With two sites, each gets all packets of the other. With more, site N has the address 10.43.0.(N+1).
+ * The arguments are the matrix of round trips and a `LineQuality`, as JSON. It says "ready" when the devices exist, and ends with
+ * its stdin.
  */
 import { openSync, readSync, writeSync } from "node:fs";
-import { openLibrary } from "../../../lib/host/sys/ffi/open_library.ts";
-import type { LineQuality } from "./emulated_wan.ts";
+import { openLibrary } from "../../lib/host/sys/ffi/open_library.ts";
+import type { LineQuality } from "./delay_relay.ts";
 
 const TUNSETIFF = 0x400454ca;
 /** IFF_TUN and IFF_NO_PI: bare IP packets. They stand after the 16 bytes of the name in `struct ifreq`. */
@@ -74,7 +75,8 @@ for (;;) {
   devices.forEach((device, from) => {
     if (!isReady(from)) return;
     const packet = buffer.slice(0, readSync(device, buffer));
-    if (packet[0]! >> 4 === 4) lines[from]![packet[DESTINATION_AT]! - 1]?.take(packet);
+    const to = devices.length === 2 ? 1 - from : packet[DESTINATION_AT]! - 1;
+    if (packet[0]! >> 4 === 4) lines[from]![to]?.take(packet);
   });
   for (const line of allLines) line.deliver();
 }

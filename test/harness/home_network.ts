@@ -1,0 +1,173 @@
+import { startDelayRelay } from "./delay_relay.ts";
+import { ROUTER_RULES } from "./emulated_lan.ts";
+import { enableForwarding, ip, ipBatch, nft, uniqueNamespacePrefix } from "./network_namespaces.ts";
+
+/** The machines that run Cell: the VPS, and two boards behind the router. */
+export const HOME_MACHINES = ["vps", "ann", "bob"] as const;
+export type HomeMachine = (typeof HOME_MACHINES)[number];
+
+/** The address of each machine's interface. The public ones are reserved for documentation (RFC 5737). */
+export const ADDRESSES: Readonly<Record<HomeMachine, string>> = {
+  vps: "203.0.113.7",
+  ann: "192.168.1.11",
+  bob: "192.168.1.12",
+};
+/** The floating IP that the VPS can be given. */
+export const SECOND_VPS_ADDRESS = "203.0.113.8";
+
+/** The namespaces that never go off: the data center's gateway, the home's provider, and the switch of the home. */
+type Fixed = "datacenter" | "provider" | "switch";
+
+/**
+ * The network of the home stage, in network namespaces. Needs root.
+ *
+ *     vps ── datacenter ══ provider ── router (NAT) ── switch ─┬─ ann
+ *                        delay                                 └─ bob
+ *
+ * A machine that is switched on gets a new namespace. So its kernel has forgotten all connections, as after a real boot.
+ */
+export class HomeNetwork implements AsyncDisposable {
+  readonly #prefix = uniqueNamespacePrefix();
+  readonly #existing = new Set<string>();
+  #relay: AsyncDisposable | undefined;
+  /** The last byte of the router's public address. */
+  #routerNumber = 20;
+  #hasSecondAddress = false;
+
+  private constructor() {}
+
+  /** Everything is switched on. `rttMs` is the round trip between the VPS and the home. */
+  static async build(rttMs: number): Promise<HomeNetwork> {
+    const network = new HomeNetwork();
+    try {
+      await network.#buildFixedParts(rttMs);
+      for (const device of ["router", ...HOME_MACHINES] as const) network.switchOn(device);
+      return network;
+    } catch (error) {
+      await network[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  /** The file that nsenter(1) needs to enter a machine's network. It exists while the machine is on. */
+  namespacePath(machine: HomeMachine): string {
+    return `/run/netns/${this.#name(machine)}`;
+  }
+
+  isOn(device: HomeMachine | "router"): boolean {
+    return this.#existing.has(device);
+  }
+
+  switchOn(device: HomeMachine | "router"): void {
+    this.#add(device);
+    if (device === "router") return this.#setUpRouter();
+    const [uplink, gateway] = device === "vps"
+      ? ["datacenter", "203.0.113.1"] as const
+      : ["switch", "192.168.1.1"] as const;
+    this.#plug(device, "eth0", uplink);
+    ipBatch(this.#name(device), [`addr add ${ADDRESSES[device]}/24 dev eth0`, `route add default via ${gateway}`]);
+    if (device === "vps" && this.#hasSecondAddress) this.#addSecondAddress();
+  }
+
+  /** Cuts the cables at once: whatever still runs on the machine cannot say goodbye. */
+  switchOff(device: HomeMachine | "router"): void {
+    ipBatch(this.#name(device), ["link del eth0", ...(device === "router" ? ["link del home0"] : [])]);
+    // The switch is a part of the router, so the boards lose their link.
+    if (device === "router") this.#setBoardPorts("down");
+    ip("netns", "del", this.#name(device));
+    this.#existing.delete(device);
+  }
+
+  /** The provider gives the router another public address. The router forgets all connections. */
+  changePublicAddress(): void {
+    this.#routerNumber = this.#routerNumber % 200 + 21;
+    if (!this.isOn("router")) return;
+    ip("-n", this.#name("router"), "addr", "flush", "dev", "eth0");
+    this.#addPublicAddress();
+  }
+
+  /** Gives the VPS a floating IP beside its first address, also for later boots. */
+  giveVpsSecondAddress(): void {
+    if (!this.#hasSecondAddress && this.isOn("vps")) this.#addSecondAddress();
+    this.#hasSecondAddress = true;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#relay?.[Symbol.asyncDispose]();
+    for (const part of this.#existing) ip("netns", "del", this.#name(part));
+    this.#existing.clear();
+  }
+
+  async #buildFixedParts(rttMs: number): Promise<void> {
+    for (const part of ["datacenter", "provider", "switch"] as const) {
+      this.#add(part);
+      ipBatch(this.#name(part), ["link add br0 type bridge mcast_snooping 0", "link set br0 up"]);
+    }
+    const [datacenter, provider] = [this.#name("datacenter"), this.#name("provider")];
+    if (rttMs === 0) ip("-n", datacenter, "link", "add", "site0", "type", "veth", "peer", "name", "site1");
+    else this.#relay = await startDelayRelay(datacenter, [[0, rttMs], [rttMs, 0]]);
+    ip("-n", datacenter, "link", "set", "site1", "netns", provider);
+    const subnets = ["203.0.113", "198.51.100"];
+    [datacenter, provider].forEach((namespace, site) => {
+      enableForwarding(namespace);
+      ipBatch(namespace, [
+        `link set br0 address 02:00:00:00:01:0${site}`,
+        `addr add ${subnets[site]}.1/24 dev br0`,
+        `addr add 192.0.2.${site + 1}/24 dev site${site}`,
+        `link set site${site} txqueuelen 10000 up`,
+        `route add ${subnets[1 - site]}.0/24 via 192.0.2.${2 - site}`,
+        // The internet drops packets for private addresses without a word.
+        "route add blackhole default",
+      ]);
+      // It is as silent about a machine that is off.
+      nft(namespace, "table ip silent { chain out { type filter hook output priority 0; ip protocol icmp drop; }; }");
+    });
+  }
+
+  #setUpRouter(): void {
+    const router = this.#name("router");
+    enableForwarding(router);
+    nft(router, ROUTER_RULES);
+    this.#plug("router", "eth0", "provider");
+    this.#plug("router", "home0", "switch");
+    ip("-n", router, "addr", "add", "192.168.1.1/24", "dev", "home0");
+    this.#addPublicAddress();
+    this.#setBoardPorts("up");
+  }
+
+  #addPublicAddress(): void {
+    const address = `198.51.100.${this.#routerNumber}`;
+    ipBatch(this.#name("router"), [`addr add ${address}/24 dev eth0`, "route add default via 198.51.100.1"]);
+  }
+
+  #addSecondAddress(): void {
+    ip("-n", this.#name("vps"), "addr", "add", `${SECOND_VPS_ADDRESS}/32`, "dev", "eth0");
+  }
+
+  #setBoardPorts(state: "up" | "down"): void {
+    const boards = (["ann", "bob"] as const).filter((board) => this.isOn(board));
+    ipBatch(this.#name("switch"), boards.map((board) => `link set to-${board} ${state}`));
+  }
+
+  /** Connects an interface of a device to the bridge of `uplink`. Its hardware address is the same after each boot. */
+  #plug(device: HomeMachine | "router", name: string, uplink: Fixed): void {
+    const hardware = `02:00:00:00:00:0${["router", ...HOME_MACHINES].indexOf(device) + 1}`;
+    const port = `to-${device}`;
+    ipBatch(this.#name(device), [
+      `link add ${name} address ${hardware} type veth peer name ${port} netns ${this.#name(uplink)}`,
+      `link set ${name} up`,
+    ]);
+    const hasPower = uplink !== "switch" || this.isOn("router");
+    ip("-n", this.#name(uplink), "link", "set", port, "master", "br0", hasPower ? "up" : "down");
+  }
+
+  #add(part: HomeMachine | "router" | Fixed): void {
+    ip("netns", "add", this.#name(part));
+    this.#existing.add(part);
+    ip("-n", this.#name(part), "link", "set", "lo", "up");
+  }
+
+  #name(part: string): string {
+    return `${this.#prefix}-${part}`;
+  }
+}
