@@ -39,3 +39,19 @@ export function ipText(ip: string): string {
 export function formatAddress(host: string, port: number): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
+
+/** A socket at one of these listens on all addresses of its machine. */
+export const ANY_HOSTS: ReadonlySet<string> = new Set(["0.0.0.0", "::"]);
+
+const PRIVATE =
+  /^(?:10\.|127\.|192\.168\.|172\.(?:1[6-9]|2\d|3[01])\.|100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])\.|169\.254\.|::1$|f[cd][0-9a-f]{2}:|fe[89ab][0-9a-f]:)/i;
+
+/** Whether the internet does not route to this IP address: RFC 1918, RFC 6598 (CGNAT), loopback, link-local and unique local. */
+export function isPrivateAddress(host: string): boolean {
+  return PRIVATE.test(host);
+}
+
+/** The address as people write it. A socket of IPv6 reports a peer of IPv4 as "::ffff:192.0.2.7". */
+export function plainHost(host: string): string {
+  return /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(host)?.[1] ?? host;
+}

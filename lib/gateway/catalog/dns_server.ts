@@ -1,6 +1,6 @@
 import { errorCode, KIB, SECOND } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
-import { ignoreDatagramErrors } from "../../host/sys/mod.ts";
+import { openDatagramSocket } from "../../net/udp/mod.ts";
 import { isLoopback, type Listener } from "../context/mod.ts";
 import {
   PLAIN_BYTES_MAX,
@@ -36,7 +36,7 @@ const PORT_TRIES = 16;
 type Resolve = (question: Question) => Reply;
 
 interface Datagram {
-  readonly bytes: Buffer;
+  readonly bytes: Uint8Array;
   readonly from: string;
   readonly fromPort: number;
 }
@@ -76,25 +76,15 @@ async function listenUdp({ host, port }: ListenAddress, resolve: Resolve): Promi
     if (query === undefined) return;
     const pathBytes = isLoopback(from) ? LOOPBACK_BYTES_MAX : UNFRAGMENTED_BYTES_MAX;
     const reply = replyTo(query, resolve, Math.min(query.payloadBytes ?? PLAIN_BYTES_MAX, pathBytes));
-    try {
-      listener.send(reply, fromPort, from);
-    } catch {
-      // No route leads to the sender, its address is forged, or the listener was closed meanwhile.
-    }
+    listener.sendNow(reply, fromPort, from);
   };
-  const listener = await Bun.udpSocket({
-    hostname: host,
+  const listener = await openDatagramSocket({
+    host,
     port,
-    socket: {
-      data(_socket, bytes, fromPort, from): void {
-        if (bytes.length <= QUERY_BYTES_MAX) receive({ bytes, from, fromPort });
-      },
-      // A client that has left before its reply is no failure of the server.
-      error(): void {},
-    },
+    // `receive` has a limit of its own.
+    floodMin: Infinity,
+    onDatagram: (bytes, fromPort, from) => receive({ bytes, from, fromPort }),
   });
-  // Else the reply to such a client makes the next one fail.
-  ignoreDatagramErrors(listener.port);
   return listener;
 }
 

@@ -1,9 +1,10 @@
 import { constants } from "node:os";
 import { CellError, type Code, formatAddress } from "../../base/mod.ts";
-import { RefusalLog, type Trust } from "../identity/mod.ts";
-import { ignoreDatagramErrors } from "../../host/sys/mod.ts";
+import { type Credentials, RefusalLog, type Trust } from "../identity/mod.ts";
+import { ignoreDatagramErrors, shareDatagramPort } from "../../host/sys/mod.ts";
 import { FloodGate } from "../link/mod.ts";
 import { type CredentialsSource, type ListenTlsOptions, portsOf, type TlsListener } from "../tls/mod.ts";
+import { SecondAddressSockets } from "../udp/mod.ts";
 import { InboundHandshake } from "./inbound_handshake.ts";
 import { DEFAULT_QUIC_OPTIONS, type QuicOptions } from "./quic_options.ts";
 import type { QuicLink } from "./quic_link.ts";
@@ -52,8 +53,8 @@ export interface ListenerContext {
  */
 export async function listenQuic(given: ListenQuicOptions): Promise<QuicListener> {
   const options = { ...DEFAULT_QUIC_OPTIONS, ...given.options };
-  const listener = new PortListener(given, options);
-  await listener.bind(await loadQuic());
+  const listener = new PortListener(await loadQuic(), given, options);
+  await listener.bind();
   return listener;
 }
 
@@ -66,11 +67,20 @@ class PortListener implements QuicListener, ListenerContext {
   private readonly handshakes = new Set<InboundHandshake>();
   private readonly refusals: RefusalLog;
   private readonly gate = new FloodGate(() => this.port, "handshakes");
+  /** All sockets show the same certificate, also one that is opened after a renewal. */
+  private readonly shown: Credentials;
+  private readonly seconds: SecondAddressSockets<QuicEndpoint>;
   private endpoint: QuicEndpoint | undefined;
 
-  constructor(private readonly given: ListenQuicOptions, readonly options: QuicOptions) {
+  constructor(
+    private readonly quic: QuicRuntime,
+    private readonly given: ListenQuicOptions,
+    readonly options: QuicOptions,
+  ) {
     this.credentials = given.credentials;
-    this.shownCertificate = given.credentials().certificate;
+    this.shown = given.credentials();
+    this.shownCertificate = this.shown.certificate;
+    this.seconds = new SecondAddressSockets(given.host, false, (address) => this.listenAtSecond(address));
     this.trust = given.trust;
     this.refusals = new RefusalLog((error) => given.onRefused?.(error));
   }
@@ -79,18 +89,14 @@ class PortListener implements QuicListener, ListenerContext {
     return this.handshakes.size;
   }
 
-  async bind(quic: QuicRuntime): Promise<void> {
+  async bind(): Promise<void> {
     const { host, port } = this.given;
     const ports = portsOf(port);
     for (const candidate of ports) {
-      const address = formatAddress(host, candidate);
-      const endpoint = await quic.listen(
-        (session) => this.accept(session),
-        listenOptions({ address, ...SOCKET_OPTIONS }, this.credentials(), this.options),
-      );
+      const endpoint = await this.listenAt(host, candidate);
       if (endpoint.address !== undefined) {
-        ignoreDatagramErrors(endpoint.address.port);
-        return this.begin(endpoint, endpoint.address);
+        this.begin(endpoint, endpoint.address);
+        return await this.seconds.refresh();
       }
       const failure = await endpoint.closed.then(() => undefined, (error: Error) => error);
       if (errnoOf(failure) === constants.errno.EADDRINUSE && candidate !== ports.at(-1)) continue;
@@ -105,6 +111,7 @@ class PortListener implements QuicListener, ListenerContext {
     this.endpoint = undefined;
     // It ends, and frees its port, with the last of its connections.
     void endpoint.close();
+    this.seconds.close();
     for (const handshake of [...this.handshakes]) handshake.abandon("this instance stopped listening");
     unrefLinger.onListenEnd();
     return Promise.resolve();
@@ -119,16 +126,34 @@ class PortListener implements QuicListener, ListenerContext {
     if (error !== undefined) this.refusals.report(error);
   }
 
+  /** The endpoint has no address if it could not be bound. */
+  private async listenAt(host: string, port: number): Promise<QuicEndpoint> {
+    const options = listenOptions({ address: formatAddress(host, port), ...SOCKET_OPTIONS }, this.shown, this.options);
+    const endpoint = await this.quic.listen((session) => this.accept(session), options);
+    endpoint.closed.catch(() => {});
+    if (endpoint.address !== undefined) ignoreDatagramErrors(endpoint.address.port);
+    return endpoint;
+  }
+
+  private async listenAtSecond(address: string): Promise<QuicEndpoint | undefined> {
+    const endpoint = await this.listenAt(address, 0);
+    if (endpoint.address === undefined) return undefined;
+    if (shareDatagramPort(endpoint.address.port, this.port)) return endpoint;
+    void endpoint.close();
+    return undefined;
+  }
+
   private begin(endpoint: QuicEndpoint, address: QuicAddress): void {
     this.endpoint = endpoint;
     this.port = address.port;
     this.address = describeAddress(address);
-    endpoint.closed.catch(() => {});
     unrefLinger.onListen();
   }
 
   private accept(session: QuicSession): void {
     this.gate.onDatagram();
+    // The client may have sent to an address that the machine has just been given. Then it finds a socket there when it sends again.
+    void this.seconds.refresh();
     if (this.handshakes.size >= this.options.unauthenticatedMax) {
       const [oldest] = this.handshakes;
       oldest?.abandon("others came after it, and no more strangers are let in at once");

@@ -1,5 +1,5 @@
 import { rmSync } from "node:fs";
-import { CellError, errorCode, formatAddress, toCellError } from "../../base/mod.ts";
+import { CellError, errorCode, formatAddress, plainHost, toCellError } from "../../base/mod.ts";
 import { RefusalLog, type Trust } from "../identity/mod.ts";
 import type { AnonymousPeer, RemotePeer, StreamLink } from "../link/mod.ts";
 import type { AdmitsCluster } from "./foreign_cluster_identity.ts";
@@ -9,7 +9,7 @@ import { LinkRegistry } from "./revocable_link_registry.ts";
 import { socketPath } from "../unix/mod.ts";
 import { type CredentialsSource, serverOptions } from "./secure_options.ts";
 import { HandshakeLimiter, networkOf, type Refusal } from "./handshake_limiter.ts";
-import { plainAddress, type PortRange, portsOf, prepare } from "./tcp_tuning.ts";
+import { type PortRange, portsOf, prepare } from "./tcp_tuning.ts";
 import { networkError } from "./tls_errors.ts";
 
 /** How a port is listened on. */
@@ -179,7 +179,7 @@ class PortListener implements TlsListener, InboundOwner {
     // It has none when its client has gone in the meantime, which the declared type does not say.
     const remoteAddress = this.options.path === undefined ? raw.remoteAddress as string | undefined : "127.0.0.1";
     if (remoteAddress === undefined) return raw.terminate();
-    const host = plainAddress(remoteAddress);
+    const host = plainHost(remoteAddress);
     const why = this.enter(host);
     if (why !== undefined) {
       raw.terminate();

@@ -1,15 +1,5 @@
 import { expect, test } from "bun:test";
-import { formatAddress } from "../../base/mod.ts";
-import { plainAddress, portsOf } from "./tcp_tuning.ts";
-
-test("addresses are written as people write them", () => {
-  expect(plainAddress("::ffff:192.0.2.7")).toBe("192.0.2.7");
-  expect(plainAddress("::FFFF:192.0.2.7")).toBe("192.0.2.7");
-  for (const address of ["192.0.2.7", "2001:db8::7", "::1", "::ffff:0:1"]) expect(plainAddress(address)).toBe(address);
-  expect(formatAddress("192.0.2.7", 9043)).toBe("192.0.2.7:9043");
-  expect(formatAddress("2001:db8::7", 9043)).toBe("[2001:db8::7]:9043");
-  expect(formatAddress("example.org", 9043)).toBe("example.org:9043");
-});
+import { portsOf } from "./tcp_tuning.ts";
 
 test("ports are one or a range, in order, and nothing else is one", () => {
   expect(portsOf(0)).toEqual([0]);

@@ -1,4 +1,4 @@
-import { CellError, errorCode, MS, PORT_MAX, SECOND } from "../../base/mod.ts";
+import { CellError, errorCode, MS, plainHost, PORT_MAX, SECOND } from "../../base/mod.ts";
 import { RawDatagramSocket, resendSooner, tcpBacklog } from "../../host/sys/mod.ts";
 import type { ByteStream, StreamLink, TcpState } from "../link/mod.ts";
 
@@ -31,7 +31,7 @@ export function prepare(socket: Pick<Bun.Socket, "setNoDelay" | "setKeepAlive"> 
 export function readTcpState({ fd, localAddress }: ByteStream, link: StreamLink): TcpState | undefined {
   const backlog = fd === undefined ? undefined : tcpBacklog(fd);
   if (backlog === undefined || localAddress === undefined) return undefined;
-  const address = plainAddress(localAddress);
+  const address = plainHost(localAddress);
   return {
     receivedBytes: link.receivedBytes,
     deliveredBytes: link.leftBytes - backlog.bytes,
@@ -48,11 +48,6 @@ function isLost(address: string): boolean {
   } catch (error) {
     return errorCode(error) === "EADDRNOTAVAIL";
   }
-}
-
-/** An address as people write it: that of an IPv4 client of a socket for both comes in the clothes of IPv6. */
-export function plainAddress(address: string): string {
-  return /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(address)?.[1] ?? address;
 }
 
 /** The ports that may be taken, in order. Throws INVALID_ARGUMENT for numbers that are no ports. */

@@ -13,6 +13,11 @@ export interface DatagramOptions {
   readonly port: number;
   /** Whether a socket at "::" leaves IPv4 to another one. @default false */
   readonly isIpv6Only?: boolean;
+  /**
+   * The address that others are told. If this machine has it, datagrams to the internet leave from it, unless they answer one that
+   * came to another address. @default the kernel's choice
+   */
+  readonly publicHost?: string | undefined;
   /** @default $CELL_UDP, else "runtime" */
   readonly kind?: UdpKind;
   /** Fewer datagrams in one go are no flood, however long they take: the process may have had no processor. @default 8 */

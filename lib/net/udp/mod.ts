@@ -1,5 +1,5 @@
 /**
- * Datagrams for gossip, its probes and the DHT: one interface (`DatagramSocket`), two ways to receive, one suite.
+ * Datagrams for gossip, the DHT and DNS: one interface (`DatagramSocket`), two ways to receive, one suite.
  *
  * **Receiving.** "runtime" is Bun's socket. "uring" is a socket of our own that io_uring reads
  * (`lib/host/sys/sockets/io_uring_datagram_ring.ts`). `CELL_UDP` chooses. The ring is not the default, because it is no
@@ -11,7 +11,13 @@
  * one receiver are joined, and the kernel splits them (`UDP_SEGMENT`): that is the one thing that makes sending several
  * times as fast. Nothing waits for room: a datagram that the kernel does not take is dropped.
  *
+ * **Answers leave from the address that the question came to** (`all_addresses_socket.ts`). A socket that listens on all
+ * addresses would send from the one that the route names. On a VPS with a floating IP that is another one, and the asker's
+ * router drops the answer. The runtime has no IP_PKTINFO, so each such address gets a socket of its own at the same port
+ * (`second_addresses.ts`). The listeners of QUIC do the same. This works on Linux only.
+ *
  * `docs/decisions/0041-the-ring-is-not-the-default.md` says what was turned down.
  */
 export { DATAGRAM_BYTES_MAX, type DatagramOptions, type DatagramSocket, type UdpKind } from "./datagram_socket.ts";
 export { openDatagramSocket } from "./open_datagram_socket.ts";
+export { SecondAddressSockets } from "./second_addresses.ts";

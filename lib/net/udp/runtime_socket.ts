@@ -1,17 +1,18 @@
-import { datagramDescriptors, ignoreDatagramErrors } from "../../host/sys/mod.ts";
+import { datagramDescriptors, ignoreDatagramErrors, shareDatagramPort } from "../../host/sys/mod.ts";
 import { FloodGate } from "../link/mod.ts";
 import { type BoundSocket, DATAGRAM_BYTES_MAX, type DatagramOptions } from "./datagram_socket.ts";
 
 /** The flag that node:dgram passes for `ipv6Only` (Bun 1.4.5); the runtime does not declare it. */
 const IPV6_ONLY = 8;
 
-/** Binds the runtime's own socket. */
+/** Binds the runtime's own socket. With `sharedPort` it moves there (`shareDatagramPort`), and `port` has to be 0. */
 export async function bindRuntimeSocket(
   { host, port, isIpv6Only, floodMin, onDatagram }: DatagramOptions,
+  sharedPort?: number,
 ): Promise<BoundSocket> {
   // The other family may have a socket at the same port.
   const others = port === 0 ? [] : datagramDescriptors(port);
-  const gate = new FloodGate(() => socket.port, "all", floodMin);
+  const gate = new FloodGate(() => sharedPort ?? socket.port, "all", floodMin);
   const socket: Bun.udp.Socket<"buffer"> = await Bun.udpSocket({
     hostname: host,
     port,
@@ -28,9 +29,13 @@ export async function bindRuntimeSocket(
   });
   ignoreDatagramErrors(socket.port);
   const own = datagramDescriptors(socket.port).filter((fd) => !others.includes(fd));
+  if (sharedPort !== undefined && !shareDatagramPort(socket.port, sharedPort)) {
+    socket.close();
+    throw new Error(`sharing UDP port ${sharedPort} at ${host} failed`);
+  }
   return {
     kind: "runtime",
-    port: socket.port,
+    port: sharedPort ?? socket.port,
     fd: own.length === 1 ? own[0] : undefined,
     sendNow(datagram, toPort, toHost) {
       try {

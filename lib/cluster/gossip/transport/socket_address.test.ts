@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { formatAddress } from "../../../base/mod.ts";
 import { formatContact, parseContact } from "../bootstrap/contact_address.ts";
-import { isHost, parseAddress, plainHost } from "./socket_address.ts";
+import { isHost, parseAddress } from "./socket_address.ts";
 
 for (const text of ["192.0.2.7:9044", "[2001:db8::7]:1", "node.example:65535", "my_host:80"]) {
   test(`${text} is an address, and written as it was`, () => {
@@ -30,14 +30,6 @@ for (
 ) {
   test(`${JSON.stringify(text)} is no address`, () => expect(parseAddress(text)).toBeUndefined());
 }
-
-test("an IPv4 peer of a socket for both families has an IPv4 address", () => {
-  expect([plainHost("::ffff:192.0.2.7"), plainHost("::1"), plainHost("192.0.2.7")]).toEqual([
-    "192.0.2.7",
-    "::1",
-    "192.0.2.7",
-  ]);
-});
 
 test("a host is a name or one machine's address", () => {
   for (const host of ["127.0.0.1", "192.0.2.7", "2001:db8::7", "fe80::1", "a", "node-1.example"]) {

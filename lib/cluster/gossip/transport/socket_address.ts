@@ -1,7 +1,6 @@
 import { isIP } from "node:net";
 import { PORT_MAX } from "../../../base/mod.ts";
 
-const IPV4_MAPPED = "::ffff:";
 /** Of a host in the DNS, or in a hosts file. */
 const NAME = /^[A-Za-z0-9_](?:[A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?$/;
 
@@ -21,12 +20,6 @@ export function parseAddress(text: string): SocketAddress | undefined {
   const isHost = isBracketed ? isIP(host) === 6 : isIP(host) === 4 || (NAME.test(host) && !/^[0-9.]+$/.test(host));
   if (!isHost || !/^[1-9][0-9]{0,4}$/.test(digits) || Number(digits) > PORT_MAX) return undefined;
   return { host, port: Number(digits) };
-}
-
-/** An address as the kernel gives it: of an IPv4 peer on a socket for both families, the IPv4 address. */
-export function plainHost(host: string): string {
-  const isMapped = host.startsWith(IPV4_MAPPED) && host.includes(".");
-  return isMapped ? host.slice(IPV4_MAPPED.length) : host;
 }
 
 /** Whether `host` is a name, or the IP address of one machine: none that means all, a group or everybody. */

@@ -1,8 +1,8 @@
-import { CellError, errorCode, formatAddress } from "../../../base/mod.ts";
+import { CellError, errorCode, formatAddress, plainHost } from "../../../base/mod.ts";
 import { type DatagramSocket, openDatagramSocket } from "../../../net/udp/mod.ts";
 import { GOSSIP_PORT } from "../../../host/home/mod.ts";
 import type { DnsResolver } from "./dns_resolver.ts";
-import { parseAddress, plainHost } from "./socket_address.ts";
+import { parseAddress } from "./socket_address.ts";
 
 /** Takes a datagram and where it came from. The function may keep the bytes. */
 export type DatagramReceiver = (datagram: Uint8Array, from: string) => void;
@@ -13,6 +13,8 @@ export interface UdpSocketOptions {
   readonly host: string;
   /** 0 lets the kernel choose. */
   readonly port: number;
+  /** See `DatagramOptions`. */
+  readonly publicHost?: string | undefined;
   readonly onDatagram: DatagramReceiver;
   readonly resolver: DnsResolver;
 }
@@ -29,11 +31,12 @@ export class UdpSocket {
 
   /** Throws UNAVAILABLE naming the address when it cannot be listened at. */
   static async open(options: UdpSocketOptions): Promise<UdpSocket> {
-    const { host, port, onDatagram, resolver } = options;
+    const { host, port, publicHost, onDatagram, resolver } = options;
     try {
       const socket = await openDatagramSocket({
         host,
         port,
+        publicHost,
         onDatagram: (datagram, port, host) => onDatagram(datagram, formatAddress(plainHost(host), port)),
       });
       return new UdpSocket(socket, resolver);

@@ -48,6 +48,8 @@ export interface DatagramPlatform {
   sendFlags: { now: number; more: number };
   /** `SO_RCVBUF` of socket(7). */
   receiveBuffer: { level: number; option: number };
+  /** `SO_REUSEPORT` of socket(7). */
+  reusePort: { level: number; option: number };
   /** `UDP_SEGMENT` of udp(7). */
   segment: { level: number; option: number };
 }
@@ -129,6 +131,7 @@ const PLATFORMS: { [platform: string]: Platform } = {
       filter: { level: 1, attach: 26, detach: 27 },
       sendFlags: { now: 0x40, more: 0x8000 },
       receiveBuffer: { level: 1, option: 8 },
+      reusePort: { level: 1, option: 15 },
       segment: { level: 17, option: 103 },
     },
     tcp: {

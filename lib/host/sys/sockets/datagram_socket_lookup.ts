@@ -5,7 +5,7 @@ import { type DatagramPlatform } from "../ffi/platform_table.ts";
 /** Larger than any address of the internet: `struct sockaddr_in6` has 28 bytes. */
 const ADDRESS_BYTES = 32;
 /** Where `struct sockaddr_in` and `sockaddr_in6` have the port, in network order. */
-const PORT_AT = 2;
+export const PORT_AT = 2;
 
 /** The descriptors of this process's UDP sockets at a port: the runtime tells nobody which they are. */
 export function datagramSocketsAt(port: number, platform: DatagramPlatform): number[] {

@@ -3,7 +3,7 @@ import { ipText, packIp } from "../../../base/mod.ts";
 import { cInt } from "./datagram_socket_lookup.ts";
 import { errnoName } from "../ffi/errno.ts";
 import { libc } from "../ffi/libc.ts";
-import { type Errno, openLibrary } from "../ffi/open_library.ts";
+import { openLibrary } from "../ffi/open_library.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 
 const AF_INET = 2;
@@ -15,9 +15,8 @@ const IPV6_ONLY = { level: 41, option: 26 };
 const ADDRESS_BYTES = { [AF_INET]: 16, [AF_INET6]: 28 } as const;
 const IPV4_MAPPED = packIp("::ffff:0:0").slice(0, 12);
 
-interface SocketFunctions extends Errno {
+interface SocketFunctions {
   socket(family: number, type: number, protocol: number): number;
-  bind(fd: number, address: Uint8Array, length: number): number;
 }
 
 let functions: SocketFunctions | undefined;
@@ -33,7 +32,6 @@ export class RawDatagramSocket {
   constructor(host: string, port: number, isIpv6Only: boolean) {
     functions ??= openLibrary<SocketFunctions>(currentPlatform().libraries, {
       socket: { args: ["int", "int", "int"], returns: "int" },
-      bind: { args: ["int", "ptr", "u32"], returns: "int" },
     });
     this.#family = host.includes(":") ? AF_INET6 : AF_INET;
     const address = this.#address = new Uint8Array(ADDRESS_BYTES[this.#family]);
@@ -42,8 +40,8 @@ export class RawDatagramSocket {
     if (fd >= 0 && this.#family === AF_INET6) {
       libc().setsockopt(fd, IPV6_ONLY.level, IPV6_ONLY.option, cInt(Number(isIpv6Only)), 4);
     }
-    if (fd < 0 || functions.bind(fd, address, address.length) !== 0) {
-      const code = errnoName(functions.errno());
+    if (fd < 0 || libc().bind(fd, address, address.length) !== 0) {
+      const code = errnoName(libc().errno());
       if (fd >= 0) closeSync(fd);
       throw Object.assign(new Error(`bind ${code} ${host}`), { code });
     }
