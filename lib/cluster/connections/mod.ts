@@ -12,7 +12,7 @@
 export { AgentListener } from "./agent_listener.ts";
 export { bindAddress } from "./bind_address.ts";
 export { dialAgent } from "./dial_agent.ts";
-export { ANY_HOSTS, isLoopbackOnly, ownAddresses } from "./own_addresses.ts";
+export { isLoopbackOnly, ownAddresses } from "./own_addresses.ts";
 export { type PeerCalls, PeerPool } from "./peer_pool.ts";
 export { portsToTry } from "./port_binding.ts";
 export { isBehindRouter, rankRelays, RELAYS_PER_NODE } from "./relay_ranking.ts";

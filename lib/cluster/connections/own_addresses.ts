@@ -1,4 +1,5 @@
 import { networkInterfaces } from "node:os";
+import { ANY_HOSTS } from "../../base/mod.ts";
 
 /** More are not told to others: a record of a node has room for as many. */
 export const ADDRESSES_MAX = 8;
@@ -7,8 +8,6 @@ export const ADDRESSES_MAX = 8;
 const ADDRESSES_LENGTH_MAX = 256;
 
 const LOOPBACK = "127.0.0.1";
-/** They stand for all addresses of a machine. */
-export const ANY_HOSTS: ReadonlySet<string> = new Set(["0.0.0.0", "::"]);
 
 /** An address of an interface. */
 export interface InterfaceAddress {

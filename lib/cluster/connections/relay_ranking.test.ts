@@ -33,3 +33,7 @@ test("a member is behind a router only when nothing comes from its own addresses
   expect(isBehindRouter(member("six", "2001:db8::1"), "[2001:db8::1]")).toBe(false);
   expect(isBehindRouter(member("named", "pi.example"), "203.0.113.1")).toBe(false);
 });
+
+test("an agent that does not know the caller yet gives no answer rather than a wrong one", () => {
+  expect(() => isBehindRouter(undefined, "203.0.113.1")).toThrow("does not know the caller's addresses yet");
+});

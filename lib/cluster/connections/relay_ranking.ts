@@ -1,12 +1,10 @@
 import { isIP } from "node:net";
+import { CellError, isPrivateAddress } from "../../base/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
 
 /** How many members carry connections to a node behind a router. With two, one may fail. */
 export const RELAYS_PER_NODE = 2;
 
-/** RFC 1918, RFC 6598 (CGNAT), link-local and unique local addresses. */
-const PRIVATE =
-  /^(?:10\.|192\.168\.|172\.(?:1[6-9]|2\d|3[01])\.|100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])\.|169\.254\.|f[cd][0-9a-f]{2}:)/i;
 const LOOPBACK = /^(?:127\.|::1$|localhost$)/;
 
 /**
@@ -25,17 +23,20 @@ export function rankRelays(members: readonly Pick<ClusterMember, "state" | "reco
 
 /**
  * Whether a member whose connection comes from `host` is behind a router. A member that names itself by a DNS name is taken
- * to be reachable there.
+ * to be reachable there. Throws UNAVAILABLE for a member that this agent has not heard of since its start.
  */
 export function isBehindRouter(
   member: Pick<ClusterMember, "record" | "isHeardDirectly"> | undefined,
   host: string,
 ): boolean {
+  if (member === undefined) {
+    throw new CellError("UNAVAILABLE", "this agent does not know the caller's addresses yet", { retryable: true });
+  }
   const source = host.replace(/^\[(?:::ffff:(?=.*\.))?|\]$/g, "");
-  if (member === undefined || member.isHeardDirectly || source === "" || LOOPBACK.test(source)) return false;
+  if (member.isHeardDirectly || source === "" || LOOPBACK.test(source)) return false;
   return member.record.addresses.every((address) => address !== source && isIP(address) !== 0);
 }
 
 function scoreOf({ addresses, isAuthority }: NodeRecord): number {
-  return (PRIVATE.test(addresses[0]!) ? 0 : 2) + (isAuthority ? 1 : 0);
+  return (isPrivateAddress(addresses[0]!) ? 0 : 2) + (isAuthority ? 1 : 0);
 }

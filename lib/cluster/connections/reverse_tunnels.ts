@@ -10,6 +10,8 @@ const CHECK_MS = 15 * SECOND;
 const SETTLE_MS = 100 * MS;
 /** The pause before a reverse tunnel that has ended is made again. */
 const RETRY_MS = 1 * SECOND;
+/** A relay that does not answer is asked so often with that pause. It may be starting. Later it is asked at each check. */
+const QUICK_RETRIES_MAX = 10;
 /** A reverse tunnel stays until its relay has fallen behind so many others: connections may still go through it. */
 const TUNNELS_KEPT_MAX = 2 * RELAYS_PER_NODE;
 
@@ -36,6 +38,8 @@ interface RelayState {
   /** The relay's answer; undefined before there is one. */
   isNeeded?: boolean;
   isAsking?: boolean;
+  /** Questions in a row that it has not answered. */
+  failures: number;
   hasMissedProbe?: boolean;
   link?: Link | undefined;
 }
@@ -44,6 +48,12 @@ interface RelayState {
 export class ReverseTunnels implements Disposable {
   /** By the relay's id. */
   readonly #relays = new Map<string, RelayState>();
+  /**
+   * The members that have seen this node behind a router, at its present addresses. That stays true while such a member is away,
+   * whatever the machines on this node's own LAN say.
+   */
+  readonly #witnesses = new Set<string>();
+  #ownAddresses = "";
   readonly #interval = setInterval(() => this.#checkAndProbe(), CHECK_MS).unref();
   #soon: ReturnType<typeof setTimeout> | undefined;
   #isBehindRouter = false;
@@ -70,15 +80,24 @@ export class ReverseTunnels implements Disposable {
     this.#soon = undefined;
     const members = this.options.members();
     const own = members[0]!.record;
+    this.#forgetOldWitnesses(own, members);
     const ranked = rankRelays(members, this.options.self).slice(0, TUNNELS_KEPT_MAX);
     const settings = new Map(ranked.map((relay) => [relay.nodeId, settingOf(own, relay)]));
     for (const [node, { setting }] of this.#relays) {
       if (settings.get(node) !== setting) this.#closeTunnel(node);
     }
     for (const { nodeId } of ranked.slice(0, RELAYS_PER_NODE)) {
-      const state = this.#relays.get(nodeId) ?? { setting: settings.get(nodeId)! };
+      const state = this.#relays.get(nodeId) ?? { setting: settings.get(nodeId)!, failures: 0 };
       this.#relays.set(nodeId, state);
       if (state.isNeeded !== false && state.link === undefined && !state.isAsking) void this.#ask(nodeId, state);
+    }
+  }
+
+  #forgetOldWitnesses(own: NodeRecord, members: readonly Pick<ClusterMember, "record">[]): void {
+    if (own.addresses.join() !== this.#ownAddresses) this.#witnesses.clear();
+    this.#ownAddresses = own.addresses.join();
+    for (const node of this.#witnesses) {
+      if (!members.some(({ record }) => record.nodeId === node)) this.#witnesses.delete(node);
     }
   }
 
@@ -104,12 +123,18 @@ export class ReverseTunnels implements Disposable {
   async #ask(node: string, state: RelayState): Promise<void> {
     state.isAsking = true;
     try {
-      state.isNeeded = await this.options.agentOf(node).isBehindRouter();
+      // An agent of fdf4ef19 says no while it has just started and does not know this node yet.
+      state.isNeeded = await this.options.agentOf(node).isBehindRouter() || this.#witnesses.has(node);
+      state.failures = 0;
       if (this.#relays.get(node) !== state) return;
-      if (state.isNeeded) this.#openTunnel(node, state);
+      if (state.isNeeded) {
+        this.#witnesses.add(node);
+        this.#openTunnel(node, state);
+      }
       this.#announce();
-    } catch {
-      // The relay is away, or of a version without reverse tunnels. The next check asks again.
+    } catch (error) {
+      // An agent of 5e40779 has no such method.
+      if (toCellError(error).code !== "NOT_FOUND" && ++state.failures <= QUICK_RETRIES_MAX) this.checkSoon(RETRY_MS);
     } finally {
       state.isAsking = false;
     }
@@ -132,7 +157,7 @@ export class ReverseTunnels implements Disposable {
   }
 
   #announce(): void {
-    const isBehindRouter = [...this.#relays.values()].some(({ isNeeded }) => isNeeded);
+    const isBehindRouter = this.#witnesses.size > 0;
     if (isBehindRouter === this.#isBehindRouter) return;
     this.#isBehindRouter = isBehindRouter;
     this.options.onBehindRouter(isBehindRouter);

@@ -33,7 +33,7 @@ beforeEach(() => {
     onHello: (heard) => hellos.push(heard),
     exchange: ({ node }) => exchanges.push(node ?? ""),
     tellRevoked: (revocation, to) => told.push({ revocation, to }),
-    tellSkewed: (to) => toldOfSkew.push(to),
+    introduce: (to) => toldOfSkew.push(to),
   });
   hellos.length = 0;
   exchanges.length = 0;

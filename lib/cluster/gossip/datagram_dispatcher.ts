@@ -18,6 +18,9 @@ const TOLD_KEPT_MAX = 64;
 /** How often a node that looks for others and is ignored for its clock gets a hello, which shows it the skew. */
 const TELL_SKEWED_MS = 30 * SECOND;
 const TOLD_SKEWED_KEPT_MAX = 256;
+/** How often an unknown member that sends packets gets a hello. */
+const INTRODUCE_MS = 1 * SECOND;
+const INTRODUCED_KEPT_MAX = 256;
 
 /** The dependencies of `DatagramDispatcher`: they act on the datagrams that it has opened. */
 export interface DispatcherDependencies {
@@ -25,8 +28,8 @@ export interface DispatcherDependencies {
   exchange(target: StreamTarget): void;
   /** Sends a signed revocation to the node that it is about. */
   tellRevoked(revocation: Uint8Array, to: string): void;
-  /** Says hello to a node that will ignore it, as its own was ignored here. */
-  tellSkewed(to: SocketAddress): void;
+  /** Sends a hello that asks for no answer. */
+  introduce(to: SocketAddress): void;
 }
 
 /** Opens every datagram that comes, and gives what is in it to whom it is for. */
@@ -34,6 +37,7 @@ export class DatagramDispatcher {
   readonly #fetches = new Cooldown(FETCH_KEYS_MS, FETCHES_KEPT_MAX);
   readonly #told = new Cooldown(TELL_REVOKED_MS, TOLD_KEPT_MAX);
   readonly #toldSkewed = new Cooldown(TELL_SKEWED_MS, TOLD_SKEWED_KEPT_MAX);
+  readonly #introduced = new Cooldown(INTRODUCE_MS, INTRODUCED_KEPT_MAX);
 
   constructor(
     private readonly state: GossipState,
@@ -55,7 +59,8 @@ export class DatagramDispatcher {
       case DatagramKind.REVOCATION:
         return this.state.takeRevocations(payload.slice(0, REVOCATION_BYTES));
       case DatagramKind.MEMBERSHIP:
-        return this.state.receive(sender, from, payload);
+        this.state.receive(sender, from, payload);
+        return this.#introduceIfUnknown(sender, from);
     }
   }
 
@@ -71,6 +76,13 @@ export class DatagramDispatcher {
     this.state.skews.heard(sender);
     if (kind === DatagramKind.HELLO && !this.state.isRevoked(sender)) this.#onHello(sender, payload, from, true);
     return true;
+  }
+
+  /** An unknown sender may know an earlier run of this node. A hello shows it the new one, and then it connects. */
+  #introduceIfUnknown(sender: NodeId, from: string): void {
+    if (this.state.membership.member(sender) !== undefined) return;
+    const source = parseAddress(from);
+    if (source !== undefined && this.#introduced.pass(sender, this.clocks.steadyMs())) this.deps.introduce(source);
   }
 
   /** It goes on as if nothing had happened, so it does not know yet. Whether it is the node or a thief with its key. */
@@ -126,7 +138,7 @@ export class DatagramDispatcher {
   #tellSkewed({ sender, kind }: DatagramHeader, from: string): void {
     const source = parseAddress(from);
     if (kind !== DatagramKind.HELLO || source === undefined || this.state.isRevoked(sender)) return;
-    if (this.#toldSkewed.pass(sender, this.clocks.steadyMs())) this.deps.tellSkewed(source);
+    if (this.#toldSkewed.pass(sender, this.clocks.steadyMs())) this.deps.introduce(source);
   }
 
   /** A member seals under a key that is not known here. Or somebody uses its address: hence seldom. */

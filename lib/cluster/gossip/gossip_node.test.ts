@@ -303,3 +303,30 @@ test("round trips come with the answering node's sample, and coordinates reach t
   await waitUntil("a statement", () => statements.length > 0);
   expect(statements[0]).toEqual([9]);
 });
+
+test("a node that has said goodbye and knows no way back is found by the others", async () => {
+  const vps = await cluster.start("vps");
+  const whereabouts = { addresses: ["127.0.0.1"], gossipPort: vps.gossip.port, nodePort: vps.nodePort };
+  const absent = () => [{ ...whereabouts, id: vps.gossip.id, absentMs: 0 }];
+  const boards = [await cluster.join("ann", vps, { absent }), await cluster.join("bob", vps, { absent })];
+  await untilAllKnow([vps, ...boards]);
+  const again = { identity: vps.identity, keys: vps.gossip.keys(), port: vps.gossip.port };
+  await vps.gossip.leave();
+  await untilAllKnow(boards);
+  await untilAllKnow([await cluster.start("vps", again), ...boards]);
+});
+
+test("a node that is back before anybody has missed it is found by the next probe", async () => {
+  const membership = {
+    ...FAST,
+    pushPullIntervalMs: 60 * MINUTE,
+    reconnectIntervalMs: 60 * MINUTE,
+    suspicionMultiplier: 1e4,
+  };
+  const vps = await cluster.start("vps", { membership });
+  const board = await cluster.join("ann", vps, { membership });
+  await untilAllKnow([vps, board]);
+  const again = { identity: vps.identity, keys: vps.gossip.keys(), port: vps.gossip.port, membership };
+  cluster.kill(vps);
+  await untilAllKnow([await cluster.start("vps", again), board]);
+});

@@ -4,6 +4,7 @@ import { samplePayload } from "./broadcast_payload.ts";
 import type { Catalog, OwnEntry } from "./catalog/mod.ts";
 import type { ClockSkew } from "./clock_skew_warning.ts";
 import { COPIED_KEY_TOLD_MS, type CopiedNodeKey } from "./node_record/copied_key_warning.ts";
+import { AbsentMemberDialer } from "./bootstrap/absent_member_dialer.ts";
 import { contactOf, formatContact } from "./bootstrap/contact_address.ts";
 import { REMEMBERED_MAX } from "./bootstrap/contact_list.ts";
 import type { MembershipStats } from "./membership/mod.ts";
@@ -48,6 +49,7 @@ export class GossipNode {
   readonly #datagramSender: DatagramSender;
   readonly #helloHandler: HelloHandler;
   readonly #seedDialer: SeedDialer;
+  readonly #absentDialer: AbsentMemberDialer;
   readonly #timer: DeadlineTimer;
   #lan: LanDiscovery | undefined;
   #isStopped = false;
@@ -76,7 +78,7 @@ export class GossipNode {
       onHello: (heard) => this.#helloHandler.hear(heard, this.#state.membership.live, clocks.steadyMs()),
       exchange,
       tellRevoked: (revocation, to) => this.#datagramSender.send(to, DatagramKind.REVOCATION, revocation),
-      tellSkewed: (to) => this.#datagramSender.sayHello(to, false),
+      introduce: (to) => this.#datagramSender.sayHello(to, false),
     });
     const dialerDeps = {
       isAlone: () => this.#isAlone,
@@ -88,6 +90,12 @@ export class GossipNode {
       steadyMs: clocks.steadyMs,
     };
     this.#seedDialer = new SeedDialer(dialerDeps, resolver, seeds, remembered);
+    this.#absentDialer = new AbsentMemberDialer({
+      ...dialerDeps,
+      absent: () => options.absent(),
+      live: () => this.live,
+      search: (target) => this.#calls.search(target),
+    });
   }
 
   /**
@@ -103,7 +111,12 @@ export class GossipNode {
     const onDatagram = (datagram: Uint8Array, from: string) => {
       if (node !== undefined) node.#onDatagram(datagram, from);
     };
-    const socket = await openGossipSocket(options.port, { host: options.host, onDatagram, resolver });
+    const socket = await openGossipSocket(options.port, {
+      host: options.host,
+      publicHost: options.facts.addresses[0],
+      onDatagram,
+      resolver,
+    });
     socket.unref();
     try {
       node = new GossipNode(options, socket, resolver);
@@ -338,13 +351,15 @@ export class GossipNode {
         this.#lan.sayHello(this.#datagramSender.helloToAll(), this.#isAlone);
       }
       if (steadyMs >= this.#seedDialer.nextAtMs) this.#seedDialer.dialAll();
+      if (steadyMs >= this.#absentDialer.nextAtMs) this.#absentDialer.tick(steadyMs);
     }
     this.#schedule();
   }
 
   #schedule(): void {
+    const dialAtMs = Math.min(this.#seedDialer.nextAtMs, this.#absentDialer.nextAtMs);
     const others = this.#left === undefined
-      ? Math.min(this.#helloHandler.nextAtMs, this.#lan?.nextHelloAtMs ?? Infinity, this.#seedDialer.nextAtMs)
+      ? Math.min(this.#helloHandler.nextAtMs, this.#lan?.nextHelloAtMs ?? Infinity, dialAtMs)
       : this.#leavesAtMs;
     this.#timer.setFor(Math.min(this.#state.nextAtMs, others));
   }
@@ -383,9 +398,11 @@ export class GossipNode {
     if (contactList.meet(this.#state.liveContacts(REMEMBERED_MAX))) {
       this.#options.events.onContacts?.(contactList.remembered());
     }
-    if (!this.#isAlone) return;
-    this.#seedDialer.hurry();
-    this.#lan?.hurry();
+    this.#absentDialer.onMembersChanged(this.#options.clocks.steadyMs());
+    if (this.#isAlone) {
+      this.#seedDialer.hurry();
+      this.#lan?.hurry();
+    }
     this.#schedule();
   }
 }

@@ -1,5 +1,6 @@
 import { optionError, PORT_MAX } from "../../base/mod.ts";
 import type { NodeId, NodeIdentity, RevocationSet, SignedRootList } from "../../net/identity/mod.ts";
+import type { AbsentMember } from "./bootstrap/absent_member_dialer.ts";
 import type { CatalogOptions } from "./catalog/mod.ts";
 import { type Change, LAN, type MembershipOptions, type MemberState } from "./membership/mod.ts";
 import { DEFAULT_MULTICAST, type MulticastOptions } from "./lan_discovery/mod.ts";
@@ -87,6 +88,8 @@ export interface GossipOptions {
   readonly seeds?: readonly string[];
   /** What `onContacts` gave last, or a join answered. @default [] */
   readonly remembered?: readonly string[];
+  /** The members to look for, also those of earlier runs of this node. @default none */
+  readonly absent?: () => readonly AbsentMember[];
   /** Whether and where nodes are looked for on the local network; false for nowhere. @default 239.255.42.1:9042 */
   readonly multicast?: Partial<MulticastOptions> | false;
   /** `seekKeyOf` each token of this node that may be used. @default none */
@@ -113,6 +116,7 @@ export const GOSSIP_DEFAULTS = {
   host: "::",
   seeds: [],
   remembered: [],
+  absent: () => [],
   multicast: DEFAULT_MULTICAST,
   seekKeys: () => [],
   joinAddresses: () => [],

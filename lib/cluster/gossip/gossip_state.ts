@@ -218,10 +218,11 @@ export class GossipState implements ExchangeState {
     });
   }
 
-  /** Whether this statement of a node, or a later one, is that of a live member. */
-  isKnown({ nodeId, incarnation }: NodeRecord): boolean {
+  /** Whether this record, or a later one of the same run of its agent, is that of a live member. */
+  isKnown({ nodeId, incarnation, startedAtMs }: NodeRecord): boolean {
     const member = this.membership.member(nodeId);
-    return member !== undefined && isLive(member) && member.incarnation >= incarnation;
+    const isSameRun = this.verifier.of(nodeId)?.startedAtMs === startedAtMs;
+    return member !== undefined && isLive(member) && member.incarnation >= incarnation && isSameRun;
   }
 
   /** How another node is reached over a stream; undefined for one of which no record was read. */

@@ -10,7 +10,7 @@
  *     keys/           rotation of the cluster's keys, and revocations
  *     push_pull/      exchanges of the whole state over streams
  *     lan_discovery/  the local network: hello of members, seek of machines that want to join
- *     bootstrap/      the first contact: dials seeds, and answers hellos
+ *     bootstrap/      the first contact: dials seeds and absent members, and answers hellos
  *     here            `GossipNode`: one UDP socket, one timer. `GossipState` ties the cores together and does no I/O either
  *
  * **Two ways between nodes.** Datagrams carry probes, rumours and hellos: small, sealed, allowed to get lost.
@@ -31,6 +31,10 @@
  * (`HelloHandler`). So one open direction is enough, and a newcomer among a hundred makes one connection. A node without a
  * key, or with an old one, is not heard: it goes to the node ports that it remembers, over a stream. Seeds that are not
  * seen are dialed once a minute, so two halves that have forgotten each other become one again.
+ *
+ * **Coming back.** A node that has rebooted cannot reach the members behind a router, so they have to find it. If they know that
+ * it is away, they keep dialing it (`AbsentMemberDialer`). If it was back before they noticed, their next probe comes from a
+ * sender that it does not know. It answers with a hello, which shows them that it has started anew.
  *
  * **Addresses are hints.** The sender of a datagram is named inside, sealed. The address that it seems to come from
  * chooses among those that the sender has signed (`RouteTable`). A silent address gives way to the next. A member that is
@@ -74,6 +78,7 @@
  * 0.14 % of a core, among 10 nodes and, as each node probes one other at a time, among 1,000. Reading the record of an
  * unknown node takes 0.2 ms.
  */
+export type { AbsentMember } from "./bootstrap/absent_member_dialer.ts";
 export { seekCluster } from "./lan_discovery/mod.ts";
 export { EXCHANGE_BYTES_MAX } from "./push_pull/exchange_message.ts";
 export { EXCHANGE_TIMEOUT_MS } from "./push_pull/exchange_runner.ts";

@@ -119,6 +119,7 @@ export function joinGossip(
       onCoordinate: (statement) => context.coordinates?.onCoordinate(statement),
     },
     contacts: file.memory.contacts.length > 0 ? file.memory.contacts : context.known.contacts(),
+    absent: () => context.known.absent(new Set(context.gossip === undefined ? [] : context.remoteNodes.present())),
     hints: () => context.hints,
     log,
   });

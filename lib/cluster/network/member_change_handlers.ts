@@ -17,7 +17,7 @@ export function onMember(context: NetworkContext, member: ClusterMember): void {
   context.reverseTunnels?.checkSoon();
   if (isSelf) return;
   context.coordinates?.onMember(member);
-  context.known.see(memberSummary(member, 0), record.knowsRoots);
+  context.known.see(memberSummary(member, 0), record);
   if (state !== "failed" && state !== "left") return context.peers.dropMoved(id);
   context.peers.drop(id, gone(record.name, state));
   context.transports.forget(id);

@@ -1,4 +1,4 @@
-import { CellError, formatAddress, MS, Notifier, SECOND } from "../../base/mod.ts";
+import { ANY_HOSTS, CellError, formatAddress, MS, Notifier, SECOND } from "../../base/mod.ts";
 import type { GossipNode } from "../gossip/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import {
@@ -22,7 +22,6 @@ import { type ClusterFile, KnownMembers } from "../persistence/mod.ts";
 import type { CoordinateManager } from "../coordinates/mod.ts";
 import {
   type AgentListener,
-  ANY_HOSTS,
   dialAgent,
   isLoopbackOnly,
   ownAddresses,

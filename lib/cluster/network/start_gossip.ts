@@ -1,6 +1,12 @@
 import { toCellError } from "../../base/mod.ts";
 import { LAN, LOCAL, WAN } from "../gossip/membership/mod.ts";
-import { type ClusterMember, type GossipEvents, GossipNode, type GossipStreams } from "../gossip/mod.ts";
+import {
+  type AbsentMember,
+  type ClusterMember,
+  type GossipEvents,
+  GossipNode,
+  type GossipStreams,
+} from "../gossip/mod.ts";
 import { GOSSIP_PORT, type NodeSettings } from "../../host/home/mod.ts";
 import type { NodeIdentity, RevocationSet } from "../../net/identity/mod.ts";
 import type { ChangeNotifier } from "../service_discovery/mod.ts";
@@ -23,7 +29,7 @@ export interface AgentGossipOptions {
   readonly revocations: RevocationSet;
   readonly file: ClusterFile;
   readonly tokens: Tokens;
-  readonly peers: Pick<PeerPool, "of">;
+  readonly peers: Pick<PeerPool, "of" | "dropMoved">;
   readonly changes: ChangeNotifier;
   /** Another node has come, gone, or changed. */
   onMember(member: ClusterMember): void;
@@ -32,6 +38,8 @@ export interface AgentGossipOptions {
   readonly coordinates: Required<Pick<GossipEvents, "onRoundTrip" | "onUnanswered" | "onCoordinate">>;
   /** Where other nodes may be found. */
   readonly contacts: readonly string[];
+  /** The members to look for. */
+  absent(): readonly AbsentMember[];
   /** HOST:PORT where machines join. */
   hints(): string[];
   log(line: string): void;
@@ -90,6 +98,7 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
     port,
     seeds: network.seeds,
     remembered: options.contacts,
+    absent: () => options.absent(),
     multicast: network.isMulticast && { port: network.multicastPort },
     seekKeys: () => tokens.seekKeys().map(({ key }) => key),
     joinAddresses: () => options.hints(),
@@ -100,6 +109,8 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
 function streamsOver({ peers, authorities }: AgentGossipOptions): GossipStreams {
   return {
     async exchange(target, request, signal) {
+      // A hello may have shown that the node has rebooted, and its old connection would stay silent until it times out.
+      if (target.node !== undefined) peers.dropMoved(target.node);
       const agent = peers.of(target);
       // Records and removals may rest on roots that one side has not heard of. An agent of 5e40779 has no such method.
       await authorities.sync.compare(agent).catch((error: unknown) => {

@@ -7,6 +7,8 @@ import { KnownMembers } from "./known_members.ts";
 
 const NOBODY = new Set<string>();
 const LONG_MS = 60_000;
+const LISTENS_AT = { addresses: ["192.0.2.1", "2001:db8::1"], gossipPort: 7044, nodePort: 7043 };
+const RECORD = { ...LISTENS_AT, isBehindRouter: false, knowsRoots: true };
 let path: string;
 eachInFolder((folder) => void (path = join(folder, "members.json")));
 
@@ -21,7 +23,7 @@ function member(name: string, state: Member["state"] = "alive", id = name): Memb
 
 test("a member that is off is missed after a restart, until it is removed", () => {
   const before = open();
-  for (const one of [member("ann"), member("bob", "failed")]) before.see(one);
+  for (const one of [member("ann"), member("bob", "failed")]) before.see(one, RECORD);
   before.flush();
   const known = open();
   expect(names(known)).toEqual(["ann failed", "bob failed"]);
@@ -36,16 +38,39 @@ test("a member that is off is missed after a restart, until it is removed", () =
 test("who has left, and whose name another one has, is not missed", () => {
   const known = open();
   for (const one of [member("ann"), member("bob"), member("ann", "left"), member("bob", "alive", "new")]) {
-    known.see(one);
+    known.see(one, RECORD);
   }
   expect(known.missing(NOBODY, LONG_MS).map(({ id }) => id)).toEqual(["new"]);
 });
 
 test("members of another cluster, and a file that is damaged, say nothing", () => {
   const known = open();
-  known.see(member("ann"));
+  known.see(member("ann"), RECORD);
   known.flush();
   expect(names(open("other"))).toEqual([]);
   writeFileSync(path, "{");
   expect([names(open()), lines.length]).toEqual([[], 1]);
+});
+
+test("members that have failed or said goodbye are looked for after a restart too, unless they are behind a router", () => {
+  const before = open();
+  for (const one of [member("ann"), member("bob", "failed"), member("vps", "left")]) before.see(one, RECORD);
+  before.see(member("board", "left"), { ...RECORD, isBehindRouter: true });
+  before.flush();
+  const known = open();
+  expect(known.absent(new Set(["ann"]))).toMatchObject([{ id: "bob", ...LISTENS_AT }, { id: "vps", ...LISTENS_AT }]);
+  known.forget("vps");
+  expect(known.absent(NOBODY).map(({ id }) => id)).toEqual(["ann", "bob"]);
+});
+
+test("a member in the file of an earlier release is looked for at the usual gossip port", () => {
+  const members = [{ ...member("ann"), missingSince: null }, { ...member("bob"), missingSince: null, listensAt: 5 }];
+  const departed = [{ id: "cid", name: "cid", leftAt: Date.now() }];
+  writeFileSync(path, JSON.stringify({ format: 1, cluster: "c", members, departed }));
+  expect(open().absent(NOBODY)).toMatchObject([{
+    id: "ann",
+    addresses: ["192.0.2.1"],
+    gossipPort: 9044,
+    nodePort: 9043,
+  }]);
 });

@@ -4,6 +4,7 @@ import { errorCode, SECOND, setBounded, toCellError } from "../../base/mod.ts";
 import { GOSSIP_PORT, parseHostPort } from "../../host/home/mod.ts";
 import { NODE_LIFETIME_MS } from "../../net/identity/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
+import type { AbsentMember, NodeRecord } from "../gossip/mod.ts";
 
 const FORMAT = 1;
 /** Changes of several members are written at once. */
@@ -13,16 +14,21 @@ const ARRIVAL_MS = 3 * SECOND;
 /** More are not remembered: whoever was known first makes way. */
 const MEMBERS_MAX = 4096;
 
+/** Where a node listens. */
+type Whereabouts = Pick<NodeRecord, "addresses" | "gossipPort" | "nodePort">;
+
 /** A member as the file has it. */
 type Known = Pick<Member, "id" | "name" | "address" | "region" | "zone" | "version" | "isAuthority"> & {
   /** Epoch milliseconds; null while it lives. */
   readonly missingSince: number | null;
   /** Whether its agent understands several roots. Absent is no. */
   readonly knowsRoots?: boolean;
+  /** Null for a node behind a router. Absent in the files of earlier releases. */
+  readonly listensAt?: Whereabouts | null;
 };
 
 /** A node that has said goodbye, and can come back while its certificate lasts. */
-interface Departed extends Pick<Member, "id" | "name"> {
+interface Departed extends Pick<Known, "id" | "name" | "listensAt"> {
   /** Epoch milliseconds. */
   readonly leftAt: number;
 }
@@ -50,12 +56,18 @@ export class KnownMembers {
   }
 
   /** Gossip reports a change of a member. */
-  see({ id, name, address, region, zone, version, isAuthority, state }: Member, knowsRoots = false): void {
-    if (state === "left") return this.#depart({ id, name, leftAt: Date.now() });
+  see(
+    { id, name, address, region, zone, version, isAuthority, state }: Member,
+    { addresses, gossipPort, nodePort, isBehindRouter, knowsRoots = false }:
+      & Whereabouts
+      & Pick<NodeRecord, "isBehindRouter" | "knowsRoots">,
+  ): void {
+    const listensAt = isBehindRouter ? null : { addresses, gossipPort, nodePort };
+    if (state === "left") return this.#depart({ id, name, listensAt, leftAt: Date.now() });
     this.#departed.delete(id);
     const before = this.#members.get(id);
     const missingSince = state === "failed" ? before?.missingSince ?? Date.now() : null;
-    const known: Known = { id, name, address, region, zone, version, isAuthority, missingSince, knowsRoots };
+    const known: Known = { id, name, address, region, zone, version, isAuthority, missingSince, knowsRoots, listensAt };
     if (before !== undefined && JSON.stringify(before) === JSON.stringify(known)) return;
     for (const other of this.#members.values()) {
       if (other.name === name && other.id !== id && missingSince === null) this.#members.delete(other.id);
@@ -83,7 +95,7 @@ export class KnownMembers {
   missing(present: ReadonlySet<string>, onForMs: number): Member[] {
     if (onForMs < ARRIVAL_MS) return [];
     return [...this.#members.values()].filter(({ id }) => !present.has(id)).map((
-      { missingSince, knowsRoots: _, ...member },
+      { missingSince, knowsRoots: _knowsRoots, listensAt: _listensAt, ...member },
     ) => ({
       ...member,
       state: "failed",
@@ -91,6 +103,24 @@ export class KnownMembers {
       instances: 0,
       isSelf: false,
     }));
+  }
+
+  /**
+   * The nodes to look for: all that may come back and are not `present`. One behind a router is left out, because it cannot be reached
+   * and looks for the others itself.
+   */
+  absent(present: ReadonlySet<string>): AbsentMember[] {
+    const nodes = [
+      ...this.#members.values().map(({ id, address, listensAt = guessWhereabouts(address), missingSince }) => (
+        { id, listensAt, since: missingSince ?? Date.now() }
+      )),
+      ...this.#recentlyDeparted().map(({ id, listensAt, leftAt }) => ({ id, listensAt, since: leftAt })),
+    ];
+    return nodes.flatMap(({ id, listensAt, since }) =>
+      present.has(id) || !isWhereabouts(listensAt)
+        ? []
+        : [{ ...listensAt, id, absentMs: Math.max(0, Date.now() - since) }]
+    );
   }
 
   /** HOST:GOSSIPPORT/NODEPORT of all of them. Their gossip ports are not known, so each is reached by its node port. */
@@ -140,6 +170,18 @@ export class KnownMembers {
       return {};
     }
   }
+}
+
+/** Earlier releases stored one address, and no gossip port. */
+function guessWhereabouts(address: string): Whereabouts | null {
+  const at = parseHostPort(address);
+  return at === undefined ? null : { addresses: [at.host], gossipPort: GOSSIP_PORT, nodePort: at.port };
+}
+
+function isWhereabouts(value: unknown): value is Whereabouts {
+  const { addresses, gossipPort, nodePort } = (value ?? {}) as Partial<Whereabouts>;
+  return Array.isArray(addresses) && addresses.every((address) => typeof address === "string") &&
+    Number.isInteger(gossipPort) && Number.isInteger(nodePort);
 }
 
 function isDeparted(value: unknown): value is Departed {

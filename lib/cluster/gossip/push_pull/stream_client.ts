@@ -11,6 +11,8 @@ export class StreamClient {
   exchanges = 0;
   exchangesFailed = 0;
   readonly #runner: ExchangeRunner;
+  /** A runner of its own: a search waits long for an answer, and must not delay an exchange or a goodbye. */
+  readonly #searches: ExchangeRunner;
   readonly #stopped = new AbortController();
 
   /** `onExchanged` is told when an exchange is over, whatever it has brought. */
@@ -22,6 +24,7 @@ export class StreamClient {
     private readonly onExchanged: () => void,
   ) {
     this.#runner = new ExchangeRunner(exchanger, streams, clocks.steadyMs);
+    this.#searches = new ExchangeRunner(exchanger, streams, clocks.steadyMs);
   }
 
   /** Whether an exchange that this node has begun is not over. */
@@ -42,6 +45,11 @@ export class StreamClient {
     });
   }
 
+  /** Exchanges everything with a node that is probably off. A failure is not logged. */
+  search(target: StreamTarget): void {
+    this.#searches.run(target).then(this.onExchanged, () => {});
+  }
+
   /** Tries to reach a node; tells `onProbed`, unless this was stopped meanwhile. */
   probe(target: StreamTarget, timeoutMs: number, onProbed: (isReached: boolean) => void): void {
     const signal = AbortSignal.any([this.#stopped.signal, AbortSignal.timeout(timeoutMs)]);
@@ -55,5 +63,6 @@ export class StreamClient {
   stop(): void {
     this.#stopped.abort();
     this.#runner.stop();
+    this.#searches.stop();
   }
 }

@@ -1,0 +1,71 @@
+import { expect, test } from "bun:test";
+import { until } from "../../../test/harness/until.ts";
+import { CellError } from "../../base/mod.ts";
+import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
+import { agentPeer } from "../peer_api/mod.ts";
+import { ReverseTunnels } from "./reverse_tunnels.ts";
+
+type Member = Pick<ClusterMember, "state" | "record">;
+
+function member(nodeId: string, address: string, startedAtMs = 1, state: Member["state"] = "alive"): Member {
+  return { state, record: { nodeId, addresses: [address], nodePort: 9043, startedAtMs } as unknown as NodeRecord };
+}
+
+/** A board that has a tunnel to the VPS. `answers` says what each member answers next; without one it says no. */
+async function boardWithTunnel() {
+  const world = {
+    members: [member("ann", "192.168.1.11"), member("vps", "203.0.113.7")],
+    answers: { vps: [true] } as Record<string, (boolean | CellError)[]>,
+    asked: [] as string[],
+    tunnels: 0,
+    announced: [] as boolean[],
+  };
+  const tunnels = new ReverseTunnels({
+    self: "ann",
+    members: () => world.members,
+    agentOf: (node) => ({
+      isBehindRouter(): Promise<boolean> {
+        world.asked.push(node);
+        const answer = world.answers[node]?.shift() ?? false;
+        return answer instanceof CellError ? Promise.reject(answer) : Promise.resolve(answer);
+      },
+      async *tether(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
+        yield* bytes;
+      },
+      probe: () => Promise.resolve(true),
+    }),
+    peerOf: (node) => agentPeer("cluster", node, node),
+    accept: () => void world.tunnels++,
+    drop: () => {},
+    onBehindRouter: (isBehindRouter) => world.announced.push(isBehindRouter),
+    log: () => {},
+  });
+  await until(() => world.tunnels === 1, "the first tunnel");
+  const change = (...members: Member[]): void => {
+    world.members = members;
+    tunnels.checkSoon(0);
+  };
+  return { world, change, [Symbol.dispose]: () => tunnels[Symbol.dispose]() };
+}
+
+test("a board stays behind its router while the VPS is away, whatever its neighbour says", async () => {
+  using board = await boardWithTunnel();
+  board.change(member("ann", "192.168.1.11"), member("vps", "203.0.113.7", 1, "left"), member("bob", "192.168.1.12"));
+  await until(() => board.world.asked.includes("bob"), "bob to be asked");
+  expect(board.world.announced).toEqual([true]);
+});
+
+test("a board opens its tunnel again to a restarted relay that fails at first, and then says no", async () => {
+  using board = await boardWithTunnel();
+  board.world.answers["vps"] = [new CellError("UNAVAILABLE", "it is starting"), false];
+  board.change(member("ann", "192.168.1.11"), member("vps", "203.0.113.7", 2));
+  await until(() => board.world.tunnels === 2, "the second tunnel");
+  expect(board.world).toMatchObject({ asked: ["vps", "vps", "vps"], announced: [true] });
+});
+
+test("a board that gets a public address is not behind a router any more", async () => {
+  using board = await boardWithTunnel();
+  board.change(member("ann", "198.51.100.5"), member("vps", "203.0.113.7"));
+  await until(() => board.world.announced.length === 2, "an announcement");
+  expect(board.world).toMatchObject({ announced: [true, false], tunnels: 1 });
+});

@@ -1,0 +1,83 @@
+import { formatAddress, SECOND } from "../../../base/mod.ts";
+import type { NodeId } from "../../../net/identity/mod.ts";
+import type { StreamTarget } from "../push_pull/stream_target.ts";
+import type { SocketAddress } from "../transport/socket_address.ts";
+
+/** At most so many members are looked for at a time. One that answers tells of all the others. */
+export const ABSENT_DIALED_MAX = 8;
+/** Addresses of one member that are dialed. */
+const ADDRESSES_DIALED_MAX = 4;
+/** The wait after the first try. It doubles up to `DIAL_MS`. */
+const FIRST_DIAL_MS = 1 * SECOND;
+/** In a small cluster, a machine that has rebooted is found within this time. */
+export const DIAL_MS = 4 * SECOND;
+/** The wait grows with the cluster, so that about this many members dial in each `DIAL_MS`. */
+const DIALERS = 8;
+/** The wait is at least this share of the absence: 4 s after a day, 2 minutes after a month. The address may have a new owner. */
+const ABSENCE_SHARE = 1 / 20_000;
+/** Every so many tries also open a stream. A member that has missed a rotation of the keys cannot read a hello. */
+export const TRIES_PER_STREAM = 4;
+
+/** A member that has failed or said goodbye, and was not removed. */
+export interface AbsentMember {
+  readonly id: NodeId;
+  readonly addresses: readonly string[];
+  readonly gossipPort: number;
+  readonly nodePort: number;
+  /** For how long it has been away. */
+  readonly absentMs: number;
+}
+
+/** The dependencies of `AbsentMemberDialer`. */
+export interface AbsentMemberDialerDependencies {
+  absent(): readonly AbsentMember[];
+  /** The number of live members, with this node. */
+  live(): number;
+  /** Whether a living member, or this node itself, is at this address. */
+  isMemberAt(address: string): boolean;
+  sayHello(to: SocketAddress): void;
+  /** Exchanges everything over a stream. A failure is expected, and is not logged. */
+  search(target: StreamTarget): void;
+}
+
+/**
+ * Looks for the members that are away. A member that returns dials those it remembers, but it cannot reach one behind a router or
+ * a firewall. So the first packet has to come from there.
+ */
+export class AbsentMemberDialer {
+  /** When `tick` wants to be called; Infinity while nobody is away. */
+  nextAtMs = 0;
+  #schedules = new Map<NodeId, { readonly tries: number; readonly atMs: number }>();
+
+  constructor(private readonly deps: AbsentMemberDialerDependencies) {}
+
+  /** A member has come or gone. */
+  onMembersChanged(nowMs: number): void {
+    this.nextAtMs = Math.min(this.nextAtMs, nowMs + FIRST_DIAL_MS);
+  }
+
+  /** Dials the members that are due. Those that went last come first. */
+  tick(nowMs: number): void {
+    const absent = this.deps.absent().toSorted((a, b) => a.absentMs - b.absentMs).slice(0, ABSENT_DIALED_MAX);
+    this.#schedules = new Map(absent.map((member) => {
+      const schedule = this.#schedules.get(member.id) ?? { tries: 0, atMs: nowMs };
+      if (schedule.atMs > nowMs) return [member.id, schedule];
+      const tries = schedule.tries + 1;
+      this.#dial(member, tries % TRIES_PER_STREAM === 0);
+      return [member.id, { tries, atMs: nowMs + this.#waitMs(tries, member.absentMs) }];
+    }));
+    this.nextAtMs = Math.min(...this.#schedules.values().map(({ atMs }) => atMs));
+  }
+
+  #dial({ addresses, gossipPort, nodePort }: AbsentMember, isWithStream: boolean): void {
+    const isFree = (host: string): boolean => !this.deps.isMemberAt(formatAddress(host, gossipPort));
+    const hosts = addresses.filter(isFree).slice(0, ADDRESSES_DIALED_MAX);
+    for (const host of hosts) this.deps.sayHello({ host, port: gossipPort });
+    if (isWithStream && hosts.length > 0) this.deps.search({ node: undefined, hosts, nodePort, tlsPort: nodePort });
+  }
+
+  #waitMs(tries: number, absentMs: number): number {
+    const usualMs = Math.max(DIAL_MS, absentMs * ABSENCE_SHARE);
+    return Math.min(FIRST_DIAL_MS * 2 ** (tries - 1), usualMs) * Math.ceil(this.deps.live() / DIALERS);
+  }
+}
