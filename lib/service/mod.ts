@@ -90,6 +90,7 @@ export {
   connectService,
   findPinnedSchema,
   keyWarnings,
+  liveSchema,
   openPortably,
   openService,
   remoteFunctions,

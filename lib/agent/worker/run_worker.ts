@@ -124,6 +124,7 @@ async function start(
     sdk,
     schemas,
     importedNames: manifest.remoteImports,
+    packageFolder: opened.path,
     aliases: installed?.aliases,
     publishes: manifest.events?.publishes,
   });

@@ -4,10 +4,11 @@ import { CellError } from "../../base/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { problemLines, type ReadResult } from "../../schema/typescript/mod.ts";
-import { assertRunnable, findPinnedSchema, keyWarnings, readSourceSchema } from "../../service/mod.ts";
+import { assertRunnable, keyWarnings, readSourceSchema } from "../../service/mod.ts";
 import { PACKAGE_FORMAT, SCHEMA_FILE, TREE_FORMAT } from "./format/manifest.ts";
 import type { StoredPackage } from "./store/package_draft.ts";
 import { packCode } from "./pack_bundle_or_tree.ts";
+import { recordImports } from "./record_imports.ts";
 import type { ServiceConfig } from "./config/service_config.ts";
 import { type SourceEntry, sourceEntry } from "./find_source_entry.ts";
 import { writePackage } from "./store/write_package.ts";
@@ -57,7 +58,8 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
   const { file, name, config } = entry;
   assertUserServiceName(name);
   const { source, code } = await consistentSource(entry, options);
-  const { schema, origins, defaultClass, remoteImports } = source;
+  const { schema, origins, defaultClass } = source;
+  const recorded = await recordImports({ file, name, remoteImports: source.remoteImports, services: code.services });
   const files = new Map(code.files);
   files.set(SCHEMA_FILE, new TextEncoder().encode(`${JSON.stringify(schema)}\n`));
   const stored = writePackage({
@@ -67,8 +69,8 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     species: schema.species,
     defaultClass,
     origins,
-    remoteImports,
-    imports: recordedSchemas(file, [...code.services, ...Object.keys(remoteImports)]),
+    remoteImports: recorded.remoteImports,
+    imports: recorded.imports,
     ...(config.allow === undefined ? {} : { allow: config.allow }),
     ...(config.isPublic && { isPublic: true }),
     ...(config.routing === undefined ? {} : { routing: config.routing }),
@@ -78,7 +80,12 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     ...(code.tree === undefined ? {} : { tree: code.tree }),
   }, files);
   await code.tryStored?.(stored.sha256);
-  const warnings = [...problemLines(source.warnings ?? []), ...keyWarnings(config.routing, schema), ...code.warnings];
+  const warnings = [
+    ...problemLines(source.warnings ?? []),
+    ...keyWarnings(config.routing, schema),
+    ...code.warnings,
+    ...recorded.warnings,
+  ];
   return {
     ...stored,
     service: name,
@@ -122,14 +129,4 @@ async function consistentSource(
 function isSame(a: ReadResult, b: ReadResult): boolean {
   return JSON.stringify([a.schema, a.origins, a.defaultClass, a.remoteImports, a.runtimeOptions, a.events]) ===
     JSON.stringify([b.schema, b.origins, b.defaultClass, b.remoteImports, b.runtimeOptions, b.events]);
-}
-
-/** The schemas that the project has recorded of the services that the code calls. */
-function recordedSchemas(source: string, services: readonly string[]): { [service: string]: Schema } {
-  const recorded: { [service: string]: Schema } = {};
-  for (const service of services) {
-    const schema = findPinnedSchema(source, service);
-    if (schema !== undefined) recorded[service] = schema;
-  }
-  return recorded;
 }

@@ -14,7 +14,8 @@
  *
  * **The same sources give the same package**, on any path and in any order of builds. Comments, source texts, the
  * machine's paths and its environment stay out (`bundler/bundle.ts`), and tables are sorted (`format/manifest.ts`). So
- * a deployment that changes nothing is recognised.
+ * a deployment that changes nothing is recognised. Only one input comes from outside the sources: the names of the
+ * methods of a service that is imported as a whole and whose types the project has not recorded (`record_imports.ts`).
  *
  * **All or nothing.** A package is written into a folder with another name, made durable, and renamed
  * (`store/package_draft.ts`). After a crash `prunePackages` removes the unfinished folder. A name never gets other content,

@@ -13,7 +13,7 @@ export function remoteFunctions(remote: CalledService, known: KnownMethods): Rec
   const functions: Record<string, RemoteFunction> = Object.create(null);
   const names = "schema" in known ? Object.keys(known.schema.methods) : known.names;
   for (const name of names) {
-    const value = "schema" in known ? typed(remote, known.schema, name) : untyped(remote, name);
+    const value = "schema" in known ? typed(remote, known.schema, name) : untypedFunction(remote, name);
     Object.defineProperty(value, "name", { value: name });
     Object.defineProperty(functions, name, { value, enumerable: true });
   }
@@ -26,6 +26,7 @@ function typed(remote: CalledService, schema: Schema, method: string): RemoteFun
     : (...args) => remote.call(method, args);
 }
 
-function untyped(remote: CalledService, method: string): RemoteFunction {
+/** The function of a method of which only the name is known. */
+export function untypedFunction(remote: CalledService, method: string): RemoteFunction {
   return (...args) => untypedCall(remote, method, args);
 }

@@ -6,7 +6,8 @@
  * compiled binary and for files anywhere on the disk. The exports come from the schema that the importer was compiled
  * against (`.cell/types/NAME.schema.json`), else from the schema that NAME has now, else from the names that the source
  * uses. So NAME need not run when it is imported, and two services may import each other. Calls carry the genes of that
- * schema, and a server that has changed says what differs.
+ * schema, and a server that has changed says what differs. With names only, the first call fetches the schema, and the
+ * module's namespace has a function for any other name, too (`open_namespace.ts`). So a package always starts.
  *
  * **Threads** get the same modules and compiler options from a module that each of them loads first (`worker_threads.ts`).
  *

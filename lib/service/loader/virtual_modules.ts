@@ -4,7 +4,16 @@ import type { Schema, ServiceEvents } from "../../schema/mod.ts";
 import { chooseDirectory } from "../discovery/mod.ts";
 import { assertCalledName } from "../federation/mod.ts";
 import { ownService } from "../process/mod.ts";
-import { findPinnedSchema, type KnownMethods, liveSchema, openService, remoteFunctions } from "../client/mod.ts";
+import {
+  findPinnedSchema,
+  type KnownMethods,
+  liveSchema,
+  openService,
+  remoteFunctions,
+  untypedFunction,
+} from "../client/mod.ts";
+import { openNamespace } from "./open_namespace.ts";
+import { type PackageImports, scanPackageImports } from "./scan_package_imports.ts";
 
 /** What "cell" and "cell:NAME" mean to the modules that are loaded from now on. */
 export interface ModulesOptions {
@@ -19,6 +28,8 @@ export interface ModulesOptions {
   schemas?: ReadonlyMap<string, Schema>;
   /** By service, the names that the file and what it imports use: enough to make functions of while it does not run. */
   importedNames?: { readonly [service: string]: readonly string[] };
+  /** The folder of the package that is run. Its code is searched for the imports that `importedNames` lacks. */
+  packageFolder?: string;
   /** The names on this node of the services that installed code calls by other names. */
   aliases?: { readonly [imported: string]: string } | undefined;
   /** The types that the source gives the events that it publishes. */
@@ -26,6 +37,7 @@ export interface ModulesOptions {
 }
 
 let current: ModulesOptions | undefined;
+let packageImports: PackageImports | undefined;
 
 /**
  * Makes "cell" and "cell:NAME" importable for every module that is loaded from now on, wherever on the disk it lies. A
@@ -57,31 +69,40 @@ export function aliasOf(name: string): string {
   return Object.hasOwn(aliases, name) ? aliases[name]! : name;
 }
 
-async function loadService(service: string): Promise<OnLoadResult> {
+/** Answers at once where it can: `require` does not accept a promise. */
+function loadService(service: string): OnLoadResult | Promise<OnLoadResult> {
   assertCalledName(service);
-  const known = await knownMethodsOf(service, current!);
+  const { source, schemas, importedNames, packageFolder } = current!;
+  const schema = schemas?.get(service) ?? (source === undefined ? undefined : findPinnedSchema(source, service));
+  if (schema !== undefined) return moduleOf(service, { schema });
+  if (packageFolder !== undefined) packageImports ??= scanPackageImports(packageFolder);
+  const names = [...new Set([...importedNames?.[service] ?? [], ...packageImports?.names.get(service) ?? []])]
+    .filter((name) => name !== "*");
+  if (packageImports?.required.has(service)) return moduleOf(service, { names });
+  return askService(aliasOf(service), names).then((known) => moduleOf(service, known));
+}
+
+function moduleOf(service: string, known: KnownMethods): OnLoadResult {
   const callerService = ownService();
   const remote = openService(aliasOf(service), {
     ...(callerService === undefined ? {} : { callerService }),
     ...("schema" in known ? { schema: known.schema } : {}),
   });
+  if ("names" in known) openNamespace(`cell:${service}`, (method) => untypedFunction(remote, method));
   return { exports: remoteFunctions(remote, known), loader: "object" };
 }
 
 /**
- * What is known of a service, the best first: what the importer was compiled against, then what runs, then names. One that
- * is deployed and idle is started only when nothing else is known: its importers need not start it by being started.
+ * What is known of a service without a recorded schema: what runs, else `names`. One that is deployed and idle is started
+ * only when there are no names: its importers need not start it by being started. A package starts even if nothing is
+ * known. A file that somebody runs by hand fails then, with NOT_FOUND.
  */
-async function knownMethodsOf(service: string, options: ModulesOptions): Promise<KnownMethods> {
-  const { source } = options;
-  const recorded = source === undefined ? undefined : findPinnedSchema(source, service);
-  const schema = options.schemas?.get(service) ?? recorded ?? await liveSchema(aliasOf(service), "leave");
+async function askService(service: string, names: readonly string[]): Promise<KnownMethods> {
+  const schema = await liveSchema(service, "leave") ??
+    (names.length === 0 ? await liveSchema(service, "start") : undefined);
   if (schema !== undefined) return { schema };
-  const names = options.importedNames?.[service]?.filter((name) => name !== "*") ?? [];
-  if (names.length > 0) return { names };
-  const started = await liveSchema(aliasOf(service), "start");
-  if (started !== undefined) return { schema: started };
-  throw await unknown(aliasOf(service));
+  if (names.length > 0 || packageImports !== undefined) return { names };
+  throw await unknown(service);
 }
 
 /** The error for a service of which nothing is known, with near names of those that run. */

@@ -32,7 +32,7 @@ export interface ImportGraph {
   readonly edges: readonly Edge[];
   /** The other services that are imported, sorted. */
   readonly services: readonly string[];
-  /** Whether the outputs are what the files say: none is unreadable, and none had to be rewritten. */
+  /** Whether the outputs are what the files say: none is unreadable, none had to be rewritten, none is mistranslated. */
   readonly isFaithful: boolean;
   /** The files that the bundler cannot read or follow, with the reason. */
   readonly unreadable: ReadonlyMap<string, string>;
@@ -66,7 +66,7 @@ export async function importGraph(request: GraphRequest): Promise<ImportGraph> {
       return {
         ...graphOf(result, absent),
         unreadable,
-        isFaithful: unreadable.size === 0 && !result.hasRewritten,
+        isFaithful: unreadable.size === 0 && !result.hasRewritten && !hasUnboundReExport(result),
         macros,
       };
     }
@@ -93,6 +93,14 @@ async function runAnywhere(
   return hasMacros && macroCommand !== undefined
     ? await runWithMacros(macroCommand, run)
     : { result, macros: NO_MACROS };
+}
+
+/** For `export * from "cell:NAME"` in a second file, the bundler copies from a variable that it never declares. */
+function hasUnboundReExport({ outputs }: BundlerResult): boolean {
+  return outputs.filter(({ kind }) => kind === "entry-point").some(({ bytes }) => {
+    const code = new TextDecoder().decode(bytes);
+    return code.matchAll(/__reExport\([\w$]+, ?(cell_\w+)\)/g).some(([, name]) => !code.includes(`as ${name} from`));
+  });
 }
 
 function graphOf(

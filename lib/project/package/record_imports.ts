@@ -1,0 +1,51 @@
+import type { Schema } from "../../schema/mod.ts";
+import type { RemoteImports } from "../../schema/typescript/mod.ts";
+import { findPinnedSchema, liveSchema } from "../../service/mod.ts";
+import type { PackageManifest } from "./format/manifest.ts";
+
+/** What a package records of the services that it imports, and a line for each one that could not be asked. */
+export interface RecordedImports extends Pick<PackageManifest, "remoteImports" | "imports"> {
+  readonly warnings: readonly string[];
+}
+
+/** The service that is being packed. */
+export interface Importer {
+  readonly file: string;
+  readonly name: string;
+  /** What the author's own files import. */
+  readonly remoteImports: RemoteImports;
+  /** The services that the packed code imports, npm packages included. */
+  readonly services: readonly string[];
+}
+
+/**
+ * Records what a package needs to start while the services that it imports are away: the schemas that its project has
+ * recorded. Of a service without one that is imported as a whole, it takes the names of the methods that it has now.
+ *
+ * The types of such a service are left out on purpose. An instance that started without it would keep them after the
+ * service has changed, and its calls would then work or fail by the order in which the machines came up.
+ */
+export async function recordImports({ file, name, remoteImports, services }: Importer): Promise<RecordedImports> {
+  const imports: { [service: string]: Schema } = {};
+  for (const service of [...services, ...Object.keys(remoteImports)]) {
+    const schema = findPinnedSchema(file, service);
+    if (schema !== undefined) imports[service] = schema;
+  }
+  const used = new Map(Object.entries(remoteImports));
+  const whole = services.filter((service) =>
+    service !== name && !Object.hasOwn(imports, service) && (used.get(service)?.includes("*") ?? true)
+  );
+  const schemas = await Promise.all(whole.map((service) => liveSchema(service, "start")));
+  const warnings: string[] = [];
+  for (const [index, service] of whole.entries()) {
+    const schema = schemas[index];
+    if (schema === undefined) warnings.push(unanswered(service));
+    else used.set(service, [...new Set(["*", ...used.get(service) ?? [], ...Object.keys(schema.methods)])].sort());
+  }
+  return { imports, remoteImports: Object.fromEntries(used), warnings };
+}
+
+function unanswered(service: string): string {
+  return `"cell:${service}" does not answer, so the package does not list its methods. ` +
+    `Check the name, or deploy again while ${service} runs`;
+}

@@ -1,0 +1,29 @@
+/** The language and the runtime look these names up on any object, and act differently when they find a function. */
+const HOOKS: ReadonlySet<string> = new Set(["then", "toJSON", "toString", "valueOf", "default", "__esModule"]);
+
+/** By the specifier of a module, what gives the value of a name that it does not export. */
+const fallbacks = new Map<string, (name: string) => unknown>();
+
+/**
+ * Has the namespace of a module answer every name: `fallback` gives the value of those that it does not export. The
+ * exports of a module are fixed when it is loaded, and the methods of a service that is away may not all be known then.
+ *
+ * A module cannot be a proxy. But in this runtime all namespaces share a prototype, so a proxy behind that one sees every
+ * name that a namespace lacks. It answers only for the modules that were opened.
+ */
+export function openNamespace(specifier: string, fallback: (name: string) => unknown): void {
+  if (fallbacks.size === 0) interceptMissingExports();
+  fallbacks.set(specifier, fallback);
+}
+
+function interceptMissingExports(): void {
+  const load = process.getBuiltinModule("node:module").createRequire("/");
+  const get = (_target: object, name: string | symbol, namespace: unknown): unknown => {
+    if (typeof name === "symbol" || HOOKS.has(name)) return undefined;
+    for (const [specifier, fallback] of fallbacks) {
+      if (load.cache[specifier]?.exports === namespace) return fallback(name);
+    }
+    return undefined;
+  };
+  Object.setPrototypeOf(Object.getPrototypeOf(load("cell")), new Proxy(Object.create(null), { get }));
+}
