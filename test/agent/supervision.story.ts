@@ -150,12 +150,7 @@ test("a service that fails to start is a crash loop after a bound, with the reas
   const deployed = await machine.cell(["deploy", broken]);
   expect(deployed.exit).toBe(1);
   expect(deployed.stderr).toContain("no ledger on this board");
-  const [looping] = await machine.untilInstances(
-    "broken",
-    "to be a crash loop",
-    ([one]) => one?.state === "crash-looping",
-  );
-  expect(looping!.pid).toBeNull();
+  await machine.untilInstances("broken", "to be a crash loop", ([one]) => one?.state === "crash-looping");
 
   const shown = (await machine.ok(["ps"])).stdout;
   expect(shown).toContain("crash-looping");
@@ -187,6 +182,25 @@ test("a crash loop tries again when it is restarted by hand", async () => {
   await machine.untilUp("moody", 1);
   expect(await machine.call<string>("moody", "f")).toBe("fine");
   await machine.ok(["rm", "moody"]);
+});
+
+test("a service whose database is late after a boot comes back by itself", async () => {
+  await using node = await NodeMachine.up();
+  await node.deploy(
+    "shop",
+    `import { existsSync } from "node:fs";
+    if (existsSync("database-away")) throw new Error("the database refuses the connection");
+    export function f(): string { return "open"; }`,
+  );
+  await node.ok(["down"]);
+  const away = node.write("home/data/shop/database-away", "");
+  await node.ok(["up"]);
+  await node.untilInstances("shop", "a sixth try", ([one]) => one?.state === "crash-looping" && one.restarts >= 5);
+  const health = await node.cell(["health"]);
+  expect([health.exit, health.stdout + health.stderr]).toEqual([1, expect.stringContaining("shop@1 is crash-looping")]);
+  await Bun.file(away).delete();
+  await node.untilUp("shop", 1);
+  await node.untilHealthy();
 });
 
 test("SIGTERM of the agent lets calls finish and ends within a bound those that never do", async () => {

@@ -36,6 +36,8 @@ export type Effect =
     readonly number: number | undefined;
     readonly level: "info" | "warn" | "error";
     readonly message: string;
+    /** It has been said often enough: only the log of the instance gets it. */
+    readonly isRepeated?: boolean;
   };
 
 /** How a process ended. */

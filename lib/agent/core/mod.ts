@@ -11,7 +11,7 @@
  *      │  │                │ fails            ▼                    ▼
  *      │  └──back-off──────┴──────exit──── killing ◀───────────────┘
  *      │        │                             ▲
- *      │        └─ 5 quick ──▶ crash-looping  │ timeout
+ *      │◀─≤30 s─┴─ 5 quick ──▶ crash-looping  │ timeout
  *      ▼                                      │
  *    (gone) ◀─────────────exit────────── draining ◀── starting, up: no longer wanted
  *
@@ -22,10 +22,11 @@
  *
  * **Failures are told apart.** A process that ends, one that never registers, one that hangs, and one that could not be
  * made at all: each has its own message, kept until the slot is up again.
- * - Back-off doubles, with jitter. Five failures in a row, each within a minute of its start, are a crash loop, and the
- *   core stops trying: more starts would cost a processor core and bury the reason in the log.
- * - A new release or `restart` begins anew. A call does not, or callers would keep the loop going.
- * - One try every five minutes remains, for a service that only lacked something that the machine starts later.
+ * - Back-off doubles up to 30 seconds, with jitter. An active release is tried again for ever: it may only lack something
+ *   that comes later, such as a database after a boot. So the core need not remember which release has run well.
+ * - Five failures in a row, each within a minute of its start, are a crash loop. The tries go on, but callers and a
+ *   deploy get the reason and wait no longer. A candidate is given up at its first failure.
+ * - A new release or `restart` begins anew. A call does not, or callers would keep the loop spinning.
  * - A process that could not be made is the machine's trouble, and that passes. The core tries again for ever, at most
  *   every 30 seconds.
  * - A silent worker is pinged before it is killed: one whose connection broke answers.

@@ -1,15 +1,16 @@
 import { SECOND } from "../../base/mod.ts";
+import { isRepeatedFailure } from "./crash_loop.ts";
+import type { Effect } from "./effect.ts";
 import type { Slot } from "./slot.ts";
 
 /** What people are told after the process of a slot has failed: when it is tried again. */
-export function retryMessage(
-  { phase, failures, reason, startAt, hasConflict }: Slot,
-  now: number,
-): { readonly level: "warn" | "error"; readonly message: string } {
-  if (hasConflict) return { level: "error", message: `${reason}; it is started again when that one has ended` };
-  if (phase === "crash-looping") {
-    return { level: "error", message: `crash-looping, given up after ${failures} failures: ${reason}` };
+export function retryMessage({ id, phase, failures, reason, startAt, hasConflict }: Slot, now: number): Effect {
+  const event = { kind: "event", ...id } as const;
+  if (hasConflict) {
+    return { ...event, level: "error", message: `${reason}; it is started again when that one has ended` };
   }
-  const seconds = ((startAt - now) / SECOND).toFixed(1);
-  return { level: "warn", message: `${reason}; it is started again in ${seconds} s` };
+  const message = `${reason}; it is started again in ${((startAt - now) / SECOND).toFixed(1)} s`;
+  if (phase !== "crash-looping") return { ...event, level: "warn", message };
+  const isRepeated = isRepeatedFailure(failures);
+  return { ...event, level: "error", message: `crash-looping after ${failures} failures: ${message}`, isRepeated };
 }

@@ -91,7 +91,7 @@ export class ServiceReconciler {
     this.reconcile(context);
   }
 
-  /** Replaces every process by a fresh one, and tries again where that had been given up. */
+  /** Replaces every process by a fresh one, and ends the wait of slots that have failed. */
   restart(context: StepContext): void {
     this.failure = undefined;
     this.downtime.begin(this.isUp);
@@ -354,8 +354,7 @@ export class ServiceReconciler {
   }
 
   #onFailed(slot: Slot, reason: string, context: StepContext): void {
-    const { level, message } = retryMessage(slot, context.now);
-    context.tell(level, slot.id, message);
+    context.emit(retryMessage(slot, context.now));
     this.#failWaiters(slot, reason);
   }
 

@@ -1,6 +1,6 @@
-import { SECOND } from "../../base/mod.ts";
+import { MINUTE, SECOND } from "../../base/mod.ts";
 import { backoffMs } from "./backoff.ts";
-import { CRASH_LOOP_RETRY_MS, failuresAfter, isCrashLoop } from "./crash_loop.ts";
+import { failuresAfter, isCrashLoop } from "./crash_loop.ts";
 import type { InstanceId } from "./effect.ts";
 import type { CallCounts } from "./error_rate.ts";
 import {
@@ -29,6 +29,9 @@ export const SPAWN_FAILURES_TOLD = 4;
  */
 export const FINAL_CHECK_MS = 1 * SECOND;
 
+/** An instance that another one is in the way of starts when that one ends, and this often in case it has let go earlier. */
+const CONFLICT_RETRY_MS = 5 * MINUTE;
+
 const NONE: CallCounts = { calls: 0, errors: 0 };
 
 /** One numbered place for one process of a service. It changes itself only; what the others do is its service's business. */
@@ -36,7 +39,7 @@ export class Slot {
   phase: SlotPhase = "waiting";
   /** When this phase began. */
   since: number;
-  /** While waiting: not before this. */
+  /** While waiting or crash-looping: not before this. */
   startAt: number;
   pid: number | undefined;
   species = "";
@@ -187,8 +190,8 @@ export class Slot {
   fail(reason: string, { now, random }: StepContext): void {
     this.reason = reason;
     this.failures = failuresAfter(this.failures, now - this.#startedAt);
+    this.#wait(backoffMs(Math.max(1, this.failures), random()), now);
     if (isCrashLoop(this.failures)) this.#enter("crash-looping", now);
-    else this.#wait(backoffMs(Math.max(1, this.failures), random()), now);
   }
 
   /**
@@ -201,7 +204,7 @@ export class Slot {
     this.#wait(backoffMs(this.#spawnFailures, random()), now);
   }
 
-  /** Why it will not be up soon, if so: it is given up, or the machine cannot start it. */
+  /** Why it will not be up soon, if so: it keeps failing, or the machine cannot start it. */
   get complaint(): string | undefined {
     if (this.hasConflict) return this.reason;
     if (this.phase === "crash-looping") return `is crash-looping: ${this.reason}`;
@@ -212,10 +215,11 @@ export class Slot {
   giveUp(reason: string, now: number): void {
     this.reason = reason;
     this.hasConflict = true;
+    this.startAt = now + CONFLICT_RETRY_MS;
     this.#enter("crash-looping", now);
   }
 
-  /** Tries at once; one more failure, and it is given up again. */
+  /** Tries at once. Its failures still count. */
   retry(now: number): void {
     this.#wait(0, now);
   }
@@ -278,6 +282,7 @@ export class Slot {
   deadlineAt(options: CoreOptions): number {
     switch (this.phase) {
       case "waiting":
+      case "crash-looping":
         return this.startAt;
       case "starting":
         return this.#finalCheckAt ?? this.since + START_TIMEOUT_MS;
@@ -287,8 +292,6 @@ export class Slot {
         return Math.max(this.since, this.prolongedAt) + DRAIN_TIMEOUT_MS;
       case "killing":
         return this.since + KILL_RETRY_MS;
-      case "crash-looping":
-        return this.since + CRASH_LOOP_RETRY_MS;
       case "spawning":
       case "held":
         return Infinity;

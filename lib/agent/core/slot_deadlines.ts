@@ -9,7 +9,7 @@ export type Due =
   | { readonly kind: "kill"; readonly reason: string }
   /** It is to be asked whether it lives. */
   | { readonly kind: "ping" }
-  /** It had been given up, and is tried once more. */
+  /** The wait of its crash loop is over. */
   | { readonly kind: "retry" };
 
 const NOTHING: Due = { kind: "nothing" };

@@ -6,7 +6,7 @@
  *      │  │                │ fails            ▼                    ▼
  *      │  └──back-off──────┴──────exit──── killing ◀───────────────┘
  *      │        │                             ▲
- *      │◀─5 min─┴─ 5 quick ──▶ crash-looping  │ timeout
+ *      │◀─≤30 s─┴─ 5 quick ──▶ crash-looping  │ timeout
  *      ▼                                      │
  *    (gone) ◀─────────────exit────────── draining ◀── starting, up: no longer wanted
  *

@@ -1,3 +1,4 @@
+import { isCrashLoop } from "./crash_loop.ts";
 import type { Slot } from "./slot.ts";
 import type { InstanceView } from "./status_view_types.ts";
 
@@ -7,8 +8,10 @@ export function slotView(slot: Slot): InstanceView {
   return { id, release, species, pid, state: stateOf(slot), reason, restarts, upSince, load };
 }
 
-function stateOf({ isLeaving, phase, reason }: Slot): InstanceView["state"] {
+function stateOf({ isLeaving, phase, reason, failures }: Slot): InstanceView["state"] {
   if (isLeaving) return "draining";
+  // A crash loop ends when a try succeeds, not when it begins.
+  if (phase !== "up" && isCrashLoop(failures)) return "crash-looping";
   switch (phase) {
     case "up":
       return reason === undefined ? "up" : "degraded";

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../base/mod.ts";
-import { CRASH_LOOP_RETRY_MS } from "./crash_loop.ts";
+import { CRASH_LOOP_FAILURES } from "./crash_loop.ts";
 import { FINAL_CHECK_MS, SPAWN_FAILURES_TOLD } from "./slot.ts";
 import type { Effect } from "./effect.ts";
 import { DOUBT_MS_MAX, SAMPLE_MS } from "./rollout.ts";
@@ -36,49 +36,67 @@ test("a process that ends is started again under its number, and counted", () =>
   expect(harness.core.instances()[0]?.restarts).toBe(1);
 });
 
-test("what fails five times in a row soon after its start is left alone, until somebody asks for it", () => {
+/** Lets the process of the first slot fail at its start, and returns how long it takes until the next one is asked for. */
+function failAndWait(harness: CoreHarness): number {
+  harness.spawned(1);
+  harness.exit(1);
+  const waitMs = harness.core.nextTickAt() - harness.now;
+  expect(harness.wait(waitMs)).toEqual(["spawn 1"]);
+  return waitMs;
+}
+
+/** A service whose only instance has just failed for the fifth time. */
+function inCrashLoop(): CoreHarness {
   const harness = new CoreHarness();
   harness.spec({});
-  for (let failure = 1; failure <= 5; failure++) {
-    harness.spawned(1);
-    harness.exit(1);
-    harness.wait(5 * SECOND);
-  }
+  for (let failure = 1; failure < CRASH_LOOP_FAILURES; failure++) failAndWait(harness);
+  harness.spawned(1);
+  harness.exit(1);
+  return harness;
+}
+
+test("five quick failures in a row are a crash loop, whose wait a restart ends and a call does not", () => {
+  const harness = inCrashLoop();
   expect(harness.instances).toEqual(["1 crash-looping: failed to start: exited with code 1"]);
-  expect(harness.wait(CRASH_LOOP_RETRY_MS - 10 * SECOND)).toEqual([]);
   expect(harness.demand()).toEqual([]);
   expect(harness.core.service("hello")?.failure).toContain("hello@1 is crash-looping: failed to start");
   expect(harness.restart()).toEqual(["spawn 1"]);
 });
 
-test("what was given up gets one more try now and then, and is in order again when that succeeds", () => {
+test("a crash loop is tried again for ever, with a wait that grows to 30 s, and ends when a try succeeds", () => {
   const harness = new CoreHarness();
   harness.spec({});
-  for (let failure = 1; failure <= 5; failure++) {
-    harness.spawned(1);
-    harness.exit(1);
-    harness.wait(5 * SECOND);
-  }
-  expect(harness.wait(CRASH_LOOP_RETRY_MS)).toEqual(["spawn 1"]);
+  const waitsMs = Array.from({ length: 3000 }, () => failAndWait(harness));
+  expect(waitsMs[CRASH_LOOP_FAILURES - 1]).toBeLessThan(2 * SECOND);
+  expect(waitsMs.slice(10).filter((waitMs) => waitMs < 15 * SECOND || waitMs > 30 * SECOND)).toEqual([]);
   harness.spawned(1);
-  harness.exit(1);
-  expect(harness.instances[0]).toStartWith("1 crash-looping");
-  expect(harness.wait(CRASH_LOOP_RETRY_MS - 1)).toEqual([]);
-  expect(harness.wait(1)).toEqual(["spawn 1"]);
-  harness.up(1);
+  expect(harness.instances).toEqual(["1 crash-looping: failed to start: exited with code 1"]);
+  harness.did(harness.core.onRegistered(harness.id(1), harness.core.instances()[0]!.pid!, "species", harness.now));
   expect(harness.instances).toEqual(["1 up"]);
+  expect(harness.core.service("hello")).toMatchObject({ state: "up", failure: undefined });
+});
+
+test("the failures of a long crash loop are news ever less often", () => {
+  const harness = inCrashLoop();
+  const told: number[] = [];
+  for (let failure = CRASH_LOOP_FAILURES + 1; failure <= 100; failure++) {
+    harness.wait(harness.core.nextTickAt() - harness.now);
+    harness.spawned(1);
+    const { id, pid } = harness.core.instances()[0]!;
+    const effects = harness.core.onExit(id, pid!, { code: 1, signal: null }, harness.now);
+    if (effects.some((effect) => effect.kind === "event" && !effect.isRepeated)) told.push(failure);
+  }
+  expect(told).toEqual([8, 16, 32, 64]);
 });
 
 test("pardoned failures are no crash loop, and a pardon ends one", () => {
-  const harness = new CoreHarness();
-  harness.spec({});
-  for (let failure = 1; failure <= 9; failure++) {
-    harness.spawned(1);
-    harness.exit(1);
-    if (failure === 4) harness.did(harness.core.resetFailures(harness.id(1), harness.now));
-    expect(harness.wait(5 * SECOND)).toEqual(failure < 9 ? ["spawn 1"] : []);
-  }
+  const harness = inCrashLoop();
   expect(harness.did(harness.core.resetFailures(harness.id(1), harness.now))).toEqual(["spawn 1"]);
+  for (let failure = 1; failure <= 8; failure++) {
+    failAndWait(harness);
+    expect(harness.instances).toEqual(["1 starting: failed to start: exited with code 1"]);
+    if (failure === 4) harness.did(harness.core.resetFailures(harness.id(1), harness.now));
+  }
 });
 
 test("failures far apart are no crash loop", () => {

@@ -322,10 +322,10 @@ export class Supervisor {
     return failureError(code, service, reason, this.core.instances());
   }
 
-  #tell({ service, number, level, message }: EffectOf<"event">): void {
+  #tell({ service, number, level, message, isRepeated }: EffectOf<"event">): void {
     const instance = number === undefined ? undefined : formatInstanceId({ service, number });
     const text = `${instance ?? service}: ${message}`;
-    this.options.log(level === "info" ? text : `${level}: ${text}`);
+    if (!isRepeated) this.options.log(level === "info" ? text : `${level}: ${text}`);
     if (instance !== undefined) appendSystemLine(instance, message);
     this.options.onEvent?.(service);
     const view = this.core.service(service);
