@@ -51,19 +51,11 @@ export class LocalServices {
     await Promise.all(this.#queues.values());
   }
 
-  /** Removes packages that no release needs. A failure is logged: it must not fail the change that called this. */
+  /** Begins to remove packages that no release needs. A failure is logged: it must not fail the change that called this. */
   prune(): void {
-    try {
-      const spared = this.sparedPackages();
-      if (spared === undefined) return;
-      const needed = this.store.services().flatMap(({ releases }) => releases.map((release) => release.package));
-      const offered = trimOffered(new Set(needed));
-      for (const sha256 of prunePackages(new Set([...needed, ...spared, ...offered]))) {
-        this.log(`removed the package ${sha256}`);
-      }
-    } catch (error) {
-      this.log(`warn: removing packages that nobody needs: ${toCellError(error).message}`);
-    }
+    this.#prune().catch((error: unknown) =>
+      this.log(`warn: removing packages that nobody needs: ${toCellError(error).message}`)
+    );
   }
 
   statuses(): ServiceStatus[] {
@@ -86,5 +78,20 @@ export class LocalServices {
       ...instanceStatus(view, { load: workers.loadOf(view), uptimeMs: workers.uptimeMs(view, now) }),
       release: deployed.shownNumber(view.id.service, view.release),
     }));
+  }
+
+  async #prune(): Promise<void> {
+    if (this.sparedPackages() === undefined) return;
+    const neededBefore = this.#neededPackages();
+    const offered = await trimOffered(new Set(neededBefore));
+    // Releases may have come and gone meanwhile.
+    const spared = this.#isEnding ? undefined : this.sparedPackages();
+    if (spared === undefined) return;
+    const kept = new Set([...neededBefore, ...this.#neededPackages(), ...spared, ...offered]);
+    for (const sha256 of await prunePackages(kept)) this.log(`removed the package ${sha256}`);
+  }
+
+  #neededPackages(): string[] {
+    return this.store.services().flatMap(({ releases }) => releases.map((release) => release.package));
   }
 }

@@ -34,6 +34,10 @@
  * **Between machines** a package travels as a stream of its files (`store/archive.ts`), the manifest first. Once its hash is
  * the package's name, every following byte is known to be right or refused, and is written before the next comes.
  *
+ * **No package blocks the agent.** Checking, sending, storing and removing thousands of files takes a slow machine longer
+ * than its peers wait for a sign of life. So this work is done in steps, and the agent answers between them
+ * (`store/disk_steps.ts`).
+ *
  * `cell.toml` (`config/service_config.ts`), `--env` and `--env-file` (`environment/parse_environment.ts`) are read
  * here, because every value in them can be wrong, and the answer has to say where.
  *
@@ -69,7 +73,7 @@ export {
   trimOffered,
 } from "./store/packages_offered_to_peers.ts";
 export { MANIFEST_BYTES_MAX } from "./format/package_limits.ts";
-export { storedState } from "./store/package_draft.ts";
+export { isStoredWhole } from "./store/package_draft.ts";
 export { packageFiles, storeFiles } from "./store/package_file_contents.ts";
 export { prunePackages } from "./store/prune_packages.ts";
 export { assertCapsidPaths, CONFIG_FILE, readServiceConfig, type ServiceConfig } from "./config/service_config.ts";

@@ -5,11 +5,11 @@ import { KIB } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import {
   isOffered,
+  isStoredWhole,
   offerPackage,
   packagePath,
   readArchive,
   storedSourceFile,
-  storedState,
   storeSource,
   trimOffered,
 } from "../../project/package/mod.ts";
@@ -164,13 +164,13 @@ test("offered packages stay up to [registry] keep, the oldest go first, and need
     utimesSync(join(machine.home, "registry/offered", sha256), fill, fill);
     return sha256;
   }) as [string, string, string, string];
-  const trimmedTo = (keep: string) => {
+  const trimmedTo = async (keep: string) => {
     machine.write("home/node.toml", `[node]\nid = "pi"\n[registry]\nkeep = "${keep}"\n`);
-    return trimOffered(new Set([needed])).sort();
+    return (await trimOffered(new Set([needed]))).sort();
   };
-  expect(trimmedTo("2GiB")).toEqual([needed, pinned, old, young].sort());
-  expect(trimmedTo("150KiB")).toEqual([needed, pinned, young].sort());
+  expect(await trimmedTo("2GiB")).toEqual([needed, pinned, old, young].sort());
+  expect(await trimmedTo("150KiB")).toEqual([needed, pinned, young].sort());
   expect([isOffered(old), await Bun.file(storedSourceFile(old)).exists()]).toEqual([false, false]);
-  expect(trimmedTo("0")).toEqual([needed, pinned].sort());
-  expect(storedState(pinned)).toBe("whole");
+  expect(await trimmedTo("0")).toEqual([needed, pinned].sort());
+  expect(await isStoredWhole(pinned)).toBe(true);
 });

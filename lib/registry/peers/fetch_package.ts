@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import { CellError, MINUTE, toCellError } from "../../base/mod.ts";
 import {
+  isStoredWhole,
   MANIFEST_BYTES_MAX,
   offerPackage,
   packageManifest,
   storeArchive,
   storedSourceFile,
-  storedState,
   storeSource,
 } from "../../project/package/mod.ts";
 import { sourceBytes } from "../build/mod.ts";
@@ -42,9 +42,7 @@ export async function fetchPackage(
 ): Promise<string | undefined> {
   const { package: sha256 } = release;
   const title = `${release.service} ${release.release}`;
-  const winner = storedState(sha256) === "whole"
-    ? undefined
-    : await download(title, sha256, findPeers(), mirrors, warn);
+  const winner = await isStoredWhole(sha256) ? undefined : await download(title, sha256, findPeers(), mirrors, warn);
   const { service, species } = packageManifest(sha256);
   if (service !== release.service || species !== release.species) {
     const found = `its package is ${service} of species ${species}`;

@@ -88,7 +88,7 @@ describe("packages", () => {
     const artifacts = await write(ann, undefined);
     for (const node of [ann, bob]) node.packages.set(artifacts.package, new Uint8Array(3));
     await ann.manager.obtain(artifacts);
-    expect(ann.isWhole(artifacts.package)).toBe(true);
+    expect(await ann.isWhole(artifacts.package)).toBe(true);
   });
 
   test("a package that nobody has is an error that names the silent nodes", async () => {

@@ -43,7 +43,7 @@ export interface PackageStore {
   /** Whether it has a folder: a quick check. */
   has(sha256: string): boolean;
   /** Whether every byte of it is right. */
-  isWhole(sha256: string): boolean;
+  isWhole(sha256: string): Promise<boolean>;
   read(sha256: string): AsyncGenerator<Uint8Array, void, void>;
   /** Throws unless the archive is what the hash says, and RESOURCE_EXHAUSTED when the disk is full. */
   store(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<unknown>;

@@ -32,7 +32,6 @@ export class Fetcher {
   async package(sha256: string, sources: readonly Reader[]): Promise<void> {
     let arriving = this.#arriving.get(sha256);
     if (arriving === undefined) {
-      if (this.packages.isWhole(sha256)) return;
       arriving = outsideCalls(() => this.#download(sha256, sources)).finally(() => this.#arriving.delete(sha256));
       this.#arriving.set(sha256, arriving);
     }
@@ -86,6 +85,7 @@ export class Fetcher {
   }
 
   async #download(sha256: string, sources: readonly Reader[]): Promise<void> {
+    if (await this.packages.isWhole(sha256)) return;
     await this.#fromAny(`the package ${sha256.slice(0, 12)}`, sources, async (node) => {
       await this.packages.store(sha256, this.cluster.peer(node).keptPackage(sha256));
       return true;

@@ -5,8 +5,9 @@ import { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
 import { sha256Of } from "../format/sha256.ts";
 import { MANIFEST_BYTES_MAX, PACKAGE_BYTES_MAX } from "../format/package_limits.ts";
 import { MANIFEST_FILE, parseManifest } from "../format/manifest.ts";
-import { packagePath, verifiedPackage } from "./open_package.ts";
-import { PackageDraft, type StoredPackage, storedState } from "./package_draft.ts";
+import { inTurns, turnTaker } from "./disk_steps.ts";
+import { packagePath, verification } from "./open_package.ts";
+import { isStoredWhole, PackageDraft, type StoredPackage } from "./package_draft.ts";
 
 /** What is read, and given to whoever sends it, at once. */
 const CHUNK_BYTES = 64 * KIB;
@@ -18,9 +19,15 @@ const CHUNK_BYTES = 64 * KIB;
  */
 export async function* readArchive(sha256: string): AsyncGenerator<Uint8Array, void, void> {
   const path = packagePath(sha256);
-  const names = [MANIFEST_FILE, ...Object.keys(verifiedPackage(path, sha256).files)];
+  const { files } = await inTurns(verification(path, sha256));
+  const step = turnTaker();
   // The content is read again, a chunk at a time: it need not stay in memory for as long as it is sent.
-  for (const name of names) yield* part(path, name);
+  for (const name of [MANIFEST_FILE, ...Object.keys(files)]) {
+    for (const chunk of part(path, name)) {
+      yield chunk;
+      await step();
+    }
+  }
 }
 
 /**
@@ -29,11 +36,12 @@ export async function* readArchive(sha256: string): AsyncGenerator<Uint8Array, v
  * RESOURCE_EXHAUSTED when it is too large or the disk is full; then nothing was stored.
  */
 export async function storeArchive(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<StoredPackage> {
-  if (storedState(sha256) === "whole") return { sha256, path: packagePath(sha256), isNew: false };
+  if (await isStoredWhole(sha256)) return { sha256, path: packagePath(sha256), isNew: false };
   await using reader = new ArchiveReader(archive);
-  using draft = new PackageDraft();
+  await using draft = new PackageDraft();
   const manifestBytes = await reader.whole(MANIFEST_FILE, MANIFEST_BYTES_MAX);
   if (sha256Of(manifestBytes) !== sha256) throw different(MANIFEST_FILE, `its name, ${sha256.slice(0, 16)}...`);
+  const step = turnTaker();
   let roomBytes = PACKAGE_BYTES_MAX;
   for (const [name, hash] of Object.entries(filesOf(manifestBytes))) {
     const byteCount = await reader.length(name, roomBytes);
@@ -43,12 +51,14 @@ export async function storeArchive(sha256: string, archive: AsyncIterable<Uint8A
     for await (const chunk of reader.chunks(name, byteCount)) {
       hasher.update(chunk);
       file.write(chunk);
+      await step();
     }
     if (hasher.digest("hex") !== hash) throw different(name, "what its manifest says");
+    await step();
   }
   await reader.end();
   draft.add(MANIFEST_FILE, manifestBytes);
-  return draft.place(sha256);
+  return await inTurns(draft.place(sha256));
 }
 
 function filesOf(manifestBytes: Uint8Array): { [name: string]: string } {

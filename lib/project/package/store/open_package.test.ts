@@ -140,7 +140,7 @@ test("packages that nobody wants and remains of builds are removed when they are
   for (const name of [wanted, old, ".building-1-abcdef01", "notes.txt"]) {
     utimesSync(join(packages, name), HOURS_AGO, HOURS_AGO);
   }
-  expect(prunePackages(new Set([wanted]))).toEqual([old]);
+  expect(await prunePackages(new Set([wanted]))).toEqual([old]);
   expect(readdirSync(packages).sort()).toEqual([".building-2-abcdef02", wanted, young, "notes.txt"].sort());
 });
 
@@ -149,7 +149,7 @@ test("a package that is built again counts as young", async () => {
   const { path, sha256 } = await hello(place);
   utimesSync(path, HOURS_AGO, HOURS_AGO);
   expect(await hello(place)).toMatchObject({ sha256, isNew: false });
-  expect(prunePackages(new Set())).toEqual([]);
+  expect(await prunePackages(new Set())).toEqual([]);
   await openPackage(sha256);
 });
 
@@ -157,8 +157,8 @@ test("a package that was needed a moment ago stays: whoever runs it still loads 
   await using place = new TestHome();
   const { path, sha256 } = await hello(place);
   utimesSync(path, HOURS_AGO, HOURS_AGO);
-  expect(prunePackages(new Set([sha256]))).toEqual([]);
-  expect(prunePackages(new Set())).toEqual([]);
+  expect(await prunePackages(new Set([sha256]))).toEqual([]);
+  expect(await prunePackages(new Set())).toEqual([]);
   utimesSync(path, HOURS_AGO, HOURS_AGO);
-  expect(prunePackages(new Set())).toEqual([sha256]);
+  expect(await prunePackages(new Set())).toEqual([sha256]);
 });

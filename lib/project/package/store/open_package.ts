@@ -17,6 +17,7 @@ import { sha256Of } from "../format/sha256.ts";
 import { MANIFEST_BYTES_MAX, PACKAGE_BYTES_MAX } from "../format/package_limits.ts";
 import { CODE_FILE, MANIFEST_FILE, type PackageManifest, parseManifest, SCHEMA_FILE } from "../format/manifest.ts";
 import type { TreeManifest } from "../format/tree_manifest.ts";
+import { atOnce, type DiskSteps, inTurns } from "./disk_steps.ts";
 
 /** A package that has been found to be what its name says. */
 export interface Package {
@@ -40,16 +41,16 @@ const ADVICE = "Deploy the service again: cell deploy FILE";
  */
 export async function openPackage(sha256: string): Promise<Package> {
   const path = packagePath(sha256);
-  const manifest = verifiedPackage(path, sha256);
+  const manifest = await inTurns(verification(path, sha256));
   const { tree } = manifest;
-  if (tree !== undefined) completeTree(path, tree);
+  if (tree !== undefined) await inTurns(completion(path, tree));
   return { sha256, path, entry: join(path, tree?.entry ?? CODE_FILE), manifest, schema: readSchema(path, manifest) };
 }
 
 /** Makes the links of a restored package, for a worker that may not write there. Throws like `packageManifest`. */
 export function completePackage(sha256: string): void {
   const { tree } = packageManifest(sha256);
-  if (tree !== undefined) completeTree(packagePath(sha256), tree);
+  if (tree !== undefined) atOnce(completion(packagePath(sha256), tree));
 }
 
 /** The manifest of a package. Throws like `openPackage`, but reads no other file: a package may have thousands. */
@@ -75,10 +76,15 @@ export function packagePath(sha256: string): string {
 
 /** Reads all files of a package and compares their hashes with its name. */
 export function verifiedPackage(path: string, sha256: string): PackageManifest {
+  return atOnce(verification(path, sha256));
+}
+
+/** `verifiedPackage`, in steps. */
+export function* verification(path: string, sha256: string): DiskSteps<PackageManifest> {
   const manifest = verifiedManifest(path, sha256);
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
   for (const [name, hash] of Object.entries(manifest.files)) {
-    if (readPart(path, name, PACKAGE_BYTES_MAX, (file) => hashOfFile(file, chunk)) !== hash) throw changed(path, name);
+    if ((yield* hashOfPart(path, name, chunk)) !== hash) throw changed(path, name);
   }
   return manifest;
 }
@@ -98,11 +104,17 @@ function verifiedText(folder: string, name: string, hash: string | undefined, by
   return new TextDecoder().decode(bytes);
 }
 
-function hashOfFile(file: string, chunk: Buffer): string {
+function* hashOfPart(folder: string, name: string, chunk: Buffer): DiskSteps<string> {
   const hasher = new Bun.CryptoHasher("sha256");
-  const fd = openSync(file, "r");
+  const fd = readPart(folder, name, PACKAGE_BYTES_MAX, (file) => openSync(file, "r"));
   try {
-    for (let count; (count = readSync(fd, chunk)) > 0;) hasher.update(chunk.subarray(0, count));
+    for (let count = Infinity; count > 0;) {
+      count = readSync(fd, chunk);
+      hasher.update(chunk.subarray(0, count));
+      yield;
+    }
+  } catch (error) {
+    throw damaged(folder, name, (error as Error).message, error);
   } finally {
     closeSync(fd);
   }
@@ -133,10 +145,11 @@ function readSchema(folder: string, { files }: PackageManifest): Schema {
 }
 
 /** Makes the links and the executables of a tree what its manifest says. Archives and backups hold plain files only. */
-function completeTree(folder: string, { links, executables }: TreeManifest): void {
+function* completion(folder: string, { links, executables }: TreeManifest): DiskSteps<void> {
   for (const name of executables) {
     const path = join(folder, name);
     if ((lstatSync(path).mode & EXECUTABLE_MODE) !== EXECUTABLE_MODE) chmodSync(path, EXECUTABLE_MODE);
+    yield;
   }
   for (const [name, target] of Object.entries(links)) {
     const path = join(folder, name);
@@ -148,6 +161,7 @@ function completeTree(folder: string, { links, executables }: TreeManifest): voi
       const isLink = lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink();
       if (!isLink || readlinkSync(path) !== text) throw damaged(folder, name, `it is no link to ${target}`, error);
     }
+    yield;
   }
 }
 

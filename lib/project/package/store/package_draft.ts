@@ -1,9 +1,9 @@
-import { closeSync, mkdirSync, openSync, renameSync, rmSync, utimesSync, writeSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, renameSync, utimesSync, writeSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { CellError } from "../../../base/mod.ts";
 import { packagesDirectory } from "../../../host/home/mod.ts";
-import { syncPath } from "../../../host/sys/mod.ts";
-import { packagePath, verifiedPackage } from "./open_package.ts";
+import { type DiskSteps, flush, inTurns, removal } from "./disk_steps.ts";
+import { packagePath, verification } from "./open_package.ts";
 import { temporaryName } from "./temporary_name.ts";
 
 /** Nobody writes into a package, its owner included. */
@@ -18,13 +18,18 @@ export interface StoredPackage {
   readonly isNew: boolean;
 }
 
-/** What is stored under a hash; a whole package counts as new again, so that it is not removed as forgotten. */
-export function storedState(sha256: string): "missing" | "whole" | "damaged" {
+/** Whether every byte of a package is there. It counts as new again, so that it is not removed as forgotten. */
+export async function isStoredWhole(sha256: string): Promise<boolean> {
+  return await inTurns(storedState(sha256)) === "whole";
+}
+
+/** `isStoredWhole`, in steps, and with what is stored instead. */
+export function* storedState(sha256: string): DiskSteps<"missing" | "whole" | "damaged"> {
   const path = packagePath(sha256);
   const now = new Date();
   try {
     utimesSync(path, now, now);
-    verifiedPackage(path, sha256);
+    yield* verification(path, sha256);
     return "whole";
   } catch (error) {
     return (error as { code?: unknown }).code === "ENOENT" ? "missing" : "damaged";
@@ -36,7 +41,7 @@ export function storedState(sha256: string): "missing" | "whole" | "damaged" {
  * scope otherwise, also after a crash or a loss of power at any point. Everything throws RESOURCE_EXHAUSTED when the disk is
  * full, FAILED_PRECONDITION when it cannot be written.
  */
-export class PackageDraft implements Disposable {
+export class PackageDraft implements Disposable, AsyncDisposable {
   readonly #packages = packagesDirectory();
   readonly #folder = join(this.#packages, temporaryName());
   readonly #files: string[] = [];
@@ -68,16 +73,24 @@ export class PackageDraft implements Disposable {
   }
 
   /** Gives the package its name. One that is stored and damaged is replaced; another one that is whole stays. */
-  place(sha256: string): StoredPackage {
+  *place(sha256: string): DiskSteps<StoredPackage> {
     const path = packagePath(sha256);
-    // All at the end: the first sync commits the journal for thousands of files, which each would do for itself.
-    this.#attempt(() => [...this.#files, ...this.#folders].forEach((written) => syncPath(written)));
-    if (storedState(sha256) === "damaged") moveAway(path, join(this.#packages, temporaryName()));
-    return { sha256, path, isNew: this.#attempt(() => this.#moveIn(path, sha256)) };
+    try {
+      // All at the end: the first sync commits the journal for thousands of files, which each would do for itself.
+      for (const written of [...this.#files, ...this.#folders]) yield flush(written);
+      if ((yield* storedState(sha256)) === "damaged") yield* moveAway(path, join(this.#packages, temporaryName()));
+      return { sha256, path, isNew: yield* this.#moveIn(path, sha256) };
+    } catch (error) {
+      throw unwritable(this.#packages, error);
+    }
   }
 
   [Symbol.dispose](): void {
-    rmSync(this.#folder, { recursive: true, force: true });
+    removal(this.#folder).blocking();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return removal(this.#folder).inBackground();
   }
 
   #makeFolder(folder: string): void {
@@ -88,15 +101,15 @@ export class PackageDraft implements Disposable {
   }
 
   /** False when somebody else has just stored the same. */
-  #moveIn(path: string, sha256: string): boolean {
+  *#moveIn(path: string, sha256: string): DiskSteps<boolean> {
     try {
       renameSync(this.#folder, path);
     } catch (error) {
       // A folder that has something in it is not replaced.
-      if (storedState(sha256) !== "whole") throw error;
+      if ((yield* storedState(sha256)) !== "whole") throw error;
       return false;
     }
-    syncPath(this.#packages);
+    yield flush(this.#packages);
     return true;
   }
 
@@ -104,7 +117,7 @@ export class PackageDraft implements Disposable {
     try {
       return act();
     } catch (error) {
-      throw error instanceof CellError ? error : unwritable(this.#packages, error);
+      throw unwritable(this.#packages, error);
     }
   }
 }
@@ -115,16 +128,17 @@ export interface DraftFile extends Disposable {
 }
 
 /** A damaged package is replaced; that somebody else was faster is as good. */
-function moveAway(path: string, trash: string): void {
+function* moveAway(path: string, trash: string): DiskSteps<void> {
   try {
     renameSync(path, trash);
   } catch {
     return;
   }
-  rmSync(trash, { recursive: true, force: true });
+  yield removal(trash);
 }
 
 function unwritable(packages: string, error: unknown): CellError {
+  if (error instanceof CellError) return error;
   const { code, message } = error as { code?: unknown; message: string };
   if (code === "ENOSPC" || code === "EDQUOT") {
     return new CellError(

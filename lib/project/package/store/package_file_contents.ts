@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { CellError } from "../../../base/mod.ts";
 import { sha256Of } from "../format/sha256.ts";
 import { MANIFEST_FILE, parseManifest } from "../format/manifest.ts";
+import { atOnce } from "./disk_steps.ts";
 import { packagePath, verifiedPackage } from "./open_package.ts";
 import { PackageDraft, type StoredPackage, storedState } from "./package_draft.ts";
 
@@ -26,8 +27,8 @@ export function storeFiles(sha256: string, files: ReadonlyMap<string, Uint8Array
   const manifest = checked(MANIFEST_FILE, sha256);
   const listed = Object.entries(parseManifest(new TextDecoder().decode(manifest[1]), MANIFEST_FILE).files);
   const contents = [...listed.map(([name, hash]) => checked(name, hash)), manifest];
-  if (storedState(sha256) === "whole") return { sha256, path: packagePath(sha256), isNew: false };
+  if (atOnce(storedState(sha256)) === "whole") return { sha256, path: packagePath(sha256), isNew: false };
   using draft = new PackageDraft();
   for (const [name, bytes] of contents) draft.add(name, bytes);
-  return draft.place(sha256);
+  return atOnce(draft.place(sha256));
 }

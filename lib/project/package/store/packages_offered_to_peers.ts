@@ -1,7 +1,9 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { tolerating } from "../../../base/mod.ts";
 import { home, readNodeFile, REGISTRY_DEFAULTS } from "../../../host/home/mod.ts";
 import { replaceFile } from "../../../host/sys/mod.ts";
+import { type DiskSteps, inTurns } from "./disk_steps.ts";
 import { packagePath } from "./open_package.ts";
 
 const FOLDER_MODE = 0o700;
@@ -44,25 +46,27 @@ export function storeSource(sha256: string, bytes: Uint8Array): void {
  * Ends the offer of the oldest packages until the rest fits into `[registry] keep`, and returns the rest. Packages in `needed` and pinned
  * ones stay in any case, and do not count.
  */
-export function trimOffered(needed: ReadonlySet<string>): string[] {
+export async function trimOffered(needed: ReadonlySet<string>): Promise<string[]> {
   const offered = offeredPackages();
   const staying = offered.filter((sha256) => needed.has(sha256) || isPinnedPackage(sha256));
   if (staying.length === offered.length) return staying;
   const { keepBytes } = readNodeFile(join(home(), "node.toml"))?.registry ?? REGISTRY_DEFAULTS;
   let totalBytes = 0;
   for (const sha256 of new Set(offered).difference(new Set(staying))) {
-    totalBytes += bytesOf(sha256);
+    for (const path of [packagePath(sha256), storedSourceFile(sha256)]) totalBytes += await inTurns(bytesOf(path));
     if (totalBytes <= keepBytes) staying.push(sha256);
     else for (const path of [markOf(sha256), storedSourceFile(sha256)]) rmSync(path, { force: true });
   }
   return staying;
 }
 
-function bytesOf(sha256: string): number {
-  const folder = packagePath(sha256);
-  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  const paths = [...files.map(({ parentPath, name }) => join(parentPath, name)), storedSourceFile(sha256)];
-  return paths.reduce((sum, path) => sum + (lstatSync(path, { throwIfNoEntry: false })?.size ?? 0), 0);
+function* bytesOf(path: string): DiskSteps<number> {
+  const found = lstatSync(path, { throwIfNoEntry: false });
+  yield;
+  if (!found?.isDirectory()) return found?.isFile() ? found.size : 0;
+  let bytes = 0;
+  for (const name of tolerating(["ENOENT"], () => readdirSync(path)) ?? []) bytes += yield* bytesOf(join(path, name));
+  return bytes;
 }
 
 function isPinnedPackage(sha256: string): boolean {

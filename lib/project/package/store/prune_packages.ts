@@ -1,7 +1,8 @@
-import { readdirSync, renameSync, rmSync, statSync, utimesSync } from "node:fs";
+import { readdirSync, renameSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../../base/mod.ts";
 import { packagesDirectory } from "../../../host/home/mod.ts";
+import { removal } from "./disk_steps.ts";
 import { isTemporaryName, temporaryName } from "./temporary_name.ts";
 
 /**
@@ -13,17 +14,24 @@ export const FORGOTTEN_AGE_MS_MIN = 60 * MINUTE;
 /**
  * Removes packages that are not in `keep` and what interrupted builds left behind, as far as they are older than
  * `FORGOTTEN_AGE_MS_MIN`; those in `keep` count as young from now on. Returns the hashes of the packages that it removed.
- * What cannot be removed stays.
+ * What cannot be removed stays. They lose their names before this returns, and their files are deleted in the background.
  */
-export function prunePackages(keep: ReadonlySet<string>): string[] {
+export async function prunePackages(keep: ReadonlySet<string>): Promise<string[]> {
   const packages = packagesDirectory();
   const removed: string[] = [];
+  const trashed: string[] = [];
   for (const name of readdirSync(packages)) {
     const isPackage = /^[0-9a-f]{64}$/.test(name);
     if (!isPackage && !isTemporaryName(name)) continue;
-    if (keep.has(name)) renew(join(packages, name));
-    else if (remove(packages, name) && isPackage) removed.push(name);
+    const [path, trash] = [join(packages, name), join(packages, temporaryName())];
+    if (keep.has(name)) renew(path);
+    else if (moveIfForgotten(path, trash)) {
+      trashed.push(trash);
+      if (isPackage) removed.push(name);
+    }
   }
+  // What is left has a temporary name, and is tried again the next time.
+  for (const trash of trashed) await removal(trash).inBackground().catch(() => {});
   return removed.sort();
 }
 
@@ -37,14 +45,11 @@ function renew(path: string): void {
   }
 }
 
-function remove(packages: string, name: string): boolean {
-  const path = join(packages, name);
-  const trash = join(packages, temporaryName());
+function moveIfForgotten(path: string, trash: string): boolean {
   try {
     if (Date.now() - statSync(path).mtimeMs < FORGOTTEN_AGE_MS_MIN) return false;
     // Whoever opens it meanwhile finds it whole or not at all.
     renameSync(path, trash);
-    rmSync(trash, { recursive: true, force: true });
     return true;
   } catch {
     return false;

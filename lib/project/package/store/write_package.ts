@@ -2,6 +2,7 @@ import { CellError } from "../../../base/mod.ts";
 import { sha256Of } from "../format/sha256.ts";
 import { PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/package_limits.ts";
 import { MANIFEST_FILE, manifestText, type PackageManifest } from "../format/manifest.ts";
+import { atOnce } from "./disk_steps.ts";
 import { packagePath } from "./open_package.ts";
 import { PackageDraft, type StoredPackage, storedState } from "./package_draft.ts";
 
@@ -18,11 +19,11 @@ export function writePackage(
   const hashes = Object.fromEntries([...files].map(([name, bytes]) => [name, sha256Of(bytes)]));
   const manifestBytes = new TextEncoder().encode(manifestText({ ...manifest, files: hashes }));
   const sha256 = sha256Of(manifestBytes);
-  if (storedState(sha256) === "whole") return { sha256, path: packagePath(sha256), isNew: false };
+  if (atOnce(storedState(sha256)) === "whole") return { sha256, path: packagePath(sha256), isNew: false };
   using draft = new PackageDraft();
   for (const [name, bytes] of files) draft.add(name, bytes);
   draft.add(MANIFEST_FILE, manifestBytes);
-  return draft.place(sha256);
+  return atOnce(draft.place(sha256));
 }
 
 function assertSize(service: string, files: ReadonlyMap<string, Uint8Array>): void {

@@ -50,8 +50,8 @@ export class InMemoryNode implements PackageStore {
     return this.packages.has(sha256);
   }
 
-  isWhole(sha256: string): boolean {
-    return this.has(sha256) && hashOf(this.packages.get(sha256)!) === sha256;
+  isWhole(sha256: string): Promise<boolean> {
+    return Promise.resolve(this.has(sha256) && hashOf(this.packages.get(sha256)!) === sha256);
   }
 
   async *read(sha256: string): AsyncGenerator<Uint8Array, void, void> {

@@ -1,0 +1,70 @@
+import { rmSync } from "node:fs";
+import { open, rm } from "node:fs/promises";
+import { syncPath } from "../../../host/sys/mod.ts";
+
+/** So many steps take a few milliseconds, and a fraction of a second on a slow card. */
+export const STEPS_PER_TURN = 16;
+
+/** Something that may wait for the disk for seconds, in a form that blocks and one that does not. */
+interface DiskWait {
+  blocking(): void;
+  inBackground(): Promise<void>;
+}
+
+/**
+ * Work on the files of a package, of which there may be thousands. It yields after each file or chunk, and yields what waits
+ * for the disk. A command runs it with `atOnce`. The agent has to answer its peers meanwhile, and uses `inTurns`.
+ */
+export type DiskSteps<T> = Generator<DiskWait | undefined, T, void>;
+
+/** Makes a file or a folder durable. */
+export function flush(path: string): DiskWait {
+  return {
+    blocking: () => syncPath(path),
+    inBackground: async () => {
+      await using file = await open(path, "r");
+      await file.sync();
+    },
+  };
+}
+
+/** Removes a folder with all that is in it, if it is there. */
+export function removal(path: string): DiskWait {
+  const options = { recursive: true, force: true };
+  return { blocking: () => rmSync(path, options), inBackground: () => rm(path, options) };
+}
+
+/** Runs the steps without a pause. */
+export function atOnce<T>(steps: DiskSteps<T>): T {
+  for (let next = steps.next();;) {
+    if (next.done) return next.value;
+    try {
+      next.value?.blocking();
+    } catch (error) {
+      next = steps.throw(error);
+      continue;
+    }
+    next = steps.next();
+  }
+}
+
+/** Runs the steps, and lets the event loop do its other work between them. */
+export async function inTurns<T>(steps: DiskSteps<T>): Promise<T> {
+  const step = turnTaker();
+  for (let next = steps.next();;) {
+    if (next.done) return next.value;
+    try {
+      await (next.value?.inBackground() ?? step());
+    } catch (error) {
+      next = steps.throw(error);
+      continue;
+    }
+    next = steps.next();
+  }
+}
+
+/** A function to await after each step of a loop. After every `STEPS_PER_TURN` steps it gives the event loop a turn. */
+export function turnTaker(): () => Promise<void> | undefined {
+  let steps = 0;
+  return () => ++steps % STEPS_PER_TURN === 0 ? new Promise<void>((resolve) => setImmediate(resolve)) : undefined;
+}
