@@ -229,6 +229,17 @@ test("a paused agent whose program goes on has its network again", async () => {
   expect(cluster.network?.nodePort).toBe(port);
 });
 
+test("an agent that starts or is being replaced does not say that its network is off", async () => {
+  const { cluster } = node("one");
+  const refusal = () => Promise.try(() => cluster.networkFor("offering"));
+  await expect(refusal()).rejects.toMatchObject({ code: "UNAVAILABLE", message: expect.stringContaining("starting") });
+  await cluster.begin();
+  await expect(refusal()).rejects.toThrow("the network of this node is off");
+  await cluster.createToken({});
+  await cluster.pause();
+  await expect(refusal()).rejects.toMatchObject({ code: "UNAVAILABLE", message: expect.stringContaining("replaced") });
+});
+
 test("a full disk does not keep an agent that starts from its network", async () => {
   const before = node("one");
   await before.cluster.createToken({});

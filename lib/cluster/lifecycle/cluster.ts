@@ -121,9 +121,14 @@ export class Cluster {
     return this.#network;
   }
 
-  /** The network. Throws FAILED_PRECONDITION, beginning with `what`, while it is off. */
+  /**
+   * The network. Throws FAILED_PRECONDITION, beginning with `what`, while it is off, and UNAVAILABLE while the agent starts
+   * or ends.
+   */
   networkFor(what: string): Network {
     if (this.#network !== undefined) return this.#network;
+    if (this.#queue.closing.aborted) throw closing(`${what}: ${toCellError(this.#queue.closing.reason).message}`);
+    if (!this.#hasBegun) throw closing(`${what}: the node agent is starting`);
     const why = this.condition.problem ??
       "the network of this node is off. Turn it on with cell token create, or join others with cell join TOKEN.";
     throw new CellError("FAILED_PRECONDITION", `${what}: ${why}`, { data: { started: false } });
@@ -170,6 +175,7 @@ export class Cluster {
 
   /** No other program took this one's place after `pause`. An agent that is ending does not begin again. */
   async resume(): Promise<void> {
+    this.#hasBegun = false;
     if (this.#queue.reopen()) await this.begin();
   }
 
