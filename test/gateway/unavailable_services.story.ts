@@ -61,13 +61,14 @@ test("the log of a service that cannot start reaches only requests that observe 
   expect((await gateway.post("/shop/buy")).status).toBe(503);
 });
 
-test("cell deploy and cell health tell of a gateway's port that is taken", async () => {
+test("cell deploy and cell health tell of a gateway's port that is taken, until the gateway has got it", async () => {
   const { node, running } = gateway;
   running.signal("SIGTERM");
   await running.exited();
   const other = Bun.serve({ hostname: "127.0.0.1", port: 0, fetch: () => new Response() });
+  const { port } = other;
   try {
-    const deploy = ["deploy", "gateway", "--http", `${other.port}`, "--consul", "0", "--dns", "false"];
+    const deploy = ["deploy", "gateway", "--http", `${port}`, "--consul", "0", "--dns", "false"];
     await until(async () => (await node.ok(deploy)).stderr.includes("gateway: http is off"), "the warning");
     await until(
       async () => (await node.cell(["health", "--json"])).stdout.includes("the port is taken"),
@@ -76,4 +77,6 @@ test("cell deploy and cell health tell of a gateway's port that is taken", async
   } finally {
     await other.stop(true);
   }
+  await until(async () => !(await node.cell(["health", "--json"])).stdout.includes("http is off"), "the port to open");
+  expect((await fetch(`http://127.0.0.1:${port}/openapi.json`)).status).toBe(200);
 });

@@ -9,13 +9,14 @@ const ANSWER_MS_MAX = 1 * SECOND;
 export class ClosedGatewayPorts {
   #known: { readonly pid: InstanceStatus["pid"]; readonly lines: string[] } | undefined;
 
-  /** One line a listener, none for another service. Each process is asked until it has answered once. */
+  /** One line a listener, none for another service. Each process is asked until it has opened them all. */
   async closed(service: string, instances: readonly InstanceStatus[]): Promise<string[]> {
     const running = instances.find((instance) => instance.service === GATEWAY && instance.state === "up");
     if (service !== GATEWAY || running === undefined) return [];
-    if (this.#known?.pid === running.pid) return this.#known.lines;
+    const known = this.#known?.pid === running.pid ? this.#known.lines : undefined;
+    if (known?.length === 0) return known;
     const lines = (await roleWarnings(GATEWAY, ANSWER_MS_MAX))?.filter((warning) => /^\w+ is off: /.test(warning));
     if (lines !== undefined) this.#known = { pid: running.pid, lines };
-    return lines ?? [];
+    return lines ?? known ?? [];
   }
 }

@@ -1,5 +1,8 @@
-import { CellError, errorCode, formatAddress, toCellError } from "../../base/mod.ts";
+import { CellError, errorCode, formatAddress, SECOND, toCellError } from "../../base/mod.ts";
 import type { GatewaySettings, ListenAddress } from "../../host/home/mod.ts";
+
+/** A listener that could not be opened is tried again this often. */
+const RETRY_MS = 2 * SECOND;
 
 /** The listeners of a gateway, by their keys in `[gateway]`. */
 export type ListenerName = "http" | "consul" | "dns";
@@ -14,29 +17,41 @@ export interface Listener {
 
 /** Opens and closes the listeners of a gateway, and knows their addresses. */
 export class Listeners {
-  /** For the operator; each is in the log, too. */
-  readonly warnings: string[] = [];
+  readonly #warnings = new Map<ListenerName, string>();
   readonly #open = new Map<ListenerName, { address: ListenAddress; listener: Listener }>();
+  #isClosed = false;
 
   constructor(private readonly settings: GatewaySettings, private readonly log: (line: string) => void) {}
 
-  /** Calls `listen` unless the listener is off. If it throws, that is a warning, and the other listeners serve. */
+  /** For the operator; each is in the log, too. */
+  get warnings(): string[] {
+    return [...this.#warnings.values()];
+  }
+
+  /**
+   * Calls `listen` unless the listener is off. If it throws, that is a warning, and the other listeners serve. It is called
+   * again until it succeeds: after a boot an address may come later than the gateway, and a port may become free.
+   */
   async open(name: ListenerName, listen: (address: ListenAddress) => Listener | Promise<Listener>): Promise<void> {
     const wanted = this.settings[name];
-    if (wanted === false) return;
+    if (wanted === false || this.#isClosed) return;
     try {
       const listener = await listen(wanted);
+      if (this.#isClosed) return await listener.close();
       const address = { host: wanted.host, port: listener.port };
       this.#open.set(name, { address, listener });
       this.log(`${name}: ${name === "dns" ? "" : "http://"}${formatAddress(address.host, address.port)}`);
-      if (!isLoopback(address.host)) this.#warn(exposure(name, address));
+      if (isLoopback(address.host)) this.#warnings.delete(name);
+      else this.#warn(name, exposure(name, address));
     } catch (error) {
       const why = errorCode(error) === "EADDRINUSE" ? "the port is taken" : toCellError(error).message;
       this.#warn(
+        name,
         `${name} is off: listening at ${
           formatAddress(wanted.host, wanted.port)
-        }: ${why}. Choose another address with --${name}, or in [gateway] of node.toml.`,
+        }: ${why}. The gateway keeps trying. Choose another address with --${name}, or in [gateway] of node.toml.`,
       );
+      setTimeout(() => void this.open(name, listen), RETRY_MS).unref();
     }
   }
 
@@ -53,12 +68,14 @@ export class Listeners {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
     await Promise.all([...this.#open.values()].map(({ listener }) => listener.close()));
     this.#open.clear();
   }
 
-  #warn(text: string): void {
-    this.warnings.push(text);
+  #warn(name: ListenerName, text: string): void {
+    if (this.#warnings.get(name) === text) return;
+    this.#warnings.set(name, text);
     this.log(`warn: ${text}`);
   }
 }

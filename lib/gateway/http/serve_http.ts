@@ -1,4 +1,5 @@
 import { answerWithin, SECOND } from "../../base/mod.ts";
+import type { ListenAddress } from "../../host/home/mod.ts";
 import { tracerFromEnvironment } from "../../rpc/tracing/mod.ts";
 import { EMPTY_GRANT, type Gate } from "../access/mod.ts";
 import { errorResponse, HttpError, quoted, refusal } from "../http_mapping/mod.ts";
@@ -26,10 +27,15 @@ export async function serveHttp(gateway: Gateway): Promise<StartedPart> {
   const { name, env, log } = gateway;
   const clients = new ServiceClients(gateway);
   const tracer = await tracerFromEnvironment({ service: name, instance: name, release: undefined, env, log });
-  await gateway.listeners.open("http", (address) => {
+  const dispatcherAt = (address: ListenAddress): Dispatcher => {
     const gate = gateway.gateAt(address);
     serveOpenApi(gateway, (service, grant) => clients.schemaOf(service, grant), gate.needsToken);
-    const dispatcher = new Dispatcher(gateway, gate, new CallHandler(clients, gateway.stopping, tracer));
+    return new Dispatcher(gateway, gate, new CallHandler(clients, gateway.stopping, tracer));
+  };
+  let made: Dispatcher | undefined;
+  await gateway.listeners.open("http", (address) => {
+    // The routes are added once, however often the port is tried.
+    const dispatcher = made ??= dispatcherAt(address);
     const server = Bun.serve({
       hostname: address.host,
       port: address.port,
