@@ -141,15 +141,20 @@ export class Agent implements Role {
     this.#kept!.leases.begin();
     supervisor.begin();
     this.#events!.begin();
-    void roles.renew(supervisor, (request) => this.#service!.deploy(request), this.options.log)
-      .then(() => autodeployGateway(this.#home!.gateway, supervisor.deployed, this.#service!, this.options));
     this.services.prune();
     const { size } = supervisor.deployed;
     this.options.log(
       `nucleus is up: node ${this.#home!.id}, pid ${process.pid}, version ${this.options.version}, ` +
         `${counted(size, "service")}, home ${home()}`,
     );
-    void this.#cluster!.begin().then(() => this.#kept!.begin());
+    const begun = this.#cluster!.begin();
+    void begun.then(() => this.#kept!.begin());
+    // A gateway's port is closed while it is replaced, and an agent that is turning its network on would prolong that.
+    void begun.then(async () => {
+      if (this.services.isEnding) return;
+      await roles.renew(supervisor, (request) => this.#service!.deploy(request), this.options.log);
+      await autodeployGateway(this.#home!.gateway, supervisor.deployed, this.#service!, this.options);
+    });
   }
 
   async stop(lost?: CellError): Promise<void> {

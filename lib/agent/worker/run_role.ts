@@ -26,8 +26,10 @@ export async function runRole(
   const schema = await roleSchema(entry, service);
   const claim = await claimInstance(service, number, { species: schema.species, release });
   try {
+    // Its code is loaded while the process before it still serves: nobody does between that one's end and this start.
+    const loaded = await entry.load();
     if (isHeld) await awaitStartPermission(worker, schema.species);
-    return await hostRole(await entry.load(), { schema, claim, env, log });
+    return await hostRole(loaded, { schema, claim, env, log });
   } catch (error) {
     claim.release();
     throw error;
