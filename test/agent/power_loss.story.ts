@@ -1,7 +1,8 @@
 import { expect, test } from "bun:test";
 import { soakSize } from "../../lib/base/testing/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { seededRandom } from "../../lib/base/mod.ts";
 import { processesOf, until } from "../harness/mod.ts";
 import { HAS_PROC, isAlive, NodeMachine, SEED } from "./harness/mod.ts";
@@ -144,3 +145,29 @@ test.skipIf(!HAS_PROC)(
   },
   3_600_000,
 );
+
+test.skipIf(!HAS_PROC)("after a power cut, cell up alone brings back roles and services", async () => {
+  await using machine = await NodeMachine.up();
+  await machine.ok(["deploy", "gateway", "--http", "0", "--consul", "false", "--dns", "false"]);
+  await machine.ok(["deploy", "consensus"]);
+  await machine.deploy("ledger", source("v"), ["--instances", "2"]);
+  await using other = Bun.spawn(["sleep", "600"]);
+  const run = join(machine.home, "run");
+  const damages: ((file: string) => void)[] = [
+    // Another program has the pids.
+    (file) =>
+      writeFileSync(file, readFileSync(file, "latin1").replaceAll(/"pid":\d+/g, `"pid":${other.pid}`), "latin1"),
+    // What was not flushed is lost.
+    (file) => truncateSync(file),
+  ];
+  for (const damage of damages) {
+    await ended(() => processesOf(machine.home).filter(isAgent));
+    await ended(() => processesOf(machine.home));
+    for (const entry of readdirSync(run, { withFileTypes: true })) if (entry.isFile()) damage(join(run, entry.name));
+    await machine.ok(["up"]);
+    await machine.untilHealthy();
+    const { http } = await machine.call<{ http: string }>("gateway", "status");
+    expect(await (await fetch(`http://${http}/ledger/version`, { method: "POST", body: "[]" })).json()).toBe("v");
+  }
+  expect(isAlive(other.pid)).toBe(true);
+});

@@ -1,8 +1,15 @@
 import { expect, test } from "bun:test";
-import { chmodSync, existsSync, mkdirSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TestHome } from "../../service/testing/mod.ts";
-import { makeOwnFolder, removeSandbox, removeSandboxesBut } from "./running_sandbox_records.ts";
+import type { SandboxPlan } from "./sandbox_plan.ts";
+import {
+  makeOwnFolder,
+  removeSandbox,
+  removeSandboxesBut,
+  storedSandboxes,
+  storeSandbox,
+} from "./running_sandbox_records.ts";
 
 test.each([
   ["its end", removeSandbox],
@@ -20,4 +27,17 @@ test.each([
   remove(own);
   expect(existsSync(own)).toBe(false);
   expect(statSync(outside).mode & 0o777).toBe(0o500);
+});
+
+test.skipIf(process.platform !== "linux")("a record of an earlier boot names no process of this one", async () => {
+  await using _place = new TestHome();
+  const sandbox = { plan: { ownFolder: makeOwnFolder() } as SandboxPlan, launcher: { pid: 412, startTicks: 1830 } };
+  const file = `${sandbox.plan.ownFolder}.json`;
+  storeSandbox(sandbox);
+  expect(storedSandboxes()).toEqual([sandbox]);
+  writeFileSync(file, readFileSync(file, "utf8").replace(/"boot":"[^"]+"/, '"boot":"earlier"'));
+  expect(storedSandboxes()).toEqual([]);
+  // An earlier version of cell names no boot, and its workers may still run.
+  writeFileSync(file, JSON.stringify(sandbox));
+  expect(storedSandboxes()).toEqual([sandbox]);
 });

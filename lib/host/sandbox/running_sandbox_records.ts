@@ -14,6 +14,7 @@ import {
 import { basename, join } from "node:path";
 import { tolerating } from "../../base/mod.ts";
 import { home, ownLock, runDirectory } from "../home/mod.ts";
+import { textIfReadable } from "../sys/mod.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
 
 /** In `run/`, because the socket in an own folder gets a hard link there. */
@@ -59,7 +60,7 @@ export function temporaryFolderOf(ownFolder: string): string {
 /** Writes or replaces the record of a sandbox. It need not survive the machine, so nothing is synced. */
 export function storeSandbox(sandbox: StoredSandbox): void {
   const draft = `${sandbox.plan.ownFolder}.draft`;
-  writeFileSync(draft, JSON.stringify(sandbox), { mode: 0o600 });
+  writeFileSync(draft, JSON.stringify({ ...sandbox, boot: bootId() }), { mode: 0o600 });
   renameSync(draft, sandbox.plan.ownFolder + EXTENSION);
 }
 
@@ -69,11 +70,18 @@ export function removeSandbox(ownFolder: string): void {
   removeIfEmpty();
 }
 
-/** The sandboxes of this home that have a record, whether they still run or not. */
+/**
+ * The sandboxes of this home that have a record, whether they still run or not. Records of an earlier boot are left out:
+ * pids and start times begin anew with a boot, so theirs may fit another program.
+ */
 export function storedSandboxes(): StoredSandbox[] {
+  const thisBoot = bootId();
   return entries("run").filter((path) => path.endsWith(EXTENSION)).flatMap((path) => {
     try {
-      return [JSON.parse(readFileSync(path, "utf8")) as StoredSandbox];
+      const { boot = thisBoot, ...sandbox } = JSON.parse(readFileSync(path, "utf8")) as StoredSandbox & {
+        boot?: string;
+      };
+      return boot === thisBoot ? [sandbox] : [];
     } catch {
       // The instance has just ended, or a loss of power has cut the file.
       return [];
@@ -93,6 +101,11 @@ export function removeSandboxesBut(kept: readonly StoredSandbox[]): void {
     }
   }
   removeIfEmpty();
+}
+
+/** Undefined where the kernel does not tell. */
+function bootId(): string | undefined {
+  return textIfReadable("/proc/sys/kernel/random/boot_id")?.trim();
 }
 
 /** A service may leave folders that are read-only, as Go's module cache does. */
