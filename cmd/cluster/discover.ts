@@ -11,6 +11,7 @@ import { locationText } from "./members.ts";
 import { pollValues, watchValues } from "./agent_watch_loops.ts";
 import { traceHome, traceSearch } from "./discover_debug_log.ts";
 import { parseServiceName } from "../options/service_name.ts";
+import { whereaboutsOf } from "../deploy/kept/fleet_queries.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
@@ -148,6 +149,8 @@ async function sleepingOrNew(agent: AgentClient, service: string): Promise<Catal
   const [{ services }, all] = await Promise.all([agent.status(), agent.discover()]);
   const come = all.filter((instance) => instance.service === service);
   if (come.length > 0 || services.some(({ name }) => name === service)) return come;
+  const { absence } = await whereaboutsOf(agent, service);
+  if (absence !== null) throw new CellError("UNAVAILABLE", absence);
   const names = new Set([...services.map(({ name }) => name), ...all.map((instance) => instance.service)]);
   const message = `no instance of a service named ${service} is known in the cluster.${didYouMean(service, names)}`;
   throw new CellError("NOT_FOUND", message);

@@ -9,7 +9,8 @@ import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 import { connectFleet } from "../deploy/kept/fleet_queries.ts";
 
-const OFF_ADVICE = "\nA node that is off needs no drain: other nodes take its replicas after their replace_after.";
+const OFF_ADVICE = "\nA node that is off needs no drain: other nodes take its replicas after their replace_after. " +
+  "cell status --all names the services that wait for its files.";
 
 /** `cell drain` */
 export function command(): AnyCommand {

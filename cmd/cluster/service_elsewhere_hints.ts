@@ -1,21 +1,35 @@
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, SECOND } from "../../lib/base/mod.ts";
+import { whereaboutsOf } from "../deploy/kept/fleet_queries.ts";
 
 /** An agent that takes longer to say where a service runs is not waited for. */
 const ANSWER_MS_MAX = 2 * SECOND;
 /** More names than this do not help. */
 const LISTED_MAX = 5;
 
-/** Names of other nodes on which instances of a service run, the nearest first; none without an agent. */
+/** Names of other nodes on which a service runs, the nearest first, or else is deployed; none without an agent. */
 export async function otherNodesWith(service: string): Promise<string[]> {
   try {
     await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
     const [found, { nodeId }] = await Promise.all([agent.discover(service), agent.cluster()]);
-    return [...new Set(found.filter((instance) => instance.nodeId !== nodeId).map(({ node }) => node))];
+    const running = [...new Set(found.filter((instance) => instance.nodeId !== nodeId).map(({ node }) => node))];
+    return running.length > 0 ? running : (await whereaboutsOf(agent, service)).deployedOn;
   } catch (error) {
     if (error instanceof CellError) return [];
     throw error;
   }
+}
+
+/** Throws UNAVAILABLE, which names the node, if a service waits for a node that is away. */
+export async function assertNotAway(service: string): Promise<void> {
+  let absence: string | null = null;
+  try {
+    await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
+    ({ absence } = await whereaboutsOf(agent, service));
+  } catch (error) {
+    if (!(error instanceof CellError)) throw error;
+  }
+  if (absence !== null) throw new CellError("UNAVAILABLE", absence);
 }
 
 /** Names of the services that run on other nodes, sorted; none without an agent. */
@@ -44,6 +58,7 @@ export async function sayingWhere<T>(service: string, on: string | undefined, ac
     // That agent says "here".
     if (on !== undefined) throw saying(`node ${on}: ${message}`);
     const nodes = await otherNodesWith(service);
+    if (nodes.length === 0) await assertNotAway(service);
     throw nodes.length === 0 ? error : saying(message + runsOn(nodes, "--on"));
   }
 }

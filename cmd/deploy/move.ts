@@ -1,4 +1,4 @@
-import { findMember } from "../../lib/service/agent_api/mod.ts";
+import { findMember, isIdOf } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
@@ -26,9 +26,14 @@ export function command(): AnyCommand {
     .option("-d, --detach", "do not wait until it is done")
     .action(async (service, fromNode, toNode, { leaveData, detach }) => {
       await using agent = await connectToAgent();
-      await requireKept(agent, service);
+      const { holders } = await requireKept(agent, service);
       const members = await agent.members();
-      const [from, to] = [findMember(members, fromNode), findMember(members, toNode)];
+      // The members may lack a node that has long been away, or have a new node of its name.
+      const missing = holders.find(({ node, nodeId, state }) =>
+        state === "missing" && (node === fromNode || isIdOf(fromNode, nodeId))
+      );
+      const from = missing === undefined ? findMember(members, fromNode) : { id: missing.nodeId, name: missing.node };
+      const to = findMember(members, toNode);
       if (from.id === to.id) {
         throw new UsageError(`moving ${service} from ${from.name} to ${to.name}: that is one node`);
       }
@@ -37,7 +42,7 @@ export function command(): AnyCommand {
       const nodeStatuses = (await agent.kept(service))?.holders ?? [];
       if (detach) return say(`${service}: moving from ${from.name} to ${to.name}`);
       say(`${service} has moved from ${from.name} to ${to.name}: ${upText(await settleKept(agent, service))}`);
-      if (nodeStatuses.some(({ nodeId, hasData }) => nodeId === from.id && hasData)) {
+      if ([...holders, ...nodeStatuses].some(({ nodeId, hasData }) => nodeId === from.id && hasData)) {
         say(`its files stay on ${from.name}, in data/${service}`);
       }
     });

@@ -24,6 +24,7 @@ import {
 } from "./build_and_upload.ts";
 import { withScalingWarnings } from "./scaling_warnings.ts";
 import { decommissionSurplus, settleRole } from "./role_deploy_hooks.ts";
+import { warnOfFilesElsewhere } from "./kept/file_warnings.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
@@ -52,6 +53,7 @@ export async function releaseToNode({ mode, source, name }: Release, options: Re
   if (on !== undefined) await send(agent, release, on);
   await decommissionSurplus(agent, source, built.service, options);
   const changes = await validationChanges(agent, built);
+  if (typeof source === "string") await warnOfFilesElsewhere(agent, built.service);
   const request = requestOf(mode, release, options);
   const answer = await withScalingWarnings(agent, request, on, () => deployPackage(agent, request, options));
   warn(answer.sandboxWarnings?.map((line) => `${answer.service}: ${line}`) ?? []);

@@ -35,11 +35,13 @@ export function tooOldText({ services, nodes }: FleetStatus): string | undefined
 }
 
 function serviceRow(kept: KeptService, style: Style): string[] {
-  const { name, keep, up, release, holders, problems, notes } = kept;
+  const { name, keep, up, release, holders, problems, notes, waitsFor } = kept;
   const nodes = holders.filter(({ state, up }) => up > 0 || state === "up" || state === "starting");
+  const isWaiting = holders.some(({ node, state }) => node === waitsFor && state === "missing");
   const remarks = [
     ...(kept.isStopped ? ["stopped"] : []),
     ...problems.map((problem) => style.yellow(firstLine(problem))),
+    ...(waitsFor === undefined || isWaiting ? [] : [`would wait for ${waitsFor}, which has its files`]),
     ...notes.map(firstLine),
   ];
   return [

@@ -6,6 +6,7 @@ import { type AnyCommand, createCommand, type Program } from "../cli/command.ts"
 import { Deadline } from "../options/deadline.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { isAbsent } from "../node/agent_status_probe.ts";
+import { keptAtOnce } from "../deploy/kept/fleet_queries.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
@@ -62,11 +63,14 @@ async function askHealth(node: string | undefined): Promise<Health & { warnings:
       "connecting to the nucleus",
     );
     try {
-      const asking = Promise.all([agent.health(), agent.status()]);
-      const [health, { network: { warning } }] = await deadline.within(asking, "asking the nucleus");
+      const asking = Promise.all([agent.health(), agent.status(), keptAtOnce(agent)]);
+      const [health, { network: { warning } }, kept] = await deadline.within(asking, "asking the nucleus");
+      const ofFiles = kept.flatMap(({ name, fileProblems = [] }) =>
+        fileProblems.map((problem) => `${name}: ${problem}`)
+      );
       return {
         ...health,
-        warnings: [...(health.healthy ? health.problems : []), ...(warning === null ? [] : [warning])],
+        warnings: [...(health.healthy ? health.problems : []), ...(warning === null ? [] : [warning]), ...ofFiles],
       };
     } finally {
       void agent.close();

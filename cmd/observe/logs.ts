@@ -84,12 +84,13 @@ async function nothingLogged(service: string): Promise<void> {
   const bare = own.find(({ number }) => number === undefined && service !== NUCLEUS);
   if (bare !== undefined) return say(`${service} prints into the terminal that runs it (pid ${bare.pid ?? "unknown"})`);
   if (own.length > 0) return say(`${service} has printed nothing yet`);
-  const { otherNodesWith } = await import("../cluster/service_elsewhere_hints.ts");
+  const { assertNotAway, otherNodesWith } = await import("../cluster/service_elsewhere_hints.ts");
   const elsewhere = await otherNodesWith(service);
   if (elsewhere.length > 0) {
     const commands = elsewhere.slice(0, NODES_SHOWN_MAX).map((node) => `cell logs ${node}/${service}`).join(", ");
     throw new CellError("NOT_FOUND", `${service} runs on other nodes only, and logs there: ${commands}`);
   }
+  await assertNotAway(service);
   const near = didYouMean(service, new Set([...loggedServices(), ...running.map((owner) => owner.service)]));
   throw new CellError("NOT_FOUND", `there is no log of a service named ${service}.${near}`);
 }

@@ -85,6 +85,8 @@ async function listCluster(
   if (!isComplete || failed.length > 0) process.exitCode = EXIT.failed;
   if (service !== undefined && shown.length === 0 && idle.length === 0 && isComplete) {
     const names = [...services.map(({ name }) => name), ...processes.map((process) => process.service)];
+    const { assertNotAway } = await import("../cluster/service_elsewhere_hints.ts");
+    await assertNotAway(service);
     const near = didYouMean(service, new Set(names));
     throw new CellError("NOT_FOUND", `no service named ${service} runs or is deployed in the cluster.${near}`);
   }
@@ -118,8 +120,9 @@ async function assertKnown(service: string, { processes, node }: Snapshot): Prom
   const deployed = node?.services.map(({ name }) => name) ?? [];
   if (deployed.includes(service)) return;
   const near = didYouMean(service, new Set([...deployed, ...processes.map((process) => process.service)]));
-  const { otherNodesWith, runsOn } = await import("../cluster/service_elsewhere_hints.ts");
+  const { assertNotAway, otherNodesWith, runsOn } = await import("../cluster/service_elsewhere_hints.ts");
   const elsewhere = node === null ? [] : await otherNodesWith(service);
+  if (node !== null && elsewhere.length === 0) await assertNotAway(service);
   const advice = elsewhere.length === 0 ? near : runsOn(elsewhere, "--all");
   throw new CellError("NOT_FOUND", `no service named ${service} runs or is deployed here.${advice}`);
 }

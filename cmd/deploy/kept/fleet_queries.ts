@@ -1,4 +1,4 @@
-import type { FleetStatus, KeptService } from "../../../lib/service/agent_api/mod.ts";
+import type { FleetStatus, KeptService, Whereabouts } from "../../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { answerWithin, CellError, didYouMean, MS } from "../../../lib/base/mod.ts";
 import { UsageError } from "../../cli/usage_error.ts";
@@ -35,7 +35,9 @@ export async function requireKept(agent: AgentClient, service: string): Promise<
   const found = services.find(({ name }) => name === service);
   if (found !== undefined) return found;
   const [status, running] = await Promise.all([agent.status(), agent.services()]);
-  const advice = running.includes(service) || status.services.some(({ name }) => name === service)
+  const { absence, deployedOn } = await whereaboutsOf(agent, service);
+  const advice = running.includes(service) || absence !== null || deployedOn.length > 0 ||
+      status.services.some(({ name }) => name === service)
     ? ` It was deployed by hand; cell deploy FILE --name ${service} --keep COUNT hands it to the cluster.`
     : didYouMean(service, services.map(({ name }) => name)) || " cell status --all lists those that it keeps.";
   throw new CellError("NOT_FOUND", `the cluster keeps no service named ${service}.${advice}`);
@@ -50,10 +52,24 @@ export async function askFleet(agent: AgentClient): Promise<FleetStatus> {
   }
 }
 
-/** The names of the kept services, for a hint: none if the agent does not tell them at once. */
+/** The kept services, for a hint: none if the agent does not tell them at once. */
+export async function keptAtOnce(agent: AgentClient): Promise<KeptService[]> {
+  return (await answerWithin(agent.fleet().catch(() => undefined), HINT_MS_MAX))?.services ?? [];
+}
+
+/** The names of `keptAtOnce`. */
 export async function keptNames(agent: AgentClient): Promise<string[]> {
-  const fleet = await answerWithin(agent.fleet().catch(() => undefined), HINT_MS_MAX);
-  return fleet?.services.map(({ name }) => name) ?? [];
+  return (await keptAtOnce(agent)).map(({ name }) => name);
+}
+
+/** What the other nodes have of a name; nothing if the agent is too old to know. */
+export async function whereaboutsOf(agent: AgentClient, service: string): Promise<Whereabouts> {
+  try {
+    return await agent.whereabouts(service);
+  } catch (error) {
+    if (isTooOld(error)) return { absence: null, deployedOn: [], unusedFilesOn: [] };
+    throw error;
+  }
 }
 
 /** Connects to the agent of this node, or of `node`, and sees that it can keep services. Throws like `askFleet`. */

@@ -59,6 +59,7 @@ export async function settleRelease(
   for (const note of kept.notes) say(`${service}: ${note}`);
   for (const { node, reason } of absent) say(`${node} ${reason}`);
   assertComplete(kept);
+  warn(kept.fileProblems?.map((problem) => `${service}: ${problem}`) ?? []);
   return json ? undefined : kept;
 }
 

@@ -166,6 +166,7 @@ export class Agent implements Role {
         answerWithin(Promise.all(this.#leaving), SHUTDOWN_MS_MAX),
       ]);
       if (this.#leaving.length > 0) sweepSandboxes();
+      await this.#kept!.fleet.handOver();
       // After the workers, whose last calls may cross a bridge.
       await this.#bridges.end();
       await this.#events!.end();

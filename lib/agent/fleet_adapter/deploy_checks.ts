@@ -7,7 +7,7 @@ import { packageSchema, roleOf } from "../../project/package/mod.ts";
 import { compareSchemas, parseSchema } from "../../schema/mod.ts";
 import { codeOf, type LocalServices } from "../services/mod.ts";
 import { checkBounds, markOf } from "../deployed/mod.ts";
-import { hasData } from "./order_executor.ts";
+import { hasData } from "./service_files.ts";
 import { assertRulesFit } from "../autoscaler/mod.ts";
 
 /** Checks a deploy to the cluster as one to this node is checked. */

@@ -41,7 +41,8 @@ export class FailoverWait {
   }
 
   #isFailingOver(service: string): boolean {
-    return this.isAway(service) && !this.options.isElsewhere(service);
+    const waitsForFiles = () => this.options.fleet.plan(service)?.dataNode?.isLive === false;
+    return this.isAway(service) && !this.options.isElsewhere(service) && !waitsForFiles();
   }
 
   async #wait(service: string): Promise<void> {

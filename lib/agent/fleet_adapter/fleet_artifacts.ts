@@ -10,7 +10,14 @@ import {
   SOURCE_COUNT,
   type Spread,
 } from "../../cluster/fleet/artifacts/mod.ts";
-import type { ArtifactsPort, PreparedSettings, Release, ReleaseArtifacts } from "../../cluster/fleet/mod.ts";
+import type {
+  ArtifactsPort,
+  ListedName,
+  PreparedSettings,
+  Release,
+  ReleaseArtifacts,
+  SecretChange,
+} from "../../cluster/fleet/mod.ts";
 import { keysDirectory, sealedFolder } from "../../host/home/mod.ts";
 
 /** A warning gives the reasons of so many nodes. */
@@ -77,6 +84,14 @@ export class FleetArtifacts implements ArtifactsPort {
       this.options.log(`warn: ${service}: ${node} holds no copy: ${reason}`);
     }
     return { settings, warnings: shortageOf(service, spread, this.options.nodes()) };
+  }
+
+  listedSecrets(release: ReleaseArtifacts): Promise<readonly ListedName[]> {
+    return this.manager.settings.listedSecrets(release);
+  }
+
+  merge(release: ReleaseArtifacts, merged: readonly SecretChange[]): Promise<PreparedSettings> {
+    return this.change(release, { before: release, merged });
   }
 
   /** Settings that no node has any more cannot be lost again. */

@@ -2,7 +2,7 @@ import { SEALED_VARIABLE } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import { type Cluster, ClusterService } from "../../cluster/mod.ts";
-import { DesiredStateEditor, Fleet, FleetService } from "../../cluster/fleet/mod.ts";
+import { DesiredStateEditor, Fleet, FleetService, SecretMerger } from "../../cluster/fleet/mod.ts";
 import { type NodeSettings, recordsFile, takeoversFile } from "../../host/home/mod.ts";
 import { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
 import type { StoredService } from "../state/mod.ts";
@@ -50,6 +50,8 @@ export class FleetWiring {
     const { local, node, cluster, settings, heldBack, log } = options;
     const artifacts = {
       prepare: (...args: Parameters<FleetArtifacts["prepare"]>) => this.artifacts.prepare(...args),
+      listedSecrets: (...args: Parameters<FleetArtifacts["listedSecrets"]>) => this.artifacts.listedSecrets(...args),
+      merge: (...args: Parameters<FleetArtifacts["merge"]>) => this.artifacts.merge(...args),
       changesSecrets: (...args: Parameters<FleetArtifacts["changesSecrets"]>) => this.artifacts.changesSecrets(...args),
       endWaiting: (...args: Parameters<FleetArtifacts["endWaiting"]>) => this.artifacts.endWaiting(...args),
       obtain: (...args: Parameters<FleetArtifacts["obtain"]>) => this.artifacts.obtain(...args),
@@ -62,10 +64,23 @@ export class FleetWiring {
     });
     const flush = async () => await this.fleet.session?.file.flush();
     const takeovers = this.#takeovers = new ReplacedLocalDeploys(takeoversFile(), local, log);
-    const host = new OrderExecutor({ local, artifacts, takeovers, heldBack, flush, log });
+    const host = new OrderExecutor({
+      local,
+      artifacts,
+      takeovers,
+      heldBack,
+      flush,
+      outdatedSecrets: async (release) =>
+        (await this.editor.missedSecrets(release.service, release)).map(({ name }) => name),
+      onFiles: (name) => this.fleet.requestReconcile(name),
+      log,
+    });
     const sealKey = () => this.artifacts.key.publicKey;
     const { scaled, deployed } = local.supervisor;
-    const onWishes = (name?: string) => scaled.review(name);
+    const onDesiredState = (name?: string): void => {
+      scaled.review(name);
+      merger.review(name);
+    };
     const fleet = this.fleet = new Fleet({
       path: recordsFile(),
       cluster,
@@ -74,13 +89,15 @@ export class FleetWiring {
       artifacts,
       leases,
       sealKey,
-      onDesiredState: onWishes,
+      onDesiredState,
       log,
     });
     scaled.join(new ClusterScope(fleet, deployed));
     const deploys = new DeployChecks(local, cluster);
     const editor = this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
+    const merger: SecretMerger = new SecretMerger(fleet, editor, log);
     const service = new FleetService({
+      merger,
       fleet,
       editor,
       deploys,
@@ -119,7 +136,7 @@ export class FleetWiring {
       deployedSettings: () =>
         [...local.store.services().flatMap(({ releases }) => releases), ...this.#takeovers.releases()].flatMap((
           { env },
-        ) => env[SEALED_VARIABLE] ?? []),
+        ) => env[SEALED_VARIABLE] ?? []).concat(this.fleet.secretSettings()),
       peer: (node) => {
         if (cluster.network === undefined) throw new CellError("UNAVAILABLE", "the network of this node is off");
         return cluster.network.remoteNodes.agentOf(node);

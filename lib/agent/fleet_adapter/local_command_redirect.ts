@@ -8,8 +8,9 @@ import type {
   Progress,
   ScaledDeployRequest,
 } from "../../service/agent_api/mod.ts";
-import { CellError } from "../../base/mod.ts";
-import type { DesiredStateEditor, Fleet, FleetService } from "../../cluster/fleet/mod.ts";
+import { CellError, toCellError } from "../../base/mod.ts";
+import { serviceAway } from "../../rpc/routing/mod.ts";
+import { absenceOf, type DesiredStateEditor, type Fleet, type FleetService } from "../../cluster/fleet/mod.ts";
 import { stoppedError } from "../supervisor/mod.ts";
 import type { FailoverWait } from "./failover_wait.ts";
 
@@ -39,7 +40,10 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
   constructor(private readonly options: LocalCommandRedirectOptions) {}
 
   async deploy(request: DeployRequest): Promise<DeployAnswer> {
-    if (!await this.#isKept(request.service)) return await this.options.node.deploy(request);
+    const { node, fleet } = this.options;
+    if (!await this.#isKept(request.service)) {
+      return await node.deploy(request).finally(() => fleet.requestReconcile(request.service));
+    }
     const { again: _, id: _id, warnings: _logged, ...answer } = await this.options.editor.keep(request);
     return answer;
   }
@@ -90,7 +94,13 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     const { node, fleet, failover, isHeldBack } = this.options;
     await fleet.until(() => !isHeldBack(service));
     await failover.untilRunning(service);
-    if (!failover.isAway(service)) return await node.activate(service);
+    if (!failover.isAway(service)) {
+      return await node.activate(service).catch(async (thrown: unknown) => {
+        throw toCellError(thrown).code === "NOT_FOUND" ? await this.#absenceError(service) ?? thrown : thrown;
+      });
+    }
+    const absence = absenceOf(service, fleet.session!.core);
+    if (absence?.isAway) throw serviceAway(absence.message);
     throw new CellError("UNAVAILABLE", `the one instance of ${service} runs on another node`, {
       retryable: true,
       data: { started: false },
@@ -113,7 +123,25 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     const plan = species === undefined ? changes?.current(service) : undefined;
     const isLast = plan !== undefined && core!.report(plan).service.byHand.every((name) => name === core!.self.name);
     if (!isLast || isHere(service)) await node.remove(service, species);
+    fleet.requestReconcile(service);
     if (isLast) await editor.remove(service);
+  }
+
+  /**
+   * The error for a name that is not deployed here, that another node has, and of which no instance can be had. The caller asks
+   * `lookup` too, and prefers its answer to NOT_FOUND.
+   */
+  async #absenceError(service: string): Promise<CellError | undefined> {
+    const { fleet, others } = this.options;
+    const absenceNow = () => fleet.session && absenceOf(service, fleet.session.core);
+    await fleet.loaded();
+    if (absenceNow() === undefined) return undefined;
+    const isAnswered = await others.lookup(service).then((instances) => instances.length > 0, () => true);
+    const absence = isAnswered ? undefined : absenceNow();
+    if (absence === undefined) return undefined;
+    // A node that has just started has not heard of the others yet.
+    if (absence.isAway && !fleet.session!.core.spreader.isListening) return serviceAway(absence.message);
+    return new CellError("UNAVAILABLE", absence.message, { retryable: true, data: { started: false } });
   }
 
   #isKept(service: string): Promise<boolean> {

@@ -5,6 +5,7 @@
  * and sealed settings from `FleetArtifacts`. `ReplacedLocalDeploys` remembers a deployment by hand until the kept release that
  * replaces it has been rolled out. `DeployChecks` validates a deploy to the cluster. `LocalCommandRedirect` sends methods such
  * as `scale` and `stop` to the cluster when they name a kept service, and `FailoverWait` holds callers back while an
- * `exactly-one` service moves to another node.
+ * `exactly-one` service moves to another node. `service_files.ts` says whether a service has files of its own, and
+ * `FirstFileWatcher` notices the first one.
  */
 export { FleetWiring, heldBackOf } from "./fleet_wiring.ts";

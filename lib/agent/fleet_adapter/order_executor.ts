@@ -1,16 +1,20 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { KEPT_VARIABLE, LEASED_VARIABLE } from "../../service/agent_api/mod.ts";
-import { MINUTE, toCellError } from "../../base/mod.ts";
+import { CellError, MINUTE, orElse, toCellError } from "../../base/mod.ts";
 import {
   type ArtifactsPort,
   type Ending,
   type LocalState,
   NO_VERSION,
   type Order,
+  type ReleaseArtifacts,
   type SupervisorPort,
 } from "../../cluster/fleet/mod.ts";
 import { home } from "../../host/home/mod.ts";
+import { roleOf } from "../../project/package/mod.ts";
+import { FirstFileWatcher } from "./first_file_watcher.ts";
+import { hasData } from "./service_files.ts";
 import type { StoredService, StoredSettings } from "../state/mod.ts";
 import { type Code, codeOf, type LocalServices, refuseTaken } from "../services/mod.ts";
 import { RecentFailures } from "./recent_failures.ts";
@@ -32,6 +36,10 @@ export interface OrderExecutorOptions {
   readonly heldBack: Set<string>;
   /** Resolves when the records that led to an order are on the disk. */
   flush(): Promise<void>;
+  /** The names of the secrets whose last change a release lacks. */
+  outdatedSecrets(release: ReleaseArtifacts): Promise<string[]>;
+  /** Something has changed in the folder of a service that had no files. */
+  onFiles(service: string): void;
   log(line: string): void;
 }
 
@@ -42,6 +50,7 @@ export class OrderExecutor implements SupervisorPort {
   #queue: Promise<unknown> = Promise.resolve();
 
   #pruning: Timer | undefined;
+  readonly #firstFiles = new FirstFileWatcher((service) => this.options.onFiles(service));
 
   constructor(private readonly options: OrderExecutorOptions) {}
 
@@ -49,10 +58,15 @@ export class OrderExecutor implements SupervisorPort {
     return [...this.options.heldBack];
   }
 
+  names(): string[] {
+    const folders = orElse(() => readdirSync(join(home(), "data")), []);
+    return [...new Set([...this.options.local.supervisor.deployed.all().map(({ name }) => name), ...folders])];
+  }
+
   view(service: string): LocalState | undefined {
     const { supervisor } = this.options.local;
     const stored = this.#stored(service);
-    if (stored === undefined) return undefined;
+    if (stored === undefined) return void this.#firstFiles.forget(service);
     const active = markOf(stored.releases.findLast(({ role }) => role === "active"));
     const view = supervisor.core.service(service);
     const failure = view && supervisor.failureOf(service, true)?.message.replace(`${service}: `, "");
@@ -70,7 +84,8 @@ export class OrderExecutor implements SupervisorPort {
       isHeldBack: this.options.heldBack.has(service),
       failure: reason === undefined ? undefined : { reason, isOfNode: OF_NODE.test(reason) },
       canGoBack: this.options.takeovers.has(service),
-      hasData: hasData(service),
+      hasData: this.#firstFiles.hasData(service),
+      isRole: active === undefined && stored.releases.some((release) => roleOf(release.package) !== undefined),
       createdAtMs: stored.createdAt.getTime(),
     };
   }
@@ -127,7 +142,15 @@ export class OrderExecutor implements SupervisorPort {
     if (isThere && !isFailing && !this.options.heldBack.has(service)) {
       return await this.#change(service, () => this.#configure(service, order));
     }
-    const sealed = await artifacts.obtain({ service, package: release.package, settings: release.settings, where });
+    const ordered = { service, package: release.package, settings: release.settings, where };
+    const outdated = await this.options.outdatedSecrets(ordered);
+    if (outdated.length > 0) {
+      const why = `the release lacks the last change of the secret ${
+        outdated.join(", ")
+      }, and waits for one that has it`;
+      throw new CellError("FAILED_PRECONDITION", why);
+    }
+    const sealed = await artifacts.obtain(ordered);
     const request = { service, package: release.package, mode: "deploy" } as const;
     const code = await codeOf(request);
     await local.roles.assertFits(request, this.#stored(service));
@@ -235,15 +258,6 @@ export class OrderExecutor implements SupervisorPort {
   #stored(service: string): StoredService | undefined {
     const { local, heldBack } = this.options;
     return heldBack.has(service) ? local.store.service(service) : local.supervisor.deployed.get(service);
-  }
-}
-
-/** Whether a service has files in `data/`. A folder that cannot be read may have some. */
-export function hasData(service: string): boolean {
-  try {
-    return readdirSync(join(home(), "data", service)).length > 0;
-  } catch (error) {
-    return (error as { code?: string }).code !== "ENOENT";
   }
 }
 

@@ -21,7 +21,12 @@ export class SecretsService implements SecretsApi {
     await fleet.opened(`changing a secret of ${service}`);
     const secret = { name, value: value ?? undefined };
     const setAside = () => artifacts.manager.settings.setWaiting(service, secret);
-    return await editor.amend(service, (current) => artifacts.change(current, { before: current, secret }), setAside);
+    return await editor.amend(
+      service,
+      { name, isRemoved: value === null },
+      (current, atMs) => artifacts.change(current, { before: current, secret: { ...secret, atMs } }),
+      setAside,
+    );
   }
 
   async secrets(service: string): Promise<SecretStatus[]> {

@@ -1,6 +1,6 @@
 /** The parts of the agent that the fleet uses and does not contain. */
 import type { KeepRequest } from "../../service/agent_api/mod.ts";
-import type { FleetLeases, Release } from "./core/mod.ts";
+import type { FleetLeases, ListedName, Release, SecretChange } from "./core/mod.ts";
 import type { RuleCheck } from "./deploy_scaling_rules.ts";
 
 /** A release, as far as its package and settings go. */
@@ -31,6 +31,10 @@ export interface ArtifactsPort {
     release: ReleaseArtifacts,
     change: { readonly env: Readonly<Record<string, string>> | undefined; readonly current: Release | undefined },
   ): Promise<PreparedSettings>;
+  /** The secrets of a release. Throws UNAVAILABLE if no node that answers has its settings. */
+  listedSecrets(release: ReleaseArtifacts): Promise<readonly ListedName[]>;
+  /** As `prepare`, for the settings of a release with these changes of secrets. */
+  merge(release: ReleaseArtifacts, changes: readonly SecretChange[]): Promise<PreparedSettings>;
   /** Whether a release has other secrets than the one before it. */
   changesSecrets(service: string, release: Release, before: Release | undefined): Promise<boolean>;
   /** Ends the wait of the secrets for a new service: its first release has this id, or without one the service was removed. */

@@ -9,7 +9,9 @@ import {
   type NodeSpec,
   readRecord,
   type RecordBody,
+  SecretEdits,
   ServiceChanges,
+  type Signed,
   type StoredEntry,
 } from "./core/mod.ts";
 import { signingKeysOf } from "./signing_keys.ts";
@@ -36,6 +38,7 @@ export interface SessionOptions extends Pick<FleetCoreOptions, "host" | "leases"
 export class FleetSession {
   readonly core: FleetCore;
   readonly changes: ServiceChanges;
+  readonly secrets: SecretEdits;
   readonly file: RecordFile;
   readonly #timer = new DeadlineTimer(() => performance.now(), () => this.#tick());
   readonly #startedAtMs = Date.now();
@@ -64,6 +67,7 @@ export class FleetSession {
       random: Math.random,
     });
     this.changes = new ServiceChanges(this.core, () => crypto.getRandomValues(new Uint8Array(8)).toHex(), Date.now);
+    this.secrets = new SecretEdits(this.core, this.changes);
   }
 
   get link(): FleetTransport | undefined {
@@ -76,9 +80,13 @@ export class FleetSession {
   }
 
   /** Signs records, makes them durable, and only then lets them count. Throws as `RecordFile.commit`. */
-  async commit(subject: string, bodies: readonly RecordBody[]): Promise<void> {
+  commit(subject: string, bodies: readonly RecordBody[]): Promise<void> {
+    return this.commitDrafts(bodies.map((body) => this.core.records.draft(subject, body)));
+  }
+
+  /** As `commit`, for records that are signed. */
+  async commitDrafts(drafts: readonly Signed[]): Promise<void> {
     const { records } = this.core;
-    const drafts = bodies.map((body) => records.draft(subject, body));
     await this.file.commit(drafts.map(({ bytes }) => ({ kind: "record", bytes })), () => {
       for (const draft of drafts) records.publish(draft);
     });
@@ -117,8 +125,8 @@ export class FleetSession {
 
   async #exchange(peer: string, request: Uint8Array, done: (answer: Uint8Array | undefined) => void): Promise<void> {
     const answer = await this.link?.exchange(peer, request).catch(() => undefined);
-    if (this.#isStopped) return;
-    done(answer);
+    // `FleetCore.handOver` comes after the stop, and waits for its answers.
+    done(this.#isStopped ? undefined : answer);
     this.#timer.setFor(performance.now());
   }
 

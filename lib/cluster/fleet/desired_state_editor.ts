@@ -1,6 +1,6 @@
 import type { KeepAnswer, KeepRequest, ScalingChange } from "../../service/agent_api/mod.ts";
 import { CellError, SECOND } from "../../base/mod.ts";
-import type { Change, CodeRecord, Release, Sizing } from "./core/mod.ts";
+import type { Change, Release, SecretChange, Sizing } from "./core/mod.ts";
 import type { Fleet } from "./fleet.ts";
 import type { FleetSession } from "./core_io_session.ts";
 import { assertReplicas, sizingOf, withinBounds } from "./sizing_validation.ts";
@@ -38,6 +38,7 @@ export class DesiredStateEditor {
     const check = await deploys.ruleCheck(service, sha256);
     return await this.#serialized(service, async (session) => {
       const { changes, core } = session;
+      await this.#mergeIfPossible(session, service);
       const warnings = await waitForSecretsRollout(fleet, artifacts, service, untilMs);
       const before = changes.current(service);
       const asked = sizingOf(request, before?.size.keep);
@@ -45,9 +46,7 @@ export class DesiredStateEditor {
         withRules(withinBounds(service, changes.sizing(service, asked), asked.keep !== undefined), request, check);
       const sizing = sizingNow();
       changes.assertPlaceable(service, sizing);
-      if (!request.leaveData) {
-        changes.assertDataStays(service, sizing, deploys.hasData(service) && deploys.names().includes(service));
-      }
+      if (!request.leaveData) changes.assertDataStays(service, sizing);
       if (sizing.keep === "exactly-one" && before?.size.keep !== sizing.keep) await leases.assertPossible(service);
       const [current] = before?.releases ?? [];
       // A release that runs nowhere and fails has no callers that another one could break.
@@ -81,40 +80,65 @@ export class DesiredStateEditor {
   rollback(service: string, to: number | undefined): Promise<KeepAnswer> {
     return this.#serialized(service, async (session) => {
       const { changes } = session;
+      await this.#mergeIfPossible(session, service);
       const { releases: [current], size: { where }, trial } = changes.require(service);
       const earlier = changes.earlier(service, to);
       if (earlier.id === current?.id && trial === undefined) return answerOf(service, earlier, "unchanged", []);
       const release = { service, package: earlier.package, settings: earlier.settings, where };
       const { settings, warnings } = await this.options.artifacts.prepare(release, { env: undefined, current });
       this.#assertStill(session, service, current);
-      return await commitRelease(session, service, changes.rollback(service, earlier, settings), warnings);
+      const code = changes.rollback(service, earlier, settings);
+      await session.commit(service, changes.publish(service, changes.require(service).size, code));
+      return answerOf(service, code.releases[0]!, "swapping", warnings);
     });
   }
 
   /**
-   * Rolls the current code out with other settings, which `seal` makes of the current ones. For a service without a release it
-   * runs `setAside` instead, and returns null. Throws NOT_FOUND for records that this node does not obey.
+   * Rolls the current code out with one secret set or removed. `seal` makes the new settings of the current ones. For a service
+   * without a release it runs `setAside` instead, and returns null. Throws NOT_FOUND for records that this node does not obey.
    */
   amend(
     service: string,
-    seal: (current: ReleaseArtifacts) => Promise<PreparedSettings>,
+    secret: { readonly name: string; readonly isRemoved: boolean },
+    seal: (current: ReleaseArtifacts, atMs: number) => Promise<PreparedSettings>,
     setAside: () => Promise<void>,
   ): Promise<KeepAnswer | null> {
     const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
     return this.#serialized(service, async (session) => {
-      const { changes, core } = session;
+      const { changes, core, secrets } = session;
+      await this.#mergeIfPossible(session, service);
       const warnings = await waitForSecretsRollout(this.options.fleet, this.options.artifacts, service, untilMs);
       if (core.plan(service)?.releases[0] === undefined) return await setAside().then(() => null);
       const { releases, size } = changes.require(service);
       const current = releases[0]!;
       changes.assertPlaceable(service, size);
-      const { settings, warnings: ofArtifacts } = await seal({ ...current, service, where: size.where });
+      const release = { ...current, service, where: size.where };
+      const listed = await this.options.artifacts.listedSecrets(release);
+      const atMs = secrets.nextAtMs(service, secret.name, listed, Date.now());
+      const { settings, warnings: ofArtifacts } = await seal(release, atMs);
       warnings.push(...ofArtifacts);
       this.#assertStill(session, service, current);
       if (settings === current.settings) return answerOf(service, current, "unchanged", warnings);
-      const code = changes.release(service, { ...current, settings }, OBSERVE_MS_DEFAULT, current.number);
-      return await commitRelease(session, service, code, warnings);
+      const drafts = secrets.change(service, { ...secret, atMs }, settings, OBSERVE_MS_DEFAULT);
+      await session.commitDrafts(drafts);
+      const [next] = drafts.flatMap(({ body }) => body.kind === "code" ? body.releases : []);
+      return answerOf(service, next!, "swapping", warnings);
     });
+  }
+
+  /** The changes of secrets that a release lacks, by default the current one. Throws UNAVAILABLE. */
+  async missedSecrets(service: string, release?: ReleaseArtifacts): Promise<SecretChange[]> {
+    const { fleet, artifacts } = this.options;
+    if (!fleet.session?.secrets.latest(service).length) return [];
+    const listed = await artifacts.listedSecrets(
+      release ?? { ...fleet.plan(service)!.releases[0]!, service, where: [] },
+    );
+    return fleet.session?.secrets.missed(service, listed) ?? [];
+  }
+
+  /** Writes the current release again with the changes of secrets that it lacks. `writer` is the node that has made one. */
+  mergeSecrets(service: string, writer: string): Promise<void> {
+    return this.#serialized(service, (session) => this.#merge(session, service), writer);
   }
 
   /** Changes the size of a kept service. Throws NOT_FOUND. */
@@ -160,6 +184,20 @@ export class DesiredStateEditor {
     return this.#serialized(service, move, from);
   }
 
+  async #merge(session: FleetSession, service: string): Promise<void> {
+    const { releases: [current] = [], size } = session.changes.current(service) ?? {};
+    const missed = await this.missedSecrets(service);
+    if (missed.length === 0 || current === undefined) return;
+    const { settings } = await this.options.artifacts.merge({ ...current, service, where: size!.where }, missed);
+    this.#assertStill(session, service, current);
+    await session.commitDrafts(session.secrets.merge(service, settings));
+  }
+
+  /** A change builds on merged secrets. It goes on without them if no node has them: setting a secret anew is the cure. */
+  async #mergeIfPossible(session: FleetSession, service: string): Promise<void> {
+    await this.#merge(session, service).catch(() => {});
+  }
+
   #edit(service: string, change: (session: FleetSession) => Change): Promise<void> {
     return this.#serialized(service, (session) => session.commit(service, change(session)));
   }
@@ -190,17 +228,6 @@ export class DesiredStateEditor {
       },
     );
   }
-}
-
-async function commitRelease(
-  session: FleetSession,
-  service: string,
-  code: CodeRecord,
-  warnings: readonly string[],
-): Promise<KeepAnswer> {
-  const { changes } = session;
-  await session.commit(service, changes.publish(service, changes.require(service).size, code));
-  return answerOf(service, code.releases[0]!, "swapping", warnings);
 }
 
 function answerOf(

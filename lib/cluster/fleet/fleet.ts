@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { CellError, MS, Notifier, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../lifecycle/mod.ts";
 import type { FleetListener } from "../peer_api/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
@@ -11,6 +11,7 @@ import {
   NOTE_BYTES_MAX,
   obeys,
   type Plan,
+  serviceOf,
   type SupervisorPort,
 } from "./core/mod.ts";
 import { FleetSession, type SessionOptions } from "./core_io_session.ts";
@@ -19,6 +20,9 @@ import type { ArtifactsPort, LeasePort, ReleaseArtifacts } from "./agent_interfa
 
 /** Members and instances change in bursts, and are looked at once for each. */
 const BURST_MS = 20 * MS;
+
+/** A node that is cut off delays its shutdown by no more than this. */
+const HAND_OVER_MS_MAX = 1 * SECOND;
 
 /** The dependencies of a `Fleet`. */
 export interface FleetOptions {
@@ -31,7 +35,7 @@ export interface FleetOptions {
   readonly leases: LeasePort;
   /** This node's X25519 public key. */
   sealKey(): Uint8Array;
-  /** The code or size of a service has changed; without a name, that of any service may have. */
+  /** The code, size or secrets of a service have changed; without a name, that of any service may have. */
   onDesiredState(service?: string): void;
   log(line: string): void;
 }
@@ -52,6 +56,8 @@ export class Fleet implements FleetListener {
   readonly #ended = new AbortController();
   readonly #begun = Promise.withResolvers<void>();
   #session: FleetSession | undefined;
+  /** The session that `end` has stopped. */
+  #last: FleetSession | undefined;
   #queue: Promise<void> = Promise.resolve();
   /** Whether a single machine has records, or is about to. */
   #isUsed: boolean;
@@ -85,9 +91,23 @@ export class Fleet implements FleetListener {
   }
 
   async end(): Promise<void> {
+    this.#last ??= this.#session;
     this.#ended.abort();
     this.#begun.resolve();
     await this.#follow();
+  }
+
+  /** See `FleetCore.handOver`. To be called after `end`, when the workers have ended and the network is still on. */
+  async handOver(): Promise<void> {
+    if (this.#last?.link === undefined) return;
+    await answerWithin(new Promise<void>((done) => this.#last!.core.handOver(done)), HAND_OVER_MS_MAX);
+  }
+
+  /** The session as soon as it has read this node's own records; undefined where nothing is kept. */
+  async loaded(): Promise<FleetSession | undefined> {
+    await this.#begun.promise;
+    await this.#queue;
+    return this.#session;
   }
 
   /** The session, once it knows the cluster's records; undefined where nothing is kept. */
@@ -103,9 +123,7 @@ export class Fleet implements FleetListener {
   /** Whether the cluster keeps a service. Every deploy asks this, so a name that this node has no record of does not wait. */
   async isKept(service: string): Promise<boolean> {
     if (!this.#isUsed) return false;
-    await this.#begun.promise;
-    await this.#queue;
-    if (!this.#session?.core.records.table.subjects.has(service)) return false;
+    if (!(await this.loaded())?.core.records.table.subjects.has(service)) return false;
     await this.informed();
     return this.plan(service) !== undefined;
   }
@@ -139,7 +157,7 @@ export class Fleet implements FleetListener {
 
   /** Schedules the reconciliation of a service, because something about it has changed on this node. */
   requestReconcile(service: string): void {
-    if (this.#session?.core.records.table.subjects.has(service)) this.#session.core.requestReconcile(service);
+    this.#session?.core.requestReconcile(service);
   }
 
   /** All members, this node too. */
@@ -176,6 +194,12 @@ export class Fleet implements FleetListener {
   releaseArtifacts(): ReleaseArtifacts[] | undefined {
     if (this.#session === undefined) return existsSync(this.options.path) ? undefined : [];
     return this.#session.core.names().flatMap((service) => releaseArtifactsOf(this.desiredState(service)));
+  }
+
+  /** The settings that hold the latest values of secrets. A merge may need them after their release is forgotten. */
+  secretSettings(): string[] {
+    const { core, secrets } = this.#session ?? {};
+    return core?.names().flatMap((service) => secrets!.latest(service).flatMap(({ settings }) => settings ?? [])) ?? [];
   }
 
   /** Tells all nodes something about a service on this one, unreliably. Empty bytes take it back. */
@@ -254,9 +278,9 @@ export class Fleet implements FleetListener {
       leases,
       heldBack: host.heldBack(),
       onRecord: (record) => {
-        if (record.body.kind === "code" || record.body.kind === "size") {
+        if (record.body.kind === "code" || record.body.kind === "size" || record.body.kind === "secret") {
           this.#isRetained = false;
-          this.#changed?.add(record.subject);
+          this.#changed?.add(serviceOf(record));
         }
       },
       onDropped: () => host.disown(),

@@ -9,10 +9,13 @@ import {
   type KeptProgress,
   type KeptService,
   type Member,
+  type Whereabouts,
 } from "../../service/agent_api/mod.ts";
 import { CellError, MS } from "../../base/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
-import type { FleetCore, MemberNode } from "./core/mod.ts";
+import { type FleetCore, type MemberNode, whereaboutsOf } from "./core/mod.ts";
+import { readRepair } from "./read_repair.ts";
+import type { SecretMerger } from "./secret_merger.ts";
 import type { Fleet } from "./fleet.ts";
 import type { DesiredStateEditor } from "./desired_state_editor.ts";
 import type { DeployPort } from "./agent_interfaces.ts";
@@ -27,6 +30,7 @@ export interface FleetServiceOptions {
   readonly fleet: Fleet;
   readonly editor: DesiredStateEditor;
   readonly deploys: DeployPort;
+  readonly merger: SecretMerger;
   members(): Promise<Member[]>;
   /** See `FleetApi.keptFailure`. */
   failureText(service: string, reason: string): string | undefined;
@@ -42,6 +46,8 @@ export class FleetService implements FleetApi {
     for (const [index, name] of (core?.names().sort() ?? []).entries()) {
       if (index % SERVICES_PER_SLICE === SERVICES_PER_SLICE - 1) await new Promise(setImmediate);
       const { service } = progressOf(core, name);
+      const failure = this.options.merger.failureOf(name);
+      if (failure !== undefined) service?.problems.push(failure);
       if (service !== null) services.push(service);
     }
     const nodes = [...core?.membership.values() ?? []].map(fleetNodeOf).sort((
@@ -65,6 +71,14 @@ export class FleetService implements FleetApi {
     return await fleet.isKept(service) ? progressOf(fleet.session?.core, service).service : null;
   }
 
+  async whereabouts(service: string): Promise<Whereabouts> {
+    const core = (await this.options.fleet.loaded())?.core;
+    if (core === undefined) return { absence: null, deployedOn: [], unusedFilesOn: [] };
+    // A user may have deleted the files since their node last looked.
+    if (whereaboutsOf(service, core).unusedFilesOn.length > 0) await readRepair(core, service);
+    return whereaboutsOf(service, core);
+  }
+
   keptFailure(service: string, reason: string): Promise<string | null> {
     return Promise.resolve(this.options.failureText(service, reason) ?? null);
   }
@@ -79,7 +93,14 @@ export class FleetService implements FleetApi {
 
   async move(service: string, from: string, to: string, leaveData: boolean): Promise<void> {
     const members = await this.options.members();
-    await this.options.editor.move(service, findMember(members, from).id, findMember(members, to).id, leaveData);
+    // Gossip forgets a node that has said goodbye, and the service may still wait for it.
+    const source = (await this.kept(service))?.holders.find(({ nodeId }) => nodeId === from)?.nodeId;
+    await this.options.editor.move(
+      service,
+      source ?? findMember(members, from).id,
+      findMember(members, to).id,
+      leaveData,
+    );
   }
 
   async *followKept(service: string): AsyncGenerator<KeptProgress, void, void> {

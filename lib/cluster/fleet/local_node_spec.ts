@@ -8,7 +8,16 @@ export function localNodeSpec(
   log: (line: string) => void,
 ): FleetCoreOptions["spec"] {
   const { region, zone, labels, capacity, network: { preset, managers } } = settings;
-  return { region, zone, labels, capacity, preset, managers: fittingManagers(managers, log), sealKey };
+  return {
+    region,
+    zone,
+    labels,
+    capacity,
+    preset,
+    managers: fittingManagers(managers, log),
+    sealKey,
+    guardsData: true,
+  };
 }
 
 /** The managers that fit into the node's record. Obeying fewer is safe, and all nodes have to know whom this one obeys. */

@@ -14,6 +14,12 @@
  * **Placement** (`core/placement.ts`) is weighted rendezvous hashing, with regions and zones before it. A missing node keeps
  * its replicas for `replace_after`. Nodes with data are chosen first.
  *
+ * **Files** (`core/data_placement.ts`). A node's status says whether it has files of a name, also of one that is not kept. A
+ * service with one replica runs on the node with its files, or waits for that node.
+ *
+ * **Secrets** (`core/secret_changes.ts`). Each change of a secret has a record of its own. A release that lacks one is
+ * written again with it, so secrets merge apart from code.
+ *
  * **A roll-out** (`core/rollout_waves.ts`) goes through the chosen nodes in waves of 1, 2, 4. Each node reads the
  * statuses of the nodes before it. One status that says "failed" takes every node back to the release before. The
  * writer or its deputy then signs the outcome into the code record (`core/record_endorser.ts`), and later failures undo nothing.
@@ -22,6 +28,8 @@
  * - A node carries out a record only if its author and its signer are among its managers. Otherwise it leaves the service
  *   as it is.
  * - An instance ends as surplus only after every chosen node has reported its own as up.
+ * - A service with one replica starts on no node without its files, if that node has heard of them and no user has said so.
+ * - No node starts a release with a secret of which it knows that it was changed or removed.
  * - A node that starts runs no release before it has listened for newer records.
  * - A change is on the writer's disk before any node or the caller hears of it.
  * - Nodes that can reach each other come to the same records, and then to exactly the planned instances.
@@ -31,8 +39,10 @@
  * `agent_interfaces.ts`.
  */
 export {
+  absenceOf,
   type Candidate,
   type Ending,
+  type ListedName,
   type LocalState,
   NO_VERSION,
   type Order,
@@ -40,11 +50,13 @@ export {
   type Plan,
   type Release,
   scoreOf,
+  type SecretChange,
   type SupervisorPort,
 } from "./core/mod.ts";
 export { Fleet } from "./fleet.ts";
 export { DesiredStateEditor } from "./desired_state_editor.ts";
 export { FleetService } from "./fleet_service.ts";
+export { SecretMerger } from "./secret_merger.ts";
 export type { RuleCheck } from "./deploy_scaling_rules.ts";
 export type { ArtifactsPort, DeployPort, PreparedSettings, ReleaseArtifacts } from "./agent_interfaces.ts";
 export { sha256OfText } from "./sha256_of_text.ts";

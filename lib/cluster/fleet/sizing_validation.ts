@@ -26,6 +26,7 @@ export function sizingOf(request: KeepRequest, keptAs?: Keep): Partial<Sizing> {
     spread,
     where: where && parseConditions(where),
     replaceAfterMs: replaceAfterMs === null ? Infinity : replaceAfterMs,
+    isReplaceAfterSet: replaceAfterMs === undefined ? undefined : true,
     minReplicas,
     maxReplicas,
     idleMs,

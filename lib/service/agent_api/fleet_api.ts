@@ -71,7 +71,7 @@ export interface KeptHolder {
   node: string;
   nodeId: string;
   state: HolderState;
-  /** Why it is skipped or has failed. */
+  /** Why it is skipped, has failed, or is waited for. */
   reason: string | null;
   /** Its share of the replicas. */
   wanted: number;
@@ -130,6 +130,10 @@ export interface KeptService {
   byHand: string[];
   unfit: UnfitNode[];
   conflicts: LostChange[];
+  /** Of one replica with files: the node that has them, if the service waits for that node however long it is away. */
+  waitsFor?: string;
+  /** Those of `problems` that are about its files: it waits for their node, or two sets have taken writes. */
+  fileProblems?: string[];
   /** Everything that is not as it was asked for, one line each without the service's name: "cid is missing, replaced in 12 s". */
   problems: string[];
   /** Facts that are no failure: a conflict, an undone release, a replacement that started without data. */
@@ -180,6 +184,16 @@ export interface KeptProgress {
   service: KeptService | null;
 }
 
+/** What the other nodes have of a name, kept or not. */
+export interface Whereabouts {
+  /** A sentence with the node that the service waits for; null unless it waits. */
+  absence: string | null;
+  /** The live nodes on which it is deployed, sorted. */
+  deployedOn: string[];
+  /** The nodes with files that it used last and that are not in use, sorted. Empty if this node has such files. */
+  unusedFilesOn: string[];
+}
+
 /** One step of a drain. */
 export interface DrainProgress {
   /** Kept services that still run on the node. The last step has none. */
@@ -197,6 +211,8 @@ export interface FleetApi {
   fleet(): Promise<FleetStatus>;
   /** One kept service; null for a name that is not kept. */
   kept(service: string): Promise<KeptService | null>;
+  /** What the other nodes have of a name, by their records. */
+  whereabouts(service: string): Promise<Whereabouts>;
   /**
    * A reason that this node has reported for a kept service, followed by the last lines of the instance; null if it has none.
    * Records go to all nodes and have only the first line, since a log may have secrets.

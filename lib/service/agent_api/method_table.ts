@@ -115,6 +115,7 @@ export const METHODS: { readonly [Method in keyof AgentMethods]: Use } = {
   tunnel: {},
   undrain: { idempotent: true, remote: true },
   watch: { remote: true, process: true },
+  whereabouts: { idempotent: true, remote: true },
 };
 
 /** The methods that a sandboxed worker may call. */

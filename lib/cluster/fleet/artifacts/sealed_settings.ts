@@ -32,8 +32,10 @@ export interface SettingsChange {
   readonly env?: Variables | undefined;
   /** A rollback: the variables are those of this release again, and the secrets stay. */
   readonly envOf?: ArtifactSet | undefined;
-  /** Sets one secret, or removes it without a value. */
-  readonly secret?: { readonly name: string; readonly value: string | undefined } | undefined;
+  /** Sets one secret, or removes it without a value. `atMs` is the time that it is listed with, by default now. */
+  readonly secret?: { readonly name: string; readonly value: string | undefined; readonly atMs?: number } | undefined;
+  /** Takes each of these secrets from other settings, or removes it without any. */
+  readonly merged?: readonly { readonly name: string; readonly settings: string | undefined }[] | undefined;
 }
 
 /** A secret, and every node that is known to have been given its key. */
@@ -65,6 +67,11 @@ export class SealedSettings {
       list = { ...list, env: text === "" ? undefined : await this.#envelopeFor(service, text, list.env, readers) };
     }
     if (secret !== undefined) list = { ...list, secrets: await this.#withSecret(list, secret, readers) };
+    for (const { name, settings } of change.merged ?? []) {
+      const other = await this.listedSecrets({ ...before!, settings });
+      const secrets = [...list.secrets.filter((one) => one.name !== name), ...other.filter((one) => one.name === name)];
+      list = { ...list, secrets };
+    }
     const sources = before === undefined ? [] : this.fetcher.sourcesOf(before);
     const envelopes = await Promise.all(envelopesOf(list).map((id) => this.fetcher.envelope(service, id, sources)));
     if (before !== undefined && secret !== undefined) this.dropWaiting(service);
@@ -89,6 +96,11 @@ export class SealedSettings {
 
   dropWaiting(service: string): void {
     this.store.setWaiting(service, undefined);
+  }
+
+  /** The secrets of a release, without their values. Throws UNAVAILABLE. */
+  async listedSecrets(artifacts: ArtifactSet): Promise<readonly ListedSecret[]> {
+    return (await this.#listOf(artifacts.service, artifacts)).secrets;
   }
 
   /** Whether a release has other secrets than the one before it, if any. Throws UNAVAILABLE. */
@@ -158,7 +170,7 @@ export class SealedSettings {
 
   async #withSecret(
     { service, secrets }: EnvelopeList,
-    { name, value }: NonNullable<SettingsChange["secret"]>,
+    { name, value, atMs = Date.now() }: NonNullable<SettingsChange["secret"]>,
     readers: readonly Reader[],
   ): Promise<readonly ListedSecret[]> {
     const others = secrets.filter((secret) => secret.name !== name);
@@ -173,7 +185,7 @@ export class SealedSettings {
     const envelope = await this.#envelopeFor(service, value, old?.envelope, readers);
     return envelope === old?.envelope
       ? secrets
-      : [...others, { name, envelope, setAtMs: Date.now(), setBy: this.cluster.self().name }];
+      : [...others, { name, envelope, setAtMs: atMs, setBy: this.cluster.self().name }];
   }
 
   async #envelopeFor(

@@ -1,14 +1,17 @@
 import { MINUTE } from "../../../base/mod.ts";
 import { RecordEndorser } from "./record_endorser.ts";
 import { DowngradeDetector } from "./node_downgrade_detector.ts";
-import type { NodeSpec, RecordBody, Signed } from "./record_types.ts";
+import { EMPTY_STATUS, type NodeSpec, type NodeStatus, type RecordBody, type Signed } from "./record_types.ts";
+import { isReplaceAfterChosen } from "./data_placement.ts";
+import { hasEarlierRelease, markUndoneChanges } from "./secret_changes.ts";
 import { reportOf, type ServiceStatusReport } from "./service_status_report.ts";
-import { RecordStore, REFRESH_MS, type StoredEntry } from "./record_store.ts";
+import { RecordStore, REFRESH_MS, type StoredEntry, UNHELD_REFRESH_MS } from "./record_store.ts";
 import { type FleetWire, RecordSpreader } from "./record_spreader.ts";
 import { type FleetMember, type MemberNode, membershipOf } from "./fleet_membership.ts";
 import { desiredStateOf, type Plan, type PlanContext, planOf } from "./service_plan.ts";
-import { isSameBody } from "./signed_record.ts";
-import { type ReconcilerOptions, ServiceReconciler } from "./service_reconciler.ts";
+import { isRecordSubject, isSameBody, serviceOf } from "./signed_record.ts";
+import { type ReconcilerOptions, ServiceReconciler, unheldStatus } from "./service_reconciler.ts";
+import type { LocalState } from "./supervisor_interface.ts";
 import type { FleetKeys } from "./writer_certificates.ts";
 
 /** One `tick` places services until it has scored this many nodes, which takes 1 to 2 ms. Each service counts as a few more. */
@@ -153,10 +156,27 @@ export class FleetCore {
     this.options.wake();
   }
 
-  /** Brings this node's status of a service up to date at once: new files in `data/` announce nothing. */
+  /** Brings this node's status of a service up to date at once. */
   reconcileNow(service: string): void {
-    if (!this.spreader.isListening && this.records.table.subjects.has(service)) this.#step(service);
+    if (!this.spreader.isListening && isRecordSubject(service)) this.#step(service);
     this.options.wake();
+  }
+
+  /**
+   * Tells the other nodes of this node's files and deployments by hand, before it says goodbye. A service may have written its
+   * first file while it drained. Starts and ends nothing.
+   */
+  handOver(done: () => void): void {
+    const { host, keys } = this.options;
+    const statuses = host.names().flatMap((service) => {
+      const said = this.records.table.get("holding", service, keys.self)?.body;
+      if (said?.isHeld && !said.hasData && host.hasData(service)) {
+        this.records.write(service, { ...said, hasData: true });
+      } else if (!this.records.table.subjects.has(service)) this.#tellOfUnkept(service, host.view(service));
+      const record = this.records.table.get("holding", service, keys.self);
+      return record !== undefined && (record.body.hasData || record.body.isByHand) ? [record] : [];
+    });
+    this.spreader.push(statuses.sort((one, other) => other.clock - one.clock), done);
   }
 
   /** Sets the autoscaler's replicas of a service, by node. Every node has to come to the same ones. */
@@ -173,7 +193,7 @@ export class FleetCore {
     if (nowMs >= this.#sweepAtMs) this.#sweep(nowMs);
     if (this.#isAllDue || nowMs >= this.#downgrades.nextAtMs) this.#checkSpecs(nowMs);
     if (this.spreader.isListening) return;
-    if (this.#isAllDue) { for (const service of this.records.table.subjects) this.#due.add(service); }
+    if (this.#isAllDue) { for (const service of this.#namesToReconcile()) this.#due.add(service); }
     this.#isAllDue = false;
     if (nowMs >= this.#reconcilersAtMs) this.#wakeReconcilers(nowMs);
     const count = Math.ceil(SCORES_PER_TICK / (this.membership.size + SCORES_PER_SERVICE));
@@ -191,13 +211,43 @@ export class FleetCore {
     if (plan === undefined) {
       this.#reconcilers.delete(service);
       if (local?.isHeldBack) host.resume(service);
-      return;
+      return this.#tellOfUnkept(service, local);
     }
     const reconciler = this.#reconcilerOf(service);
     const status = reconciler.step(plan, this.self, local);
     this.#reconcilersAtMs = Math.min(this.#reconcilersAtMs, reconciler.nextAtMs);
-    if (status !== undefined) this.#writeOwnRecord(service, status, status.isHeld);
+    if (status !== undefined) this.#publishStatus(service, status);
     this.#endorser.endorse(plan, reconciler.tracker.rolloutResult(plan), this.context);
+    markUndoneChanges(plan, this.context);
+    if (plan.dataNode !== undefined && !isReplaceAfterChosen(plan.size) && hasEarlierRelease(this.membership)) {
+      this.#endorser.endorseWait(plan, this.context);
+    }
+  }
+
+  /** The kept names, and those of which this node has something or has said so. */
+  #namesToReconcile(): string[] {
+    const { table } = this.records;
+    const { host, keys } = this.options;
+    const told = [...table.all()].filter(({ body, writer }) => body.kind === "holding" && writer === keys.self);
+    return [...table.subjects, ...host.names().filter(isRecordSubject), ...told.map(({ subject }) => subject)];
+  }
+
+  /** Other nodes need to know of a name that is not kept: its callers while this node is away, and a deploy that keeps it. */
+  #tellOfUnkept(service: string, local: LocalState | undefined): void {
+    // Half of a service's records have come: the node goes on saying what it has said.
+    if (local?.isRole || this.records.table.subjects.has(service) || !isRecordSubject(service)) return;
+    const before = this.records.table.get("holding", service, this.options.keys.self)?.body;
+    const status = unheldStatus(service, local, before ?? EMPTY_STATUS, this.options);
+    if (before !== undefined || status.hasData || status.isByHand) this.#publishStatus(service, status);
+  }
+
+  /** The first file is urgent: if this node fails before the others know of it, they start the service without it. */
+  #publishStatus(service: string, status: NodeStatus): void {
+    const said = () => this.records.table.get("holding", service, this.options.keys.self);
+    const { hasData = false, isByHand = false } = said()?.body ?? {};
+    const refreshMs = status.isHeld ? REFRESH_MS : status.hasData || status.isByHand ? UNHELD_REFRESH_MS : undefined;
+    this.#writeOwnRecord(service, status, refreshMs);
+    if ((status.hasData && !hasData) || (status.isByHand && !isByHand)) this.spreader.push([said()!]);
   }
 
   /** Other nodes may have brought back an old spec of this node, and may have stopped renewing their own. */
@@ -207,12 +257,13 @@ export class FleetCore {
     if (hasChanged) [this.#membership, this.#isAllDue] = [undefined, true];
   }
 
-  /** Writes one of this node's own records, unless the others have it as it is. */
-  #writeOwnRecord(subject: string, body: RecordBody, mustBeFresh: boolean): void {
+  /** Writes one of this node's own records, unless the others have it as it is. With `refreshMs` it also has to be recent. */
+  #writeOwnRecord(subject: string, body: RecordBody, refreshMs: number | undefined): void {
     const { keys, wallMs } = this.options;
     const { startedAtMs } = this.#members.find(({ id }) => id === keys.self)!;
     const said = this.records.table.get(body.kind, subject, keys.self);
-    const isStale = said === undefined || (mustBeFresh && said.clock < Math.max(startedAtMs, wallMs() - REFRESH_MS));
+    const isStale = said === undefined ||
+      (refreshMs !== undefined && said.clock < Math.max(startedAtMs, wallMs() - refreshMs));
     // Node statuses from before the agent's start count for nothing, so a clock that was set back since then needs a restart.
     const isMisdated = !isStale && startedAtMs <= wallMs() && this.records.isMisdated(said);
     if (isStale || isMisdated || !isSameBody(said.body, body)) this.records.write(subject, body, startedAtMs);
@@ -221,14 +272,14 @@ export class FleetCore {
   #publishSpec(): void {
     const { keys, spec } = this.options;
     const isDrained = this.records.table.get("node", "", keys.self)?.body.isDrained ?? false;
-    this.#writeOwnRecord("", { ...spec, kind: "node", isDrained }, true);
+    this.#writeOwnRecord("", { ...spec, kind: "node", isDrained }, REFRESH_MS);
   }
 
   #onChange(record: Signed, replaced: Signed | undefined): void {
-    const { body: { kind }, subject } = record;
+    const { kind } = record.body;
     if (replaced !== undefined) this.#endorser.onReplaced(replaced, record);
     if (kind === "node") [this.#membership, this.#isAllDue] = [undefined, true];
-    else if (kind !== "note") this.#due.add(subject);
+    else if (kind !== "note") this.#due.add(serviceOf(record));
     this.options.onRecord(record);
     this.options.wake();
   }

@@ -133,7 +133,7 @@ test("a join moves services without downtime, but none with data", () => {
 });
 
 test("a replacement that starts empty is reported, and gives way when the node with the older data returns", () => {
-  const { world, holders: [first], others: [second] } = withHello({ nodes: 2 }, { keep: 1 });
+  const { world, holders: [first], others: [second] } = withHello({ nodes: 2 }, { replaceAfterMs: 1 * SECOND });
   first!.host.data.add("hello");
   world.run(11 * SECOND);
   first!.crash();

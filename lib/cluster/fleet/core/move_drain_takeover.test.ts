@@ -98,7 +98,7 @@ test("new conditions do not take a service off its data, and files that stay beh
   replicaNode!.host.data.add("hello");
   world.run(15 * SECOND);
   const elsewhere = other!.changes.sizing("hello", { where: [`node=${other!.name}`] });
-  expect(() => other!.changes.assertDataStays("hello", elsewhere, false)).toThrow(`takes it off ${replicaNode!.name}`);
+  expect(() => other!.changes.assertDataStays("hello", elsewhere)).toThrow(`takes it off ${replicaNode!.name}`);
   other!.resize("hello", elsewhere);
   world.run(10 * SECOND);
   expect(other!.status("hello").notes).toContain(`files in data/ on ${replicaNode!.name} are not in use`);

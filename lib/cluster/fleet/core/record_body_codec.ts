@@ -1,15 +1,20 @@
 import type { Keep, Spread } from "../../../service/agent_api/mod.ts";
 import { type ByteReader, type ByteWriter, CONTROLS, MalformedError } from "../../../base/mod.ts";
-import type {
-  Attempt,
-  CodeRecord,
-  Conflict,
-  Lineage,
-  NodeSpec,
-  NodeStatus,
-  RecordBody,
-  Release,
-  SizeRecord,
+import {
+  type Attempt,
+  type CodeRecord,
+  type Conflict,
+  DEFAULT_REPLACE_AFTER_MS,
+  type Lineage,
+  NO_VERSION,
+  type NodeSpec,
+  type NodeStatus,
+  type RecordBody,
+  type Release,
+  type SecretRecord,
+  type SecretValue,
+  type SizeRecord,
+  type VersionId,
 } from "./record_types.ts";
 
 /** Releases that a service remembers, beside one that is on trial. */
@@ -38,6 +43,12 @@ const SPREADS: readonly Spread[] = ["node", "zone", "region"];
 const MODES = ["number", "every-node", "exactly-one"] as const;
 const ATTEMPTS = ["none", "starting", "standby", "skipped", "failed"] as const;
 
+/**
+ * Earlier releases count a record of an unknown kind as malformed. So the change of a secret travels as a conflict with this
+ * word as its change: they store it and pass it on, and no service of theirs has its subject.
+ */
+const SECRET_CHANGE = "secret";
+
 const CONTROL_PATTERN = new RegExp(`[${CONTROLS}]`, "gu");
 const ENCODER = new TextEncoder();
 const DECODER = new TextDecoder();
@@ -55,6 +66,8 @@ export function writeBody(writer: ByteWriter, body: RecordBody): void {
       return writeNodeStatus(writer, body);
     case "note":
       return writeBytes(writer, body.bytes);
+    case "secret":
+      return writeSecret(writer, body);
     case "code-conflict":
     case "size-conflict":
       writer.hex(body.winner).ascii(body.node).ascii(body.change).uint48(body.atMs);
@@ -62,7 +75,7 @@ export function writeBody(writer: ByteWriter, body: RecordBody): void {
 }
 
 /** Reads the fields of a body. A later version may append more, which are passed over. Throws `MalformedError`. */
-export function readBody(reader: ByteReader, kind: RecordBody["kind"]): RecordBody {
+export function readBody(reader: ByteReader, kind: Exclude<RecordBody["kind"], "secret">): RecordBody {
   switch (kind) {
     case "code":
       return readCode(reader);
@@ -108,15 +121,19 @@ function readCode(reader: ByteReader): CodeRecord {
   return { kind: "code", ...lineage, phase, releases, lastNumber, observeMs, failure };
 }
 
+const SIZE_FLAGS = ["isStopped", "isFixed", "isReplaceAfterSet", "isNeverOnWire"] as const;
+
 function writeSize(writer: ByteWriter, size: SizeRecord): void {
-  const { keep, replaceAfterMs } = size;
+  const { keep } = size;
+  const replaceAfterMs = size.isNeverOnWire ? Infinity : size.replaceAfterMs;
   writeLineage(writer, size);
   writer.uint8(typeof keep === "number" ? 0 : MODES.indexOf(keep)).uint16(typeof keep === "number" ? keep : 0);
   writeWords(writer.uint8(SPREADS.indexOf(size.spread)), size.where);
   writer.uint32(Math.min(replaceAfterMs, NONE_32)).uint8(size.moves.length);
   for (const { node, replicas } of size.moves) writer.hex(node).uint16(replicas);
   writer.uint16(size.minReplicas ?? NONE_16).uint16(size.maxReplicas ?? NONE_16).uint32(size.idleMs ?? NONE_32);
-  writeBytes(writer.uint8(bitsOf([size.isStopped, size.isFixed])).uint32(size.restarts), size.policy);
+  writeBytes(writer.uint8(bitsOf(SIZE_FLAGS.map((flag) => size[flag]))).uint32(size.restarts), size.policy);
+  if (size.movesId !== NO_VERSION) writer.hex(size.movesId);
 }
 
 function readSize(reader: ByteReader): SizeRecord {
@@ -125,22 +142,37 @@ function readSize(reader: ByteReader): SizeRecord {
   const keep: Keep = mode === "number" ? count : mode;
   const spread = readChoice(reader, SPREADS, "the spread");
   const where = readList(reader, LIST_MAX, () => readWord(reader));
-  const replaceAfterMs = readDuration(reader) ?? Infinity;
+  const writtenMs = readDuration(reader) ?? Infinity;
   const moves = readList(
     reader,
     MOVES_MAX,
     () => ({ node: reader.hex(16, "a node"), replicas: readCount(reader) ?? 0 }),
   );
   const limits = { minReplicas: readCount(reader), maxReplicas: readCount(reader), idleMs: readDuration(reader) };
-  const flags = readFlags(reader, ["isStopped", "isFixed"]);
+  const flags = readFlags(reader, SIZE_FLAGS);
+  const replaceAfterMs = flags.isNeverOnWire ? DEFAULT_REPLACE_AFTER_MS : writtenMs;
   const rest = { restarts: reader.uint32("the restarts"), policy: readBytes(reader, POLICY_BYTES_MAX) };
-  return { kind: "size", ...lineage, keep, spread, where, replaceAfterMs, moves, ...limits, ...flags, ...rest };
+  const movesId = readAppendedId(reader);
+  return {
+    kind: "size",
+    ...lineage,
+    keep,
+    spread,
+    where,
+    replaceAfterMs,
+    moves,
+    movesId,
+    ...limits,
+    ...flags,
+    ...rest,
+  };
 }
 
 /** The capacity travels in thousandths, so that every node computes with the same number. */
 function writeNodeSpec(writer: ByteWriter, spec: NodeSpec): void {
   const thousandths = Math.min(Math.max(Math.round(spec.capacity * 1000), Math.sign(spec.capacity)), NONE_32);
-  writer.ascii(spec.region).ascii(spec.zone).ascii(spec.preset).uint32(thousandths).uint8(bitsOf([spec.isDrained]));
+  writer.ascii(spec.region).ascii(spec.zone).ascii(spec.preset).uint32(thousandths);
+  writer.uint8(bitsOf([spec.isDrained, spec.guardsData]));
   writeWords(writer, Object.entries(spec.labels).map(([key, value]) => `${key}=${value}`).sort());
   writeWords(writer, spec.managers);
   writeBytes(writer, spec.sealKey);
@@ -149,7 +181,7 @@ function writeNodeSpec(writer: ByteWriter, spec: NodeSpec): void {
 function readNodeSpec(reader: ByteReader): NodeSpec {
   const place = { region: readWord(reader), zone: readWord(reader), preset: readWord(reader) };
   const capacity = reader.uint32("the capacity") / 1000;
-  const flags = readFlags(reader, ["isDrained"]);
+  const flags = readFlags(reader, ["isDrained", "guardsData"]);
   const pairs = readList(reader, LIST_MAX, () => readWord(reader).split("="));
   const labels = Object.fromEntries(pairs.map(([key = "", value = ""]) => [key, value]));
   const managers = readList(reader, LIST_MAX, () => readWord(reader));
@@ -157,6 +189,7 @@ function readNodeSpec(reader: ByteReader): NodeSpec {
 }
 
 const STATUS_FLAGS = ["isHeld", "isSettled", "isLeaving", "hasLease", "hasData", "isTakenOver", "isBack"] as const;
+const APPENDED_FLAGS = ["isDataWanted", "isByHand"] as const;
 
 function writeNodeStatus(writer: ByteWriter, status: NodeStatus): void {
   const { attempt } = status;
@@ -164,6 +197,8 @@ function writeNodeStatus(writer: ByteWriter, status: NodeStatus): void {
   writer.hex(status.size).uint32(status.restarts).uint16(status.share).uint16(status.replicas).uint16(status.up);
   writer.uint48(status.sinceMs).ascii(status.emptyAfter).uint8(ATTEMPTS.indexOf(attempt?.state ?? "none"));
   if (attempt !== undefined) writeText(writer.hex(attempt.release), attempt.reason, REASON_BYTES_MAX);
+  writer.uint8(bitsOf(APPENDED_FLAGS.map((flag) => status[flag])));
+  if (status.movesId !== NO_VERSION) writer.hex(status.movesId);
 }
 
 function readNodeStatus(reader: ByteReader): NodeStatus {
@@ -180,7 +215,14 @@ function readNodeStatus(reader: ByteReader): NodeStatus {
     sinceMs: reader.uint48("the beginning"),
     emptyAfter: readWord(reader),
     attempt: readAttempt(reader),
+    ...(reader.left === 0 ? { isDataWanted: false, isByHand: false } : readFlags(reader, APPENDED_FLAGS)),
+    movesId: readAppendedId(reader),
   };
+}
+
+/** An id at the end of a body, which records of earlier releases lack. */
+function readAppendedId(reader: ByteReader): VersionId {
+  return reader.left < 8 ? NO_VERSION : reader.hex(8, "the id of the moves");
 }
 
 function readAttempt(reader: ByteReader): Attempt | undefined {
@@ -188,9 +230,32 @@ function readAttempt(reader: ByteReader): Attempt | undefined {
   return state === "none" ? undefined : { state, release: reader.hex(8, "a release"), reason: readText(reader) };
 }
 
-function readConflict(reader: ByteReader, kind: Conflict["kind"]): Conflict {
-  const winner = reader.hex(8, "the winner");
-  return { kind, winner, node: readWord(reader), change: readWord(reader), atMs: reader.uint48("the time") };
+function readConflict(reader: ByteReader, kind: Conflict["kind"]): Conflict | SecretRecord {
+  const [winner, node, change] = [reader.hex(8, "the winner"), readWord(reader), readWord(reader)];
+  const atMs = reader.uint48("the time");
+  if (kind !== "code-conflict" || change !== SECRET_CHANGE) return { kind, winner, node, change, atMs };
+  const { isUndone, hasEarlier } = readFlags(reader, ["hasEarlier", "isUndone"]);
+  const [life, name, value] = [reader.uint32("the life"), readWord(reader), readSecretValue(reader, atMs)];
+  const earlier = hasEarlier ? readSecretValue(reader, reader.uint48("the earlier time")) : undefined;
+  return { kind: "secret", release: winner, isUndone, service: node, life, name, value, earlier };
+}
+
+/** By its bytes, a change that is undone replaces the same change that is not. */
+function writeSecret(writer: ByteWriter, secret: SecretRecord): void {
+  const { value, earlier } = secret;
+  writer.hex(secret.release).ascii(secret.service).ascii(SECRET_CHANGE).uint48(value.atMs);
+  writer.uint8(bitsOf([earlier !== undefined, secret.isUndone])).uint32(secret.life).ascii(secret.name);
+  writeSecretValue(writer, value);
+  if (earlier !== undefined) writeSecretValue(writer.uint48(earlier.atMs), earlier);
+}
+
+function writeSecretValue(writer: ByteWriter, { settings, mayAdd }: SecretValue): void {
+  writer.uint8(bitsOf([settings !== undefined, mayAdd])).hex(settings ?? "");
+}
+
+function readSecretValue(reader: ByteReader, atMs: number): SecretValue {
+  const { isSet, mayAdd } = readFlags(reader, ["isSet", "mayAdd"]);
+  return { atMs, settings: isSet ? reader.hex(32, "the settings") : undefined, mayAdd };
 }
 
 function writeLineage(writer: ByteWriter, { id, parent, generation }: Lineage): void {

@@ -58,6 +58,14 @@ export class RecordEndorser {
       if (deputyOf(authorsOf(record, records), plan, membership) === this.self) records.endorse(record, body);
     }
   }
+
+  /** Makes nodes of an earlier release wait for a service's files. It is the same version, so no user's change loses to it. */
+  endorseWait(plan: Plan, { records, membership }: PlanContext): void {
+    const record = records.table.get("size", plan.service)!;
+    if (record.body.isNeverOnWire) return;
+    const deputy = deputyOf(authorsOf(record, records), plan, membership, ({ spec }) => spec?.guardsData === true);
+    if (deputy === this.self) records.endorse(record, { ...record.body, isNeverOnWire: true });
+  }
 }
 
 /** The nodes that have a service and take part in the fleet. */
@@ -71,18 +79,21 @@ export function replicaNodesOf(service: string, { records, membership }: PlanCon
 /**
  * The node that signs a record anew: its signer while that lives. Else it is a live node that obeys the record and is obeyed by
  * all other nodes that do. Nodes that have the service come first, since a node that is new may lack the record.
- * Undefined where there is none.
+ * Only a node that `isAble` counts. Undefined where there is none.
  */
-function deputyOf(
+export function deputyOf(
   authors: readonly Author[],
   { reports }: Plan,
   membership: PlanContext["membership"],
+  isAble: (node: MemberNode) => boolean = () => true,
 ): string | undefined {
   const signer = authors[0]!.id;
-  if (membership.get(signer)?.isLive) return signer;
-  const followers = [...membership.values()].filter((node) => node.id !== signer && obeysAll(node, authors));
+  if (membership.get(signer)?.isLive && isAble(membership.get(signer)!)) return signer;
+  const followers = [...membership.values()].filter((node) =>
+    (node.id !== signer || node.isLive) && obeysAll(node, authors)
+  );
   const rankOf = ({ id }: MemberNode): number => Number(reports.get(id)?.status.isHeld !== true);
-  const live = followers.filter(({ isLive }) => isLive)
+  const live = followers.filter((node) => node.isLive && isAble(node))
     .sort((one, other) => rankOf(one) - rankOf(other) || (one.id < other.id ? -1 : 1));
   return live.find((deputy) => followers.every((node) => obeys(node, deputy)))?.id;
 }

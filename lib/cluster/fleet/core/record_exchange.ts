@@ -43,6 +43,12 @@ export function answerExchange(request: Uint8Array, answerer: Answerer): Uint8Ar
   return writeBatch(new ByteWriter(KIB), wanted.filter((record) => record !== undefined), records).finish();
 }
 
+/** A request that hands records to another node at once, without a comparison. */
+export function offerOf(offered: readonly Signed[], records: RecordStore): Uint8Array {
+  const writer = new ByteWriter(KIB).uint8(Ask.TRADE).uint32(0);
+  return writeBatch(writer, offered.slice(0, BATCH_RECORDS_MAX), records).finish();
+}
+
 /** The caller's side of one exchange. */
 export class RecordExchange {
   /** Whether the other node may know old records only. */

@@ -1,6 +1,6 @@
 import { ifWellFormed, SECOND } from "../../../base/mod.ts";
 import type { Signed } from "./record_types.ts";
-import { answerExchange, RecordExchange } from "./record_exchange.ts";
+import { answerExchange, offerOf, RecordExchange } from "./record_exchange.ts";
 import type { RecordStore } from "./record_store.ts";
 import { keyOf } from "./signed_record.ts";
 
@@ -13,6 +13,8 @@ const PAUSE_MS_MAX = 30 * SECOND;
 const EXCHANGES_MAX = 3;
 /** New records from an exchange are broadcast as well, unless they are the bulk that a returning node catches up on. */
 const PASSED_ON_MAX = 16;
+/** An urgent record goes straight to so many members, which broadcast it. */
+const PUSHED_TO_MAX = 8;
 /** A new member's records may overtake the gossip that it has joined. So many wait for it, for so long. */
 const EARLY_RECORDS_MAX = 64;
 const EARLY_MS = 2 * SECOND;
@@ -77,6 +79,19 @@ export class RecordSpreader {
   tell({ body: { kind }, subject, writer, bytes }: Signed): void {
     this.options.wire.broadcast(keyOf(kind, subject, writer), bytes);
     if (kind !== "note") this.#hurry();
+  }
+
+  /** Hands records to some members now: a broadcast waits for the next round of gossip. `done` is called when all have answered. */
+  push(urgent: readonly Signed[], done: () => void = () => {}): void {
+    const { records, wire } = this.options;
+    const peers = this.#peers.filter((node) => records.table.get("node", "", node) !== undefined).slice(
+      0,
+      PUSHED_TO_MAX,
+    );
+    let pending = peers.length;
+    if (pending === 0 || urgent.length === 0) return done();
+    const request = offerOf(urgent, records);
+    for (const node of peers) wire.exchange(node, request, () => --pending === 0 && done());
   }
 
   onBroadcast(bytes: Uint8Array, untilMs = this.options.steadyMs() + EARLY_MS): void {

@@ -21,6 +21,8 @@ export const DELETION_KEPT_MS = 91 * DAY;
 export const REFRESH_MS = 30 * DAY;
 /** A node corrects an old status of its own whenever that comes back, so its end need not be remembered for long. */
 const GIVEN_UP_KEPT_MS = 1 * DAY;
+/** Earlier releases forget every status of a service that is not held after a day. So one that still matters is renewed sooner. */
+export const UNHELD_REFRESH_MS = GIVEN_UP_KEPT_MS / 2;
 /** As much as the clocks of two members may differ. A record from further ahead would win against every honest change. */
 export const FUTURE_MS_MAX = 10 * MINUTE;
 /** No member takes a record from this far ahead of another member's clock: it was written while a clock was wrong. */
@@ -107,12 +109,15 @@ export class RecordStore {
     return record;
   }
 
-  /** Signs a record that replaces the one with its key. It has no effect before `publish`. */
-  draft<Body extends RecordBody>(subject: string, body: Body, clockMin = 0): Signed<Body> {
+  /**
+   * Signs a record that replaces the one with its key. It has no effect before `publish`. A record that `yields` has the lowest
+   * clock that does so: it loses against every other successor of that record.
+   */
+  draft<Body extends RecordBody>(subject: string, body: Body, clockMin = 0, yields = false): Signed<Body> {
     const { keys, wallMs } = this.options;
-    const before = this.table.get(body.kind, subject, keys.self);
+    const before = this.table.withKey(body.kind, subject, keys.self);
     const next = before === undefined || this.isMisdated(before) ? 0 : before.clock + 1;
-    const clock = Math.max(Math.floor(wallMs()), next, Math.ceil(clockMin));
+    const clock = yields && next > 0 ? next : Math.max(Math.floor(wallMs()), next, Math.ceil(clockMin));
     const author = hasAuthor(body.kind) ? { id: keys.self, name: this.nameOf(keys.self) } : undefined;
     return this.#sign({ subject, clock, author, body, endorsements: 0, writer: keys.self });
   }
@@ -165,7 +170,7 @@ export class RecordStore {
   }
 
   #held({ body, subject, writer }: Signed): Signed | undefined {
-    return this.table.get(body.kind, subject, writer);
+    return this.table.withKey(body.kind, subject, writer);
   }
 
   #isNewer(record: Signed): boolean {
@@ -176,7 +181,8 @@ export class RecordStore {
 
   #hasExpired({ body, clock }: Signed): boolean {
     const isLasting = body.kind === "size" || (body.kind === "code" && body.phase !== "removed");
-    const keptMs = body.kind === "holding" && !body.isHeld ? GIVEN_UP_KEPT_MS : DELETION_KEPT_MS;
+    const isEmpty = body.kind === "holding" && !body.isHeld && !body.hasData && !body.isByHand;
+    const keptMs = isEmpty ? GIVEN_UP_KEPT_MS : DELETION_KEPT_MS;
     return !isLasting && this.options.wallMs() - clock > keptMs;
   }
 

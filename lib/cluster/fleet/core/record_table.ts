@@ -1,5 +1,5 @@
 import type { RecordBody, Signed } from "./record_types.ts";
-import { fingerprintOf, keyOf } from "./signed_record.ts";
+import { fingerprintOf, keyOf, serviceOf } from "./signed_record.ts";
 
 /** Records are compared in this many groups. */
 export const BUCKETS = 256;
@@ -15,17 +15,23 @@ export class RecordTable {
   /** The subjects of code records. */
   readonly subjects = new Set<string>();
   readonly #records = new Map<string, Signed>();
-  /** By kind and subject, then by writer. */
+  /** By kind and service, then by key. */
   readonly #groups = new Map<string, Map<string, Signed>>();
   readonly #buckets = new Map<number, Map<number, Signed>>();
   readonly #counts = new Map<string, number>();
 
   get<Kind extends RecordBody["kind"]>(kind: Kind, subject: string, writer = ""): Signed<BodyOf<Kind>> | undefined {
-    return this.#records.get(keyOf(kind, subject, writer)) as Signed<BodyOf<Kind>> | undefined;
+    const record = this.withKey(kind, subject, writer);
+    return record?.body.kind === kind ? record as Signed<BodyOf<Kind>> : undefined;
   }
 
-  /** The records that the nodes have written of one subject. */
-  group<Kind extends "node" | "holding" | "note">(kind: Kind, subject: string): Signed<BodyOf<Kind>>[] {
+  /** The record that one of this kind would replace. A secret and a conflict of code share their keys. */
+  withKey(kind: RecordBody["kind"], subject: string, writer: string): Signed | undefined {
+    return this.#records.get(keyOf(kind, subject, writer));
+  }
+
+  /** The records that the nodes have written of one service. */
+  group<Kind extends "node" | "holding" | "note" | "secret">(kind: Kind, subject: string): Signed<BodyOf<Kind>>[] {
     return [...this.#groups.get(`${kind} ${subject}`)?.values() ?? []] as Signed<BodyOf<Kind>>[];
   }
 
@@ -50,11 +56,11 @@ export class RecordTable {
   /** Stores a record in the place of the one with its key. */
   put(record: Signed): void {
     const { body: { kind }, subject, writer } = record;
-    const before = this.get(kind, subject, writer);
+    const before = this.withKey(kind, subject, writer);
     if (before !== undefined) this.delete(before);
     this.#records.set(keyOf(kind, subject, writer), record);
     this.#counts.set(writer, this.countOf(writer) + 1);
-    mapAt(this.#groups, `${kind} ${subject}`).set(writer, record);
+    mapAt(this.#groups, `${kind} ${serviceOf(record)}`).set(keyOf(kind, subject, writer), record);
     if (kind === "code") this.subjects.add(subject);
     if (kind === "note") return;
     const fingerprint = fingerprintOf(record);
@@ -68,8 +74,9 @@ export class RecordTable {
     this.#records.delete(keyOf(kind, subject, writer));
     this.#counts.set(writer, this.countOf(writer) - 1);
     if (kind === "code") this.subjects.delete(subject);
-    const group = this.#groups.get(`${kind} ${subject}`)!;
-    if (group.delete(writer) && group.size === 0) this.#groups.delete(`${kind} ${subject}`);
+    const name = `${kind} ${serviceOf(record)}`;
+    const group = this.#groups.get(name)!;
+    if (group.delete(keyOf(kind, subject, writer)) && group.size === 0) this.#groups.delete(name);
     if (kind === "note") return;
     const fingerprint = fingerprintOf(record);
     this.#buckets.get(fingerprint % BUCKETS)!.delete(fingerprint);

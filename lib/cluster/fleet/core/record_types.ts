@@ -1,4 +1,5 @@
 import type { Keep, Spread } from "../../../service/agent_api/mod.ts";
+import { SECOND } from "../../../base/mod.ts";
 
 /** 16 hexadecimal digits, chosen at random: names one version of a service's code or size, also where numbers collide. */
 export type VersionId = string;
@@ -51,6 +52,9 @@ export interface Move {
   readonly replicas: number;
 }
 
+/** How long a missing node is waited for where no user says. */
+export const DEFAULT_REPLACE_AFTER_MS = 30 * SECOND;
+
 /** How many replicas a service has, and where. The subject is the service. */
 export interface SizeRecord extends Lineage {
   readonly kind: "size";
@@ -59,7 +63,13 @@ export interface SizeRecord extends Lineage {
   readonly where: readonly string[];
   /** Infinity for never. */
   readonly replaceAfterMs: number;
+  /** Whether a user has given `replace_after`. */
+  readonly isReplaceAfterSet: boolean;
+  /** Whether the record says "never" in place of the default, so that nodes of an earlier release wait for files too. */
+  readonly isNeverOnWire: boolean;
   readonly moves: readonly Move[];
+  /** Changes with each move and with the conditions. `NO_VERSION` in a record that an earlier release has written. */
+  readonly movesId: VersionId;
   /** Of the whole cluster. */
   readonly minReplicas: number | undefined;
   readonly maxReplicas: number | undefined;
@@ -84,6 +94,8 @@ export interface NodeSpec {
   /** Names or ids of the writers that it obeys, or "*". */
   readonly managers: readonly string[];
   readonly isDrained: boolean;
+  /** False for an earlier release of Cell, which neither waits for files nor merges secrets. */
+  readonly guardsData: boolean;
   readonly preset: string;
   /** Its X25519 public key, for which settings are sealed; empty for none. */
   readonly sealKey: Uint8Array;
@@ -121,13 +133,19 @@ export interface NodeStatus {
   readonly isLeaving: boolean;
   readonly hasLease: boolean;
   readonly hasData: boolean;
+  /** Whether the files are the service's only ones or its last ones, and no user has said to leave them. */
+  readonly isDataWanted: boolean;
+  /** Whether a name that the cluster does not keep is deployed here. */
+  readonly isByHand: boolean;
   /** Whether the name was deployed here by hand. After an undone first release: whether it still is. */
   readonly isTakenOver: boolean;
   /** Whether placement has chosen the node although a move had emptied it. Its data counts again then. */
   readonly isBack: boolean;
+  /** `movesId` of the size record under which the node is back. */
+  readonly movesId: VersionId;
   /** The node whose data this one started without; empty for none. */
   readonly emptyAfter: string;
-  /** Since when the node has the service, by its own clock. */
+  /** Since when the node has the service, or since when its files are not in use, by its own clock. */
   readonly sinceMs: number;
 }
 
@@ -147,8 +165,11 @@ export const EMPTY_STATUS: NodeStatus = {
   isLeaving: false,
   hasLease: false,
   hasData: false,
+  isDataWanted: false,
+  isByHand: false,
   isTakenOver: false,
   isBack: false,
+  movesId: NO_VERSION,
   emptyAfter: "",
   sinceMs: 0,
 };
@@ -171,8 +192,33 @@ export interface Note {
   readonly bytes: Uint8Array;
 }
 
+/** What a secret was set to, or that it was removed. */
+export interface SecretValue {
+  /** Orders the changes of one secret. It is the `setAtMs` that a release lists with the value. */
+  readonly atMs: number;
+  /** The hash of settings that have the value; undefined for a removal. */
+  readonly settings: string | undefined;
+  /** Whether every member wrote such records at the time, so that none can have removed the secret without one. */
+  readonly mayAdd: boolean;
+}
+
+/** One node's last change of one secret. The subject is derived from the service, the secret's name and the node. */
+export interface SecretRecord {
+  readonly kind: "secret";
+  /** The release that brought the change. */
+  readonly release: VersionId;
+  readonly isUndone: boolean;
+  readonly service: string;
+  /** See `lifeOf`. */
+  readonly life: number;
+  readonly name: string;
+  readonly value: SecretValue;
+  /** The node's change before, which counts while this one is on trial or undone. */
+  readonly earlier: SecretValue | undefined;
+}
+
 /** The content of a record. */
-export type RecordBody = CodeRecord | SizeRecord | NodeSpec | NodeStatus | Conflict | Note;
+export type RecordBody = CodeRecord | SizeRecord | NodeSpec | NodeStatus | Conflict | Note | SecretRecord;
 
 /** A node that has written or signed a record. */
 export interface Author {

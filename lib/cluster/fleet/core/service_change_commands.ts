@@ -1,11 +1,21 @@
 import type { UnfitNode } from "../../../service/agent_api/mod.ts";
 import { CellError, didYouMean, unmetCondition } from "../../../base/mod.ts";
 import type { FleetCore } from "./fleet_core.ts";
-import type { CodeRecord, NodeSpec, Release, SizeRecord, VersionId } from "./record_types.ts";
+import {
+  dataReportsOf,
+  hasWantedData,
+  isBackSinceMove,
+  isMoveSource,
+  isReplaceAfterChosen,
+  isSingle,
+  isTakenOff,
+} from "./data_placement.ts";
+import type { CodeRecord, Move, NodeSpec, Release, SizeRecord, VersionId } from "./record_types.ts";
+import { hasEarlierRelease } from "./secret_changes.ts";
 import { replicaNodesOf } from "./record_endorser.ts";
 import { unfitOf } from "./service_status_report.ts";
 import { MOVES_MAX } from "./record_body_codec.ts";
-import { obeys, obeysAll, unfitness } from "./fleet_membership.ts";
+import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
 import {
   DEFAULT_SIZING,
   movesAfter,
@@ -15,7 +25,7 @@ import {
   type Sizing,
   withoutRepeats,
 } from "./service_record_edits.ts";
-import { desiredStateOf, nodesWithData, type Plan, planOf, type Report } from "./service_plan.ts";
+import { desiredStateOf, type Plan, planOf, type Report, reportsOf } from "./service_plan.ts";
 import { isSameBody } from "./signed_record.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 
@@ -57,12 +67,28 @@ export class ServiceChanges {
     throw new CellError("NOT_FOUND", why, { data: { started: false } });
   }
 
-  /** The settings of a service after a change. Other conditions or another spread end the moves. */
+  /**
+   * The settings of a service after a change. Other conditions or another spread end the moves. The nodes whose files the
+   * service leaves become sources of moves, and stay so until they have heard of it.
+   */
   sizing(service: string, change: Partial<Sizing>): Sizing {
-    const before = this.current(service)?.size ?? DEFAULT_SIZING;
+    const plan = this.current(service);
+    const before = plan?.size ?? DEFAULT_SIZING;
     const after = { ...before, ...change };
-    const isPlacedAlike = after.spread === before.spread && after.where.join() === before.where.join();
-    return isPlacedAlike ? after : { ...after, moves: [] };
+    const isKept = plan !== undefined && plan.releases.length > 0;
+    if (isKept && after.spread === before.spread && after.where.join() === before.where.join()) return after;
+    const { context, records } = this.core;
+    const reports = [...reportsOf(service, context).values()].filter(({ status }) => hasWantedData(status));
+    const last = records.table.get("size", service)?.body;
+    const leaving = this.#nodesLeft(service, after);
+    const sources = reports.filter(({ node, status }) =>
+      leaving.includes(node) || (last !== undefined && isMoveSource(last, node.id) && !isBackSinceMove(last, status))
+    ).map(({ node }): Move => ({ node: node.id, replicas: 0 }));
+    const size = nextSize(undefined, { ...after, moves: sources, movesId: this.newId() }, this.newId());
+    // Nodes of an earlier release know only the files of a service that is held, but they follow moves.
+    const targets = isKept || !hasEarlierRelease(context.membership) ? [] : dataReportsOf(size, reports);
+    const moves = [...sources, ...targets.map(({ node }) => ({ node: node.id, replicas: 1 }))].slice(0, MOVES_MAX);
+    return { ...after, moves, movesId: size.movesId };
   }
 
   /**
@@ -76,21 +102,25 @@ export class ServiceChanges {
     }
     this.#assertObeyed(service);
     const isAwaited = ({ node, status }: Report): boolean =>
-      status.isHeld && unfitness(node, sizing.where, [self]) === undefined;
-    if (this.current(service)?.reports.values().some(isAwaited)) return;
+      (status.isHeld || hasWantedData(status)) && unfitness(node, sizing.where, [self]) === undefined;
+    const plan = this.current(service);
+    if (plan?.reports.values().some(isAwaited)) return;
+    if (plan?.dataNode !== undefined && plan.size.where.join() === sizing.where.join()) return;
     const unfit = unfitOf({ size: nextSize(undefined, sizing, this.newId()), authors: [self] }, context);
     if (unfit.length === context.membership.size) throw unfitError(`keeping ${service}: no node fits`, unfit);
   }
 
-  /** Throws FAILED_PRECONDITION if new conditions take a service off a node with its data. `hasDataHere` counts for this node. */
-  assertDataStays(service: string, { where }: Sizing, hasDataHere: boolean): void {
-    const plan = this.current(service);
-    const isKept = plan !== undefined && plan.releases.length > 0;
-    const names = [...(plan === undefined ? [] : nodesWithData(plan)), ...(hasDataHere ? [this.core.self] : [])]
-      .filter(({ labels }) => !isKept || unmetCondition(plan.size.where, labels) === undefined)
-      .filter(({ labels }) => unmetCondition(where, labels) !== undefined).map(({ name }) => name);
-    if (names.length === 0) return;
-    throw refusal(`keeping ${service}: --where takes it off ${[...new Set(names)].sort().join(", ")}: ${DATA_STAYS}`);
+  /** Throws FAILED_PRECONDITION if new conditions take a service off a node with its data, or a first deploy cannot go there. */
+  assertDataStays(service: string, sizing: Sizing): void {
+    const left = this.#nodesLeft(service, sizing);
+    if (left.length === 0) return;
+    const names = left.filter(({ labels }) => unmetCondition(sizing.where, labels) !== undefined).map(({ name }) =>
+      name
+    );
+    const why = names.length > 0
+      ? `--where takes it off ${names.sort().join(", ")}`
+      : left.map((node) => `${node.name} ${unfitness(node, sizing.where, [this.core.self])}`).sort().join(", ");
+    throw refusal(`keeping ${service}: ${why}: ${DATA_STAYS}`);
   }
 
   /** No record if the settings are as they were, and their record reaches all nodes. */
@@ -100,7 +130,7 @@ export class ServiceChanges {
     const before = records.table.get("size", service);
     const size = this.current(service)?.size;
     const isSame = size !== undefined && records.canTravel(before!) && isSameBody(size, { ...size, ...sizing });
-    return isSame ? [] : [nextSize(before?.body, sizing, this.newId())];
+    return isSame ? [] : [this.#size(service, before?.body, sizing, this.newId())];
   }
 
   /**
@@ -119,11 +149,11 @@ export class ServiceChanges {
     }
     const { size, trial, releases } = plan;
     if (code.phase === "rolling" && (size.isStopped || size.id === trial?.id)) {
-      return [nextSize(size, { ...sizing, isStopped: true }, code.id), code];
+      return [this.#size(service, size, { ...sizing, isStopped: true }, code.id), code];
     }
     // The stop would count again once the release that has ended it is forgotten.
     const hasEndedStop = releases.some(({ id }) => id === size.id);
-    return [...hasEndedStop ? [nextSize(size, sizing, this.newId())] : this.resize(service, sizing), code];
+    return [...hasEndedStop ? [this.#size(service, size, sizing, this.newId())] : this.resize(service, sizing), code];
   }
 
   /** The release that a rollback brings back. Throws NOT_FOUND with the numbers that there are. */
@@ -172,11 +202,15 @@ export class ServiceChanges {
     const reason = target?.isLive ? unfitness(target, plan.size.where, [...plan.authors, self]) : "is off";
     if (reason !== undefined) refuse(`${target?.name ?? to} ${reason}`);
     if (!leavesData && plan.reports.get(from)?.status.hasData) refuse(DATA_STAYS);
+    const movesId = this.newId();
     const sharesWith = (moves: SizeRecord["moves"]) =>
-      planOf({ ...plan, size: { ...plan.size, moves } }, context).ownShares;
-    const moves = movesAfter(plan, from, to, sharesWith) ??
+      planOf({ ...plan, size: { ...plan.size, id: movesId, moves, movesId } }, context).ownShares;
+    // One replica would go to any other files before it goes to the target.
+    const others = isSingle(plan.size) ? dataReportsOf(plan.size, plan.reports.values()) : [];
+    const left = others.map(({ node }) => node.id).filter((id) => id !== from && id !== to);
+    const moves = movesAfter(plan, from, to, leavesData ? left : [], sharesWith) ??
       refuse(`its record has room for the places of ${MOVES_MAX} nodes. Choose nodes with --where instead`);
-    return this.resize(service, { ...plan.size, moves });
+    return this.resize(service, { ...plan.size, moves, movesId });
   }
 
   /**
@@ -230,6 +264,32 @@ export class ServiceChanges {
         throw unfitError(`draining ${self.name}: no other node has room for ${service}`, unfit);
       }
     }
+  }
+
+  /** The nodes with files that count now, and to which the service cannot go with these settings. */
+  #nodesLeft(service: string, { where }: Sizing): MemberNode[] {
+    const { context, records, self } = this.core;
+    const plan = this.current(service);
+    const reports = reportsOf(service, context).values();
+    if (plan !== undefined && plan.releases.length > 0) {
+      if (plan.size.where.join() === where.join()) return [];
+      return dataReportsOf(plan.size, reports).map(({ node }) => node)
+        .filter(({ labels }) => unmetCondition(where, labels) !== undefined);
+    }
+    const last = records.table.get("size", service)?.body;
+    return reports.filter(({ node, status }) =>
+      hasWantedData(status) && unfitness(node, where, [self]) !== undefined &&
+      !(status.isHeld && last !== undefined && isTakenOff(last, node, status))
+    ).map(({ node }) => node).toArray();
+  }
+
+  /** See `SizeRecord.isNeverOnWire`. A record without the flag would make nodes of an earlier release start the service at once. */
+  #size(service: string, before: SizeRecord | undefined, sizing: Sizing, id: VersionId): SizeRecord {
+    const { context } = this.core;
+    const size = nextSize(before, sizing, id);
+    const isNeverOnWire = isSingle(size) && !isReplaceAfterChosen(size) && hasEarlierRelease(context.membership) &&
+      dataReportsOf(size, reportsOf(service, context).values()).length > 0;
+    return { ...size, isNeverOnWire };
   }
 
   #code(service: string, releaseSpec: ReleaseSpec, again: number, observeMs: number | undefined): CodeRecord {

@@ -1,4 +1,12 @@
 import type { Author, CodeRecord, Move, NodeStatus, Release, Signed, SizeRecord } from "./record_types.ts";
+import {
+  dataNodeOf,
+  dataReportsOf,
+  filesWaitMs,
+  hasWantedData,
+  isBackSinceMove,
+  isMoveSource,
+} from "./data_placement.ts";
 import { place, type Sha256 } from "./placement.ts";
 import { formerLeaseOwnerOf, isStranded, substitutesOf } from "./substitute_nodes.ts";
 import type { RecordStore } from "./record_store.ts";
@@ -51,6 +59,8 @@ export interface Plan extends DesiredState {
   /** The nodes that were chosen from. */
   readonly candidates: readonly MemberNode[];
   readonly pins: readonly Move[];
+  /** The node with the files of a service that has one replica. The service runs there, or waits for it. */
+  readonly dataNode: MemberNode | undefined;
   /** The release on trial, unless it has failed. */
   readonly trial: Release | undefined;
   /** The report of the node where the release on trial has failed, until the code record says so. */
@@ -87,24 +97,29 @@ export function planOf(desired: DesiredState, context: PlanContext): Plan {
   const releases = failure === undefined ? code.releases : code.releases.slice(1);
   const isStoppedAgain = failure !== undefined && desired.size.id === newest?.id;
   const size = isStoppedAgain ? { ...desired.size, isStopped: true } : desired.size;
-  const pins = pinsOf(size, reports);
+  const dataNode = releases.length === 0 ? undefined : dataNodeOf(size, reports.values(), context.nowMs);
+  const pins = [...dataNode === undefined ? [] : [{ node: dataNode.id, replicas: 1 }], ...pinsOf(size, reports)];
   const among = (nodes: readonly MemberNode[]) => sharesOf(desired, pins, nodes, context.sha256);
   const isLive = (id: string): boolean => context.membership.get(id)!.isLive;
   // Where no instance would be left, waiting for a missing node would be an outage.
   const usable = (nodes: readonly MemberNode[]): [readonly MemberNode[], Map<string, number>] => {
     const shares = among(nodes);
-    if (size.replaceAfterMs === Infinity || shares.keys().some(isLive)) return [nodes, shares];
+    if (size.replaceAfterMs === Infinity || dataNode !== undefined || shares.keys().some(isLive)) {
+      return [nodes, shares];
+    }
     const live = nodes.filter((node) => node.isLive);
     return [live, among(live)];
   };
 
-  const [candidates, ownShares] = usable(releases.length === 0 ? [] : candidatesOf(desired, reports, context));
+  const [candidates, ownShares] = usable(
+    releases.length === 0 ? [] : candidatesOf(desired, reports, dataNode, context),
+  );
   const shares = new Map(ownShares);
   const unable = [...reports.values()].filter((report) => isStranded(report.status, attemptOf(report, releases[0])))
     .map(({ node }) => node.id);
   for (const id of desired.silent ?? []) {
     const report = reports.get(id);
-    if (!isHeard(report) && !(report?.status.isHeld && report.status.hasData)) unable.push(id);
+    if (!isHeard(report) && !(report !== undefined && hasWantedData(report.status))) unable.push(id);
   }
   const substitutes = substitutesOf(ownShares, unable, candidates, (nodes) => usable(nodes)[1]) ??
     (size.keep === "exactly-one" ? formerLeaseOwnerOf(reports.values(), unable, desired.authors) : undefined);
@@ -117,9 +132,15 @@ export function planOf(desired: DesiredState, context: PlanContext): Plan {
     wanted += count;
   }
   const missing = candidates.filter((node) => !node.isLive);
-  const nextAtMs = Math.min(...missing.map(({ goneSinceMs }) => goneSinceMs + size.replaceAfterMs));
-  const placed = { shares, ownShares, wanted, stranded, live: [...shares.keys()].filter(isLive), candidates, pins };
+  const nextAtMs = Math.min(...missing.map((node) => replacedAtMs({ size, dataNode }, node)));
+  const live = [...shares.keys()].filter(isLive);
+  const placed = { shares, ownShares, wanted, stranded, live, candidates, pins, dataNode };
   return { ...desired, ...placed, size, reports, trial, failure, releases, nextAtMs };
+}
+
+/** When the replicas of a missing node go to other nodes; Infinity for never. */
+export function replacedAtMs({ size, dataNode }: Pick<Plan, "size" | "dataNode">, node: MemberNode): number {
+  return node.goneSinceMs + (node.id === dataNode?.id ? filesWaitMs(size) : size.replaceAfterMs);
 }
 
 /** A node's part of a cluster-wide bound, such as `--min`. It is shared out like the replicas. */
@@ -176,7 +197,8 @@ export function isFirstTrial({ trial, releases }: Plan): boolean {
   return trial !== undefined && releases.length === 1;
 }
 
-function reportsOf(service: string, { records, membership }: PlanContext): Map<string, Report> {
+/** What the nodes say of a name, by node. The cluster need not keep the name. */
+export function reportsOf(service: string, { records, membership }: PlanContext): Map<string, Report> {
   const reports = new Map<string, Report>();
   for (const { writer, clock, body } of records.table.group("holding", service)) {
     const node = membership.get(writer);
@@ -186,36 +208,38 @@ function reportsOf(service: string, { records, membership }: PlanContext): Map<s
   return reports;
 }
 
-/** The nodes that fit and live, and the missing ones that have the service and are still waited for. */
+/** The nodes that fit and live, the missing ones that have the service and are still waited for, and the one with its files. */
 function candidatesOf(
   { size, authors }: DesiredState,
   reports: Plan["reports"],
+  dataNode: MemberNode | undefined,
   { membership, nowMs }: PlanContext,
 ): MemberNode[] {
   const isAwaited = ({ id, goneSinceMs }: MemberNode): boolean =>
     reports.get(id)?.status.isHeld === true && nowMs < goneSinceMs + size.replaceAfterMs;
   return [...membership.values()].filter((node) =>
-    (node.isLive || isAwaited(node)) && unfitness(node, size.where, authors) === undefined
+    node === dataNode || ((node.isLive || isAwaited(node)) && unfitness(node, size.where, authors) === undefined)
   );
 }
 
 /**
  * Moves come first, then nodes with data, the oldest data first, then the node that has the lease. Each gets one replica
- * before a node with data gets the rest of its share. The source of a move counts only once it is back, and then last.
+ * before a node with data gets the rest of its share. The source of a move counts only once it is back, and then last. Nodes
+ * with files of an earlier deployment come after the nodes that have the service.
  */
-function pinsOf({ moves }: SizeRecord, reports: ReadonlyMap<string, Report>): Move[] {
-  const isSource = (id: string): boolean => moves.some(({ node, replicas }) => node === id && replicas === 0);
+function pinsOf(size: SizeRecord, reports: ReadonlyMap<string, Report>): Move[] {
   const settled = [...reports.values()]
-    .filter(({ node, status }) => status.isBack || !isSource(node.id))
+    .filter(({ node, status }) => isBackSinceMove(size, status) || !isMoveSource(size, node.id))
     .filter(({ status, isFresh }) => status.isHeld && (status.hasData || (status.hasLease && isFresh)))
     .sort(({ status: one, node: first }, { status: other, node: second }) =>
       Number(one.isBack) - Number(other.isBack) || Number(other.hasData) - Number(one.hasData) ||
       one.sinceMs - other.sinceMs || (first.id < second.id ? -1 : 1)
     );
   const withMore = settled.filter(({ status }) => status.hasData && status.share > 1);
+  const earlier = dataReportsOf(size, reports.values()).filter(({ status }) => !status.isHeld);
   return [
-    ...moves,
-    ...settled.map(({ node }) => ({ node: node.id, replicas: 1 })),
+    ...size.moves,
+    ...[...settled, ...earlier].map(({ node }) => ({ node: node.id, replicas: 1 })),
     ...withMore.map(({ node, status }) => ({ node: node.id, replicas: status.share })),
   ];
 }

@@ -1,4 +1,5 @@
 import { MS, SECOND } from "../../../base/mod.ts";
+import { isMoveSource, isSingle, isTakenOff } from "./data_placement.ts";
 import { PendingAction } from "./pending_action_retry.ts";
 import { ExactlyOneFailureBackoff } from "./exactly_one_failure_backoff.ts";
 import type { Ending, FleetLeases, LocalState, Order, SupervisorPort } from "./supervisor_interface.ts";
@@ -16,7 +17,7 @@ import { areChosenReady, areChosenUp, isFirstTrial, nodesWithData, partOf, type 
 export const SURPLUS_MS = 2 * SECOND;
 /** A node that runs nothing waits this long for its wave. Then it starts the release before, to be of use meanwhile. */
 export const EMPTY_WAIT_MS = 10 * SECOND;
-/** How often a node polls a service that is changing, and one that is not: new files in `data/` announce nothing. */
+/** How often a node polls a service that is changing, and one that is not: files in `data/` go without notice. */
 const BUSY_POLL_MS = 100 * MS;
 const IDLE_POLL_MS = 10 * SECOND;
 
@@ -61,7 +62,7 @@ export class ServiceReconciler {
     this.#action = new PendingAction(options.steadyMs, () => options.requestReconcile(service));
   }
 
-  /** Does what the plan asks of this node. Returns its status; undefined for a node that never had the service. */
+  /** Does what the plan asks of this node. Returns its status; undefined for a node that has nothing to tell. */
   step(plan: Plan, self: MemberNode, local: LocalState | undefined): NodeStatus | undefined {
     const nowMs = this.options.steadyMs();
     const own = plan.reports.get(self.id)?.status;
@@ -76,7 +77,9 @@ export class ServiceReconciler {
     else if (status.hasData) this.#wakeAt(nowMs + IDLE_POLL_MS);
     if (!this.#action.isRunning) this.#wakeAt(this.#action.retryAtMs);
     this.#withData = nodesWithData(plan);
-    return own === undefined && !status.isHeld && !status.isTakenOver ? undefined : status;
+    return own === undefined && !status.isHeld && !status.isTakenOver && !status.hasData && !status.isByHand
+      ? undefined
+      : status;
   }
 
   #act(input: StepInput, nowMs: number): NodeStatus {
@@ -227,6 +230,10 @@ export class ServiceReconciler {
     const isOld = local !== undefined && (!isByHand || plan.trial !== undefined);
     const isReplaced = before.release !== NO_VERSION && before.release !== release;
     const isUndone = (local?.number ?? 0) < before.number;
+    const isOwn = plan.ownShares.has(self.id);
+    const isBack = isOwn && isMoveSource(plan.size, self.id);
+    // A node that has lost its share by `cell rm` was not left by a move.
+    const back = plan.releases.length === 0 ? before : { isBack, movesId: isBack ? plan.size.movesId : NO_VERSION };
     return {
       ...told,
       isHeld: true,
@@ -234,14 +241,16 @@ export class ServiceReconciler {
       number: local?.number ?? 0,
       attempt: plan.failure === undefined ? told.attempt ?? failure : failure ?? told.attempt,
       share: plan.ownShares.get(self.id) ?? 0,
-      isBack: plan.ownShares.has(self.id) &&
-        plan.size.moves.some((move) => move.node === self.id && move.replicas === 0),
+      isBack: back.isBack,
+      movesId: back.movesId,
       replicas: local?.replicas ?? 0,
       up: local?.up ?? 0,
       isSettled: local !== undefined && local.isUp && local.isSettled && !local.isHeldBack,
       isLeaving: !plan.shares.has(self.id),
       hasLease: this.#wantsLease === true && this.options.leases.holds(this.service),
-      hasData: local?.hasData ?? false,
+      hasData: local?.hasData ?? this.options.host.hasData(this.service),
+      isDataWanted: isOwn ? isSingle(plan.size) : isDataStillWanted(input),
+      isByHand: false,
       isTakenOver: isNew ? isByHand : before.isTakenOver && !isReplaced,
       emptyAfter: isNew ? this.#dataLeftOn(input) : isReplaced && !isUndone ? "" : before.emptyAfter,
       sinceMs: !isNew ? before.sinceMs : Math.floor(isOld ? local.createdAtMs : this.options.wallMs()),
@@ -253,10 +262,11 @@ export class ServiceReconciler {
     const isTakenOver = plan.releases.length === 0
       ? local !== undefined && plan.code.phase !== "removed"
       : before.isTakenOver && (before.isHeld || before.size === plan.size.id);
+    const status = unheldStatus(this.service, local, before, this.options);
     return {
-      ...EMPTY_STATUS,
+      ...status,
       attempt: this.#lastingFailure(input),
-      hasData: (before.isHeld || before.hasData) && plan.releases.length > 0 && this.options.host.hasData(this.service),
+      isDataWanted: status.hasData && isDataStillWanted(input),
       isTakenOver,
       size: isTakenOver ? plan.size.id : NO_VERSION,
     };
@@ -269,7 +279,7 @@ export class ServiceReconciler {
 
   /** The node whose data a new replica node starts without. */
   #dataLeftOn({ plan, self, local }: StepInput): string {
-    if (local !== undefined) return "";
+    if (local !== undefined || this.options.host.hasData(this.service)) return "";
     return [...nodesWithData(plan), ...this.#withData].find(({ id }) => id !== self.id && !plan.shares.has(id))?.name ??
       "";
   }
@@ -283,4 +293,35 @@ export class ServiceReconciler {
   #wakeAt(atMs: number): void {
     this.nextAtMs = Math.min(this.nextAtMs, atMs);
   }
+}
+
+/** The status of a name that this node does not run for the cluster: whether it is deployed by hand, and whether it has files. */
+export function unheldStatus(
+  service: string,
+  local: LocalState | undefined,
+  before: NodeStatus,
+  { host, wallMs }: Pick<ReconcilerOptions, "host" | "wallMs">,
+): NodeStatus {
+  const hasData = local?.hasData ?? host.hasData(service);
+  const isByHand = local !== undefined && !local.isRole;
+  if (!hasData) return { ...EMPTY_STATUS, isByHand };
+  const sinceMs = local?.createdAtMs ?? (before.isHeld || before.isByHand ? wallMs() : before.sinceMs);
+  const { isBack, movesId } = before;
+  return { ...EMPTY_STATUS, hasData, isDataWanted: true, isByHand, isBack, movesId, sinceMs: Math.floor(sinceMs) };
+}
+
+/**
+ * Of a node without a share: whether its files still have a claim on the service. They lose it when a user takes the service
+ * off the node, and when they were those of one replica among several. Files that turn up beside a running service have none.
+ */
+function isDataStillWanted({ plan, self, local, before }: StepInput): boolean {
+  const isByHand = local?.active === NO_VERSION;
+  if (plan.releases.length === 0 && isByHand) return true;
+  const isUnknown = !before.isHeld && !before.hasData;
+  if (plan.releases.length === 0) {
+    const wasInUse = before.isHeld && before.share > 0 && !isTakenOff(plan.size, self, before);
+    return isUnknown || wasInUse || (before.isDataWanted && !(before.isHeld && isTakenOff(plan.size, self, before)));
+  }
+  if (!isSingle(plan.size) || isTakenOff(plan.size, self, before)) return false;
+  return before.isDataWanted || isByHand || (isUnknown && isFirstTrial(plan));
 }

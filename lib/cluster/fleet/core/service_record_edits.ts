@@ -1,7 +1,7 @@
 /** The next versions of a service's records. */
-import { SECOND } from "../../../base/mod.ts";
 import {
   type CodeRecord,
+  DEFAULT_REPLACE_AFTER_MS,
   type Lineage,
   type Move,
   NO_VERSION,
@@ -20,8 +20,11 @@ export const DEFAULT_SIZING: Sizing = {
   keep: 1,
   spread: "node",
   where: [],
-  replaceAfterMs: 30 * SECOND,
+  replaceAfterMs: DEFAULT_REPLACE_AFTER_MS,
+  isReplaceAfterSet: false,
+  isNeverOnWire: false,
   moves: [],
+  movesId: NO_VERSION,
   minReplicas: undefined,
   maxReplicas: undefined,
   idleMs: undefined,
@@ -71,17 +74,21 @@ export function removedCode(before: CodeRecord, id: VersionId): CodeRecord {
 
 /**
  * The moves with which `to` gets the replicas of `from`, and all other nodes keep theirs. `sharesWith` places the service with
- * other moves. Undefined if that takes more than `MOVES_MAX`.
+ * other moves. The nodes of `left` become sources, too. Undefined if that takes more than `MOVES_MAX`.
  */
 export function movesAfter(
   { size, ownShares }: Plan,
   from: string,
   to: string,
+  left: readonly string[],
   sharesWith: (moves: readonly Move[]) => ReadonlyMap<string, number>,
 ): Move[] | undefined {
   const wanted = new Map(ownShares);
   wanted.set(to, (wanted.get(to) ?? 0) + (wanted.get(from) ?? 0)).delete(from);
-  let moves: Move[] = [{ node: to, replicas: Math.max(wanted.get(to)!, 1) }, { node: from, replicas: 0 }];
+  let moves: Move[] = [
+    { node: to, replicas: Math.max(wanted.get(to)!, 1) },
+    ...[from, ...left].map((node) => ({ node, replicas: 0 })),
+  ];
   const older = size.moves.filter(({ node }) => node !== from && node !== to);
   for (;;) {
     if (moves.length > MOVES_MAX) return undefined;

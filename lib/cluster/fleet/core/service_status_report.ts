@@ -7,9 +7,11 @@ import type {
   UnfitNode,
 } from "../../../service/agent_api/mod.ts";
 import { SECOND, sum } from "../../../base/mod.ts";
+import { filesWaitMs, forkedNodesOf } from "./data_placement.ts";
+import { place } from "./placement.ts";
 import { failsToRestart, type RolloutTracker } from "./rollout_tracker.ts";
 import { type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
-import { areChosenUp, attemptOf, hasPassed, type Plan, type PlanContext } from "./service_plan.ts";
+import { areChosenUp, attemptOf, hasPassed, type Plan, type PlanContext, replacedAtMs } from "./service_plan.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 
 const SILENT = `it has said nothing for ${SILENCE_MS_MAX / SECOND} s`;
@@ -29,7 +31,7 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
   const involved = [...context.membership.values()].filter(({ id, isLive, spec }) =>
     shares.has(id) || (isLive && spec !== undefined && reports.get(id)?.status.isHeld)
   );
-  const holders = involved.map((node) => holderOf(node, plan, tracker, context.nowMs)).sort(byNode);
+  const holders = involved.map((node) => holderOf(node, plan, tracker, context)).sort(byNode);
   const isRollingOut = plan.trial !== undefined && tracker.rolloutResult(plan) === undefined;
   const facts = {
     name,
@@ -58,10 +60,14 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
     holders.some(({ nodeId, state, wanted }) =>
       state === "leaving" || (state === "up" && reports.get(nodeId)!.status.replicas > wanted)
     );
+  const forks = forkProblemsOf(plan);
+  const wait = size.isStopped ? undefined : waitText(plan, context);
   const service = {
     ...facts,
-    problems: problemsOf(facts, plan),
-    notes: [...notesOf(facts, plan), ...orphanNotesOf(plan, context)],
+    ...(plan.dataNode !== undefined && filesWaitMs(size) === Infinity && { waitsFor: plan.dataNode.name }),
+    fileProblems: [...wait === undefined ? [] : [wait], ...forks],
+    problems: [...problemsOf(facts, plan), ...forks],
+    notes: [...notesOf(facts, plan), ...misfitNotesOf(plan), ...orphanNotesOf(plan, context)],
   };
   return { service, isSettled: !isComing && !isGoing };
 }
@@ -74,15 +80,47 @@ export function unfitOf({ size, authors }: Pick<Plan, "size" | "authors">, { mem
   }).sort(byNode);
 }
 
-function holderOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, nowMs: number): KeptHolder {
+/** Why a service waits for the node with its files, and how to start it without them. Undefined unless it does. */
+export function waitText(plan: Plan, context: PlanContext): string | undefined {
+  const { service, size, dataNode, candidates } = plan;
+  if (dataNode === undefined || dataNode.isLive) return undefined;
+  const leftMs = replacedAtMs(plan, dataNode) - context.nowMs;
+  const wait = `it waits${leftMs === Infinity ? "" : ` ${Math.ceil(leftMs / SECOND)} s more`}`;
+  const live = candidates.filter(({ isLive }) => isLive);
+  const [other] = place({ service, spread: size.spread, pins: [] }, live, 1, context.sha256);
+  const command = other === undefined
+    ? `cell deploy FILE --name ${service} --where LABEL=VALUE`
+    : `cell move ${service} ${dataNode.name} ${context.membership.get(other)!.name}`;
+  return `${wait} for ${dataNode.name}, which is away and has its files. To start it without them: ${command} --leave-data`;
+}
+
+function forkProblemsOf(plan: Plan): string[] {
+  const { service, dataNode } = plan;
+  return forkedNodesOf(plan).map(({ name }) =>
+    `two sets of its files have taken writes: it uses those on ${
+      dataNode!.name
+    }, and not those on ${name}. Copy what ` +
+    `you need, then take data/${service} away on ${name}. To use that set instead: ` +
+    `cell move ${service} ${dataNode!.name} ${name} --leave-data`
+  ).sort();
+}
+
+/** A service stays with its files when their node's labels or capacity change. */
+function misfitNotesOf({ dataNode, size, authors }: Plan): string[] {
+  const reason = dataNode?.isLive ? unfitness(dataNode, size.where, authors) : undefined;
+  return reason === undefined ? [] : [`it stays with its files on ${dataNode!.name}, which ${reason}`];
+}
+
+function holderOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, context: PlanContext): KeptHolder {
+  const { nowMs } = context;
   const { status, isFresh = false } = plan.reports.get(node.id) ?? {};
   const [state, reason] = stateOf(node, plan, tracker, nowMs);
-  const replacedInMs = node.goneSinceMs + plan.size.replaceAfterMs - nowMs;
+  const replacedInMs = replacedAtMs(plan, node) - nowMs;
   return {
     node: node.name,
     nodeId: node.id,
     state,
-    reason: reason || null,
+    reason: (node === plan.dataNode && waitText(plan, context)) || reason || null,
     wanted: plan.shares.get(node.id) ?? 0,
     up: isFresh ? status!.up : 0,
     release: status?.number || null,
@@ -156,7 +194,7 @@ function problemsOf(
     const old = runs === null || runs === release || up === 0 ? "" : ` and runs release ${runs}`;
     const then = keep === "every-node" ? "no longer waited for" : "replaced";
     const replaced = replacedInMs === null ? "and is waited for" : `${then} in ${Math.ceil(replacedInMs / SECOND)} s`;
-    if (state === "missing") return [`${node} is missing, ${replaced}`];
+    if (state === "missing") return [reason ?? `${node} is missing, ${replaced}`];
     if (state === "skipped") return [`${node} is skipped${old}${because}`];
     if (state === "failed") return [`${node} fails on release ${release}${old}${because}`];
     const isTold = (state === "waiting" || state === "starting") && (!isRollingOut || reason !== null);
@@ -167,7 +205,9 @@ function problemsOf(
 
 function notesOf({ undone, release, conflicts, holders, byHand }: Facts, plan: Plan): string[] {
   const all = [...plan.reports.values()].sort((one, other) => (one.node.name < other.node.name ? -1 : 1));
-  const unused = all.filter(({ status }) => !status.isHeld && status.hasData).map(({ node }) => node.name);
+  const forked = forkedNodesOf(plan);
+  const unused = all.filter(({ status }) => !status.isHeld && status.hasData && !status.isByHand && release !== null)
+    .filter(({ node }) => !plan.shares.has(node.id) && !forked.includes(node)).map(({ node }) => node.name);
   const byHandText = release === null ? "not kept, but still deployed by hand" : "taken over from a deployment by hand";
   const empty = all.filter(({ node, status }) => node.isLive && status.emptyAfter !== "");
   return [

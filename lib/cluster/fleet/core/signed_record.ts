@@ -28,7 +28,7 @@ export type Draft<Body extends RecordBody = RecordBody> = Omit<Signed<Body>, "by
  * signs it.
  */
 export function signRecord(draft: Draft, sign: (bytes: Uint8Array) => Uint8Array): Uint8Array {
-  const writer = new ByteWriter(256).uint8(FORMAT).uint8(KINDS.indexOf(draft.body.kind));
+  const writer = new ByteWriter(256).uint8(FORMAT).uint8(KINDS.indexOf(wireKindOf(draft.body.kind)));
   writer.ascii(draft.subject).uint48(draft.clock);
   if (draft.author !== undefined) writer.hex(draft.author.id).ascii(draft.author.name);
   writeBody(writer, draft.body);
@@ -43,7 +43,7 @@ export function readRecord(bytes: Uint8Array): Signed {
   const kind = KINDS[reader.uint8("the kind")];
   if (kind === undefined) throw new MalformedError("a record has an unknown kind");
   const subject = reader.ascii(SUBJECT_BYTES_MAX, "the subject");
-  if (kind === "node" ? subject !== "" : !SERVICE_PATTERN.test(subject)) {
+  if (kind === "node" ? subject !== "" : !isRecordSubject(subject)) {
     throw new MalformedError("the subject of a record is no name of a service");
   }
   const clock = reader.uint48("the clock");
@@ -54,6 +54,11 @@ export function readRecord(bytes: Uint8Array): Signed {
   const tail = new ByteReader(bytes.subarray(-TAIL_BYTES));
   const endorsements = tail.uint8("the endorsements");
   return { subject, clock, author, body, endorsements, writer: tail.hex(WRITER_BYTES, "the writer"), bytes };
+}
+
+/** Whether a record can be about a name. */
+export function isRecordSubject(name: string): boolean {
+  return name.length <= SUBJECT_BYTES_MAX && SERVICE_PATTERN.test(name);
 }
 
 /** Whether `verify`, which has the writer's key, accepts the signature. */
@@ -81,7 +86,17 @@ export function hasAuthor(kind: RecordBody["kind"]): kind is "code" | "size" {
 
 /** Records with one key replace each other. */
 export function keyOf(kind: RecordBody["kind"], subject: string, writer: string): string {
-  return isPersonal(kind) ? `${kind} ${subject} ${writer}` : `${kind} ${subject}`;
+  return isPersonal(kind) ? `${kind} ${subject} ${writer}` : `${wireKindOf(kind)} ${subject}`;
+}
+
+/** The service that a record is about. */
+export function serviceOf({ body, subject }: Signed): string {
+  return body.kind === "secret" ? body.service : subject;
+}
+
+/** See `SECRET_CHANGE` in record_body_codec.ts. */
+function wireKindOf(kind: RecordBody["kind"]): (typeof KINDS)[number] {
+  return kind === "secret" ? "code-conflict" : kind;
 }
 
 /** Above 0 if `one` replaces `other`: by the clock, then by the bytes. */

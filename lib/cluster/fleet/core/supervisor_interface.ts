@@ -23,6 +23,8 @@ export interface LocalState {
   /** Whether the node remembers a deployment by hand that a kept release has changed. */
   readonly canGoBack: boolean;
   readonly hasData: boolean;
+  /** Whether it is a part of Cell, such as the store. */
+  readonly isRole: boolean;
   /** When the node got the service, in milliseconds since 1970. */
   readonly createdAtMs: number;
 }
@@ -57,6 +59,8 @@ export type Ending = "moved" | "undone" | "removed";
 export interface SupervisorPort {
   /** Undefined for a name that is not deployed here. */
   view(service: string): LocalState | undefined;
+  /** The names that are deployed here, or have a folder in `data/`. */
+  names(): string[];
   /** Whether a service has files in `data/`, deployed or not. */
   hasData(service: string): boolean;
   /** Makes the order durable, and begins it. Carrying out an order twice changes nothing but a restart. */

@@ -37,6 +37,11 @@ export function serviceNotFound({ service, here, services, wasAsked, silent }: S
   return new CellError("UNAVAILABLE", here.message + asked + may + near, { retryable: true, data, cause: here });
 }
 
+/** The error for a service whose node is away. Callers do not wait for it any longer than for a name that nobody has. */
+export function serviceAway(message: string): CellError {
+  return new CellError("UNAVAILABLE", message, { retryable: true, data: { started: false, reason: REASON } });
+}
+
 /** Whether the error says that nobody has the service. Whoever waits for that to change waits in vain, or for long. */
 export function isServiceNotFound({ code, data }: CellError): boolean {
   if (code === "NOT_FOUND") return true;

@@ -6,7 +6,7 @@ const FETCH_MS = 50 * MS;
 const START_MS = 300 * MS;
 const CRASH_LOOP_MS = 3 * SECOND;
 
-type Code = Pick<Release, "id" | "number" | "package">;
+type Code = Pick<Release, "id" | "number" | "package" | "settings">;
 
 /** A service on the disk of a node. */
 interface Deployed {
@@ -30,8 +30,10 @@ export interface FakeMachine {
   /** Runs `act` later, unless the machine crashes before. */
   after(delayMs: number, act: () => void): void;
   wallMs(): number;
-  /** Whether a package crashes here. */
-  isBroken(sha256: string): boolean;
+  /** Whether a release crashes here. */
+  isBroken(code: Code): boolean;
+  /** Whether a release lacks the change of a secret. */
+  isOutdated(service: string, release: Release): boolean;
   /** The host is about to change its disk. */
   beforeChange(): void;
   onStart(instance: FakeInstance): void;
@@ -66,7 +68,7 @@ export class FakeSupervisor implements SupervisorPort {
   }
 
   deployByHand(service: string, sha256: string): void {
-    const active = { id: NO_VERSION, number: 0, package: sha256 };
+    const active = { id: NO_VERSION, number: 0, package: sha256, settings: undefined };
     this.deployed.set(service, { active, replicas: 1, isStopped: false, createdAtMs: this.machine.wallMs() });
     this.#reconcile(service);
   }
@@ -90,7 +92,18 @@ export class FakeSupervisor implements SupervisorPort {
       candidate: candidate?.id,
       canGoBack: this.takeovers.has(service),
       hasData: this.data.has(service),
+      isRole: false,
     };
+  }
+
+  names(): string[] {
+    return [...this.deployed.keys(), ...this.data];
+  }
+
+  /** A service writes a file, and the agent notices. */
+  write(service: string): void {
+    this.data.add(service);
+    this.machine.requestReconcile(service);
   }
 
   hasData(service: string): boolean {
@@ -101,6 +114,8 @@ export class FakeSupervisor implements SupervisorPort {
     this.machine.after(FETCH_MS, () => {
       const { release, replicas, isStopped, observeMs } = order;
       const before = this.deployed.get(service);
+      const isThere = [before?.active.id, before?.candidate?.id].includes(release.id) && !this.heldBack.has(service);
+      if (!isThere && this.machine.isOutdated(service, release)) return done("its secrets are outdated");
       if (this.isDiskFull && before?.active.id !== release.id) return done("the disk is full");
       this.machine.beforeChange();
       if (before?.active.id === NO_VERSION && !this.takeovers.has(service)) this.takeovers.set(service, { ...before });
@@ -173,7 +188,7 @@ export class FakeSupervisor implements SupervisorPort {
     };
     const crash = (): void => {
       if (!this.instances.includes(instance)) return;
-      if (!this.machine.isBroken(code.package)) {
+      if (!this.machine.isBroken(code)) {
         this.#failures.delete(service);
         return serve();
       }
@@ -190,7 +205,7 @@ export class FakeSupervisor implements SupervisorPort {
       this.#reconcile(service);
     };
     const isCandidate = this.deployed.get(service)!.candidate?.id === code.id;
-    if (this.machine.isBroken(code.package)) this.machine.after(isCandidate ? START_MS : CRASH_LOOP_MS, crash);
+    if (this.machine.isBroken(code)) this.machine.after(isCandidate ? START_MS : CRASH_LOOP_MS, crash);
     else this.machine.after(START_MS, serve);
     return instance;
   }

@@ -8,6 +8,7 @@ import {
   SAMPLE_CONFLICT,
   SAMPLE_NODE_SPEC,
   SAMPLE_NODE_STATUS,
+  SAMPLE_SECRET,
   SAMPLE_SIZE,
   SAMPLE_TIME_MS,
 } from "./sample_records.ts";
@@ -26,6 +27,7 @@ export const VECTOR_BODIES: readonly RecordBody[] = [
   SAMPLE_NODE_STATUS,
   SAMPLE_CONFLICT,
   { kind: "note", bytes: Uint8Array.of(1, 2, 3) },
+  SAMPLE_SECRET,
 ];
 
 /** The text of docs/vectors/fleet.json. */
@@ -33,7 +35,7 @@ export async function fleetDocument(): Promise<string> {
   const { bob: identity } = await vectorWorld();
   const records = VECTOR_BODIES.map((body) => {
     const draft = {
-      subject: body.kind === "node" ? "" : "hello",
+      subject: body.kind === "node" ? "" : body.kind === "secret" ? `secret-${"ab".repeat(16)}` : "hello",
       clock: SAMPLE_TIME_MS,
       author: hasAuthor(body.kind) ? { id: identity.nodeId, name: "bob" } : undefined,
       body,

@@ -5,6 +5,7 @@ import {
   type NodeSpec,
   type NodeStatus,
   type Release,
+  type SecretRecord,
   type SizeRecord,
 } from "../mod.ts";
 import { DEFAULT_SIZING } from "../service_record_edits.ts";
@@ -46,6 +47,7 @@ export const SAMPLE_SIZE: SizeRecord = {
   spread: "region",
   where: ["disk=ssd"],
   moves: [{ node: "dd".repeat(16), replicas: 1 }],
+  movesId: "0404040404040404",
   maxReplicas: 5,
 };
 
@@ -56,6 +58,7 @@ export const SAMPLE_NODE_SPEC: NodeSpec = {
   preset: "lan",
   capacity: 0.9,
   isDrained: false,
+  guardsData: true,
   labels: { disk: "ssd" },
   managers: ["*"],
   sealKey: new Uint8Array(32).fill(0xee),
@@ -68,6 +71,9 @@ export const SAMPLE_NODE_STATUS: NodeStatus = {
   isLeaving: false,
   hasLease: false,
   hasData: true,
+  isDataWanted: true,
+  isByHand: false,
+  movesId: NO_VERSION,
   isTakenOver: false,
   isBack: false,
   release: RELEASE.id,
@@ -88,4 +94,15 @@ export const SAMPLE_CONFLICT: Conflict = {
   node: "bob",
   change: "release 2",
   atMs: SAMPLE_TIME_MS - 1,
+};
+
+export const SAMPLE_SECRET: SecretRecord = {
+  kind: "secret",
+  release: SAMPLE_CODE.id,
+  isUndone: false,
+  service: "hello",
+  life: 0,
+  name: "DB_PASSWORD",
+  value: { atMs: SAMPLE_TIME_MS - 1, settings: "cc".repeat(32), mayAdd: true },
+  earlier: { atMs: SAMPLE_TIME_MS - 2000, settings: undefined, mayAdd: true },
 };

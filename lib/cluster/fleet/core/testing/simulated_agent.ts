@@ -7,8 +7,13 @@ import {
   type Change,
   FleetCore,
   type FleetMember,
+  type ListedName,
   type NodeSpec,
+  type SecretChange,
+  SecretEdits,
   ServiceChanges,
+  serviceOf,
+  type Signed,
   type Sizing,
   type StoredEntry,
 } from "../mod.ts";
@@ -17,19 +22,29 @@ import type { SimulatedFleet } from "./simulated_fleet.ts";
 
 /** As the agent's file: records from others are durable after this time. */
 const WRITE_AFTER_MS = 200 * MS;
+/** A node looks for outdated releases this long after a record has come, and again while one is left. */
+const MERGE_AFTER_MS = 500 * MS;
 const OBSERVE_MS = 2 * SECOND;
 
 /** How a simulated node differs from the usual one. */
-export type NodeTraits = Partial<Pick<NodeSpec, "region" | "zone" | "labels" | "capacity" | "managers">> & {
-  /** It gossips and knows no kept services. */
-  readonly isOld?: boolean;
-};
+export type NodeTraits =
+  & Partial<Pick<NodeSpec, "region" | "zone" | "labels" | "capacity" | "managers" | "guardsData">>
+  & {
+    /** It gossips and knows no kept services. */
+    readonly isOld?: boolean;
+  };
+
+/** A secret with its value. The service crashes with one that begins with "bad". */
+export interface FakeSecret extends ListedName {
+  readonly value: string;
+}
 
 /** One simulated agent: real membership, a real fleet core, a fake supervisor and a disk that loses what is not flushed. */
 export class SimulatedAgent {
   readonly host: FakeSupervisor;
   core!: FleetCore;
   changes!: ServiceChanges;
+  secrets!: SecretEdits;
   /** The node crashes after so many more steps that reach its disk or the network. */
   stepsUntilCrash = Infinity;
   /** It gossips, and its fleet neither hears nor says anything. */
@@ -38,6 +53,7 @@ export class SimulatedAgent {
   readonly #runs: { readonly incarnation: number; readonly startedAtMs: number }[] = [];
   readonly #disk: StoredEntry[] = [];
   #unflushed: StoredEntry[] = [];
+  readonly #reviewed = new Set<string>();
   #timerAtMs = Infinity;
   #areMembersNew = false;
 
@@ -50,7 +66,9 @@ export class SimulatedAgent {
     this.host = new FakeSupervisor({
       after: (delayMs, act) => this.#after(delayMs, act),
       wallMs: () => this.#nowMs,
-      isBroken: (sha256) => world.isBroken(sha256, this),
+      isBroken: (code) =>
+        world.isBroken(code.package, this) || world.secretsOf(code).some(({ value }) => value.startsWith("bad")),
+      isOutdated: (service, release) => this.secrets.missed(service, world.secretsOf(release)).length > 0,
       beforeChange: () => (this.#flush(), this.#step()),
       onStart: (instance) => world.starts.push({ node: name, ...instance, atMs: world.nowMs }),
       onEnd: (instance) => world.onEnd(this, instance),
@@ -87,8 +105,18 @@ export class SimulatedAgent {
     this.#runs.push({ incarnation, startedAtMs: Math.floor(this.#nowMs) });
     if (traits.isOld) return;
     [this.#unflushed, this.#timerAtMs, this.#areMembersNew] = [[], Infinity, false];
+    this.#reviewed.clear();
     this.host.boot();
-    const spec = { region: "eu", zone: "a", labels: {}, capacity: 1, managers: ["*"], preset: "lan", ...traits };
+    const spec = {
+      region: "eu",
+      zone: "a",
+      labels: {},
+      capacity: 1,
+      managers: ["*"],
+      preset: "lan",
+      guardsData: true,
+      ...traits,
+    };
     this.core = new FleetCore({
       keys: world.authority.keysOf(this.id, this.name, (node) => gossip.core.member(node) !== undefined),
       wire: {
@@ -111,13 +139,17 @@ export class SimulatedAgent {
       hasJoined: true,
       heldBack: [...this.host.heldBack],
       store: (entry) => this.#unflushed.push(entry) === 1 && this.#after(WRITE_AFTER_MS, () => this.#flush()),
-      onRecord: () => {},
+      onRecord: (record) => {
+        if (record.body.kind === "code" || record.body.kind === "secret") this.#reviewSecrets(serviceOf(record));
+      },
       wake: () => this.#wake(),
       wallMs: () => this.#nowMs,
       steadyMs: () => this.#nowMs,
       random: world.gossip.random,
     });
     this.changes = new ServiceChanges(this.core, () => world.newId(), () => this.#nowMs);
+    this.secrets = new SecretEdits(this.core, this.changes);
+    for (const service of this.core.names()) this.#reviewSecrets(service);
     gossip.hostedCore = {
       onEffect: (effect) => this.#onEffect(effect),
       answer: (request) => (this.isMute ? undefined : this.core.spreader.answer(request)),
@@ -136,7 +168,8 @@ export class SimulatedAgent {
     const { changes } = this;
     const after = changes.sizing(service, { isStopped: false, ...sizing });
     changes.assertPlaceable(service, after);
-    const releaseSpec = { package: packageOf(word), species: "0".repeat(16), settings: undefined };
+    const settings = changes.current(service)?.releases[0]?.settings;
+    const releaseSpec = { package: packageOf(word), species: "0".repeat(16), settings };
     this.commit(service, changes.publish(service, after, changes.release(service, releaseSpec, observeMs)));
   }
 
@@ -146,8 +179,24 @@ export class SimulatedAgent {
 
   rollback(service: string, to?: number): void {
     const { changes } = this;
-    const code = changes.rollback(service, changes.earlier(service, to), undefined);
+    const code = changes.rollback(
+      service,
+      changes.earlier(service, to),
+      changes.require(service).releases[0]?.settings,
+    );
     this.commit(service, changes.publish(service, changes.require(service).size, code));
+  }
+
+  /** `cell secret set`, or without a value `cell secret rm`. Returns the time that orders the change. */
+  setSecret(service: string, name: string, value?: string): number {
+    this.core.reconcileNow(service);
+    this.#mergeSecrets(service);
+    const listed = this.world.secretsOf(this.changes.require(service).releases[0]!);
+    const atMs = this.secrets.nextAtMs(service, name, listed, this.#nowMs);
+    const others = listed.filter((secret) => secret.name !== name);
+    const settings = this.world.seal(value === undefined ? others : [...others, { name, value, setAtMs: atMs }]);
+    this.#publish(this.secrets.change(service, { name, atMs, isRemoved: value === undefined }, settings, OBSERVE_MS));
+    return atMs;
   }
 
   move(service: string, from: SimulatedAgent, to: SimulatedAgent, leavesData = false): void {
@@ -175,6 +224,40 @@ export class SimulatedAgent {
   status(service: string): KeptService & { readonly isSettled: boolean } {
     const { service: kept, isSettled } = this.core.report(this.core.plan(service)!);
     return { ...kept, isSettled };
+  }
+
+  #publish(drafts: readonly Signed[]): void {
+    for (const draft of drafts) this.core.records.publish(draft);
+    this.#flush();
+  }
+
+  #missedSecrets(service: string): SecretChange[] {
+    const release = this.changes.current(service)?.releases[0];
+    return release === undefined ? [] : this.secrets.missed(service, this.world.secretsOf(release));
+  }
+
+  /** As `SecretMerger`: the node that merges compares records with the writer of the change first. */
+  #reviewSecrets(service: string): void {
+    if (this.#reviewed.has(service) || this.traits.guardsData === false) return;
+    this.#reviewed.add(service);
+    this.#after(MERGE_AFTER_MS, () => {
+      this.#reviewed.delete(service);
+      const missed = this.#missedSecrets(service);
+      if (missed.length === 0) return;
+      this.#reviewSecrets(service);
+      if (this.core.spreader.isListening || !this.secrets.isMerger(service, missed)) return;
+      this.core.spreader.exchangeWith(missed[0]!.writer, service, () => this.#mergeSecrets(service));
+    });
+  }
+
+  #mergeSecrets(service: string): void {
+    const { world } = this;
+    const missed = this.#missedSecrets(service);
+    if (missed.length === 0) return;
+    const others = world.secretsOf(this.changes.require(service).releases[0]!)
+      .filter(({ name }) => !missed.some((change) => change.name === name));
+    const merged = missed.flatMap((change) => world.secretsOf(change).filter(({ name }) => name === change.name));
+    this.#publish(this.secrets.merge(service, world.seal([...others, ...merged])));
   }
 
   #members(): FleetMember[] {

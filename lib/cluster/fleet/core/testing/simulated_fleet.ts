@@ -4,7 +4,7 @@ import type { LinkOptions, Skew } from "../../../../base/sim/mod.ts";
 import type { FleetLeases } from "../mod.ts";
 import type { FakeInstance } from "./fake_supervisor.ts";
 import { FakeAuthority } from "./fake_keys.ts";
-import { type NodeTraits, SimulatedAgent, wordOf } from "./simulated_agent.ts";
+import { type FakeSecret, type NodeTraits, SimulatedAgent, wordOf } from "./simulated_agent.ts";
 
 const NAMES = ["ann", "bob", "cid", "dan", "eve", "fay", "gus", "hal"];
 /** The clocks show a day in 2027. */
@@ -34,6 +34,8 @@ export class SimulatedFleet {
   /** Called before an order ends an instance. */
   onEnd: (node: SimulatedAgent, instance: FakeInstance) => void = () => {};
   isBroken: (sha256: string, node: SimulatedAgent) => boolean = (sha256) => wordOf(sha256).startsWith("bad");
+  /** The secrets of all settings, by their hash. Every node can fetch them. */
+  readonly settings = new Map<string, readonly FakeSecret[]>();
   crashedAtMs = -Infinity;
   /** Of all fleet cores. */
   ticks = 0;
@@ -79,6 +81,18 @@ export class SimulatedFleet {
   newId(): string {
     return (++this.#ids).toString(16).padStart(8, "0") +
       Math.floor(this.gossip.random() * 2 ** 32).toString(16).padStart(8, "0");
+  }
+
+  /** The secrets of a release. */
+  secretsOf({ settings }: { readonly settings: string | undefined }): readonly FakeSecret[] {
+    return this.settings.get(settings ?? "") ?? [];
+  }
+
+  /** Stores settings, and returns their hash. */
+  seal(secrets: readonly FakeSecret[]): string {
+    const settings = this.newId().repeat(4);
+    this.settings.set(settings, secrets);
+    return settings;
   }
 
   run(durationMs: number): void {

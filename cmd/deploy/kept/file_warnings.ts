@@ -1,0 +1,29 @@
+/** Warnings of commands that separate a service from files of its own. */
+import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
+import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
+import { nameList } from "../../terminal/name_list.ts";
+import { warn } from "../../terminal/warn.ts";
+import { whereaboutsOf } from "./fleet_queries.ts";
+
+/** After a change of a kept service: names the nodes that had a replica `before`, have files, and have no replica now. */
+export async function warnOfFilesLeft(agent: AgentClient, service: string, before: KeptService | null): Promise<void> {
+  const after = before && await agent.kept(service);
+  if (before === null || after === null) return;
+  const left = before.holders.filter(({ nodeId, wanted, hasData }) => {
+    const now = after.holders.find((holder) => holder.nodeId === nodeId);
+    // A service that is scaled to 0 sleeps on the node with its files.
+    return wanted > 0 && (now?.hasData ?? hasData) && (now === undefined || now.state === "leaving");
+  }).map(({ node }) => node);
+  if (left.length === 0) return;
+  warn([`${service} leaves its files behind on ${nameList(left)}: they stay in data/${service}, and are not in use`]);
+}
+
+/** Before a deploy to one node: names the other nodes that have the files of an earlier deployment of the name. */
+export async function warnOfFilesElsewhere(agent: AgentClient, service: string): Promise<void> {
+  const { unusedFilesOn: nodes } = await whereaboutsOf(agent, service);
+  if (nodes.length === 0) return;
+  warn([
+    `${service} has files on ${nameList(nodes)}, and runs without them on this node. To use them, remove it here and ` +
+    `deploy it with --on ${nodes[0]}, or with --keep 1`,
+  ]);
+}

@@ -1,0 +1,55 @@
+import { type FSWatcher, watch } from "node:fs";
+import { MS, orElse } from "../../base/mod.ts";
+import { hasData } from "./service_files.ts";
+
+/** So many folders of one service are watched. The fleet's poll finds a file in any other. */
+const WATCHED_MAX = 64;
+/** A search that takes longer has thousands of packed files. Its result counts for `REST_FACTOR` times as long, or until a change. */
+const SLOW_MS = 5 * MS;
+const REST_FACTOR = 20;
+
+/** The watchers of a service without files. */
+interface Watch {
+  readonly folders: Map<string, FSWatcher>;
+  restsUntilMs: number;
+}
+
+/** Notices the first file of a service at once, so that other nodes hear of it even if this one fails a moment later. */
+export class FirstFileWatcher {
+  readonly #watches = new Map<string, Watch>();
+
+  /** `onChange` is called once when a watched folder changes. The next `hasData` watches again. */
+  constructor(private readonly onChange: (service: string) => void) {}
+
+  /** Whether a service has files of its own. Its folders are watched while it has none. */
+  hasData(service: string): boolean {
+    const startedAtMs = performance.now();
+    const current = this.#watches.get(service) ?? { folders: new Map(), restsUntilMs: 0 };
+    if (startedAtMs < current.restsUntilMs) return false;
+    // A service with files needs no watcher, and most searches end in the first folder.
+    if (current.folders.size === 0 && hasData(service)) return true;
+    this.#watches.set(service, current);
+    const isFound = hasData(service, (folder) => this.#watch(service, current, folder));
+    const tookMs = performance.now() - startedAtMs;
+    if (isFound) this.forget(service);
+    else if (tookMs > SLOW_MS && current.folders.size > 0) current.restsUntilMs = startedAtMs + REST_FACTOR * tookMs;
+    return isFound;
+  }
+
+  /** Ends the watch of a service. */
+  forget(service: string): void {
+    for (const watcher of this.#watches.get(service)?.folders.values() ?? []) watcher.close();
+    this.#watches.delete(service);
+  }
+
+  /** A folder that is missing, or for which the system has no watch left, is tried again by the next search. */
+  #watch(service: string, { folders }: Watch, folder: string): void {
+    if (folders.has(folder) || folders.size >= WATCHED_MAX) return;
+    const onEvent = (): void => {
+      this.forget(service);
+      this.onChange(service);
+    };
+    const watcher = orElse(() => watch(folder, { persistent: false }, onEvent), undefined);
+    if (watcher !== undefined) folders.set(folder, watcher.on("error", () => this.forget(service)));
+  }
+}

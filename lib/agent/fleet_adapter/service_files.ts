@@ -1,0 +1,78 @@
+/** Tells a service's own files in `data/` from what Cell has put there, and from caches. */
+import {
+  closeSync,
+  type Dirent,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readSync,
+  realpathSync,
+  statSync,
+} from "node:fs";
+import { join, relative, sep } from "node:path";
+import { errorCode, orElse } from "../../base/mod.ts";
+import { HERE_SUFFIX, home } from "../../host/home/mod.ts";
+import { isLinkIntoPackage, packageManifest } from "../../project/package/mod.ts";
+
+/** See https://bford.info/cachedir/. */
+const CACHE_TAG = "CACHEDIR.TAG";
+const CACHE_SIGNATURE = "Signature: 8a477f597d28d172789f06886806bc55";
+const CACHE_FOLDER = ".cache";
+/** The runtime's own cache, in a sandbox whose `HOME` is the folder. */
+const RUNTIME_CACHE = join(".bun", "install", "cache");
+/** A link or a list that `linkFiles` is about to rename. */
+const DRAFT_PATTERN = /^\.draft-\d+$/;
+
+/**
+ * Whether a service has files of its own. Empty folders, sockets and pipes hold nothing. A folder that cannot be read may have
+ * some. `onFolder` hears of each folder before it is read.
+ */
+export function hasData(service: string, onFolder: (path: string) => void = () => {}): boolean {
+  const root = join(home(), "data", service);
+  const folders = [root];
+  for (let folder; (folder = folders.pop()) !== undefined;) {
+    try {
+      onFolder(folder);
+      const entries = readdirSync(folder, { withFileTypes: true });
+      if (entries.some((entry) => entry.name === CACHE_TAG && entry.isFile()) && isCacheTag(join(folder, CACHE_TAG))) {
+        continue;
+      }
+      for (const entry of entries) {
+        const path = join(folder, entry.name);
+        if (entry.name === CACHE_FOLDER && !entry.isFile() || path === join(root, RUNTIME_CACHE)) continue;
+        if (entry.isDirectory()) folders.push(path);
+        else if (isData(entry, path)) return true;
+      }
+    } catch (error) {
+      // A name that is no UTF-8 does not open under its decoded form.
+      if (errorCode(error) !== "ENOENT" || folder.includes("\ufffd")) return true;
+    }
+  }
+  return false;
+}
+
+function isData(entry: Dirent, path: string): boolean {
+  if (entry.name.endsWith(HERE_SUFFIX) || DRAFT_PATTERN.test(entry.name)) return false;
+  if (!entry.isSymbolicLink()) return entry.isFile();
+  return !isLinkIntoPackage(path) || orElse(() => isChangedThroughLink(path), false);
+}
+
+/** Packed files are read-only, but root and a service that changes their mode can write through the link. */
+function isChangedThroughLink(link: string): boolean {
+  const file = statSync(link);
+  if (!file.isFile() || file.mtimeMs <= lstatSync(link).mtimeMs) return false;
+  const [sha256, ...names] = relative(realpathSync(join(home(), "packages")), realpathSync(link)).split(sep);
+  return Bun.CryptoHasher.hash("sha256", readFileSync(link), "hex") !== packageManifest(sha256!).files[names.join("/")];
+}
+
+function isCacheTag(path: string): boolean {
+  const head = Buffer.alloc(CACHE_SIGNATURE.length);
+  const fd = openSync(path, "r");
+  try {
+    readSync(fd, head);
+  } finally {
+    closeSync(fd);
+  }
+  return head.toString("latin1") === CACHE_SIGNATURE;
+}

@@ -1,0 +1,82 @@
+/**
+ * Where a service's files are, and what that means for its placement. Cell copies no files between nodes. A service with one
+ * replica that started on another node would acknowledge writes into a second set of files, so it stays with the first set.
+ */
+import { unmetCondition } from "../../../base/mod.ts";
+import type { MemberNode } from "./fleet_membership.ts";
+import { DEFAULT_REPLACE_AFTER_MS, NO_VERSION, type NodeStatus, type SizeRecord } from "./record_types.ts";
+import type { Plan, Report } from "./service_plan.ts";
+
+/** Whether a service has one replica at most, and so one set of files. */
+export function isSingle({ keep }: Pick<SizeRecord, "keep">): boolean {
+  return keep === "exactly-one" || (typeof keep === "number" && keep <= 1);
+}
+
+/** Whether a user has chosen `replace_after`. A record of an earlier release has no flag, so its value tells. */
+export function isReplaceAfterChosen(size: Pick<SizeRecord, "isReplaceAfterSet" | "replaceAfterMs">): boolean {
+  return size.isReplaceAfterSet || size.replaceAfterMs !== DEFAULT_REPLACE_AFTER_MS;
+}
+
+/** How long a service with one replica waits for the node with its files. */
+export function filesWaitMs(size: SizeRecord): number {
+  return isReplaceAfterChosen(size) ? size.replaceAfterMs : Infinity;
+}
+
+/** Whether a move has taken the service off a node. */
+export function isMoveSource({ moves }: Pick<SizeRecord, "moves">, id: string): boolean {
+  return moves.some(({ node, replicas }) => node === id && replicas === 0);
+}
+
+/** Whether the source of a move has been chosen again since the last move. */
+export function isBackSinceMove(size: SizeRecord, status: NodeStatus): boolean {
+  return status.isBack && (size.movesId === NO_VERSION || status.movesId === size.movesId || status.size === size.id);
+}
+
+/**
+ * Whether a user has taken the service off a node, and so off the files there. A record with `movesId` names the nodes that
+ * `--where` has left among its moves, so a label that changes later takes no service off its files.
+ */
+export function isTakenOff(size: SizeRecord, node: MemberNode, status: NodeStatus): boolean {
+  if (isMoveSource(size, node.id) && !isBackSinceMove(size, status)) return true;
+  if (node.spec === undefined) return false;
+  return node.spec.isDrained || (size.movesId === NO_VERSION && unmetCondition(size.where, node.labels) !== undefined);
+}
+
+/** Whether a node has files that the service uses, or has used last. */
+export function hasWantedData({ hasData, isHeld, isDataWanted }: NodeStatus): boolean {
+  return hasData && (isHeld || isDataWanted);
+}
+
+/**
+ * The nodes with files that count, the best claim first: files of the kept service, the oldest first; then files of a
+ * deployment by hand, the oldest first; then files that are not in use, the last used first.
+ */
+export function dataReportsOf(size: SizeRecord, reports: Iterable<Report>): Report[] {
+  const rankOf = ({ status }: Report): number => (status.isHeld ? 0 : status.isByHand ? 1 : 2);
+  const ageOf = (report: Report): number => (rankOf(report) === 2 ? -report.status.sinceMs : report.status.sinceMs);
+  const withData = [...reports].filter(({ status }) => hasWantedData(status));
+  // A machine that joins again has another id, and the same disk.
+  const isSucceeded = ({ isLive, name }: MemberNode): boolean =>
+    !isLive && withData.some(({ node }) => node.isLive && node.name === name);
+  return withData.filter(({ node, status }) => !isTakenOff(size, node, status) && !isSucceeded(node))
+    .sort((one, other) =>
+      rankOf(one) - rankOf(other) || ageOf(one) - ageOf(other) || (one.node.id < other.node.id ? -1 : 1)
+    );
+}
+
+/** The node on which a service with one replica has to run, or for which it waits. Undefined if it may run anywhere. */
+export function dataNodeOf(size: SizeRecord, reports: Iterable<Report>, nowMs: number): MemberNode | undefined {
+  if (!isSingle(size)) return undefined;
+  const all = dataReportsOf(size, reports);
+  const waitMs = filesWaitMs(size);
+  // A node that restarts counts the absence of another one anew. A replacement that has files already does not wait again.
+  const replacement = waitMs === Infinity ? undefined : all.find(({ node, status }) => node.isLive && status.isHeld);
+  return (replacement ?? all.find(({ node }) => node.isLive || nowMs < node.goneSinceMs + waitMs))?.node;
+}
+
+/** The nodes with a second set of files: the service has written there too, and no user has said to leave them. */
+export function forkedNodesOf({ size, reports, dataNode }: Plan): MemberNode[] {
+  if (dataNode === undefined) return [];
+  return dataReportsOf(size, reports.values()).filter(({ node, status }) => node !== dataNode && !status.isHeld)
+    .map(({ node }) => node);
+}

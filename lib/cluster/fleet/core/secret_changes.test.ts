@@ -1,0 +1,161 @@
+import { expect, test } from "bun:test";
+import { CellError, MINUTE, SECOND } from "../../../base/mod.ts";
+import { forEachSeed, Random } from "../../../base/sim/mod.ts";
+import { seedCount } from "../../../base/testing/mod.ts";
+import { withHello } from "./testing/hello_service_fixture.ts";
+import type { NodeTraits, SimulatedAgent } from "./testing/simulated_agent.ts";
+import type { SimulatedFleet } from "./testing/simulated_fleet.ts";
+
+/** The secrets of all instances that answer, each set once: "A=1 B=2". */
+function runningSecrets(world: SimulatedFleet): string[] {
+  const codes = world.up.flatMap(({ host }) => host.instances.filter(({ isUp }) => isUp).map(({ code }) => code));
+  return [
+    ...new Set(
+      codes.map((code) => world.secretsOf(code).map(({ name, value }) => `${name}=${value}`).sort().join(" ")),
+    ),
+  ];
+}
+
+/** hello runs on ann and bob with A=leaked, and the two are cut apart. */
+function apart(ofBob: NodeTraits = {}): [SimulatedFleet, SimulatedAgent, SimulatedAgent] {
+  const { world } = withHello({ nodes: [{}, ofBob] }, { keep: "every-node" });
+  const [ann, bob] = world.nodes as [SimulatedAgent, SimulatedAgent];
+  ann.setSecret("hello", "A", "leaked");
+  world.settle();
+  ann.keep("hello", "v2");
+  world.settle();
+  world.gossip.network.partition([[ann.gossip.address]]);
+  world.run(1 * MINUTE);
+  return [world, ann, bob];
+}
+
+function meet(world: SimulatedFleet): void {
+  world.run(20 * SECOND);
+  world.starts.length = 0;
+  world.gossip.network.heal();
+  world.until(() => world.agrees() && world.gossip.agrees(), "the nodes meet");
+  world.run(20 * SECOND);
+  world.settle();
+}
+
+const OTHER_SIDE: [string, (bob: SimulatedAgent) => void, string, string[]][] = [
+  ["a deploy", (bob) => bob.keep("hello", "v3"), "v3", []],
+  ["a rollback", (bob) => bob.rollback("hello"), "v1", []],
+  ["another secret", (bob) => bob.setSecret("hello", "B", "b"), "v2", ["B=b"]],
+];
+
+for (const [what, change, word, others] of OTHER_SIDE) {
+  test.each([["new", true], ["new", false], [undefined, true]])(
+    `a secret that became %p survives ${what} on the other side, which survives too (secret first: %p)`,
+    (value, isFirst) => {
+      const [world, ann, bob] = apart();
+      if (!isFirst) change(bob);
+      world.run(10 * SECOND);
+      ann.setSecret("hello", "A", value);
+      world.run(10 * SECOND);
+      if (isFirst) change(bob);
+      meet(world);
+      expect(world.running("hello")).toEqual([`ann ${word}`, `bob ${word}`]);
+      expect(runningSecrets(world)).toEqual([[...value === undefined ? [] : ["A=new"], ...others].join(" ")]);
+      expect(world.starts.flatMap(({ code }) => world.secretsOf(code).map(({ value }) => value))).not.toContain(
+        "leaked",
+      );
+    },
+  );
+}
+
+test("a change that was undone is not merged, and does not hide the change before it", () => {
+  const [world, ann, bob] = apart();
+  ann.setSecret("hello", "A", "new");
+  world.run(10 * SECOND);
+  for (const node of [ann, bob]) node.setSecret("hello", "A", "bad");
+  world.run(10 * SECOND);
+  bob.keep("hello", "v3");
+  meet(world);
+  expect([world.running("hello"), runningSecrets(world)]).toEqual([["ann v3", "bob v3"], ["A=new"]]);
+});
+
+test("a service that is removed and made anew gets none of the old secrets", () => {
+  const [world, ann] = apart();
+  meet(world);
+  ann.remove("hello");
+  ann.keep("hello", "v3", { keep: 1 });
+  meet(world);
+  expect(runningSecrets(world)).toEqual([""]);
+});
+
+test("beside an earlier release a changed secret is merged, and an absent one is not added", () => {
+  const [world, ann, bob] = apart({ guardsData: false });
+  ann.setSecret("hello", "A", "new");
+  world.run(10 * SECOND);
+  ann.setSecret("hello", "B", "b");
+  bob.keep("hello", "v3");
+  meet(world);
+  expect([world.running("hello"), runningSecrets(world)]).toEqual([["ann v3", "bob v3"], ["A=new"]]);
+});
+
+test("the record of a node that is no manager changes no secret", () => {
+  const { world } = withHello({ nodes: [{}, { managers: ["ann"] }, {}] }, { keep: "every-node" });
+  const [ann, , cid] = world.nodes as [SimulatedAgent, SimulatedAgent, SimulatedAgent];
+  ann.setSecret("hello", "A", "good");
+  world.settle();
+  const { body, subject } = ann.core.records.table.group("secret", "hello")[0]!;
+  const atMs = body.value.atMs + 1;
+  const settings = world.seal([{ name: "A", value: "forged", setAtMs: atMs }]);
+  cid.core.records.write(subject, { ...body, value: { ...body.value, atMs, settings } });
+  meet(world);
+  expect(runningSecrets(world)).toEqual(["A=good"]);
+});
+
+function storm(seed: number): void {
+  const chance = new Random(seed);
+  const skews = Array.from({ length: chance.integer(2, 5) }, () => ({ offsetMs: chance.integer(-4, 4) * MINUTE }));
+  const link = { loss: chance.pick([0, 0.05]), duplication: 0.02, reordering: 0.1 };
+  const keep = chance.pick([1, 2, "every-node"] as const);
+  const { world } = withHello({ seed, nodes: skews.length, link, skew: (node) => skews[node]! }, { keep });
+  const { network } = world.gossip;
+  const latest = new Map<string, { atMs: number; value: string | undefined }>();
+  const change = (node: SimulatedAgent, value: string | undefined): void => {
+    const name = chance.pick(["A", "B", "C"]);
+    // The agent waits for the end of a trial before it changes a secret, and so does this user.
+    if (node.status("hello").isRollingOut) return;
+    const atMs = node.setSecret("hello", name, value);
+    if (atMs > (latest.get(name)?.atMs ?? 0)) latest.set(name, { atMs, value });
+  };
+  for (let step = 0; step < 30; step++) {
+    const node = chance.pick(world.nodes);
+    const command = (act: () => void) => () => node.isUp && !node.core.spreader.isListening && act();
+    try {
+      chance.pick([
+        () => node.crash(),
+        () => node.isUp || node.start(),
+        () => node.isUp || node.start(),
+        () =>
+          network.partition([
+            world.nodes.filter(() => chance.withProbability(0.5)).map(({ gossip }) => gossip.address),
+          ]),
+        () => network.heal(),
+        command(() => change(node, `s${step}`)),
+        command(() => change(node, `s${step}`)),
+        command(() => change(node, undefined)),
+        command(() => node.keep("hello", `v${step}`)),
+        command(() => node.keep("hello", `bad-${step}`)),
+        command(() => node.rollback("hello")),
+      ])();
+    } catch (error) {
+      if (!(error instanceof CellError) || error.code === "INTERNAL") throw error;
+    }
+    world.run(chance.pick([1, 100, 3 * SECOND, 12 * SECOND, 40 * SECOND]));
+  }
+  for (const node of world.nodes) if (!node.isUp) node.start();
+  meet(world);
+  // A rollback may have brought back a release that was on trial and crashes.
+  world.nodes[0]!.keep("hello", "last");
+  meet(world);
+  const expected = [...latest].flatMap(([name, { value }]) => value === undefined ? [] : [`${name}=${value}`]);
+  expect(runningSecrets(world)).toEqual([expected.sort().join(" ")]);
+}
+
+test("after any storm, every instance has the last change of each secret", () => {
+  forEachSeed({ file: import.meta.path, test: "after any storm", count: seedCount(4, 60, 600) }, storm);
+}, 3_600_000);

@@ -1,0 +1,102 @@
+import type { FleetCore } from "./fleet_core.ts";
+import type { CodeRecord, Conflict, SecretRecord, Signed } from "./record_types.ts";
+import {
+  hasEarlierRelease,
+  lifeOf,
+  type ListedName,
+  mergerOf,
+  missedChanges,
+  type SecretChange,
+  secretChangesOf,
+  secretRecordsOf,
+} from "./secret_changes.ts";
+import type { ServiceChanges } from "./service_change_commands.ts";
+
+/** So many bytes of a hash make the subject of a secret's record. */
+const SUBJECT_HASH_BYTES = 16;
+
+/**
+ * Turns the change of a secret, and the merge of one, into signed records that have no effect before they are published. The
+ * code record of both yields (`RecordStore.draft`): a deploy elsewhere keeps its code, and gets the secret by a merge.
+ */
+export class SecretEdits {
+  constructor(private readonly core: FleetCore, private readonly changes: ServiceChanges) {}
+
+  /** The latest change of each secret of a kept service. */
+  latest(service: string): SecretChange[] {
+    if (this.core.records.table.group("secret", service).length === 0) return [];
+    const plan = this.changes.current(service);
+    return plan === undefined || plan.releases.length === 0 ? [] : secretChangesOf(plan, this.core.context);
+  }
+
+  /** The changes that a release with these secrets lacks. */
+  missed(service: string, listed: readonly ListedName[]): SecretChange[] {
+    return missedChanges(this.latest(service), listed, this.core.context);
+  }
+
+  /** Whether it falls to this node to merge these changes. */
+  isMerger(service: string, missed: readonly SecretChange[]): boolean {
+    return mergerOf(this.changes.require(service), missed, this.core.context) === this.core.self.id;
+  }
+
+  /** The time of a new change: later than every change of this secret that this node knows, whatever their clocks were. */
+  nextAtMs(service: string, name: string, listed: readonly ListedName[], wallMs: number): number {
+    const recorded = this.core.records.table.group("secret", service).filter(({ body }) => body.name === name);
+    const known = [
+      ...recorded.map(({ body }) => body.value.atMs),
+      ...listed.filter((secret) => secret.name === name).map(({ setAtMs }) => setAtMs),
+    ];
+    return Math.max(Math.floor(wallMs), ...known.map((atMs) => atMs + 1));
+  }
+
+  /** The records of a release that sets or removes one secret. `settings` are those of the release. */
+  change(
+    service: string,
+    { name, atMs, isRemoved }: { readonly name: string; readonly atMs: number; readonly isRemoved: boolean },
+    settings: string | undefined,
+    observeMs: number,
+  ): Signed[] {
+    const { context, records, self } = this.core;
+    const plan = this.changes.require(service);
+    const current = plan.releases[0]!;
+    const code = this.changes.release(service, { ...current, settings }, observeMs, current.number);
+    const hash = context.sha256(`${service}/${name}/${self.id}`).subarray(0, SUBJECT_HASH_BYTES);
+    const subject = `secret-${Array.from(hash, (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
+    const before = secretRecordsOf(plan, context).find((record) => record.subject === subject)?.body;
+    const hasFailed = before?.isUndone || (before?.release === plan.code.id && plan.releases[0]!.id !== plan.code.id);
+    const secret: SecretRecord = {
+      kind: "secret",
+      release: code.id,
+      isUndone: false,
+      service,
+      life: lifeOf(code),
+      name,
+      value: { atMs, settings: isRemoved ? undefined : settings, mayAdd: !hasEarlierRelease(context.membership) },
+      earlier: hasFailed ? before!.earlier : before?.value,
+    };
+    return [...this.#drafts(service, code), records.draft(subject, secret)];
+  }
+
+  /**
+   * The records of the current release with merged `settings`. A release that is on trial stays so. Any other goes to all nodes
+   * at once, because there is no release to fall back on: the one before has the old secrets.
+   */
+  merge(service: string, settings: string | undefined): Signed[] {
+    const { records } = this.core;
+    const plan = this.changes.require(service);
+    const current = plan.releases[0]!;
+    const code = this.core.report(plan).service.isRollingOut
+      ? this.changes.release(service, { ...current, settings }, plan.code.observeMs, current.number)
+      : this.changes.rollback(service, current, settings);
+    // A deploy that has lost stays named.
+    const conflict: Conflict | undefined = records.table.get("code-conflict", service)?.body;
+    const carried = conflict?.winner === plan.code.id ? [records.draft(service, { ...conflict, winner: code.id })] : [];
+    return [...this.#drafts(service, code), ...carried];
+  }
+
+  #drafts(service: string, code: CodeRecord): Signed[] {
+    const { changes, core: { records } } = this;
+    return changes.publish(service, changes.require(service).size, code)
+      .map((body) => records.draft(service, body, 0, true));
+  }
+}

@@ -1,0 +1,67 @@
+/** What the records say of any name, kept or not: where it is deployed, where its files are, and why no instance answers. */
+import type { Whereabouts } from "../../../service/agent_api/mod.ts";
+import type { FleetCore } from "./fleet_core.ts";
+import { type Report, reportsOf } from "./service_plan.ts";
+import { waitText } from "./service_status_report.ts";
+
+/** A message names so many nodes. */
+const NAMED_MAX = 3;
+
+/** Why a name that somebody has cannot be called now. */
+export interface Absence {
+  readonly message: string;
+  /** Whether it waits for a node. Otherwise an instance is about to start. */
+  readonly isAway: boolean;
+}
+
+/** See `FleetApi.whereabouts`. */
+export function whereaboutsOf(service: string, core: FleetCore): Whereabouts {
+  const others = [...reportsOf(service, core.context).values()].filter(({ node }) => node.id !== core.self.id);
+  const here = core.records.table.get("holding", service, core.self.id)?.body;
+  const absence = absenceOf(service, core);
+  return {
+    absence: absence?.isAway ? absence.message : null,
+    deployedOn: namesOf(others.filter(({ node, status }) => node.isLive && (status.isHeld || status.isByHand))),
+    unusedFilesOn: here?.hasData && here.isDataWanted ? [] : namesOf(
+      others.filter(({ status }) => status.isDataWanted && status.hasData && !status.isHeld && !status.isByHand),
+    ),
+  };
+}
+
+/** Why no instance of a name answers, if none does. Undefined for a name that no other node has, and for a stopped service. */
+export function absenceOf(service: string, core: FleetCore): Absence | undefined {
+  const { context, self } = core;
+  const plan = core.plan(service);
+  if (plan === undefined || plan.releases.length === 0) {
+    const deployed = [...reportsOf(service, context).values()]
+      .filter(({ node, status }) => status.isByHand && node.id !== self.id);
+    const live = deployed.filter(({ node }) => node.isLive);
+    if (live.length > 0) return { message: `${service} is starting on ${listOf(namesOf(live))}`, isAway: false };
+    if (deployed.length === 0) return undefined;
+    return { message: `${service} is deployed on ${awayText(namesOf(deployed))}`, isAway: true };
+  }
+  if (plan.size.isStopped) return undefined;
+  const wait = waitText(plan, context);
+  if (wait !== undefined) return { message: `${service} does not run: ${wait}`, isAway: true };
+  const namesOfIds = (ids: Iterable<string>) => [...ids].map((id) => context.membership.get(id)!.name).sort();
+  if (plan.live.length > 0) {
+    return { message: `${service} is starting on ${listOf(namesOfIds(plan.live))}`, isAway: false };
+  }
+  const held = [...plan.reports.values()].filter(({ node, status }) => status.isHeld && !node.isLive);
+  const awaited = plan.shares.size > 0 ? namesOfIds(plan.shares.keys()) : namesOf(held);
+  const why = awaited.length > 0 ? `it waits for ${awayText(awaited)}` : core.report(plan).service.problems.join("; ");
+  return { message: `${service} does not run: ${why}`, isAway: true };
+}
+
+function awayText(names: readonly string[]): string {
+  return `${listOf(names)}, which ${names.length === 1 ? "is" : "are"} away`;
+}
+
+function namesOf(reports: readonly Report[]): string[] {
+  return reports.map(({ node }) => node.name).sort();
+}
+
+function listOf(names: readonly string[]): string {
+  const more = names.length - NAMED_MAX;
+  return names.slice(0, NAMED_MAX).join(", ") + (more > 0 ? ` and ${more} more` : "");
+}

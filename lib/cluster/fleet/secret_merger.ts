@@ -1,0 +1,68 @@
+import { SECOND, toCellError } from "../../base/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import type { DesiredStateEditor } from "./desired_state_editor.ts";
+import type { Fleet } from "./fleet.ts";
+
+/** An outdated release is looked at again after this time: the node that should merge it may have failed. */
+const RETRY_MS = 3 * SECOND;
+
+/** Watches for releases that lack a change of a secret, and has them merged. See `core/secret_changes.ts`. */
+export class SecretMerger {
+  /** The services that are being looked at, and whether another look is due. */
+  readonly #reviews = new Map<string, { isDue: boolean }>();
+  readonly #retries = new Map<string, Timer>();
+  readonly #failures = new Map<string, string>();
+
+  constructor(
+    private readonly fleet: Fleet,
+    private readonly editor: DesiredStateEditor,
+    private readonly log: (line: string) => void,
+  ) {}
+
+  /** The records of a service have changed; without a name, those of any service may have. */
+  review(service?: string): void {
+    for (const name of service === undefined ? this.fleet.session?.core.names() ?? [] : [service]) {
+      const running = this.#reviews.get(name);
+      if (running !== undefined) running.isDue = true;
+      else void outsideCalls(() => this.#review(name));
+    }
+  }
+
+  /** Why this node has failed to merge a service's secrets, as long as it does. */
+  failureOf(service: string): string | undefined {
+    return this.#failures.get(service);
+  }
+
+  async #review(service: string): Promise<void> {
+    const review = { isDue: true };
+    this.#reviews.set(service, review);
+    clearTimeout(this.#retries.get(service));
+    this.#retries.delete(service);
+    let isCurrent = true;
+    while (review.isDue && !this.fleet.ended.aborted) {
+      review.isDue = false;
+      isCurrent = await this.#merge(service);
+    }
+    this.#reviews.delete(service);
+    if (isCurrent || this.fleet.ended.aborted) return;
+    this.#retries.set(service, setTimeout(() => this.review(service), RETRY_MS).unref());
+  }
+
+  /** Returns whether the current release lacks nothing. */
+  async #merge(service: string): Promise<boolean> {
+    const missed = await this.editor.missedSecrets(service).catch(() => undefined);
+    if (missed === undefined) return false;
+    try {
+      if (missed.length > 0 && this.fleet.session?.secrets.isMerger(service, missed)) {
+        await this.editor.mergeSecrets(service, missed[0]!.writer);
+      }
+      this.#failures.delete(service);
+    } catch (error) {
+      const names = missed.map(({ name }) => name).join(", ");
+      const failure = `its release lacks the last change of the secret ${names}: ${toCellError(error).message}`;
+      if (!this.#failures.has(service)) this.log(`warn: ${service}: ${failure}; trying again`);
+      this.#failures.set(service, failure);
+    }
+    return missed.length === 0;
+  }
+}
