@@ -1,0 +1,74 @@
+/** A small product that uses every way to run a service, and the check that all of it is back. */
+import { SECOND } from "../../lib/base/mod.ts";
+import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
+import { type ClusterNode, type HomeStage, until } from "../harness/mod.ts";
+
+/** The promise: everything is back within this time after the last machine has returned. */
+export const RETURN_MS_MAX: number = 30 * SECOND;
+
+const PING = `export function ping(): string { return "pong"; }\n`;
+
+const NOTES = `import { Database } from "bun:sqlite";
+const db = new Database("notes.db");
+db.run("PRAGMA busy_timeout = 3000; CREATE TABLE IF NOT EXISTS notes (text TEXT)");
+export function add(text: string): void { db.run("INSERT INTO notes VALUES (?)", [text]); }
+export function list(): string[] { return db.query("SELECT text FROM notes").values().flat() as string[]; }
+${PING}`;
+
+/** The services that answer `ping`. */
+const BACK_ENDS = ["links", "search", "thumbs", "notes", "billing"];
+
+/** It runs on every node. Its connections outlive the other machines, unlike those of a command. */
+const FRONT = `${BACK_ENDS.map((name) => `import * as ${name} from "cell:${name}";`).join("\n")}
+import { write } from "cell:consensus";
+export async function callAll(): Promise<void> {
+  await Promise.all([${BACK_ENDS.map((name) => `${name}.ping()`).join(", ")}, write({ key: "visit", value: "yes" })]);
+}
+`;
+
+/** Deploys the product, and waits until all of it answers. */
+export async function deployProduct(stage: HomeStage): Promise<void> {
+  const [vps, ann, bob] = stage.cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
+  await untilNodeSpecsKnown(stage.cluster.nodes);
+  await vps.ok(["deploy", "consensus", "--instances", "3"]);
+  await bob.deploy("links", PING);
+  await vps.deploy("search", PING);
+  await ann.deploy("thumbs", PING, ["--keep", "2"]);
+  await vps.deploy("notes", NOTES, ["--keep", "1"]);
+  await vps.deploy("billing", PING, ["--keep", "exactly-one"]);
+  await vps.deploy("front", FRONT, ["--keep", "every-node"]);
+  await untilBack(stage);
+}
+
+/** How the product came back. */
+export interface Return {
+  /** Until the end of the first check that found no fault. */
+  readonly tookMs: number;
+  /** What the checks before it found. */
+  readonly faults: readonly string[];
+}
+
+/** Waits until `cell health --all` exits with 0 on every node, and every service answers every node. */
+export async function untilBack(stage: HomeStage, waitMs?: number): Promise<Return> {
+  const startedAtMs = performance.now();
+  const history: string[] = [];
+  await until(
+    async () => {
+      const faults = (await Promise.all(stage.cluster.nodes.map(firstFault))).filter((fault) => fault !== undefined);
+      history.push(...faults.map((fault) => `after ${Math.round(performance.now() - startedAtMs)} ms, ${fault}`));
+      return faults.length === 0;
+    },
+    () => `everything to be back. The last faults:\n${history.slice(-6).join("\n")}`,
+    waitMs,
+  );
+  return { tookMs: performance.now() - startedAtMs, faults: history };
+}
+
+async function firstFault(node: ClusterNode): Promise<string | undefined> {
+  const calls = [...BACK_ENDS.map((name) => [name, "ping"]), ["front", "callAll"]];
+  for (const command of [["health", "--all"], ...calls.map((call) => ["call", ...call, "--timeout", "2s"])]) {
+    const { exit, stdout, stderr } = await node.cell(command);
+    if (exit !== 0) return `${node.name}: cell ${command.join(" ")}: ${stdout}${stderr}`.trim();
+  }
+  return undefined;
+}

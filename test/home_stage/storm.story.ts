@@ -1,0 +1,96 @@
+/**
+ * Storms of reboots, power cuts and changes of the router on the home stage. After each round, and with no command typed, the whole
+ * product has to be back within 30 s. CELL_SEED repeats the choices of one seed.
+ */
+import { afterAll, expect, test } from "bun:test";
+import { MINUTE, SECOND } from "../../lib/base/mod.ts";
+import { Random } from "../../lib/base/sim/mod.ts";
+import { IS_SOAK, soakSize } from "../../lib/base/testing/mod.ts";
+import { CALM } from "../cluster/fleet/hello_fixture.ts";
+import { HOME_MACHINES, HomeStage, SECOND_VPS_ADDRESS, whyNoHomeStage } from "../harness/mod.ts";
+import { deployProduct, RETURN_MS_MAX, untilBack } from "./small_product.ts";
+import { chooseRound, describeRound, play } from "./storm_moves.ts";
+
+const { CELL_SEED } = process.env;
+const SEEDS = CELL_SEED === undefined
+  ? Array.from({ length: soakSize(1, 20) }, (_, index) => index + 1)
+  : [Number(CELL_SEED)];
+const ROUNDS = 3;
+/** Before gossip has noticed, after it has, and after routers and connections have timed out. */
+const OUTAGES_MS = IS_SOAK
+  ? [5 * SECOND, 5 * SECOND, 5 * SECOND, 5 * SECOND, 15 * SECOND, 15 * SECOND, 45 * SECOND, 2 * MINUTE]
+  : [5 * SECOND];
+/** A stage mostly waits, so several share the machine. */
+const STAGES_AT_ONCE = 4;
+
+const returnsMs: number[] = [];
+afterAll(() => {
+  const sorted = returnsMs.toSorted((a, b) => a - b).map((ms) => (ms / SECOND).toFixed(1));
+  if (sorted.length === 0) return;
+  console.log(`${sorted.length} returns: median ${sorted[sorted.length >> 1]} s, slowest ${sorted.at(-1)} s`);
+});
+
+function startStage(random: Random): Promise<HomeStage> {
+  const network = [`preset = "${random.pick(["lan", "wan"])}"`];
+  const isFloating = random.withProbability(0.3);
+  return HomeStage.start({
+    rttMs: random.pick([0, 30, 30]),
+    nodes: { node: [CALM], network },
+    prepare(stage) {
+      if (!isFloating) return;
+      stage.network.giveVpsSecondAddress();
+      stage.node("vps").configure({ node: [CALM], network: [...network, `addresses = ["${SECOND_VPS_ADDRESS}"]`] });
+    },
+  });
+}
+
+/** Adds notes through the machines that are on, until `signal` aborts. Returns those that were acknowledged. */
+async function writeNotes(stage: HomeStage, signal: AbortSignal): Promise<string[]> {
+  const acknowledged: string[] = [];
+  for (let count = 0; !signal.aborted; count++) {
+    const note = `note-${count}`;
+    const node = stage.node(HOME_MACHINES[count % HOME_MACHINES.length]!);
+    const [{ exit }] = await Promise.all([
+      node.cell(["call", "notes", "add", note, "--timeout", "2s"]),
+      Bun.sleep(SECOND),
+    ]);
+    if (exit === 0) acknowledged.push(note);
+  }
+  return acknowledged;
+}
+
+async function playStorm(seed: number): Promise<void> {
+  const random = new Random(seed);
+  await using stage = await startStage(random);
+  await deployProduct(stage);
+  const writing = new AbortController();
+  const written = writeNotes(stage, writing.signal);
+  try {
+    for (let round = 1; round <= ROUNDS; round++) {
+      const moves = chooseRound(random, OUTAGES_MS);
+      const title = `seed ${seed}, round ${round} (${describeRound(moves)})`;
+      await Promise.all(moves.map((move) => play(stage, move)));
+      const { tookMs, faults } = await untilBack(stage, RETURN_MS_MAX).catch((error: Error) => {
+        throw new Error(`${title}: ${error.message}`);
+      });
+      if (IS_SOAK) console.log(`${title}: back after ${(tookMs / SECOND).toFixed(1)} s`);
+      expect(tookMs, [title, ...faults.slice(-6)].join("\n")).toBeLessThan(RETURN_MS_MAX);
+      returnsMs.push(tookMs);
+    }
+  } finally {
+    writing.abort();
+    await written;
+  }
+  expect(await stage.node("vps").call<string[]>("notes", "list")).toEqual(expect.arrayContaining(await written));
+}
+
+const lanes: Promise<unknown>[] = [];
+for (const [index, seed] of SEEDS.entries()) {
+  const title = `after a storm of accidents everything is back within 30 s, and no note is lost (seed ${seed})`;
+  test.concurrent.skipIf(whyNoHomeStage() !== undefined)(title, () => {
+    const lane = index % STAGES_AT_ONCE;
+    const played = (lanes[lane] ?? Promise.resolve()).then(() => playStorm(seed));
+    lanes[lane] = played.catch(() => {});
+    return played;
+  }, soakSize(4, 60) * MINUTE);
+}
