@@ -13,6 +13,8 @@ export const UNUSED_MS_MAX = 45 * SECOND;
 const PROBE_MS_MAX = 5 * SECOND;
 /** Who asks whether a name is known somewhere waits no longer. */
 export const HAS_MS_MAX = 500 * MS;
+/** A connection that is probably dead is given so long to answer a ping. */
+const DOUBT_MS = 2 * SECOND;
 const RENEW_MS_MAX = 10 * SECOND;
 const SCHEMA_MS_MAX = 10 * SECOND;
 const COORDINATES_MS_MAX = 10 * SECOND;
@@ -94,6 +96,12 @@ export class PeerPool {
     if (connection === undefined) return;
     if (connection.whereabouts !== undefined && connection.whereabouts !== now) this.drop(node, moved(node));
     else connection.whereabouts = now;
+  }
+
+  /** Pings the connections to a node, and ends those over which nothing comes. */
+  doubt(node: string): void {
+    const retired = this.#retired.entries().filter(([, to]) => to === node).map(([connection]) => connection);
+    for (const connection of [this.#connections.get(node), ...retired]) connection?.open?.doubt(DOUBT_MS);
   }
 
   /** The next call to a node makes a new connection. Calls in flight finish on the old one. */

@@ -32,11 +32,10 @@ async function boardWithTunnel() {
       async *tether(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
         yield* bytes;
       },
-      probe: () => Promise.resolve(true),
     }),
     peerOf: (node) => agentPeer("cluster", node, node),
     accept: () => void world.tunnels++,
-    drop: () => {},
+    ping: () => {},
     onBehindRouter: (isBehindRouter) => world.announced.push(isBehindRouter),
     log: () => {},
   });

@@ -1,11 +1,13 @@
 import { type Link, type RemotePeer, tunnelLink } from "../../net/mod.ts";
-import { type CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
 import { rankRelays, RELAYS_PER_NODE } from "./relay_ranking.ts";
 import type { PeerApi } from "../peer_api/mod.ts";
 
-/** How often reverse tunnels are probed, which keeps a router's mapping alive, and lost ones are made again. */
+/** How often relays that have not answered are asked again. */
 const CHECK_MS = 15 * SECOND;
+/** How often gossip pings a relay. The relay then notices when this node's router has restarted, and says so. */
+const PING_MS = 4 * SECOND;
 /** Changes of members come in bursts: one check serves all of them. */
 const SETTLE_MS = 100 * MS;
 /** The pause before a reverse tunnel that has ended is made again. */
@@ -20,12 +22,12 @@ export interface ReverseTunnelsOptions {
   readonly self: string;
   /** This node first. */
   members(): readonly Pick<ClusterMember, "state" | "record">[];
-  agentOf(node: string): Pick<PeerApi, "isBehindRouter" | "tether" | "probe">;
+  agentOf(node: string): Pick<PeerApi, "isBehindRouter" | "tether">;
   peerOf(node: string): RemotePeer;
   /** Answers a relay's calls over `link`. */
   accept(link: Link): void;
-  /** Ends the connection to a relay that does not answer. */
-  drop(node: string, why: CellError): void;
+  /** Sends a datagram of gossip to a relay. */
+  ping(node: string): void;
   /** Called when this node finds itself behind a router, or no longer. */
   onBehindRouter(isBehindRouter: boolean): void;
   log(line: string): void;
@@ -40,7 +42,6 @@ interface RelayState {
   isAsking?: boolean;
   /** Questions in a row that it has not answered. */
   failures: number;
-  hasMissedProbe?: boolean;
   link?: Link | undefined;
 }
 
@@ -54,7 +55,7 @@ export class ReverseTunnels implements Disposable {
    */
   readonly #witnesses = new Set<string>();
   #ownAddresses = "";
-  readonly #interval = setInterval(() => this.#checkAndProbe(), CHECK_MS).unref();
+  readonly #interval = setInterval(() => this.#check(), CHECK_MS).unref();
   #soon: ReturnType<typeof setTimeout> | undefined;
   #isBehindRouter = false;
   #isEnded = false;
@@ -101,25 +102,6 @@ export class ReverseTunnels implements Disposable {
     }
   }
 
-  #checkAndProbe(): void {
-    this.#check();
-    for (const [node, state] of this.#relays) {
-      if (state.link !== undefined) void this.#probe(node, state);
-    }
-  }
-
-  /** A router that has restarted, or has a new address, ends its connections without a word. */
-  async #probe(node: string, state: RelayState): Promise<void> {
-    try {
-      await this.options.agentOf(node).probe();
-      state.hasMissedProbe = false;
-    } catch (error) {
-      // One late answer may only mean a congested connection.
-      if (state.hasMissedProbe) this.options.drop(node, toCellError(error));
-      state.hasMissedProbe = !state.hasMissedProbe;
-    }
-  }
-
   async #ask(node: string, state: RelayState): Promise<void> {
     state.isAsking = true;
     try {
@@ -145,7 +127,9 @@ export class ReverseTunnels implements Disposable {
     const { link, ended } = tunnelLink((bytes) => agent.tether(bytes), this.options.peerOf(node));
     state.link = link;
     this.options.accept(link);
+    const pings = setInterval(() => this.options.ping(node), PING_MS).unref();
     void ended.then(() => {
+      clearInterval(pings);
       state.link = undefined;
       this.checkSoon(RETRY_MS);
     });

@@ -17,6 +17,8 @@ let dispatcher: DatagramDispatcher;
 const hellos: ReceivedHello[] = [];
 const exchanges: string[] = [];
 const toldOfSkew: SocketAddress[] = [];
+const toldOfRemapping: string[] = [];
+const remappedBy: string[] = [];
 const told: { revocation: Uint8Array; to: string }[] = [];
 
 beforeAll(async () => {
@@ -33,12 +35,14 @@ beforeEach(() => {
     onHello: (heard) => hellos.push(heard),
     exchange: ({ node }) => exchanges.push(node ?? ""),
     tellRevoked: (revocation, to) => told.push({ revocation, to }),
+    tellRemapped: (to) => toldOfRemapping.push(to),
+    onRemapped: (sender) => remappedBy.push(sender),
     introduce: (to) => toldOfSkew.push(to),
   });
   hellos.length = 0;
   exchanges.length = 0;
   told.length = 0;
-  toldOfSkew.length = 0;
+  for (const list of [toldOfSkew, toldOfRemapping, remappedBy]) list.length = 0;
 });
 
 function sealed(kind: DatagramKind, payload: Uint8Array = new Uint8Array([0])): Uint8Array {
@@ -146,4 +150,15 @@ test("nobody is told of the clock of a node that was removed", () => {
   bob.nowMs -= 40 * MINUTE;
   dispatcher.onDatagram(hello(), "127.0.0.1:7002");
   expect([ada.state.skews.current(ada.nowMs, ada.nowMs, true), toldOfSkew]).toEqual([undefined, []]);
+});
+
+test("a member behind a router is told when its datagrams come from a new address", () => {
+  const sources = ["198.51.100.20:4000", "198.51.100.20:4000", "198.51.100.20:5000", "198.51.100.21:5000"];
+  for (const from of sources) dispatcher.onDatagram(sealed(DatagramKind.MEMBERSHIP), from);
+  expect(toldOfRemapping).toEqual(sources.slice(2));
+});
+
+test("a node that is told of a new mapping acts on it once in 3 s, and does not answer in kind", () => {
+  for (const port of [4000, 4001, 4002]) dispatcher.onDatagram(sealed(DatagramKind.REMAPPED), `198.51.100.20:${port}`);
+  expect([remappedBy, toldOfRemapping]).toEqual([[bob.state.self], []]);
 });

@@ -21,6 +21,9 @@ const TOLD_SKEWED_KEPT_MAX = 256;
 /** How often an unknown member that sends packets gets a hello. */
 const INTRODUCE_MS = 1 * SECOND;
 const INTRODUCED_KEPT_MAX = 256;
+/** How often a member is believed that this node's mapping has changed. Each time costs new connections to that member. */
+const REMAPPED_MS = 3 * SECOND;
+const REMAPPED_KEPT_MAX = 256;
 
 /** The dependencies of `DatagramDispatcher`: they act on the datagrams that it has opened. */
 export interface DispatcherDependencies {
@@ -28,6 +31,10 @@ export interface DispatcherDependencies {
   exchange(target: StreamTarget): void;
   /** Sends a signed revocation to the node that it is about. */
   tellRevoked(revocation: Uint8Array, to: string): void;
+  /** Tells a member that its datagrams come from another address than before. */
+  tellRemapped(to: string): void;
+  /** A member has told this node so. */
+  onRemapped(sender: NodeId): void;
   /** Sends a hello that asks for no answer. */
   introduce(to: SocketAddress): void;
 }
@@ -38,6 +45,7 @@ export class DatagramDispatcher {
   readonly #told = new Cooldown(TELL_REVOKED_MS, TOLD_KEPT_MAX);
   readonly #toldSkewed = new Cooldown(TELL_SKEWED_MS, TOLD_SKEWED_KEPT_MAX);
   readonly #introduced = new Cooldown(INTRODUCE_MS, INTRODUCED_KEPT_MAX);
+  readonly #remapped = new Cooldown(REMAPPED_MS, REMAPPED_KEPT_MAX);
 
   constructor(
     private readonly state: GossipState,
@@ -52,8 +60,12 @@ export class DatagramDispatcher {
     const { header: { sender, kind }, payload } = opened;
     this.state.skews.heard(sender);
     if (this.state.isRevoked(sender)) return this.#onRevoked(sender, from);
-    this.state.routes.heard(sender, from, this.clocks.steadyMs());
+    const steadyMs = this.clocks.steadyMs();
+    const isRemapped = this.state.routes.heard(sender, from, steadyMs);
+    if (isRemapped && kind !== DatagramKind.REMAPPED) this.deps.tellRemapped(from);
     switch (kind) {
+      case DatagramKind.REMAPPED:
+        return this.#remapped.pass(sender, steadyMs) ? this.deps.onRemapped(sender) : undefined;
       case DatagramKind.HELLO:
         return this.#onHello(sender, payload, from, false);
       case DatagramKind.REVOCATION:

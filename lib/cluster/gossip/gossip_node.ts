@@ -78,6 +78,8 @@ export class GossipNode {
       onHello: (heard) => this.#helloHandler.hear(heard, this.#state.membership.live, clocks.steadyMs()),
       exchange,
       tellRevoked: (revocation, to) => this.#datagramSender.send(to, DatagramKind.REVOCATION, revocation),
+      tellRemapped: (to) => this.#datagramSender.send(to, DatagramKind.REMAPPED, new Uint8Array(0)),
+      onRemapped: (sender) => options.events.onRemapped?.(sender),
       introduce: (to) => this.#datagramSender.sayHello(to, false),
     });
     const dialerDeps = {

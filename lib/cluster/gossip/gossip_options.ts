@@ -43,6 +43,8 @@ export interface GossipEvents {
   onRoundTrip?(node: NodeId, rttMs: number, sample: Uint8Array | undefined): void;
   /** A member has not answered a probe in time, so it is tried in other ways. */
   onUnanswered?(node: NodeId): void;
+  /** A member hears this node from a new address. This node's router has restarted or moved, and has forgotten its connections. */
+  onRemapped?(node: NodeId): void;
   /** A broadcast of `tellCoordinate` has arrived, unchecked. The owner decides whether to pass it on. */
   onCoordinate?(statement: Uint8Array): void;
   /** A broadcast of `tellRecord` has arrived, unchecked. The owner decides whether to pass it on. */

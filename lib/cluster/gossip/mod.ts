@@ -39,6 +39,7 @@
  * **Addresses are hints.** The sender of a datagram is named inside, sealed. The address that it seems to come from
  * chooses among those that the sender has signed (`RouteTable`). A silent address gives way to the next. A member that is
  * heard at none of them is behind a router: it is answered where it speaks from, and pinged to keep that mapping alive.
+ * When the mapping changes, the member is told: its connections through the router are dead, and nothing else shows that quickly.
  *
  * **Keys** are renewed daily by the member with the smallest id, by others if it does not, and by the node that revokes
  * another. A broadcast announces a new key by its id only; a node that lacks it fetches it from the announcer. A key

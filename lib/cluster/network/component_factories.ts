@@ -7,7 +7,7 @@ import { PeerService } from "./peer_service.ts";
 import { SchemaCache } from "../service_discovery/mod.ts";
 import { startGossip } from "./start_gossip.ts";
 import { agentPeer } from "../peer_api/mod.ts";
-import { onMember, shutOut } from "./member_change_handlers.ts";
+import { onMember, onRemapped, shutOut } from "./member_change_handlers.ts";
 import type { NetworkContext } from "./network_context.ts";
 
 /** Nodes that a new member is told to gossip with. */
@@ -109,6 +109,7 @@ export function joinGossip(
     changes,
     onMember: (member) => onMember(context, member),
     onRevoked: (node) => onRevoked(node),
+    onRemapped: (node) => onRemapped(context, node),
     onRecord: (record) => context.options.node.fleet?.onRecord(record),
     coordinates: {
       onRoundTrip: (node, rttMs, sample) => {
@@ -147,7 +148,7 @@ export function makeReverseTunnels(context: NetworkContext): ReverseTunnels {
     agentOf: (node) => context.remoteNodes.agentOf(node),
     peerOf: (node) => agentPeer(clusterId, node, context.remoteNodes.nameOf(node)),
     accept: (link) => context.listener.accept(link),
-    drop: (node, why) => context.peers.drop(node, why),
+    ping: (node) => context.startedGossip().ping(node),
     onBehindRouter: (isBehindRouter) => context.startedGossip().describe({ isBehindRouter }),
     log: context.options.log,
   });

@@ -23,6 +23,15 @@ export function onMember(context: NetworkContext, member: ClusterMember): void {
   context.transports.forget(id);
 }
 
+/** This node's router has forgotten its connections to a member. The agent and all callers of this node make new ones. */
+export function onRemapped(context: NetworkContext, node: string): void {
+  if (context.gossip?.member(node) === undefined) return;
+  context.peers.doubt(node);
+  context.remoteNodes.noteRemapping(node);
+  // The member may also be the relay to others.
+  context.options.changes.notify();
+}
+
 /** Closes all connections to a node that was removed or ousted, and forgets it. `why` ends the logged sentence. */
 export function shutOut(context: NetworkContext, node: string, why: string): void {
   const { log, changes } = context.options;

@@ -34,6 +34,8 @@ export interface AgentGossipOptions {
   /** Another node has come, gone, or changed. */
   onMember(member: ClusterMember): void;
   onRevoked(node: string): void;
+  /** See `GossipEvents.onRemapped`. */
+  onRemapped(node: string): void;
   onRecord(record: Uint8Array): void;
   readonly coordinates: Required<Pick<GossipEvents, "onRoundTrip" | "onUnanswered" | "onCoordinate">>;
   /** Where other nodes may be found. */
@@ -81,6 +83,7 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
       onMember: (_change, member) => options.onMember(member),
       onCatalog: (service) => options.changes.notify(service),
       onRevoked: (node) => options.onRevoked(node),
+      onRemapped: (node) => options.onRemapped(node),
       onRoundTrip: (node, rttMs, sample) => options.coordinates.onRoundTrip(node, rttMs, sample),
       onUnanswered: (node) => options.coordinates.onUnanswered(node),
       onCoordinate: (statement) => options.coordinates.onCoordinate(statement),

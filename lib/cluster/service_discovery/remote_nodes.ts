@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { CellError, sum } from "../../base/mod.ts";
 import { type ClusterMember, type GossipNode, type NodeRecord, targetOf } from "../gossip/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import type { CatalogInstance, Member } from "../../service/agent_api/mod.ts";
@@ -8,6 +8,9 @@ import { memberSummary } from "./member_summary.ts";
 
 /** The other nodes, as the gossip knows them, and how they are spoken to. */
 export class RemoteNodes {
+  /** By node id; see `CatalogInstance.remappings`. */
+  readonly #remappings = new Map<string, number>();
+
   /** `gossip` throws before there is any. */
   constructor(
     private readonly gossip: () => Pick<GossipNode, "members" | "member" | "catalog" | "id">,
@@ -33,8 +36,17 @@ export class RemoteNodes {
       const member = entry.node === id ? undefined : this.gossip().member(entry.node);
       if (member === undefined) return [];
       if (!relays.has(member.id)) relays.set(member.id, this.relaysOf(member.id));
-      return [catalogInstance(entry, member, relays.get(member.id)!)];
+      const instance = catalogInstance(entry, member, relays.get(member.id)!);
+      const remappings = sum(
+        [member.record, ...relays.get(member.id)!].map(({ nodeId }) => this.#remappings.get(nodeId) ?? 0),
+      );
+      return [remappings === 0 ? instance : { ...instance, remappings }];
     });
+  }
+
+  /** This node's router has forgotten its connections to a member. */
+  noteRemapping(node: string): void {
+    this.#remappings.set(node, (this.#remappings.get(node) ?? 0) + 1);
   }
 
   /** The members that carry connections to a node, this one included; none unless the node is behind a router. */

@@ -96,6 +96,8 @@ export interface CatalogInstance {
   rttMs?: number;
   /** In `watch` and `lookup`: whether TLS is tried before QUIC, because the path to its node is short and loses nothing. Absent is no. */
   isTlsFaster?: boolean;
+  /** How often this node's router has forgotten the connections that lead there. Callers connect anew when it changes. Absent is 0. */
+  remappings?: number;
 }
 
 /** A live node's place in the space of round trips. */

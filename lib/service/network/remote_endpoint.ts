@@ -31,10 +31,14 @@ export function remoteEndpoint(known: CatalogInstance, self: OwnNode, dialer: In
   };
 }
 
-/** Its ports: each process takes its own. A node that moves to other addresses takes its instances along. */
-function placeOf({ endpoints }: CatalogInstance): string {
+/**
+ * Its ports: each process takes its own. A node that moves to other addresses takes its instances along. After a restart of this node's
+ * router the instance counts as another one, so that callers leave their old connections.
+ */
+function placeOf({ endpoints, remappings }: CatalogInstance): string {
   const own = endpoints.filter((endpoint) => !endpoint.startsWith("relay:"));
-  return [...new Set(own.map((endpoint) => endpoint.replace(/:.*:/, ":")))].join();
+  const ports = [...new Set(own.map((endpoint) => endpoint.replace(/:.*:/, ":")))].join();
+  return remappings === undefined ? ports : `${ports} ${remappings}`;
 }
 
 /** Zones have names within their region. */

@@ -69,11 +69,13 @@ export class RouteTable {
     this.#mappings.delete(id);
   }
 
-  /** A datagram came from this member's gossip socket, with this source. */
-  heard(id: string, from: string, nowMs: number): void {
+  /** A datagram came from this member's gossip socket, with this source. Returns whether its router has replaced a mapping. */
+  heard(id: string, from: string, nowMs: number): boolean {
     this.heardNearby(id, from, nowMs);
-    if (this.#byNode.get(id)?.hasName !== false || this.isHeardDirectly(id)) return;
+    if (this.#byNode.get(id)?.hasName !== false || this.isHeardDirectly(id)) return false;
+    const before = this.#mappings.get(id)?.address ?? from;
     this.#mappings.set(id, { address: from, heardAtMs: nowMs });
+    return before !== from;
   }
 
   /** The member was heard on the local network, and may be at this address. Counts only if it has signed the address. */
