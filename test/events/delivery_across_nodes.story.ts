@@ -13,7 +13,8 @@ import { dialUnix } from "../../lib/net/mod.ts";
 import { createClient } from "../../lib/rpc/mod.ts";
 import { unknownCodec } from "../../lib/schema/mod.ts";
 import { EventOutbox } from "../../lib/service/publishing/event_outbox.ts";
-import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
+import { onBothStages } from "../harness/both_stages.ts";
+import { type ClusterNode, type TestCluster, until } from "../harness/mod.ts";
 
 const TEST_MS = 240_000;
 
@@ -64,94 +65,96 @@ function untilHandled(prefix: string, count = 1): Promise<Map<string, string>> {
   }, `${count} events ${prefix} to be handled`);
 }
 
-beforeAll(async () => {
-  cluster = await TestCluster.start({ home: {}, far: {} });
-  [home, far] = cluster.nodes as [ClusterNode, ClusterNode];
-  handled = far.write("handled.txt", "");
-}, TEST_MS);
+onBothStages((startCluster) => {
+  beforeAll(async () => {
+    cluster = await startCluster({ home: {}, far: {} });
+    [home, far] = cluster.nodes as [ClusterNode, ClusterNode];
+    handled = far.write("handled.txt", "");
+  }, TEST_MS);
 
-afterAll(() => cluster[Symbol.asyncDispose](), TEST_MS);
+  afterAll(() => cluster[Symbol.asyncDispose](), TEST_MS);
 
-test("a handler on another node gets what is published after its deploy, and is woken for it", async () => {
-  expect(await publish(home, { key: "early" })).toMatchObject([{ handlers: [] }]);
-  expect(existsSync(`${home.home}/events/events.db`)).toBe(false);
-  await far.deploy("taker", source("old"), ["--on", "far", "--min", "0", "--env", `HANDLED=${handled}`]);
-  await far.ok(["scale", "taker", "0"]);
-  await until(async () => (await publish(home, { key: "woken" }))[0]!.handlers.length > 0, "the handler to be known");
-  await untilHandled("woken");
-  expect(readFileSync(handled, "utf8")).toBe("woken old\n");
-  await far.ok(["scale", "taker", "1"]);
-}, TEST_MS);
+  test("a handler on another node gets what is published after its deploy, and is woken for it", async () => {
+    expect(await publish(home, { key: "early" })).toMatchObject([{ handlers: [] }]);
+    expect(existsSync(`${home.home}/events/events.db`)).toBe(false);
+    await far.deploy("taker", source("old"), ["--on", "far", "--min", "0", "--env", `HANDLED=${handled}`]);
+    await far.ok(["scale", "taker", "0"]);
+    await until(async () => (await publish(home, { key: "woken" }))[0]!.handlers.length > 0, "the handler to be known");
+    await untilHandled("woken");
+    expect(readFileSync(handled, "utf8")).toBe("woken old\n");
+    await far.ok(["scale", "taker", "1"]);
+  }, TEST_MS);
 
-test("large events and many at once arrive; too large ones, broken ones and wrong ids are refused", async () => {
-  const filler = "x".repeat(1024 * 1024 - 100);
-  await publish(home, ...Array.from({ length: 20 }, (_, index) => ({ key: `large-${index}`, filler })));
-  await untilHandled("large-", 20);
-  const refusal = (promise: Promise<unknown>) =>
-    promise.then(() => "none", ({ code, message }) => `${code} ${message}`);
-  expect(await refusal(publish(home, { key: "k", filler, more: filler }))).toMatch(
-    /^INVALID_ARGUMENT .* may have 1 MiB/,
-  );
-  expect(await refusal(publishBytes(home, [Uint8Array.of(0xc1)]))).toStartWith("INVALID_ARGUMENT publishing found");
-  expect(await refusal(publishBytes(home, [Uint8Array.of(0x80)], "a b"))).toMatch(/^INVALID_ARGUMENT .* its id/);
-}, TEST_MS);
+  test("large events and many at once arrive; too large ones, broken ones and wrong ids are refused", async () => {
+    const filler = "x".repeat(1024 * 1024 - 100);
+    await publish(home, ...Array.from({ length: 20 }, (_, index) => ({ key: `large-${index}`, filler })));
+    await untilHandled("large-", 20);
+    const refusal = (promise: Promise<unknown>) =>
+      promise.then(() => "none", ({ code, message }) => `${code} ${message}`);
+    expect(await refusal(publish(home, { key: "k", filler, more: filler }))).toMatch(
+      /^INVALID_ARGUMENT .* may have 1 MiB/,
+    );
+    expect(await refusal(publishBytes(home, [Uint8Array.of(0xc1)]))).toStartWith("INVALID_ARGUMENT publishing found");
+    expect(await refusal(publishBytes(home, [Uint8Array.of(0x80)], "a b"))).toMatch(/^INVALID_ARGUMENT .* its id/);
+  }, TEST_MS);
 
-test("dead letters stay at the publisher's node, and another node lists, retries and drops them", async () => {
-  const [bad, misfit] = await publish(home, { key: "bad" }, { key: 5 });
-  const letters = await until(async () => {
-    const all = await far.ask<DeadLetter[]>("deadLetters");
-    return all.length === 2 ? all : undefined;
-  }, "two dead letters");
-  expect(letters.find(({ id }) => id === bad!.id)).toMatchObject({ node: "home", attempts: 1, code: "NOT_FOUND" });
-  expect(letters.find(({ id }) => id === misfit!.id)).toMatchObject({ code: "INVALID_ARGUMENT" });
-  expect(await far.ask<string[]>("retryEvent", bad!.id)).toEqual(["taker.take"]);
-  expect(await far.ask<string[]>("dropEvent", misfit!.id)).toEqual(["taker.take"]);
-  await untilHandled("bad");
-  expect(await home.ask<DeadLetter[]>("deadLetters")).toEqual([]);
-}, TEST_MS);
+  test("dead letters stay at the publisher's node, and another node lists, retries and drops them", async () => {
+    const [bad, misfit] = await publish(home, { key: "bad" }, { key: 5 });
+    const letters = await until(async () => {
+      const all = await far.ask<DeadLetter[]>("deadLetters");
+      return all.length === 2 ? all : undefined;
+    }, "two dead letters");
+    expect(letters.find(({ id }) => id === bad!.id)).toMatchObject({ node: "home", attempts: 1, code: "NOT_FOUND" });
+    expect(letters.find(({ id }) => id === misfit!.id)).toMatchObject({ code: "INVALID_ARGUMENT" });
+    expect(await far.ask<string[]>("retryEvent", bad!.id)).toEqual(["taker.take"]);
+    expect(await far.ask<string[]>("dropEvent", misfit!.id)).toEqual(["taker.take"]);
+    await untilHandled("bad");
+    expect(await home.ask<DeadLetter[]>("deadLetters")).toEqual([]);
+  }, TEST_MS);
 
-test("a release on trial gets its share of the keys, the same ones from both nodes", async () => {
-  await far.ok([
-    "swap",
-    "taker",
-    far.write("taker.ts", source("new")),
-    "--on",
-    "far",
-    "--canary",
-    "25%",
-    "--observe",
-    "10m",
-    "-d",
-  ]);
-  let round = 0;
-  await until(async () => {
-    await publish(home, { key: `probe-${round++}` });
-    return [...(await untilHandled("probe-", round)).values()].includes("new");
-  }, "the new release to get an event");
-  const events = Array.from({ length: 400 }, (_, index) => ({ key: `trial-${index}` }));
-  await Promise.all([publish(home, ...events), publish(far, ...events)]);
-  const lines = await until(() => {
-    const all = readFileSync(handled, "utf8").split("\n").filter((line) => line.startsWith("trial-"));
-    return all.length >= 800 ? new Set(all) : undefined;
-  }, "800 events to be handled");
-  expect(lines.size).toBe(400);
-  expect([...lines].filter((line) => line.endsWith("new")).length).toBeWithin(70, 130);
-}, TEST_MS);
+  test("a release on trial gets its share of the keys, the same ones from both nodes", async () => {
+    await far.ok([
+      "swap",
+      "taker",
+      far.write("taker.ts", source("new")),
+      "--on",
+      "far",
+      "--canary",
+      "25%",
+      "--observe",
+      "10m",
+      "-d",
+    ]);
+    let round = 0;
+    await until(async () => {
+      await publish(home, { key: `probe-${round++}` });
+      return [...(await untilHandled("probe-", round)).values()].includes("new");
+    }, "the new release to get an event");
+    const events = Array.from({ length: 400 }, (_, index) => ({ key: `trial-${index}` }));
+    await Promise.all([publish(home, ...events), publish(far, ...events)]);
+    const lines = await until(() => {
+      const all = readFileSync(handled, "utf8").split("\n").filter((line) => line.startsWith("trial-"));
+      return all.length >= 800 ? new Set(all) : undefined;
+    }, "800 events to be handled");
+    expect(lines.size).toBe(400);
+    expect([...lines].filter((line) => line.endsWith("new")).length).toBeWithin(70, 130);
+  }, TEST_MS);
 
-test("events wait for a node that is down, also through a crash of the publisher's agent", async () => {
-  await far.ok(["down"]);
-  await home.killAgent();
-  await home.up();
-  expect(await publish(home, { key: "patient" })).toMatchObject([{ handlers: ["taker.take"] }]);
-  expect((await home.ask<EventsStatus>("eventsStatus")).handlers[0]!.waiting).toBeGreaterThan(0);
-  await far.up();
-  await untilHandled("patient");
-}, TEST_MS);
+  test("events wait for a node that is down, also through a crash of the publisher's agent", async () => {
+    await far.ok(["down"]);
+    await home.killAgent();
+    await home.up();
+    expect(await publish(home, { key: "patient" })).toMatchObject([{ handlers: ["taker.take"] }]);
+    expect((await home.ask<EventsStatus>("eventsStatus")).handlers[0]!.waiting).toBeGreaterThan(0);
+    await far.up();
+    await untilHandled("patient");
+  }, TEST_MS);
 
-test("a node that leaves takes its handlers along", async () => {
-  await cluster.untilAgreed();
-  await far.ask("leave");
-  expect(await publish(home, { key: "late" })).toMatchObject([{ handlers: [] }]);
-  expect(await publish(far, { key: "alone" })).toMatchObject([{ handlers: ["taker.take"] }]);
-  await untilHandled("alone");
-}, TEST_MS);
+  test("a node that leaves takes its handlers along", async () => {
+    await cluster.untilAgreed();
+    await far.ask("leave");
+    expect(await publish(home, { key: "late" })).toMatchObject([{ handlers: [] }]);
+    expect(await publish(far, { key: "alone" })).toMatchObject([{ handlers: ["taker.take"] }]);
+    await untilHandled("alone");
+  }, TEST_MS);
+});

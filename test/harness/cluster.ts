@@ -2,6 +2,16 @@ import type { MemberState } from "../../lib/service/agent_api/mod.ts";
 import { ClusterNode, type ClusterNodeOptions } from "./cluster_node.ts";
 import { until } from "./until.ts";
 
+/** A number of nodes, which are named node-1, node-2 and so on; or the options of each node by its name. */
+export type ClusterNodes = number | { readonly [name: string]: ClusterNodeOptions };
+
+/** The name and the options of each node. */
+export function describeNodes(nodes: ClusterNodes): [string, ClusterNodeOptions][] {
+  return typeof nodes === "number"
+    ? Array.from({ length: nodes }, (_, index) => [`node-${index + 1}`, {}])
+    : Object.entries(nodes);
+}
+
 /**
  * Several nodes on this machine's loopback interface, each with a home, an agent and workers of its own:
  *
@@ -15,10 +25,10 @@ import { until } from "./until.ts";
 export class TestCluster implements AsyncDisposable {
   readonly nodes: ClusterNode[] = [];
 
-  private constructor() {}
+  private constructor(private readonly network: AsyncDisposable | undefined) {}
 
-  /** Homes, agents and one cluster of all of them: `count` nodes named node-1, node-2, ..., or those that are described. */
-  static async start(nodes: number | { [name: string]: ClusterNodeOptions }): Promise<TestCluster> {
+  /** Homes, agents and one cluster of all of them. */
+  static async start(nodes: ClusterNodes): Promise<TestCluster> {
     const cluster = TestCluster.ofHomes(nodes);
     try {
       await cluster.form();
@@ -29,13 +39,10 @@ export class TestCluster implements AsyncDisposable {
     }
   }
 
-  /** Only the homes: no agent runs, nobody has joined. */
-  static ofHomes(nodes: number | { [name: string]: ClusterNodeOptions }): TestCluster {
-    const described = typeof nodes === "number"
-      ? Object.fromEntries(Array.from({ length: nodes }, (_, index) => [`node-${index + 1}`, {}]))
-      : nodes;
-    const cluster = new TestCluster();
-    for (const [name, options] of Object.entries(described)) cluster.nodes.push(new ClusterNode(name, options));
+  /** Only the homes: no agent runs, nobody has joined. `network` is disposed of after the nodes. */
+  static ofHomes(nodes: ClusterNodes, network?: AsyncDisposable): TestCluster {
+    const cluster = new TestCluster(network);
+    for (const [name, options] of describeNodes(nodes)) cluster.nodes.push(new ClusterNode(name, options));
     return cluster;
   }
 
@@ -80,6 +87,7 @@ export class TestCluster implements AsyncDisposable {
       return node[Symbol.asyncDispose]();
     });
     const failed = (await Promise.allSettled(ends)).filter((end) => end.status === "rejected");
+    await this.network?.[Symbol.asyncDispose]();
     if (failed[0] !== undefined) throw failed[0].reason;
   }
 }

@@ -2,8 +2,8 @@ import { startDelayRelay } from "./delay_relay.ts";
 import { ROUTER_RULES } from "./emulated_lan.ts";
 import { enableForwarding, ip, ipBatch, nft, uniqueNamespacePrefix } from "./network_namespaces.ts";
 
-/** The machines that run Cell: the VPS, and two boards behind the router. */
-export const HOME_MACHINES = ["vps", "ann", "bob"] as const;
+/** The machines that run Cell: the VPS, and the boards behind the router. Most tests leave the third board off. */
+export const HOME_MACHINES = ["vps", "ann", "bob", "cid"] as const;
 export type HomeMachine = (typeof HOME_MACHINES)[number];
 
 /** The address of each machine's interface. The public ones are reserved for documentation (RFC 5737). */
@@ -11,6 +11,7 @@ export const ADDRESSES: Readonly<Record<HomeMachine, string>> = {
   vps: "203.0.113.7",
   ann: "192.168.1.11",
   bob: "192.168.1.12",
+  cid: "192.168.1.13",
 };
 /** The floating IP that the VPS can be given. */
 export const SECOND_VPS_ADDRESS = "203.0.113.8";
@@ -36,12 +37,12 @@ export class HomeNetwork implements AsyncDisposable {
 
   private constructor() {}
 
-  /** Everything is switched on. `rttMs` is the round trip between the VPS and the home. */
-  static async build(rttMs: number): Promise<HomeNetwork> {
+  /** The router and `machines` are switched on. `rttMs` is the round trip between the VPS and the home. */
+  static async build(machines: readonly HomeMachine[], rttMs: number): Promise<HomeNetwork> {
     const network = new HomeNetwork();
     try {
       await network.#buildFixedParts(rttMs);
-      for (const device of ["router", ...HOME_MACHINES] as const) network.switchOn(device);
+      for (const device of ["router", ...machines] as const) network.switchOn(device);
       return network;
     } catch (error) {
       await network[Symbol.asyncDispose]();
@@ -145,7 +146,7 @@ export class HomeNetwork implements AsyncDisposable {
   }
 
   #setBoardPorts(state: "up" | "down"): void {
-    const boards = (["ann", "bob"] as const).filter((board) => this.isOn(board));
+    const boards = HOME_MACHINES.filter((machine) => machine !== "vps" && this.isOn(machine));
     ipBatch(this.#name("switch"), boards.map((board) => `link set to-${board} ${state}`));
   }
 

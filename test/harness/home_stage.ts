@@ -1,7 +1,7 @@
 import { chmodSync, constants, copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { TestCluster } from "./cluster.ts";
+import { type ClusterNodes, describeNodes, TestCluster } from "./cluster.ts";
 import type { ClusterNode, ClusterNodeOptions } from "./cluster_node.ts";
 import { whyNoDelayRelay } from "./delay_relay.ts";
 import { ADDRESSES, HOME_MACHINES, type HomeMachine, HomeNetwork } from "./home_network.ts";
@@ -18,12 +18,10 @@ const SLOW_PAUSE_MS = 400;
 export interface HomeStageOptions {
   /** The round trip between the VPS and the boards. @default 0 */
   readonly rttMs?: number;
-  /** For all nodes. @default the timings of a LAN */
-  readonly nodes?: ClusterNodeOptions;
-  /** The names of the nodes on the VPS and on the two boards. @default vps, ann and bob */
-  readonly names?: readonly [string, string, string];
-  /** Runs before the nodes start. */
-  readonly prepare?: (stage: HomeStage) => void;
+  /** The first runs on the VPS, and up to three more on boards. @default vps, ann and bob, with the timings of a LAN */
+  readonly nodes?: ClusterNodes;
+  /** Whether the VPS has its floating IP from the start. @default false */
+  readonly hasSecondAddress?: boolean;
 }
 
 /** Why this process cannot build a `HomeStage`; undefined when it can. For root with CI=true it throws instead. */
@@ -43,28 +41,23 @@ export function whyNoHomeStage(): string | undefined {
  * `network` has the moves of the router and of addresses.
  */
 export class HomeStage implements AsyncDisposable {
-  readonly cluster: TestCluster;
-  /** Holds a copy of the binary, since a normal user may be unable to enter the repository. */
-  readonly #programFolder = mkdtempSync(join(tmpdir(), "cell-test-"));
-
-  private constructor(readonly network: HomeNetwork, { nodes, names = HOME_MACHINES }: HomeStageOptions) {
-    const binary = join(this.#programFolder, "cell");
-    chmodSync(this.#programFolder, 0o755);
-    copyFileSync(BINARY, binary, constants.COPYFILE_FICLONE);
-    chmodSync(binary, 0o755);
-    const described = HOME_MACHINES.map((machine, index): [string, ClusterNodeOptions] => {
-      const enter = ["nsenter", `--net=${network.namespacePath(machine)}`, `--setuid=${NOBODY}`, `--setgid=${NOBODY}`];
-      const host = { address: ADDRESSES[machine], command: [...enter, binary], user: NOBODY };
-      return [names[index]!, { network: ['preset = "lan"'], ...nodes, host }];
-    });
-    this.cluster = TestCluster.ofHomes(Object.fromEntries(described));
-  }
+  private constructor(readonly network: HomeNetwork, readonly cluster: TestCluster) {}
 
   /** Resolves when all nodes see each other. */
   static async start(options: HomeStageOptions = {}): Promise<HomeStage> {
-    const stage = new HomeStage(await HomeNetwork.build(options.rttMs ?? 0), options);
+    const nodes = describeNodes(options.nodes ?? { vps: {}, ann: {}, bob: {} });
+    await using building = new AsyncDisposableStack();
+    const binary = copyBinary(building);
+    const network = building.use(await HomeNetwork.build(HOME_MACHINES.slice(0, nodes.length), options.rttMs ?? 0));
+    const placed = nodes.map(([name, given], index): [string, ClusterNodeOptions] => {
+      const machine = HOME_MACHINES[index]!;
+      const enter = ["nsenter", `--net=${network.namespacePath(machine)}`, `--setuid=${NOBODY}`, `--setgid=${NOBODY}`];
+      const host = { address: ADDRESSES[machine], command: [...enter, binary], user: NOBODY };
+      return [name, { network: ['preset = "lan"'], ...given, host }];
+    });
+    const stage = new HomeStage(network, TestCluster.ofHomes(Object.fromEntries(placed), building.move()));
     try {
-      options.prepare?.(stage);
+      if (options.hasSecondAddress) network.giveVpsSecondAddress();
       await stage.cluster.form();
       return stage;
     } catch (error) {
@@ -112,12 +105,17 @@ export class HomeStage implements AsyncDisposable {
     if (exit !== 0) throw new Error(`${node.name}: cell restart nucleus exited with ${exit}:\n${stderr}`);
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    try {
-      await this.cluster[Symbol.asyncDispose]();
-    } finally {
-      await this.network[Symbol.asyncDispose]();
-      rmSync(this.#programFolder, { recursive: true, force: true });
-    }
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.cluster[Symbol.asyncDispose]();
   }
+}
+
+/** A normal user may be unable to enter the repository, so the stage has a copy of the binary until `cleanup` ends. */
+function copyBinary(cleanup: AsyncDisposableStack): string {
+  const folder = mkdtempSync(join(tmpdir(), "cell-test-"));
+  cleanup.defer(() => rmSync(folder, { recursive: true, force: true }));
+  const binary = join(folder, "cell");
+  copyFileSync(BINARY, binary, constants.COPYFILE_FICLONE);
+  for (const path of [folder, binary]) chmodSync(path, 0o755);
+  return binary;
 }

@@ -17,17 +17,11 @@ const DNS_QUESTION = Buffer.from("\0\x01\0\0\0\x01\0\0\0\0\0\0\x03vps\x04node\x0
 const DHT_PING = Buffer.from("d1:ad2:id20:abcdefghij0123456789e1:q4:ping1:t2:aa1:y1:qe");
 
 onStage("gossip and QUIC work with a VPS that names its second address", async () => {
-  await using stage = await HomeStage.start({
-    prepare(stage) {
-      stage.network.giveVpsSecondAddress();
-      stage.node("vps").configure({ network: [`addresses = ["${SECOND_VPS_ADDRESS}"]`, 'preset = "lan"'] });
-    },
-  });
+  const nodes = { vps: { network: [`addresses = ["${SECOND_VPS_ADDRESS}"]`] }, ann: {} };
+  await using stage = await HomeStage.start({ nodes, hasSecondAddress: true });
   const [vps, ann] = stage.cluster.nodes as [ClusterNode, ClusterNode];
   const isMeasured = async () => /^samples of this node: [1-9]/m.test((await ann.ok(["rtt"])).stderr);
   await vps.deploy("echo", "export const echo = (text: string) => text;");
-  await stage.cutPower("bob");
-  await ann.ok(["restart", "nucleus"]);
   await until(isMeasured, "the VPS to answer a ping");
   await until(async () => (await ann.discover("echo")).length > 0, "ann to know echo");
   const { stderr } = await ann.ok(["call", "-v", "echo", "echo", "hi"], { env: { CELL_TRANSPORT: "quic" } });
@@ -35,7 +29,7 @@ onStage("gossip and QUIC work with a VPS that names its second address", async (
 });
 
 onStage("DNS and the DHT answer at both addresses of a VPS that gets its second one while they run", async () => {
-  await using stage = await HomeStage.start();
+  await using stage = await HomeStage.start({ nodes: { vps: {}, ann: {} } });
   const [vps, ann] = stage.cluster.nodes as [ClusterNode, ClusterNode];
   vps.configure({ network: ['preset = "lan"', "[gateway]", 'dns = "0.0.0.0:8600"'] });
   await Promise.all([vps.ok(["deploy", "gateway"]), vps.ok(["deploy", "dht"]), ann.deploy("asker", ASKER)]);

@@ -7,7 +7,7 @@ import { MINUTE, SECOND } from "../../lib/base/mod.ts";
 import { Random } from "../../lib/base/sim/mod.ts";
 import { IS_SOAK, soakSize } from "../../lib/base/testing/mod.ts";
 import { CALM } from "../cluster/fleet/hello_fixture.ts";
-import { HOME_MACHINES, HomeStage, SECOND_VPS_ADDRESS, whyNoHomeStage } from "../harness/mod.ts";
+import { HomeStage, SECOND_VPS_ADDRESS, whyNoHomeStage } from "../harness/mod.ts";
 import { deployProduct, RETURN_MS_MAX, untilBack } from "./small_product.ts";
 import { chooseRound, describeRound, play } from "./storm_moves.ts";
 
@@ -31,16 +31,13 @@ afterAll(() => {
 });
 
 function startStage(random: Random): Promise<HomeStage> {
-  const network = [`preset = "${random.pick(["lan", "wan"])}"`];
+  const node = { node: [CALM], network: [`preset = "${random.pick(["lan", "wan"])}"`] };
   const isFloating = random.withProbability(0.3);
+  const vps = isFloating ? { ...node, network: [...node.network, `addresses = ["${SECOND_VPS_ADDRESS}"]`] } : node;
   return HomeStage.start({
     rttMs: random.pick([0, 30, 30]),
-    nodes: { node: [CALM], network },
-    prepare(stage) {
-      if (!isFloating) return;
-      stage.network.giveVpsSecondAddress();
-      stage.node("vps").configure({ node: [CALM], network: [...network, `addresses = ["${SECOND_VPS_ADDRESS}"]`] });
-    },
+    nodes: { vps, ann: node, bob: node },
+    hasSecondAddress: isFloating,
   });
 }
 
@@ -49,7 +46,7 @@ async function writeNotes(stage: HomeStage, signal: AbortSignal): Promise<string
   const acknowledged: string[] = [];
   for (let count = 0; !signal.aborted; count++) {
     const note = `note-${count}`;
-    const node = stage.node(HOME_MACHINES[count % HOME_MACHINES.length]!);
+    const node = stage.cluster.nodes[count % stage.cluster.nodes.length]!;
     const [{ exit }] = await Promise.all([
       node.cell(["call", "notes", "add", note, "--timeout", "2s"]),
       Bun.sleep(SECOND),

@@ -1,7 +1,7 @@
 /** The accidents of a storm on the home stage: how a seed chooses them, and how they are played. */
 import { SECOND } from "../../lib/base/mod.ts";
 import type { Random } from "../../lib/base/sim/mod.ts";
-import { HOME_MACHINES, type HomeMachine, type HomeStage } from "../harness/mod.ts";
+import type { HomeMachine, HomeStage } from "../harness/mod.ts";
 
 /** One accident. It begins `afterMs` after the start of its round, and lasts `forMs`. */
 export type Move =
@@ -23,7 +23,7 @@ export function chooseRound(random: Random, outagesMs: readonly number[]): Move[
   const times = () => ({ afterMs: random.integer(0, BEGIN_MS_MAX), forMs: outageMs + random.integer(0, BEGIN_MS_MAX) });
   const isEverything = random.withProbability(0.2);
   const moves: Move[] = [];
-  for (const machine of HOME_MACHINES) {
+  for (const machine of ["vps", "ann", "bob"] as const) {
     if (!isEverything && !random.withProbability(machine === "vps" ? 0.55 : 0.35)) continue;
     const kind = random.pick(["reboot", "power cut", ...(isEverything ? [] : ["slow restart"] as const)] as const);
     const { afterMs, forMs } = times();

@@ -2,46 +2,49 @@ import { expect, test } from "bun:test";
 import { renameSync } from "node:fs";
 import { join } from "node:path";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
+import { onBothStages } from "../harness/both_stages.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { untilVoters } from "./wait_for_voters.ts";
 
-test("a cluster has one store, with a member on each of three nodes; another node takes the place of one", async () => {
-  await using cluster = await TestCluster.start(4);
-  const [one, two, three, four] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode, ClusterNode];
-  const refused = await two.cell(["deploy", "consensus", "--instances", "3"]);
-  expect(refused).toMatchObject({ exit: 1, stdout: "" });
-  expect(refused.stderr).toContain("founding the cluster's store: deploy it from node-1");
-  expect(refused.stderr).not.toContain("starting");
-  for (const node of cluster.nodes) expect((await node.ok(["status"])).stdout).not.toContain("consensus");
-  const deployed = await one.cell(["deploy", "consensus", "--instances", "3"]);
-  expect(deployed).toMatchObject({ exit: 0 });
-  await untilVoters(four, "node-1", "node-2", "node-3");
-  // A node with one member stands for it.
-  for (const name of ["node-2", "node-1"]) await four.ok(["consensus", "transfer", name]);
-  expect(await four.call("consensus", "write", "key=a", "value=b")).toEqual({ revision: 1 });
-  // One node has lost its data, another one leaves: the rest has the store.
-  await three.ok(["rm", "consensus"]);
-  await untilVoters(one, "node-1", "node-2");
-  await four.ok(["deploy", "consensus"]);
-  await untilVoters(one, "node-1", "node-2", "node-4");
-  // A machine that is switched off stays a member, and two of three cannot do without one more.
-  await four.ok(["down"]);
-  await cluster.untilSeen(one, "node-4", "left");
-  const silent = await until(
-    async () => /^.* silent .*$/m.exec((await one.ok(["consensus", "members"])).stdout)?.[0],
-    "a silent member",
-  );
-  expect(silent).toContain(" node-4 ");
-  const kept = await one.cell(["rm", "consensus", "--on", "node-2"]);
-  expect(kept).toMatchObject({ exit: 1, stdout: "" });
-  expect(kept.stderr).toContain("remove what is gone for good first: cell consensus remove ");
-  expect(kept.stderr).toContain("consensus still runs on node-2. To end it all the same, first: cell stop consensus");
-  expect(await one.call("consensus", "write", "key=a", "value=c")).toEqual({ revision: 2 });
-  await one.ok(["consensus", "remove", "node-4"]);
-  await untilVoters(one, "node-1", "node-2");
-  await two.ok(["leave"]);
-  await untilVoters(one, "node-1");
-  expect(await one.call("consensus", "read", "key=a")).toMatchObject({ value: "c" });
+onBothStages((startCluster) => {
+  test("a cluster has one store, with a member on each of three nodes; another node takes the place of one", async () => {
+    await using cluster = await startCluster(4);
+    const [one, two, three, four] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode, ClusterNode];
+    const refused = await two.cell(["deploy", "consensus", "--instances", "3"]);
+    expect(refused).toMatchObject({ exit: 1, stdout: "" });
+    expect(refused.stderr).toContain("founding the cluster's store: deploy it from node-1");
+    expect(refused.stderr).not.toContain("starting");
+    for (const node of cluster.nodes) expect((await node.ok(["status"])).stdout).not.toContain("consensus");
+    const deployed = await one.cell(["deploy", "consensus", "--instances", "3"]);
+    expect(deployed).toMatchObject({ exit: 0 });
+    await untilVoters(four, "node-1", "node-2", "node-3");
+    // A node with one member stands for it.
+    for (const name of ["node-2", "node-1"]) await four.ok(["consensus", "transfer", name]);
+    expect(await four.call("consensus", "write", "key=a", "value=b")).toEqual({ revision: 1 });
+    // One node has lost its data, another one leaves: the rest has the store.
+    await three.ok(["rm", "consensus"]);
+    await untilVoters(one, "node-1", "node-2");
+    await four.ok(["deploy", "consensus"]);
+    await untilVoters(one, "node-1", "node-2", "node-4");
+    // A machine that is switched off stays a member, and two of three cannot do without one more.
+    await four.ok(["down"]);
+    await cluster.untilSeen(one, "node-4", "left");
+    const silent = await until(
+      async () => /^.* silent .*$/m.exec((await one.ok(["consensus", "members"])).stdout)?.[0],
+      "a silent member",
+    );
+    expect(silent).toContain(" node-4 ");
+    const kept = await one.cell(["rm", "consensus", "--on", "node-2"]);
+    expect(kept).toMatchObject({ exit: 1, stdout: "" });
+    expect(kept.stderr).toContain("remove what is gone for good first: cell consensus remove ");
+    expect(kept.stderr).toContain("consensus still runs on node-2. To end it all the same, first: cell stop consensus");
+    expect(await one.call("consensus", "write", "key=a", "value=c")).toEqual({ revision: 2 });
+    await one.ok(["consensus", "remove", "node-4"]);
+    await untilVoters(one, "node-1", "node-2");
+    await two.ok(["leave"]);
+    await untilVoters(one, "node-1");
+    expect(await one.call("consensus", "read", "key=a")).toMatchObject({ value: "c" });
+  });
 });
 
 test("a node ends members only when the store can do without them, and a refusal changes nothing", async () => {

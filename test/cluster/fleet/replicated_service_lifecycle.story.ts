@@ -1,6 +1,7 @@
 /** The life of a kept service on three real agents. Each test goes on where the one before has ended. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
+import { onBothStages } from "../../harness/both_stages.ts";
+import { type ClusterNode, type TestCluster, until } from "../../harness/mod.ts";
 import {
   CALM,
   chosenNodes,
@@ -17,96 +18,98 @@ let ann: ClusterNode, bob: ClusterNode, cid: ClusterNode;
 /** One of the two nodes that get hello first, and the two nodes that outlive it. */
 let lost: ClusterNode, survivors: ClusterNode[];
 
-beforeAll(async () => {
-  const node = { node: [CALM], network: PATIENT };
-  cluster = await TestCluster.start({ ann: node, bob: node, cid: node });
-  [ann, bob, cid] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
-  for (const each of cluster.nodes) {
-    each.write("hello.ts", helloSource("one"));
-    each.write("v2.ts", helloSource("two"));
-    each.write("bad.ts", CRASHING_SOURCE);
-  }
-  await untilNodeSpecsKnown(cluster.nodes);
-});
-
-afterAll(() => cluster?.[Symbol.asyncDispose]());
-
 const everywhere = (release: number): string[] => cluster.nodes.map(({ name }) => `${name}:${release}`);
 
-test("deploy --keep 2 returns when two nodes answer", async () => {
-  const { stderr } = await ann.ok(["deploy", "hello.ts", "--keep", "2", "--replace-after", "2s"]);
-  expect(stderr.split("\n")).toContain("hello is kept: release 1, 2 of 2 up");
-  const chosen = chosenNodes(await untilKept(ann, ({ up }) => up === 2, "two replicas"));
-  expect(chosen).toHaveLength(2);
-  expect((await ann.ok(["status", "--all"])).stdout)
-    .toStartWith(`SERVICE  KEEP  UP  RELEASE  NODES     NOTE\nhello    2     2   1        ${chosen.join(", ")}\n`);
-  expect((await ann.ok(["health", "--all"])).stdout).toBe("healthy\n");
-  lost = cluster.node(chosen[0]!);
-  survivors = cluster.nodes.filter((node) => node !== lost);
-});
+onBothStages((startCluster) => {
+  beforeAll(async () => {
+    const node = { node: [CALM], network: PATIENT };
+    cluster = await startCluster({ ann: node, bob: node, cid: node });
+    [ann, bob, cid] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
+    for (const each of cluster.nodes) {
+      each.write("hello.ts", helloSource("one"));
+      each.write("v2.ts", helloSource("two"));
+      each.write("bad.ts", CRASHING_SOURCE);
+    }
+    await untilNodeSpecsKnown(cluster.nodes);
+  });
 
-test("the replica of a lost node is replaced, and only health --all minds the node", async () => {
-  await lost.kill();
-  const [witness] = survivors as [ClusterNode];
-  await untilRunning(witness, survivors.map(({ name }) => `${name}:1`));
-  await cluster.untilSeen(witness, lost.name, "failed");
-  const health = await witness.cell(["health", "--all"]);
-  expect(health).toMatchObject({ exit: 1, stdout: expect.stringContaining(`node ${lost.name} has failed`) });
-  expect((await witness.cell(["health"])).exit).toBe(0);
-});
+  afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-test("a node that slept through a roll-out comes back with the new release, and never starts the old one", async () => {
-  const [writer] = survivors as [ClusterNode];
-  const { stderr } = await writer.ok(["deploy", "v2.ts", "--name", "hello", "--keep", "every-node"]);
-  expect(stderr).toContain("hello is kept: release 2, 2 of 2 up");
-  expect(stderr).toContain(`${lost.name} is off; it catches up when it is back`);
-  await lost.up();
-  await until(async () => {
-    const releases = (await lost.ask<{ release: number }[]>("instances")).map(({ release }) => release);
-    expect(releases).not.toContain(1);
-    return releases.includes(2);
-  }, "the returned node to start hello");
-  for (const node of cluster.nodes) await untilRunning(node, everywhere(2));
-  await untilKept(ann, ({ up, problems }) => up === 3 && problems.length === 0, "three replicas");
-  expect((await ann.ok(["ps", "--all"])).stdout).toMatch(/ RELEASE\n(.* 2\n){3}$/);
-});
+  test("deploy --keep 2 returns when two nodes answer", async () => {
+    const { stderr } = await ann.ok(["deploy", "hello.ts", "--keep", "2", "--replace-after", "2s"]);
+    expect(stderr.split("\n")).toContain("hello is kept: release 1, 2 of 2 up");
+    const chosen = chosenNodes(await untilKept(ann, ({ up }) => up === 2, "two replicas"));
+    expect(chosen).toHaveLength(2);
+    expect((await ann.ok(["status", "--all"])).stdout)
+      .toStartWith(`SERVICE  KEEP  UP  RELEASE  NODES     NOTE\nhello    2     2   1        ${chosen.join(", ")}\n`);
+    expect((await ann.ok(["health", "--all"])).stdout).toBe("healthy\n");
+    lost = cluster.node(chosen[0]!);
+    survivors = cluster.nodes.filter((node) => node !== lost);
+  });
 
-test("a release that crashes is undone on all nodes, and the error says what answers", async () => {
-  const { exit, stderr, stdout } = await ann.cell(["deploy", "bad.ts", "--name", "hello", "--json"]);
-  expect(exit).toBe(1);
-  expect(stderr).toContain("release 3 was undone on all nodes; the old release answers on all three");
-  expect(stderr).toContain("no database");
-  expect(stderr).not.toContain("cell rm");
-  expect(JSON.parse(stdout)).toMatchObject({ release: 3, undone: { release: 3 }, skipped: [] });
-  expect(await bob.call("hello", "greet")).toBe("two");
-});
+  test("the replica of a lost node is replaced, and only health --all minds the node", async () => {
+    await lost.kill();
+    const [witness] = survivors as [ClusterNode];
+    await untilRunning(witness, survivors.map(({ name }) => `${name}:1`));
+    await cluster.untilSeen(witness, lost.name, "failed");
+    const health = await witness.cell(["health", "--all"]);
+    expect(health).toMatchObject({ exit: 1, stdout: expect.stringContaining(`node ${lost.name} has failed`) });
+    expect((await witness.cell(["health"])).exit).toBe(0);
+  });
 
-test("rollback, on another node, brings the release before back under a new number", async () => {
-  expect((await cid.ok(["rollback", "hello"])).stderr).toContain("release 4 is release 1 again");
-  await untilRunning(ann, everywhere(4));
-  expect(await bob.call("hello", "greet")).toBe("one");
-  expect((await cid.ok(["rollback", "hello", "--list"])).stdout).toMatch(/^ +4 .* current, release 1 again$/m);
-  const unknown = await cid.cell(["rollback", "hello", "--to", "9"]);
-  expect(unknown).toMatchObject({ exit: 3, stderr: expect.stringMatching(/release 9.*\b2\b/) });
-});
+  test("a node that slept through a roll-out comes back with the new release, and never starts the old one", async () => {
+    const [writer] = survivors as [ClusterNode];
+    const { stderr } = await writer.ok(["deploy", "v2.ts", "--name", "hello", "--keep", "every-node"]);
+    expect(stderr).toContain("hello is kept: release 2, 2 of 2 up");
+    expect(stderr).toContain(`${lost.name} is off; it catches up when it is back`);
+    await lost.up();
+    await until(async () => {
+      const releases = (await lost.ask<{ release: number }[]>("instances")).map(({ release }) => release);
+      expect(releases).not.toContain(1);
+      return releases.includes(2);
+    }, "the returned node to start hello");
+    for (const node of cluster.nodes) await untilRunning(node, everywhere(2));
+    await untilKept(ann, ({ up, problems }) => up === 3 && problems.length === 0, "three replicas");
+    expect((await ann.ok(["ps", "--all"])).stdout).toMatch(/ RELEASE\n(.* 2\n){3}$/);
+  });
 
-test("drain empties a node, and --undo gives it its share again", async () => {
-  expect((await ann.ok(["drain", "bob"])).stderr.split("\n")).toContain("bob is drained");
-  expect(await ann.json(["ps", "--on", "bob", "--json"])).toEqual([]);
-  await ann.ok(["drain", "bob", "--undo"]);
-  await untilRunning(ann, everywhere(4));
-});
+  test("a release that crashes is undone on all nodes, and the error says what answers", async () => {
+    const { exit, stderr, stdout } = await ann.cell(["deploy", "bad.ts", "--name", "hello", "--json"]);
+    expect(exit).toBe(1);
+    expect(stderr).toContain("release 3 was undone on all nodes; the old release answers on all three");
+    expect(stderr).toContain("no database");
+    expect(stderr).not.toContain("cell rm");
+    expect(JSON.parse(stdout)).toMatchObject({ release: 3, undone: { release: 3 }, skipped: [] });
+    expect(await bob.call("hello", "greet")).toBe("two");
+  });
 
-test("stop, restart and rm mean the cluster", async () => {
-  const pids = async () => (await cid.json<{ pid: number }[]>(["ps", "--all", "--json"])).map(({ pid }) => pid);
-  await untilKept(bob, ({ up }) => up === 3, "three replicas");
-  const before = await pids();
-  expect((await bob.ok(["restart", "hello"])).stderr).toContain("hello: restarted, 3 of 3 up");
-  expect((await pids()).filter((pid) => !before.includes(pid))).toHaveLength(3);
-  expect((await bob.ok(["stop", "hello"])).stderr).toContain("hello: stopped on all nodes");
-  expect(await pids()).toEqual([]);
-  expect((await ann.ok(["restart", "hello"])).stderr).toContain("3 of 3 up");
-  expect((await cid.ok(["rm", "hello"])).stderr).toContain("hello: removed from all nodes");
-  expect(await pids()).toEqual([]);
-  expect(await cid.json(["status", "--all", "--json"])).toMatchObject({ services: [] });
+  test("rollback, on another node, brings the release before back under a new number", async () => {
+    expect((await cid.ok(["rollback", "hello"])).stderr).toContain("release 4 is release 1 again");
+    await untilRunning(ann, everywhere(4));
+    expect(await bob.call("hello", "greet")).toBe("one");
+    expect((await cid.ok(["rollback", "hello", "--list"])).stdout).toMatch(/^ +4 .* current, release 1 again$/m);
+    const unknown = await cid.cell(["rollback", "hello", "--to", "9"]);
+    expect(unknown).toMatchObject({ exit: 3, stderr: expect.stringMatching(/release 9.*\b2\b/) });
+  });
+
+  test("drain empties a node, and --undo gives it its share again", async () => {
+    expect((await ann.ok(["drain", "bob"])).stderr.split("\n")).toContain("bob is drained");
+    expect(await ann.json(["ps", "--on", "bob", "--json"])).toEqual([]);
+    await ann.ok(["drain", "bob", "--undo"]);
+    await untilRunning(ann, everywhere(4));
+  });
+
+  test("stop, restart and rm mean the cluster", async () => {
+    const pids = async () => (await cid.json<{ pid: number }[]>(["ps", "--all", "--json"])).map(({ pid }) => pid);
+    await untilKept(bob, ({ up }) => up === 3, "three replicas");
+    const before = await pids();
+    expect((await bob.ok(["restart", "hello"])).stderr).toContain("hello: restarted, 3 of 3 up");
+    expect((await pids()).filter((pid) => !before.includes(pid))).toHaveLength(3);
+    expect((await bob.ok(["stop", "hello"])).stderr).toContain("hello: stopped on all nodes");
+    expect(await pids()).toEqual([]);
+    expect((await ann.ok(["restart", "hello"])).stderr).toContain("3 of 3 up");
+    expect((await cid.ok(["rm", "hello"])).stderr).toContain("hello: removed from all nodes");
+    expect(await pids()).toEqual([]);
+    expect(await cid.json(["status", "--all", "--json"])).toMatchObject({ services: [] });
+  });
 });
