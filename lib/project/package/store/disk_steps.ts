@@ -1,5 +1,4 @@
 import { rmSync } from "node:fs";
-import { open, rm } from "node:fs/promises";
 import { syncPath } from "../../../host/sys/mod.ts";
 
 /** So many steps take a few milliseconds, and a fraction of a second on a slow card. */
@@ -22,7 +21,7 @@ export function flush(path: string): DiskWait {
   return {
     blocking: () => syncPath(path),
     inBackground: async () => {
-      await using file = await open(path, "r");
+      await using file = await (await fsPromises()).open(path, "r");
       await file.sync();
     },
   };
@@ -31,7 +30,10 @@ export function flush(path: string): DiskWait {
 /** Removes a folder with all that is in it, if it is there. */
 export function removal(path: string): DiskWait {
   const options = { recursive: true, force: true };
-  return { blocking: () => rmSync(path, options), inBackground: () => rm(path, options) };
+  return {
+    blocking: () => rmSync(path, options),
+    inBackground: async () => await (await fsPromises()).rm(path, options),
+  };
 }
 
 /** Runs the steps without a pause. */
@@ -67,4 +69,9 @@ export async function inTurns<T>(steps: DiskSteps<T>): Promise<T> {
 export function turnTaker(): () => Promise<void> | undefined {
   let steps = 0;
   return () => ++steps % STEPS_PER_TURN === 0 ? new Promise<void>((resolve) => setImmediate(resolve)) : undefined;
+}
+
+/** Loaded at the first need: a worker only reads its package, and would keep the module in memory. */
+function fsPromises(): Promise<typeof import("node:fs/promises")> {
+  return import("node:fs/promises");
 }
