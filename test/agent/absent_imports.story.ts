@@ -1,4 +1,6 @@
 import { expect, test } from "bun:test";
+import { packageFiles, storeFiles } from "../../lib/project/package/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { NodeMachine } from "./harness/mod.ts";
 
 const LINKS = `export function count(): number { return 7; }
@@ -69,4 +71,25 @@ test("a package without a record of the imported methods starts, too, and finds 
   await machine.deploy("links", LINKS);
   await expectAnswers(machine, names, "statistics", 7);
   expect(await machine.call<number[]>("reader", "read", "all")).toEqual([1, 2]);
+});
+
+test("a package of an earlier version that offers another service's methods as its own starts without it", async () => {
+  await using machine = await NodeMachine.up();
+  await machine.deploy("links", LINKS);
+  await machine.deploy(
+    "front",
+    `export * from "cell:links"; export function frontPage(): string { return "welcome"; }`,
+  );
+  const { services } = await machine.status();
+  const files = packageFiles(services.find(({ name }) => name === "front")!.releases[0]!.package);
+  const manifest = JSON.parse(new TextDecoder().decode(files.get("manifest.json")));
+  const earlier = Buffer.from(JSON.stringify({ ...manifest, remoteImports: { links: ["*"] } }));
+  const { sha256 } = storeFiles(Bun.SHA256.hash(earlier, "hex"), files.set("manifest.json", earlier));
+  for (const name of ["front", "links"]) await machine.ok(["rm", name]);
+
+  await using agent = await connectToAgent();
+  await agent.deploy({ service: "front", package: sha256, mode: "deploy" });
+  expect(await machine.call<string>("front", "frontPage")).toBe("welcome");
+  await machine.deploy("links", LINKS);
+  expect(await machine.call<number>("front", "count")).toBe(7);
 });

@@ -125,6 +125,7 @@ async function start(
     schemas,
     importedNames: manifest.remoteImports,
     packageFolder: opened.path,
+    exportedNames: Object.values(manifest.origins).map((origin) => origin.export),
     aliases: installed?.aliases,
     publishes: manifest.events?.publishes,
   });

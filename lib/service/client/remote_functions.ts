@@ -11,7 +11,7 @@ export type KnownMethods = { readonly schema: Schema } | { readonly names: reado
 export function remoteFunctions(remote: CalledService, known: KnownMethods): Record<string, RemoteFunction> {
   // A method may be named like anything, __proto__ included: properties are defined, on an object without a prototype.
   const functions: Record<string, RemoteFunction> = Object.create(null);
-  const names = "schema" in known ? Object.keys(known.schema.methods) : known.names;
+  const names = "schema" in known ? Object.keys(known.schema.methods) : new Set(known.names);
   for (const name of names) {
     const value = "schema" in known ? typed(remote, known.schema, name) : untypedFunction(remote, name);
     Object.defineProperty(value, "name", { value: name });

@@ -3,6 +3,7 @@ import { join } from "node:path";
 
 const SCRIPT = /\.[cm]?[jt]sx?$/;
 const NAMED_IMPORTS = /\b(?:import|export)\s*\{([^{}]*)\}\s*from\s*["']cell:([^"'\n]+)["']/g;
+const STAR_EXPORTS = /\bexport\s*\*\s*from\s*["']cell:([^"'\n]+)["']/g;
 const REQUIRES = /require\d*\s*\(\s*["']cell:([^"'\n]+)["']/g;
 /** In a list of imports: the name that the module has to export. */
 const IMPORTED_NAME = /(?:^|,)\s*([\p{ID_Continue}$]+)/gu;
@@ -11,6 +12,8 @@ const IMPORTED_NAME = /(?:^|,)\s*([\p{ID_Continue}$]+)/gu;
 export interface PackageImports {
   /** By service, the names in its named imports. */
   readonly names: ReadonlyMap<string, readonly string[]>;
+  /** The services of an `export *`. */
+  readonly reexported: ReadonlySet<string>;
   /** The services that are loaded with `require`, which cannot wait for an answer. */
   readonly required: ReadonlySet<string>;
 }
@@ -21,6 +24,7 @@ export interface PackageImports {
  */
 export function scanPackageImports(folder: string): PackageImports {
   const names = new Map<string, string[]>();
+  const reexported = new Set<string>();
   const required = new Set<string>();
   for (const script of scriptsIn(folder)) {
     const bytes = readFileSync(script);
@@ -30,9 +34,10 @@ export function scanPackageImports(folder: string): PackageImports {
       const found = list!.matchAll(IMPORTED_NAME).map(([, name]) => name!);
       names.set(service!, [...names.get(service!) ?? [], ...found]);
     }
+    for (const [, service] of text.matchAll(STAR_EXPORTS)) reexported.add(service!);
     for (const [, service] of text.matchAll(REQUIRES)) required.add(service!);
   }
-  return { names, required };
+  return { names, reexported, required };
 }
 
 /** Links are not followed: they lead to other places in the package. */

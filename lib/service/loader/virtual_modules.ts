@@ -30,6 +30,8 @@ export interface ModulesOptions {
   importedNames?: { readonly [service: string]: readonly string[] };
   /** The folder of the package that is run. Its code is searched for the imports that `importedNames` lacks. */
   packageFolder?: string;
+  /** The names that the package has to export. They may come through an `export *` of a service that is away. */
+  exportedNames?: readonly string[];
   /** The names on this node of the services that installed code calls by other names. */
   aliases?: { readonly [imported: string]: string } | undefined;
   /** The types that the source gives the events that it publishes. */
@@ -79,7 +81,7 @@ function loadService(service: string): OnLoadResult | Promise<OnLoadResult> {
   const names = [...new Set([...importedNames?.[service] ?? [], ...packageImports?.names.get(service) ?? []])]
     .filter((name) => name !== "*");
   if (packageImports?.required.has(service)) return moduleOf(service, { names });
-  return askService(aliasOf(service), names).then((known) => moduleOf(service, known));
+  return askService(service, names).then((known) => moduleOf(service, known));
 }
 
 function moduleOf(service: string, known: KnownMethods): OnLoadResult {
@@ -98,11 +100,14 @@ function moduleOf(service: string, known: KnownMethods): OnLoadResult {
  * known. A file that somebody runs by hand fails then, with NOT_FOUND.
  */
 async function askService(service: string, names: readonly string[]): Promise<KnownMethods> {
-  const schema = await liveSchema(service, "leave") ??
-    (names.length === 0 ? await liveSchema(service, "start") : undefined);
+  const alias = aliasOf(service);
+  const schema = await liveSchema(alias, "leave") ??
+    (names.length === 0 ? await liveSchema(alias, "start") : undefined);
   if (schema !== undefined) return { schema };
-  if (names.length > 0 || packageImports !== undefined) return { names };
-  throw await unknown(service);
+  if (names.length > 0) return { names };
+  if (packageImports === undefined) throw await unknown(alias);
+  // A module's own exports hide those of an `export *`, so a name too many does no harm.
+  return { names: packageImports.reexported.has(service) ? current!.exportedNames ?? [] : [] };
 }
 
 /** The error for a service of which nothing is known, with near names of those that run. */
