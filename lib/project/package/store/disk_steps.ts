@@ -1,4 +1,4 @@
-import { rmSync } from "node:fs";
+import { closeSync, fsync, openSync, rm, rmSync } from "node:fs";
 import { syncPath } from "../../../host/sys/mod.ts";
 
 /** So many steps take a few milliseconds, and a fraction of a second on a slow card. */
@@ -21,8 +21,8 @@ export function flush(path: string): DiskWait {
   return {
     blocking: () => syncPath(path),
     inBackground: async () => {
-      await using file = await (await fsPromises()).open(path, "r");
-      await file.sync();
+      const fd = openSync(path, "r");
+      await untilCalledBack((done) => fsync(fd, done)).finally(() => closeSync(fd));
     },
   };
 }
@@ -32,7 +32,7 @@ export function removal(path: string): DiskWait {
   const options = { recursive: true, force: true };
   return {
     blocking: () => rmSync(path, options),
-    inBackground: async () => await (await fsPromises()).rm(path, options),
+    inBackground: () => untilCalledBack((done) => rm(path, options, done)),
   };
 }
 
@@ -71,7 +71,7 @@ export function turnTaker(): () => Promise<void> | undefined {
   return () => ++steps % STEPS_PER_TURN === 0 ? new Promise<void>((resolve) => setImmediate(resolve)) : undefined;
 }
 
-/** Loaded at the first need: a worker only reads its package, and would keep the module in memory. */
-function fsPromises(): Promise<typeof import("node:fs/promises")> {
-  return import("node:fs/promises");
+/** Stands in for node:fs/promises, which every worker would then keep in memory. */
+function untilCalledBack(begin: (done: (error: Error | null) => void) => void): Promise<void> {
+  return new Promise((resolve, reject) => begin((error) => error ? reject(error) : resolve()));
 }

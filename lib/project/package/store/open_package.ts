@@ -35,6 +35,9 @@ const CHUNK_BYTES = 64 * KIB;
 const EXECUTABLE_MODE = 0o500;
 const ADVICE = "Deploy the service again: cell deploy FILE";
 
+/** The start of one worker asks for the manifest several times in a row, and parsing a large one takes 30 ms. */
+let lastParsed: { readonly sha256: string; readonly manifest: WeakRef<PackageManifest> } | undefined;
+
 /**
  * Opens the package of this name and checks every byte of it. Throws NOT_FOUND when there is none, and DATA_LOSS, which
  * names the file, when one is not as it was built.
@@ -95,7 +98,11 @@ function verifiedManifest(path: string, sha256: string): PackageManifest {
     throw new CellError("NOT_FOUND", `opening the package ${sha256}: there is no folder ${path}. ${ADVICE}`);
   }
   if (!folder.isDirectory()) throw damaged(path, "the folder itself", "it is something else");
-  return parseManifest(verifiedText(path, MANIFEST_FILE, sha256, MANIFEST_BYTES_MAX), join(path, MANIFEST_FILE));
+  const text = verifiedText(path, MANIFEST_FILE, sha256, MANIFEST_BYTES_MAX);
+  const known = lastParsed?.sha256 === sha256 ? lastParsed.manifest.deref() : undefined;
+  const manifest = known ?? parseManifest(text, join(path, MANIFEST_FILE));
+  lastParsed = { sha256, manifest: new WeakRef(manifest) };
+  return manifest;
 }
 
 function verifiedText(folder: string, name: string, hash: string | undefined, bytesMax: number): string {
