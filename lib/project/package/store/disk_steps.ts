@@ -1,5 +1,4 @@
-import { rmSync } from "node:fs";
-import { open, rm } from "node:fs/promises";
+import { closeSync, fsync, openSync, rm, rmSync } from "node:fs";
 import { syncPath } from "../../../host/sys/mod.ts";
 
 /** So many steps take a few milliseconds, and a fraction of a second on a slow card. */
@@ -22,8 +21,8 @@ export function flush(path: string): DiskWait {
   return {
     blocking: () => syncPath(path),
     inBackground: async () => {
-      await using file = await open(path, "r");
-      await file.sync();
+      const fd = openSync(path, "r");
+      await untilCalledBack((done) => fsync(fd, done)).finally(() => closeSync(fd));
     },
   };
 }
@@ -31,7 +30,10 @@ export function flush(path: string): DiskWait {
 /** Removes a folder with all that is in it, if it is there. */
 export function removal(path: string): DiskWait {
   const options = { recursive: true, force: true };
-  return { blocking: () => rmSync(path, options), inBackground: () => rm(path, options) };
+  return {
+    blocking: () => rmSync(path, options),
+    inBackground: () => untilCalledBack((done) => rm(path, options, done)),
+  };
 }
 
 /** Runs the steps without a pause. */
@@ -67,4 +69,9 @@ export async function inTurns<T>(steps: DiskSteps<T>): Promise<T> {
 export function turnTaker(): () => Promise<void> | undefined {
   let steps = 0;
   return () => ++steps % STEPS_PER_TURN === 0 ? new Promise<void>((resolve) => setImmediate(resolve)) : undefined;
+}
+
+/** Stands in for node:fs/promises, which every worker would then keep in memory. */
+function untilCalledBack(begin: (done: (error: Error | null) => void) => void): Promise<void> {
+  return new Promise((resolve, reject) => begin((error) => error ? reject(error) : resolve()));
 }
