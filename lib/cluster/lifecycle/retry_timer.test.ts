@@ -16,7 +16,7 @@ function pass(seconds: number): void {
   }
 }
 
-test("what has failed is tried again ever less often, until it succeeds", () => {
+test("what has failed is tried again at least every 10 s, until it succeeds", () => {
   const attempts: number[] = [];
   const retryTimer = new RetryTimer(() => {
     attempts.push(steady.nowMs / SECOND);
@@ -25,18 +25,19 @@ test("what has failed is tried again ever less often, until it succeeds", () => 
   pass(20);
   expect(attempts).toEqual([]);
   retryTimer.later();
-  pass(80);
-  expect(attempts).toEqual([30, 50, 90]);
+  pass(40);
+  expect(attempts).toEqual([22, 26, 34, 44, 54]);
   retryTimer.stop();
   pass(10 * MINUTE / SECOND);
-  expect(attempts).toHaveLength(3);
+  expect(attempts).toHaveLength(5);
 });
 
 test("it is tried within seconds when the clock is set", () => {
   let attempts = 0;
   const retryTimer = new RetryTimer(() => void attempts++);
   retryTimer.later();
-  pass(3);
+  pass(15);
+  attempts = 0;
   timeOfDay.nowMs += 50 * 365 * 24 * 60 * MINUTE;
   pass(2);
   expect(attempts).toBe(1);

@@ -1,11 +1,11 @@
-import { MINUTE, SECOND } from "../../base/mod.ts";
+import { SECOND } from "../../base/mod.ts";
 import { ClockJumpDetector } from "../network/mod.ts";
 
 /** Between two checks of the clock. */
 const CHECK_MS = 2 * SECOND;
-/** Between two attempts, at first and at most. */
-const RETRY_MS_MIN = 10 * SECOND;
-const RETRY_MS_MAX = 5 * MINUTE;
+/** Between two attempts, at first and at most. After a boot, the address of a VPN may come a minute late. */
+const RETRY_MS_MIN = 2 * SECOND;
+const RETRY_MS_MAX = 10 * SECOND;
 
 /**
  * Tries again what has failed, ever less often. When the time of day jumps, it tries at once: a board without a battery clock

@@ -1,8 +1,9 @@
-import { MINUTE, SECOND } from "../../../base/mod.ts";
+import { SECOND } from "../../../base/mod.ts";
 
 /** A node tries again after this time, which doubles with each failure. */
 const RETRY_MS_MIN = 5 * SECOND;
-const RETRY_MS_MAX = 5 * MINUTE;
+/** What was missing may be a machine that reboots, and everything is to be back within 30 s of its return. */
+const RETRY_MS_MAX = 20 * SECOND;
 
 /** Why an action has not worked. */
 export interface ActionFailure {
