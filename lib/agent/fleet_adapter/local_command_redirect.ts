@@ -10,7 +10,13 @@ import type {
 } from "../../service/agent_api/mod.ts";
 import { CellError, toCellError } from "../../base/mod.ts";
 import { serviceAway } from "../../rpc/routing/mod.ts";
-import { absenceOf, type DesiredStateEditor, type Fleet, type FleetService } from "../../cluster/fleet/mod.ts";
+import {
+  type Absence,
+  absenceOf,
+  type DesiredStateEditor,
+  type Fleet,
+  type FleetService,
+} from "../../cluster/fleet/mod.ts";
 import { stoppedError } from "../supervisor/mod.ts";
 import type { FailoverWait } from "./failover_wait.ts";
 
@@ -100,7 +106,7 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
       });
     }
     const absence = absenceOf(service, fleet.session!.core);
-    if (absence?.isAway) throw serviceAway(absence.message);
+    if (absence?.isAway) throw this.#errorOf(absence);
     throw new CellError("UNAVAILABLE", `the one instance of ${service} runs on another node`, {
       retryable: true,
       data: { started: false },
@@ -138,10 +144,13 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     if (absenceNow() === undefined) return undefined;
     const isAnswered = await others.lookup(service).then((instances) => instances.length > 0, () => true);
     const absence = isAnswered ? undefined : absenceNow();
-    if (absence === undefined) return undefined;
-    // A node that has just started has not heard of the others yet.
-    if (absence.isAway && !fleet.session!.core.spreader.isListening) return serviceAway(absence.message);
-    return new CellError("UNAVAILABLE", absence.message, { retryable: true, data: { started: false } });
+    return absence && this.#errorOf(absence);
+  }
+
+  /** Callers try again while an instance starts, and while this node has just started and not heard of the others. */
+  #errorOf({ message, isAway }: Absence): CellError {
+    if (isAway && !this.options.fleet.session?.core.spreader.isListening) return serviceAway(message);
+    return new CellError("UNAVAILABLE", message, { retryable: true, data: { started: false } });
   }
 
   #isKept(service: string): Promise<boolean> {

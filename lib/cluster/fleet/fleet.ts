@@ -105,6 +105,7 @@ export class Fleet implements FleetListener {
 
   /** The session as soon as it has read this node's own records; undefined where nothing is kept. */
   async loaded(): Promise<FleetSession | undefined> {
+    if (!this.#isUsed) return undefined;
     await this.#begun.promise;
     await this.#queue;
     return this.#session;
@@ -122,7 +123,6 @@ export class Fleet implements FleetListener {
 
   /** Whether the cluster keeps a service. Every deploy asks this, so a name that this node has no record of does not wait. */
   async isKept(service: string): Promise<boolean> {
-    if (!this.#isUsed) return false;
     if (!(await this.loaded())?.core.records.table.subjects.has(service)) return false;
     await this.informed();
     return this.plan(service) !== undefined;

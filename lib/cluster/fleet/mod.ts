@@ -39,6 +39,7 @@
  * `agent_interfaces.ts`.
  */
 export {
+  type Absence,
   absenceOf,
   type Candidate,
   type Ending,

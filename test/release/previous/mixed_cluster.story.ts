@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import type { FleetStatus } from "../../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
 import { countUp, makeLeader } from "./store_member_controls.ts";
@@ -82,6 +83,25 @@ describe.skipIf(why !== undefined)(
         );
         expect(letters).toEqual(numbers.map((n) => ({ from: node.name, n, at: new Date(n).toISOString() })));
       }
+    });
+
+    test("has the older node wait for files on the newer one, and merges a secret into its deploy", async () => {
+      const source = 'await Bun.write("notes", "x");\nexport function list(): string { return "x"; }\n';
+      await newer.deploy("notes", source);
+      await newer.deploy("notes", source, ["--keep", "1", "--observe", "0"]);
+      await newer.ok(["deploy", "vault.ts", "--replace-after", "1s"]);
+      await older.ok(["down"]);
+      await newer.cell(["secret", "set", "vault", "PASSWORD"], { stdin: "changed meanwhile" });
+      await newer.ok(["down"]);
+      await older.up();
+      await deployVault(older, "third", "blue");
+      expect(await older.ask("kept", "notes")).toMatchObject({ up: 0, holders: [{ node: "newer", state: "missing" }] });
+      await newer.up();
+      const merged = JSON.stringify({ code: "third", color: "blue", password: "changed meanwhile" });
+      for (const node of cluster.nodes) {
+        await until(async () => JSON.stringify(await viewOn(node)) === merged, `the merged release on ${node.name}`);
+      }
+      expect(Object.values((await older.ask<FleetStatus>("fleet")).refused)).toEqual([0, 0, 0, 0, 0, 0]);
     });
   },
 );

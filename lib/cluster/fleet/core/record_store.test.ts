@@ -77,7 +77,12 @@ test("the longest record of each kind fits into a broadcast", () => {
       labels,
       managers: Array(MANAGERS_BYTES_MAX / 10).fill("m".repeat(9)),
     },
-    { ...SAMPLE_NODE_STATUS, emptyAfter: name, attempt: { ...SAMPLE_NODE_STATUS.attempt!, reason: failure.reason } },
+    {
+      ...SAMPLE_NODE_STATUS,
+      movesId: SAMPLE_SIZE.id,
+      emptyAfter: name,
+      attempt: { ...SAMPLE_NODE_STATUS.attempt!, reason: failure.reason },
+    },
   ];
   for (const body of bodies) {
     expect(ann.draft(body.kind === "node" ? "" : name, body).bytes.length).toBeWithin(700, RECORD_BYTES_MAX + 1);

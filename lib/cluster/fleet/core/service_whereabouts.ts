@@ -45,7 +45,11 @@ export function absenceOf(service: string, core: FleetCore): Absence | undefined
   if (wait !== undefined) return { message: `${service} does not run: ${wait}`, isAway: true };
   const namesOfIds = (ids: Iterable<string>) => [...ids].map((id) => context.membership.get(id)!.name).sort();
   if (plan.live.length > 0) {
-    return { message: `${service} is starting on ${listOf(namesOfIds(plan.live))}`, isAway: false };
+    const reasons = core.report(plan).service.holders.flatMap(({ node, reason }) =>
+      reason === null ? [] : [`; ${node}: ${reason.split("\n")[0]}`]
+    );
+    const nodes = listOf(namesOfIds(plan.live));
+    return { message: `${service} is starting on ${nodes}${reasons.slice(0, NAMED_MAX).join("")}`, isAway: false };
   }
   const held = [...plan.reports.values()].filter(({ node, status }) => status.isHeld && !node.isLive);
   const awaited = plan.shares.size > 0 ? namesOfIds(plan.shares.keys()) : namesOf(held);

@@ -1,0 +1,70 @@
+import { expect, spyOn, test } from "bun:test";
+import { chmodSync, lutimesSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { dataDirectory } from "../../host/home/mod.ts";
+import { buildPackage, linkFiles, openPackage } from "../../project/package/mod.ts";
+import { TestHome } from "../../service/testing/mod.ts";
+import { FirstFileWatcher } from "./first_file_watcher.ts";
+import { hasData } from "./service_files.ts";
+
+const TAG = "Signature: 8a477f597d28d172789f06886806bc55\n# a cache\n";
+
+function put(name: string, text = "x"): void {
+  const path = join(dataDirectory("shop"), name);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, text);
+}
+
+test.each([
+  [false, {}],
+  [false, { ".cache/fonts/list": "x", "work/.cache/a": "x", ".bun/install/cache/@t@/a.pile": "x", ".draft-7": "x" }],
+  [false, { "thumbs/CACHEDIR.TAG": TAG, "thumbs/small/a.png": "x" }],
+  [true, { "thumbs/CACHEDIR.TAG": "Signature: none", "thumbs/a.png": "x" }],
+  [true, { "thumbs/CACHEDIR.TAG": TAG, "notes.db": "" }],
+  [true, { ".cache": "a file" }],
+  [true, { ".config/deep/settings": "x" }],
+])("data: %p for %j", async (expected, files) => {
+  await using _ = new TestHome();
+  expect(hasData("shop")).toBe(false);
+  mkdirSync(join(dataDirectory("shop"), "empty"));
+  for (const [name, text] of Object.entries(files)) put(name, text);
+  expect(hasData("shop")).toBe(expected);
+});
+
+test("a packed file is data only when the service has changed it, and a link of the service is data", async () => {
+  await using place = new TestHome();
+  place.write("p/views/a.html", "packed");
+  place.write("p/cell.toml", '[cell]\nfiles = ["views"]\n');
+  const opened = await openPackage((await buildPackage(place.write("p/shop.ts", "export const f = () => 1;"))).sha256);
+  // The timer would outlive the home of this test.
+  using _ = spyOn(globalThis, "setInterval").mockReturnValue({ unref() {} } as never);
+  linkFiles(opened, 1, () => expect.unreachable());
+  const link = join(dataDirectory("shop"), "views/a.html");
+  expect(hasData("shop")).toBe(false);
+  lutimesSync(link, 1, 1);
+  expect(hasData("shop")).toBe(false);
+  chmodSync(link, 0o600);
+  writeFileSync(link, "changed");
+  expect(hasData("shop")).toBe(true);
+  rmSync(link);
+  writeFileSync(link, "replaced");
+  expect(hasData("shop")).toBe(true);
+  rmSync(link);
+  symlinkSync(place.write("elsewhere.db", ""), link);
+  expect(hasData("shop")).toBe(true);
+});
+
+test("the first file is noticed at once, also in a folder that is new", async () => {
+  await using _ = new TestHome();
+  const folder = join(dataDirectory("shop"), "db");
+  let change = Promise.withResolvers<string>();
+  const watcher = new FirstFileWatcher((service) => change.resolve(service));
+  expect(watcher.hasData("shop")).toBe(false);
+  mkdirSync(folder);
+  expect(await change.promise).toBe("shop");
+  change = Promise.withResolvers<string>();
+  expect(watcher.hasData("shop")).toBe(false);
+  put("db/notes");
+  await change.promise;
+  expect(watcher.hasData("shop")).toBe(true);
+});

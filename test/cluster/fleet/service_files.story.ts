@@ -1,0 +1,117 @@
+/** A service with one replica and files of its own, on two real agents. Each test goes on where the one before has ended. */
+import { afterAll, beforeAll, expect, test } from "bun:test";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import type { Status } from "../../../lib/gateway/role_api.ts";
+import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
+import { CALM, chosenNodes, helloSource, untilKept, untilNodeSpecsKnown } from "./hello_fixture.ts";
+
+/** Writes no file before its first note. */
+const NOTES = `import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
+export function add(text: string): void {
+  mkdirSync("db", { recursive: true });
+  appendFileSync("db/notes", text);
+}
+export function list(): string { return existsSync("db/notes") ? readFileSync("db/notes", "utf8") : ""; }
+`;
+const DEPLOY = ["deploy", "hello.ts", "--observe", "100ms"];
+
+let cluster: TestCluster;
+/** The node that placement chooses by itself, and the other one. */
+let home: ClusterNode, other: ClusterNode;
+
+beforeAll(async () => {
+  cluster = await TestCluster.start({ ann: { node: [CALM] }, bob: { node: [CALM] } });
+  for (const node of cluster.nodes) node.write("hello.ts", NOTES);
+  await untilNodeSpecsKnown(cluster.nodes);
+  await cluster.nodes[0]!.ok([...DEPLOY, "--keep", "1"]);
+  const [name] = chosenNodes(await untilKept(cluster.nodes[0]!, ({ up }) => up === 1, "the replica"));
+  home = cluster.node(name!);
+  other = cluster.nodes.find((node) => node !== home)!;
+});
+
+afterAll(() => cluster?.[Symbol.asyncDispose]());
+
+const notes = (): Promise<string> => other.call<string>("hello", "list");
+
+async function comeBack(node: ClusterNode): Promise<void> {
+  await node.up();
+  await cluster.untilAgreed();
+}
+
+test("after a power cut behind its first file the service waits, and callers and health say for what", async () => {
+  await home.call("hello", "add", "first");
+  await home.kill();
+  await untilKept(other, ({ holders }) => holders[0]?.state === "missing", "that it waits");
+  const wait = `it waits for ${home.name}, which is away and has its files. ` +
+    `To start it without them: cell move hello ${home.name} ${other.name} --leave-data`;
+  for (const command of ["call hello list", "describe hello", "ps hello", "logs hello", "discover hello"]) {
+    expect(await other.cell(command.split(" ")), command)
+      .toMatchObject({ exit: 3, stderr: expect.stringContaining(`UNAVAILABLE: hello does not run: ${wait}`) });
+  }
+  expect(await other.cell(["health"])).toMatchObject({ exit: 0, stderr: expect.stringContaining(wait) });
+  expect(await other.cell(["health", "--all"])).toMatchObject({ exit: 1, stdout: expect.stringContaining(wait) });
+  await comeBack(home);
+  await untilKept(other, ({ up }) => up === 1, "the replica");
+  expect(await notes()).toBe("first");
+  expect((await other.ok(["status", "--all"])).stdout).toContain(`would wait for ${home.name}, which has its files`);
+});
+
+test("a node that restarts meanwhile still knows what is away, kept or not, and the advised move works", async () => {
+  await home.deploy("plain", helloSource("plain"));
+  await home.ok(["down"]);
+  await other.ok(["down"]);
+  await other.up();
+  const away = `UNAVAILABLE: plain is deployed on ${home.name}, which is away`;
+  for (const command of ["call plain greet", "restart plain", "ps plain --all"]) {
+    expect((await other.cell(command.split(" "))).stderr, command).toContain(away);
+  }
+  expect((await other.cell(["call", "nobody", "greet"])).stderr).toContain("no service named nobody");
+  await other.ok(["deploy", "gateway", "--http", "0"]);
+  const { http } = await other.call<Status>("gateway", "status");
+  const post = async (path: string) => (await fetch(`http://${http}/${path}`, { method: "POST" })).status;
+  expect(await Promise.all(["hello/list", "plain/greet", "nobody/greet"].map(post))).toEqual([503, 503, 404]);
+
+  await other.ok(["move", "hello", home.name, other.name, "--leave-data"]);
+  await other.call("hello", "add", "second");
+  await comeBack(home);
+  await untilKept(other, ({ notes }) => notes.join().includes("are not in use"), "the files that were left");
+  expect(await notes()).toBe("second");
+  await until(async () => (await other.cell(["health", "--all"])).exit === 0, "a healthy cluster");
+});
+
+test("a deploy after cell rm goes to the files, and one to another node warns of them", async () => {
+  await home.ok(["rm", "hello"]);
+  rmSync(join(home.home, "data", "hello"), { recursive: true });
+  expect((await home.ok(DEPLOY)).stderr).toContain(`hello has files on ${other.name}`);
+  await home.ok(["rm", "hello"]);
+  await home.ok([...DEPLOY, "--keep", "1"]);
+  expect(await notes()).toBe("second");
+});
+
+test("cell scale warns of the files that it leaves behind", async () => {
+  await home.ok(["scale", "hello", "2"]);
+  await home.call("hello", "add", "third");
+  expect((await home.ok(["scale", "hello", "1"])).stderr).toContain(`hello leaves its files behind on ${home.name}`);
+  expect(await notes()).toBe("second");
+  await other.ok(["health", "--all"]);
+});
+
+test("a deploy that has missed a changed and a removed secret brings neither back", async () => {
+  const source = (word: string) =>
+    `export function greet(): string { return "${word} " + process.env.A + process.env.B; }`;
+  for (const name of ["A", "B"]) await home.ask("setSecret", "vault", name, "leaked");
+  await home.deploy("vault", source("one"), ["--keep", "every-node", "--replace-after", "1s", "--observe", "100ms"]);
+  await other.ok(["down"]);
+  await home.cell(["secret", "set", "vault", "A"], { stdin: "new" });
+  await home.ok(["secret", "rm", "vault", "B"]);
+  await home.ok(["down"]);
+  await other.up();
+  await other.deploy("vault", source("two"), ["--observe", "100ms"]);
+  expect(await other.call<string>("vault", "greet")).toBe("two leakedleaked");
+  await comeBack(home);
+  await until(async () => {
+    const [first, second] = await Promise.all([home, other].map((node) => node.call<string>("vault", "greet")));
+    return first === "two newundefined" && second === first;
+  }, "the new code with the new secrets");
+});
