@@ -151,8 +151,7 @@ test.concurrent("what only a node has that does not answer is not said to be now
   expect(await two.cell(["call", "hello", "greet", "Ada", "--timeout", "15s"])).toEqual({
     exit: 3,
     stdout: "",
-    stderr:
-      "error: UNAVAILABLE: no service named hello is deployed here. Node node-1 does not answer and may have it.\n",
+    stderr: "error: UNAVAILABLE: hello is deployed on node-1, which is away\n",
   });
 });
 

@@ -70,8 +70,8 @@ export class FleetWiring {
       takeovers,
       heldBack,
       flush,
-      outdatedSecrets: async (release) =>
-        (await this.editor.missedSecrets(release.service, release)).map(({ name }) => name),
+      outdatedSecrets: async (name, release) =>
+        (await this.editor.missedSecrets(name, release)).map(({ name }) => name),
       onFiles: (name) => this.fleet.requestReconcile(name),
       log,
     });

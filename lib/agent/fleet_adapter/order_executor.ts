@@ -8,7 +8,7 @@ import {
   type LocalState,
   NO_VERSION,
   type Order,
-  type ReleaseArtifacts,
+  type Release,
   type SupervisorPort,
 } from "../../cluster/fleet/mod.ts";
 import { home } from "../../host/home/mod.ts";
@@ -37,7 +37,7 @@ export interface OrderExecutorOptions {
   /** Resolves when the records that led to an order are on the disk. */
   flush(): Promise<void>;
   /** The names of the secrets whose last change a release lacks. */
-  outdatedSecrets(release: ReleaseArtifacts): Promise<string[]>;
+  outdatedSecrets(service: string, release: Release): Promise<string[]>;
   /** Something has changed in the folder of a service that had no files. */
   onFiles(service: string): void;
   log(line: string): void;
@@ -142,15 +142,14 @@ export class OrderExecutor implements SupervisorPort {
     if (isThere && !isFailing && !this.options.heldBack.has(service)) {
       return await this.#change(service, () => this.#configure(service, order));
     }
-    const ordered = { service, package: release.package, settings: release.settings, where };
-    const outdated = await this.options.outdatedSecrets(ordered);
+    const outdated = await this.options.outdatedSecrets(service, release);
     if (outdated.length > 0) {
       const why = `the release lacks the last change of the secret ${
         outdated.join(", ")
       }, and waits for one that has it`;
       throw new CellError("FAILED_PRECONDITION", why);
     }
-    const sealed = await artifacts.obtain(ordered);
+    const sealed = await artifacts.obtain({ service, package: release.package, settings: release.settings, where });
     const request = { service, package: release.package, mode: "deploy" } as const;
     const code = await codeOf(request);
     await local.roles.assertFits(request, this.#stored(service));

@@ -127,13 +127,12 @@ export class DesiredStateEditor {
   }
 
   /** The changes of secrets that a release lacks, by default the current one. Throws UNAVAILABLE. */
-  async missedSecrets(service: string, release?: ReleaseArtifacts): Promise<SecretChange[]> {
+  async missedSecrets(service: string, release?: Release): Promise<SecretChange[]> {
     const { fleet, artifacts } = this.options;
     if (!fleet.session?.secrets.latest(service).length) return [];
-    const listed = await artifacts.listedSecrets(
-      release ?? { ...fleet.plan(service)!.releases[0]!, service, where: [] },
-    );
-    return fleet.session?.secrets.missed(service, listed) ?? [];
+    const judged = release ?? fleet.plan(service)!.releases[0]!;
+    const listed = await artifacts.listedSecrets({ ...judged, service, where: [] });
+    return fleet.session?.secrets.missed(service, judged.id, listed) ?? [];
   }
 
   /** Writes the current release again with the changes of secrets that it lacks. `writer` is the node that has made one. */
@@ -186,7 +185,7 @@ export class DesiredStateEditor {
 
   async #merge(session: FleetSession, service: string): Promise<void> {
     const { releases: [current] = [], size } = session.changes.current(service) ?? {};
-    const missed = await this.missedSecrets(service);
+    const missed = await this.missedSecrets(service, current);
     if (missed.length === 0 || current === undefined) return;
     const { settings } = await this.options.artifacts.merge({ ...current, service, where: size!.where }, missed);
     this.#assertStill(session, service, current);

@@ -75,6 +75,17 @@ test("a change that was undone is not merged, and does not hide the change befor
   expect([world.running("hello"), runningSecrets(world)]).toEqual([["ann v3", "bob v3"], ["A=new"]]);
 });
 
+test("nodes that hear of each change merge nothing, whether its release passes or is undone", () => {
+  const { world, holders: [ann, bob] } = withHello({ nodes: 2 }, { keep: "every-node" });
+  const values = ["first", undefined, "second", "bad", undefined, "bad", "third"];
+  for (const [index, value] of values.entries()) {
+    (index % 3 === 2 ? bob! : ann!).setSecret("hello", "A", value);
+    meet(world);
+    expect(ann!.core.plan("hello")!.code.lastNumber).toBe(index + 2);
+  }
+  expect(runningSecrets(world)).toEqual(["A=third"]);
+});
+
 test("a service that is removed and made anew gets none of the old secrets", () => {
   const [world, ann] = apart();
   meet(world);

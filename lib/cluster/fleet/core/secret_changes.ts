@@ -5,7 +5,7 @@
  */
 import { type MemberNode, obeys } from "./fleet_membership.ts";
 import { deputyOf, replicaNodesOf } from "./record_endorser.ts";
-import type { CodeRecord, SecretRecord, SecretValue, Signed } from "./record_types.ts";
+import type { CodeRecord, SecretRecord, SecretValue, Signed, VersionId } from "./record_types.ts";
 import { authorsOf, type Plan, type PlanContext } from "./service_plan.ts";
 
 /** A secret as a release has it. */
@@ -26,12 +26,15 @@ export function lifeOf({ generation, lastNumber }: CodeRecord): number {
   return Math.max(generation - lastNumber, 0);
 }
 
-/** The latest change of each secret. A change that is on trial does not count yet, and one that was undone never does. */
-export function secretChangesOf(plan: Plan, context: PlanContext): SecretChange[] {
+/**
+ * The latest change of each secret, as far as it binds the release with this id. A change that is on trial binds only its own
+ * release, and one that was undone binds none.
+ */
+export function secretChangesOf(plan: Plan, release: VersionId, context: PlanContext): SecretChange[] {
   const latest = new Map<string, SecretChange>();
   for (const { body, writer } of secretRecordsOf(plan, context)) {
     const isPending = body.isUndone || (body.release === plan.code.id && plan.code.phase !== "done");
-    const value = isPending ? body.earlier : body.value;
+    const value = isPending && body.release !== release ? body.earlier : body.value;
     if (value === undefined || value.atMs <= (latest.get(body.name)?.atMs ?? -1)) continue;
     latest.set(body.name, { ...value, name: body.name, writer });
   }

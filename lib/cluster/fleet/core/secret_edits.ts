@@ -1,5 +1,12 @@
 import type { FleetCore } from "./fleet_core.ts";
-import type { CodeRecord, Conflict, SecretRecord, Signed } from "./record_types.ts";
+import {
+  type CodeRecord,
+  type Conflict,
+  NO_VERSION,
+  type SecretRecord,
+  type Signed,
+  type VersionId,
+} from "./record_types.ts";
 import {
   hasEarlierRelease,
   lifeOf,
@@ -22,16 +29,16 @@ const SUBJECT_HASH_BYTES = 16;
 export class SecretEdits {
   constructor(private readonly core: FleetCore, private readonly changes: ServiceChanges) {}
 
-  /** The latest change of each secret of a kept service. */
-  latest(service: string): SecretChange[] {
+  /** The latest change of each secret of a kept service, as far as it binds a release. */
+  latest(service: string, release: VersionId = NO_VERSION): SecretChange[] {
     if (this.core.records.table.group("secret", service).length === 0) return [];
     const plan = this.changes.current(service);
-    return plan === undefined || plan.releases.length === 0 ? [] : secretChangesOf(plan, this.core.context);
+    return plan === undefined || plan.releases.length === 0 ? [] : secretChangesOf(plan, release, this.core.context);
   }
 
   /** The changes that a release with these secrets lacks. */
-  missed(service: string, listed: readonly ListedName[]): SecretChange[] {
-    return missedChanges(this.latest(service), listed, this.core.context);
+  missed(service: string, release: VersionId, listed: readonly ListedName[]): SecretChange[] {
+    return missedChanges(this.latest(service, release), listed, this.core.context);
   }
 
   /** Whether it falls to this node to merge these changes. */

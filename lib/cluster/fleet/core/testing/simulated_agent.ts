@@ -68,7 +68,7 @@ export class SimulatedAgent {
       wallMs: () => this.#nowMs,
       isBroken: (code) =>
         world.isBroken(code.package, this) || world.secretsOf(code).some(({ value }) => value.startsWith("bad")),
-      isOutdated: (service, release) => this.secrets.missed(service, world.secretsOf(release)).length > 0,
+      isOutdated: (service, release) => this.secrets.missed(service, release.id, world.secretsOf(release)).length > 0,
       beforeChange: () => (this.#flush(), this.#step()),
       onStart: (instance) => world.starts.push({ node: name, ...instance, atMs: world.nowMs }),
       onEnd: (instance) => world.onEnd(this, instance),
@@ -233,7 +233,7 @@ export class SimulatedAgent {
 
   #missedSecrets(service: string): SecretChange[] {
     const release = this.changes.current(service)?.releases[0];
-    return release === undefined ? [] : this.secrets.missed(service, this.world.secretsOf(release));
+    return release === undefined ? [] : this.secrets.missed(service, release.id, this.world.secretsOf(release));
   }
 
   /** As `SecretMerger`: the node that merges compares records with the writer of the change first. */
