@@ -3,7 +3,7 @@ import { RecordEndorser } from "./record_endorser.ts";
 import { DowngradeDetector } from "./node_downgrade_detector.ts";
 import { EMPTY_STATUS, type NodeSpec, type NodeStatus, type RecordBody, type Signed } from "./record_types.ts";
 import { isReplaceAfterChosen } from "./data_placement.ts";
-import { hasEarlierRelease, markUndoneChanges } from "./secret_changes.ts";
+import { hasEarlierRelease, markOutcome } from "./secret_changes.ts";
 import { reportOf, type ServiceStatusReport } from "./service_status_report.ts";
 import { RecordStore, REFRESH_MS, type StoredEntry, UNHELD_REFRESH_MS } from "./record_store.ts";
 import { type FleetWire, RecordSpreader } from "./record_spreader.ts";
@@ -218,7 +218,7 @@ export class FleetCore {
     this.#reconcilersAtMs = Math.min(this.#reconcilersAtMs, reconciler.nextAtMs);
     if (status !== undefined) this.#publishStatus(service, status);
     this.#endorser.endorse(plan, reconciler.tracker.rolloutResult(plan), this.context);
-    markUndoneChanges(plan, this.context);
+    markOutcome(plan, this.self, this.context);
     if (plan.dataNode !== undefined && !isReplaceAfterChosen(plan.size) && hasEarlierRelease(this.membership)) {
       this.#endorser.endorseWait(plan, this.context);
     }

@@ -39,6 +39,7 @@ const NONE_32 = 0xffff_ffff;
  * "undone", because a node that was cut off may fail on a release long after the others have finished it.
  */
 const PHASES = ["rolling", "undone", "done", "removed"] as const;
+const SECRET_PHASES = ["rolling", "undone", "done"] as const;
 const SPREADS: readonly Spread[] = ["node", "zone", "region"];
 const MODES = ["number", "every-node", "exactly-one"] as const;
 const ATTEMPTS = ["none", "starting", "standby", "skipped", "failed"] as const;
@@ -234,17 +235,19 @@ function readConflict(reader: ByteReader, kind: Conflict["kind"]): Conflict | Se
   const [winner, node, change] = [reader.hex(8, "the winner"), readWord(reader), readWord(reader)];
   const atMs = reader.uint48("the time");
   if (kind !== "code-conflict" || change !== SECRET_CHANGE) return { kind, winner, node, change, atMs };
-  const { isUndone, hasEarlier } = readFlags(reader, ["hasEarlier", "isUndone"]);
+  const phase = readChoice(reader, SECRET_PHASES, "the phase");
+  const { hasEarlier } = readFlags(reader, ["hasEarlier"]);
   const [life, name, value] = [reader.uint32("the life"), readWord(reader), readSecretValue(reader, atMs)];
   const earlier = hasEarlier ? readSecretValue(reader, reader.uint48("the earlier time")) : undefined;
-  return { kind: "secret", release: winner, isUndone, service: node, life, name, value, earlier };
+  return { kind: "secret", release: winner, phase, service: node, life, name, value, earlier };
 }
 
-/** By its bytes, a change that is undone replaces the same change that is not. */
+/** By its bytes, a later phase of a change replaces an earlier one. */
 function writeSecret(writer: ByteWriter, secret: SecretRecord): void {
   const { value, earlier } = secret;
   writer.hex(secret.release).ascii(secret.service).ascii(SECRET_CHANGE).uint48(value.atMs);
-  writer.uint8(bitsOf([earlier !== undefined, secret.isUndone])).uint32(secret.life).ascii(secret.name);
+  writer.uint8(SECRET_PHASES.indexOf(secret.phase)).uint8(bitsOf([earlier !== undefined]));
+  writer.uint32(secret.life).ascii(secret.name);
   writeSecretValue(writer, value);
   if (earlier !== undefined) writeSecretValue(writer.uint48(earlier.atMs), earlier);
 }

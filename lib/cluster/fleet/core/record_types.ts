@@ -207,7 +207,8 @@ export interface SecretRecord {
   readonly kind: "secret";
   /** The release that brought the change. */
   readonly release: VersionId;
-  readonly isUndone: boolean;
+  /** How its roll-out has ended, as far as a node has marked it. */
+  readonly phase: "rolling" | "undone" | "done";
   readonly service: string;
   /** See `lifeOf`. */
   readonly life: number;

@@ -86,6 +86,25 @@ test("nodes that hear of each change merge nothing, whether its release passes o
   expect(runningSecrets(world)).toEqual(["A=third"]);
 });
 
+test("a removal that one side has finished stays, although the other side has undone it", () => {
+  const { world, holders: [ann, bob] } = withHello({ nodes: 2 }, { keep: "every-node" });
+  ann!.setSecret("hello", "A", "leaked");
+  world.settle();
+  world.isBroken = (_, node) => node === bob;
+  ann!.setSecret("hello", "A");
+  world.until(
+    () => bob!.core.records.table.group("secret", "hello")[0]!.body.value.settings === undefined,
+    "bob hears",
+  );
+  world.gossip.network.partition([[ann!.gossip.address]]);
+  world.run(2 * MINUTE);
+  expect([ann, bob].map((node) => node!.core.plan("hello")!.code.phase)).toEqual(["done", "undone"]);
+  world.isBroken = () => false;
+  ann!.keep("hello", "v2");
+  meet(world);
+  expect(runningSecrets(world)).toEqual([""]);
+});
+
 test("a service that is removed and made anew gets none of the old secrets", () => {
   const [world, ann] = apart();
   meet(world);

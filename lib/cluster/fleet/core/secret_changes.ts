@@ -33,7 +33,8 @@ export function lifeOf({ generation, lastNumber }: CodeRecord): number {
 export function secretChangesOf(plan: Plan, release: VersionId, context: PlanContext): SecretChange[] {
   const latest = new Map<string, SecretChange>();
   for (const { body, writer } of secretRecordsOf(plan, context)) {
-    const isPending = body.isUndone || (body.release === plan.code.id && plan.code.phase !== "done");
+    const isOnTrial = body.phase === "rolling" && body.release === plan.code.id && plan.code.phase !== "done";
+    const isPending = isOnTrial || body.phase === "undone";
     const value = isPending && body.release !== release ? body.earlier : body.value;
     if (value === undefined || value.atMs <= (latest.get(body.name)?.atMs ?? -1)) continue;
     latest.set(body.name, { ...value, name: body.name, writer });
@@ -68,25 +69,33 @@ export function mergerOf(plan: Plan, [change]: readonly SecretChange[], context:
   return deputyOf(authors, plan, context.membership, ({ spec }) => spec?.guardsData === true) ?? change?.writer;
 }
 
-/** Marks the change of a secret as undone if its release was. The mark outlives the code record that says so. */
-export function markUndoneChanges(plan: Plan, context: PlanContext): void {
-  if (plan.code.phase !== "undone") return;
+/**
+ * Signs the end of a roll-out into the change of a secret that came with it, because the next release replaces the code record.
+ * As there, "done" replaces "undone".
+ */
+export function markOutcome(plan: Plan, self: MemberNode, context: PlanContext): void {
+  const { id, phase } = plan.code;
+  if (phase !== "done" && phase !== "undone") return;
   for (const record of secretRecordsOf(plan, context)) {
     const { body } = record;
-    if (body.release === plan.code.id && !body.isUndone) context.records.endorse(record, { ...body, isUndone: true });
+    if (body.release !== id || body.phase === phase || body.phase === "done") continue;
+    if (maySignSecrets(self.id, plan.service, context)) context.records.endorse(record, { ...body, phase });
   }
 }
 
-/**
- * The records of a service's secrets that count. A merge passes a value on under another signature, so the signer of the code
- * and every node with a replica has to obey the record's writer.
- */
+/** The records of a service's secrets that count. */
 export function secretRecordsOf({ service, code }: Plan, context: PlanContext): Signed<SecretRecord>[] {
+  return context.records.table.group("secret", service)
+    .filter(({ body, writer }) => body.life === lifeOf(code) && maySignSecrets(writer, service, context));
+}
+
+/** A merge passes a value on under another signature. So the code's signer and every node with a replica has to obey its writer. */
+function maySignSecrets(id: string, service: string, context: PlanContext): boolean {
   const { records, membership } = context;
-  const all = records.table.group("secret", service).filter(({ body }) => body.life === lifeOf(code));
-  if (all.length === 0) return all;
   const signer = membership.get(records.table.get("code", service)!.writer);
-  const judges: MemberNode[] = replicaNodesOf(service, context).map(({ node }) => node);
-  if (signer?.spec !== undefined) judges.push(signer);
-  return all.filter(({ writer: id }) => judges.every((node) => obeys(node, { id, name: records.nameOf(id) })));
+  const judges = [
+    ...replicaNodesOf(service, context).map(({ node }) => node),
+    ...signer?.spec === undefined ? [] : [signer],
+  ];
+  return judges.every((node) => obeys(node, { id, name: records.nameOf(id) }));
 }

@@ -70,11 +70,12 @@ export class SecretEdits {
     const hash = context.sha256(`${service}/${name}/${self.id}`).subarray(0, SUBJECT_HASH_BYTES);
     const subject = `secret-${Array.from(hash, (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
     const before = secretRecordsOf(plan, context).find((record) => record.subject === subject)?.body;
-    const hasFailed = before?.isUndone || (before?.release === plan.code.id && plan.releases[0]!.id !== plan.code.id);
+    const hasFailed = before?.phase === "undone" ||
+      (before?.release === plan.code.id && plan.releases[0]!.id !== plan.code.id);
     const secret: SecretRecord = {
       kind: "secret",
       release: code.id,
-      isUndone: false,
+      phase: "rolling",
       service,
       life: lifeOf(code),
       name,

@@ -99,7 +99,7 @@ export const SAMPLE_CONFLICT: Conflict = {
 export const SAMPLE_SECRET: SecretRecord = {
   kind: "secret",
   release: SAMPLE_CODE.id,
-  isUndone: false,
+  phase: "rolling",
   service: "hello",
   life: 0,
   name: "DB_PASSWORD",
