@@ -144,13 +144,12 @@ function storm(seed: number): void {
   const keep = chance.pick([1, 2, "every-node"] as const);
   const { world } = withHello({ seed, nodes: skews.length, link, skew: (node) => skews[node]! }, { keep });
   const { network } = world.gossip;
-  const latest = new Map<string, { atMs: number; value: string | undefined }>();
+  const made: { name: string; atMs: number; value: string | undefined }[] = [];
   const change = (node: SimulatedAgent, value: string | undefined): void => {
     const name = chance.pick(["A", "B", "C"]);
     // The agent waits for the end of a trial before it changes a secret, and so does this user.
     if (node.status("hello").isRollingOut) return;
-    const atMs = node.setSecret("hello", name, value);
-    if (atMs > (latest.get(name)?.atMs ?? 0)) latest.set(name, { atMs, value });
+    made.push({ name, value, atMs: node.setSecret("hello", name, value) });
   };
   for (let step = 0; step < 30; step++) {
     const node = chance.pick(world.nodes);
@@ -182,9 +181,15 @@ function storm(seed: number): void {
   // A rollback may have brought back a release that was on trial and crashes.
   world.nodes[0]!.keep("hello", "last");
   meet(world);
-  const expected = [...latest].flatMap(([name, { value }]) => value === undefined ? [] : [`${name}=${value}`]);
-  expect(runningSecrets(world)).toEqual([expected.sort().join(" ")]);
+  expect(runningSecrets(world)).toHaveLength(1);
+  const running = world.secretsOf(world.replicaNodes("hello")[0]!.host.instances[0]!.code);
+  for (const [name, changes] of Map.groupBy(made, ({ name }) => name)) {
+    const last = changes.filter(({ atMs }) => changes.every((other) => other.atMs <= atMs)).map(({ value }) => value);
+    expect(last.includes(undefined) ? [undefined] : last).toContain(running.find((one) => one.name === name)?.value);
+  }
 }
+
+test("two changes of a secret with the same time come to one value", () => storm(95));
 
 test("after any storm, every instance has the last change of each secret", () => {
   forEachSeed({ file: import.meta.path, test: "after any storm", count: seedCount(4, 60, 600) }, storm);

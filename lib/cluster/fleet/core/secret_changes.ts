@@ -36,10 +36,16 @@ export function secretChangesOf(plan: Plan, release: VersionId, context: PlanCon
     const isOnTrial = body.phase === "rolling" && body.release === plan.code.id && plan.code.phase !== "done";
     const isPending = isOnTrial || body.phase === "undone";
     const value = isPending && body.release !== release ? body.earlier : body.value;
-    if (value === undefined || value.atMs <= (latest.get(body.name)?.atMs ?? -1)) continue;
+    if (value === undefined || !isLater(value, latest.get(body.name))) continue;
     latest.set(body.name, { ...value, name: body.name, writer });
   }
   return [...latest.values()];
+}
+
+/** Two nodes whose clocks are behind give their changes the same time. A removal wins then. */
+function isLater(value: SecretValue, other: SecretValue | undefined): boolean {
+  if (other === undefined || value.atMs !== other.atMs) return value.atMs > (other?.atMs ?? -1);
+  return (value.settings ?? "") < (other.settings ?? "");
 }
 
 /**
@@ -53,7 +59,7 @@ export function missedChanges(
 ): SecretChange[] {
   return changes.filter(({ name, atMs, settings, mayAdd }) => {
     const secret = listed.find((one) => one.name === name);
-    if (secret !== undefined) return secret.setAtMs < atMs;
+    if (secret !== undefined) return secret.setAtMs < atMs || (secret.setAtMs === atMs && settings === undefined);
     return settings !== undefined && mayAdd && !hasEarlierRelease(membership);
   });
 }
