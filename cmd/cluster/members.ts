@@ -5,6 +5,8 @@ import { SECOND } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { formatDuration, parseDuration } from "../options/duration.ts";
+import { lostFilesWarnings } from "../deploy/kept/file_warnings.ts";
+import { keptAtOnce } from "../deploy/kept/fleet_queries.ts";
 import { MEMBERS_SUBCOMMANDS } from "./members_subcommands.ts";
 import { networkNotes } from "../node/network_status_notes.ts";
 import { pollValues } from "./agent_watch_loops.ts";
@@ -137,6 +139,7 @@ async function remove(program: Program, node: string, recovery: string | undefin
     : await (await import("./recovery_key_file.ts")).readRecoveryFile(recovery);
   await using agent = await connectToAgent();
   const warningsFor = await (await import("../store/consensus/member_loss_warnings.ts")).lossWarnings(program);
+  const kept = await keptAtOnce(agent);
   const { name, id, isAuthority } =
     await (key === undefined ? agent.removeMember(node) : agent.removeWithKey(node, key));
   say(
@@ -144,7 +147,7 @@ async function remove(program: Program, node: string, recovery: string | undefin
   );
   say("what runs on it goes on there; it can join again with a new token");
   if (isAuthority) say("its key is no holder any more. The holders that it promoted stay: check cell members holders");
-  warn(warningsFor({ id }));
+  warn([...warningsFor({ id }), ...lostFilesWarnings(kept, id)]);
 }
 
 /** What `cell members` prints. */

@@ -27,3 +27,12 @@ export async function warnOfFilesElsewhere(agent: AgentClient, service: string):
     `deploy it with --on ${nodes[0]}, or with --keep 1`,
   ]);
 }
+
+/** After the removal of a node: names the services that had their only files there. */
+export function lostFilesWarnings(kept: readonly KeptService[], removed: string): string[] {
+  return kept.flatMap(({ name, waitsFor, holders }) =>
+    holders.some(({ node, nodeId }) => nodeId === removed && node === waitsFor)
+      ? [`${name} has its files on ${waitsFor}, and starts on another node without them`]
+      : []
+  );
+}

@@ -115,3 +115,12 @@ test("a deploy that has missed a changed and a removed secret brings neither bac
     return first === "two newundefined" && second === first;
   }, "the new code with the new secrets");
 });
+
+test("the removal of the node with the files ends the wait, and says so", async () => {
+  const [ann, bob] = cluster.nodes as [ClusterNode, ClusterNode];
+  if (other !== bob) await ann.ok(["move", "hello", "ann", "bob", "--leave-data"]);
+  await untilKept(ann, ({ waitsFor }) => waitsFor === "bob", "the files on bob");
+  await bob.kill();
+  expect((await ann.ok(["members", "remove", "bob"])).stderr).toContain("hello has its files on bob");
+  await untilKept(ann, (kept) => kept.up === 1 && chosenNodes(kept).join() === "ann", "the replica on ann");
+});
