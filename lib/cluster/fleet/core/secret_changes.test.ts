@@ -75,6 +75,36 @@ test("a change that was undone is not merged, and does not hide the change befor
   expect([world.running("hello"), runningSecrets(world)]).toEqual([["ann v3", "bob v3"], ["A=new"]]);
 });
 
+test("nodes that hear of each change merge nothing, whether its release passes or is undone", () => {
+  const { world, holders: [ann, bob] } = withHello({ nodes: 2 }, { keep: "every-node" });
+  const values = ["first", undefined, "second", "bad", undefined, "bad", "third"];
+  for (const [index, value] of values.entries()) {
+    (index % 3 === 2 ? bob! : ann!).setSecret("hello", "A", value);
+    meet(world);
+    expect(ann!.core.plan("hello")!.code.lastNumber).toBe(index + 2);
+  }
+  expect(runningSecrets(world)).toEqual(["A=third"]);
+});
+
+test("a removal that one side has finished stays, although the other side has undone it", () => {
+  const { world, holders: [ann, bob] } = withHello({ nodes: 2 }, { keep: "every-node" });
+  ann!.setSecret("hello", "A", "leaked");
+  world.settle();
+  world.isBroken = (_, node) => node === bob;
+  ann!.setSecret("hello", "A");
+  world.until(
+    () => bob!.core.records.table.group("secret", "hello")[0]!.body.value.settings === undefined,
+    "bob hears",
+  );
+  world.gossip.network.partition([[ann!.gossip.address]]);
+  world.run(2 * MINUTE);
+  expect([ann, bob].map((node) => node!.core.plan("hello")!.code.phase)).toEqual(["done", "undone"]);
+  world.isBroken = () => false;
+  ann!.keep("hello", "v2");
+  meet(world);
+  expect(runningSecrets(world)).toEqual([""]);
+});
+
 test("a service that is removed and made anew gets none of the old secrets", () => {
   const [world, ann] = apart();
   meet(world);
@@ -114,13 +144,12 @@ function storm(seed: number): void {
   const keep = chance.pick([1, 2, "every-node"] as const);
   const { world } = withHello({ seed, nodes: skews.length, link, skew: (node) => skews[node]! }, { keep });
   const { network } = world.gossip;
-  const latest = new Map<string, { atMs: number; value: string | undefined }>();
+  const made: { name: string; atMs: number; value: string | undefined }[] = [];
   const change = (node: SimulatedAgent, value: string | undefined): void => {
     const name = chance.pick(["A", "B", "C"]);
     // The agent waits for the end of a trial before it changes a secret, and so does this user.
     if (node.status("hello").isRollingOut) return;
-    const atMs = node.setSecret("hello", name, value);
-    if (atMs > (latest.get(name)?.atMs ?? 0)) latest.set(name, { atMs, value });
+    made.push({ name, value, atMs: node.setSecret("hello", name, value) });
   };
   for (let step = 0; step < 30; step++) {
     const node = chance.pick(world.nodes);
@@ -152,9 +181,15 @@ function storm(seed: number): void {
   // A rollback may have brought back a release that was on trial and crashes.
   world.nodes[0]!.keep("hello", "last");
   meet(world);
-  const expected = [...latest].flatMap(([name, { value }]) => value === undefined ? [] : [`${name}=${value}`]);
-  expect(runningSecrets(world)).toEqual([expected.sort().join(" ")]);
+  expect(runningSecrets(world)).toHaveLength(1);
+  const running = world.secretsOf(world.replicaNodes("hello")[0]!.host.instances[0]!.code);
+  for (const [name, changes] of Map.groupBy(made, ({ name }) => name)) {
+    const last = changes.filter(({ atMs }) => changes.every((other) => other.atMs <= atMs)).map(({ value }) => value);
+    expect(last.includes(undefined) ? [undefined] : last).toContain(running.find((one) => one.name === name)?.value);
+  }
 }
+
+test("two changes of a secret with the same time come to one value", () => storm(95));
 
 test("after any storm, every instance has the last change of each secret", () => {
   forEachSeed({ file: import.meta.path, test: "after any storm", count: seedCount(4, 60, 600) }, storm);
