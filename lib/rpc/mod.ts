@@ -67,6 +67,7 @@ export {
   type Hello,
   type MethodStats,
   notStarted,
+  ownRefusal,
   readTraceparent,
   type ServerStats,
   type Span,

@@ -5,7 +5,7 @@
  * **Errors say whether anything happened.** `data.started === false` promises that the call was not executed: it was
  * refused, it never left, or the server's goaway excludes it. Only Cell's own code may promise that. A handler that
  * passes on such an error of a nested call does not (`../server/active_call.ts`). So every layer above may retry on it without
- * knowing the method.
+ * knowing the method. A role that refuses a call in its handler makes the promise with `ownRefusal`.
  */
 export {
   DEFAULT_LIMITS,
@@ -18,7 +18,7 @@ export {
 export { LATE, OVERTAKEN } from "./cancel_error_constants.ts";
 export { readError, writeError } from "./error_payload.ts";
 export { markNested, passedOn } from "./nested_call_error.ts";
-export { maybeStarted, notStarted } from "./not_started_error.ts";
+export { isOwnRefusal, maybeStarted, notStarted, ownRefusal } from "./not_started_error.ts";
 export {
   type CallTiming,
   type Hello,

@@ -7,6 +7,20 @@ export function notStarted(error: CellError): CellError {
   return new CellError(code, message, { retryable, data: { ...fields, started: false }, cause });
 }
 
+const refusals = new WeakSet<CellError>();
+
+/** For a role's handler that has done nothing: the same error, which reaches its caller as not started. */
+export function ownRefusal(error: CellError): CellError {
+  const refusal = notStarted(error);
+  refusals.add(refusal);
+  return refusal;
+}
+
+/** Whether this very error came from `ownRefusal`. One that a nested call has brought back is another object. */
+export function isOwnRefusal(error: CellError): boolean {
+  return refusals.has(error);
+}
+
 /** The same error without a claim that nothing was executed: it is about something else than the call that it ends. */
 export function maybeStarted(error: CellError): CellError {
   const { code, message, retryable, data } = error;

@@ -1,7 +1,7 @@
 import { CellError, type Code, CODES, toCellError } from "../../base/mod.ts";
 import type { Link, Peer } from "../../net/mod.ts";
 import type { EventStamp, Priority } from "../../net/wire/mod.ts";
-import { continueTrace, LATE, maybeStarted, passedOn, type Span } from "../call_conventions/mod.ts";
+import { continueTrace, isOwnRefusal, LATE, maybeStarted, passedOn, type Span } from "../call_conventions/mod.ts";
 import { callerOf } from "./caller_identity.ts";
 import {
   IncomingStream,
@@ -367,6 +367,7 @@ function isPlainPromise(value: PromiseLike<unknown>): value is Promise<unknown> 
 export function handlerError(thrown: unknown): CellError {
   try {
     const error = toCellError(thrown);
+    if (isOwnRefusal(error)) return error;
     const { code, message, retryable, data } = error;
     const isWellFormed = CODES.includes(code) && typeof message === "string" && typeof retryable === "boolean";
     // What says that it did not start is a call that the handler made; this one did.
