@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
 import { SECOND } from "../../lib/base/mod.ts";
-import { RenewingLease, type StoreClient, takeLock } from "../../lib/store/client/mod.ts";
+import { type HeldLock, type StoreClient, takeLock } from "../../lib/store/client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { formatDuration, parseDuration } from "../options/duration.ts";
 import { EXIT } from "../cli/exit_code.ts";
@@ -38,9 +38,8 @@ export function command(program: Program): AnyCommand {
     .action(async (name, words, { ttl = TTL_MS, wait }) => {
       const signals = new SignalRelay();
       await withStore(program, async (store) => {
-        const lease = await RenewingLease.get(store, ttl);
+        const { fence, lease } = await waitForLock(store, name, ttl, wait === false ? 0 : wait, signals);
         try {
-          const fence = await waitForLock(store, name, lease, wait === false ? 0 : wait, signals);
           process.exitCode = await runLocked(words, fence, lease, signals);
         } finally {
           await lease.release();
@@ -49,14 +48,14 @@ export function command(program: Program): AnyCommand {
     });
 }
 
-/** Gives the fence. Throws OutcomeError if somebody else has the lock for longer than `waitMs`, or a signal comes. */
+/** Takes the lock. Throws OutcomeError if somebody else has the lock for longer than `waitMs`, or a signal comes. */
 async function waitForLock(
   store: StoreClient,
   name: string,
-  lease: RenewingLease,
+  ttlMs: number,
   waitMs: number | undefined,
   signals: SignalRelay,
-): Promise<number> {
+): Promise<HeldLock> {
   const given = new AbortController();
   const giveUp = (why: string, exitCode: number) => given.abort(new OutcomeError(`lock ${name}: ${why}`, exitCode));
   signals.onSignal = (signal) => giveUp(`${signal} has ended the waiting`, signalExitCode(signal));
@@ -64,9 +63,9 @@ async function waitForLock(
   let first = "";
   try {
     return await takeLock(store, name, {
-      lease,
+      ttlMs,
       owner: `pid ${process.pid} on ${hostname()}`,
-      signal: AbortSignal.any([given.signal, lease.lost]),
+      signal: given.signal,
       onWait: (owner) => {
         first = owner;
         if (waitMs === 0) return giveUp(`taken by ${first}`, EXIT.lockTaken);

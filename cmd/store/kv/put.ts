@@ -1,6 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
-import { MINUTE, SECOND } from "../../../lib/base/mod.ts";
-import type { Condition, StoreClient, Value } from "../../../lib/store/client/mod.ts";
+import { MINUTE, SECOND, toCellError } from "../../../lib/base/mod.ts";
+import { type Condition, isSilence, type StoreClient, type Value } from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { parseCount } from "../../options/parse_count.ts";
 import { durationWithin } from "../../options/duration.ts";
@@ -11,6 +11,8 @@ import { conditionFailed, parseName, parseRevision, timeoutOption } from "./stor
 
 /** How long a lease of the store can last: from a second to a year. */
 const parseTtl = durationWithin(SECOND, 365 * 24 * 60 * MINUTE);
+/** So many leases of `--ttl` may end before the key is written. */
+const LEASE_ATTEMPTS_MAX = 3;
 
 interface PutOptions {
   lease?: number;
@@ -44,14 +46,10 @@ export function putCommand(program: Program): AnyCommand {
     .action(async (key, text, { timeout, json, ...options }) => {
       const value = text === "-" ? valueOf(await Bun.stdin.bytes()) : text;
       await withStore(program, async (store) => {
-        const lease = await leaseFor(store, options);
-        const written = await put(
-          store,
-          { key, value, ...(lease === undefined ? {} : { lease }) },
-          conditionsOn(key, options),
-        );
+        const { lease, written } = await putWithLease(store, key, value, options);
         if (written === undefined) {
-          if (options.ttl !== undefined) await store.ask("revoke", { lease: lease! });
+          // The lease has no key. It may have ended already, and else ends by itself.
+          if (options.ttl !== undefined) await store.ask("revoke", { lease: lease! }).catch(() => {});
           throw conditionFailed(
             `"${key}" ${options.ifAbsent ? "exists" : "has another revision"}: nothing was written`,
           );
@@ -59,6 +57,25 @@ export function putCommand(program: Program): AnyCommand {
         if (json) await printJson({ revision: written, lease: lease ?? null });
       }, { timeout });
     });
+}
+
+/** The lease of `--ttl` may end while the write waits for the store. Then the write is made again with a new lease. */
+async function putWithLease(
+  store: StoreClient,
+  key: string,
+  value: Value,
+  options: PutOptions,
+): Promise<{ lease: number | undefined; written: number | undefined }> {
+  for (let attempt = 1;; attempt++) {
+    const lease = await leaseFor(store, options);
+    try {
+      const item = { key, value, ...(lease === undefined ? {} : { lease }) };
+      return { lease, written: await put(store, item, conditionsOn(key, options)) };
+    } catch (error) {
+      const hasEnded = options.ttl !== undefined && toCellError(error).code === "NOT_FOUND" && !isSilence(error);
+      if (!hasEnded || attempt === LEASE_ATTEMPTS_MAX) throw error;
+    }
+  }
 }
 
 /** Gives the revision; undefined if a condition did not hold. */

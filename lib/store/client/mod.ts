@@ -27,9 +27,8 @@
  */
 export { type CountingOperation, runCounterTransaction } from "./counter_transaction.ts";
 export { deletePrefix } from "./delete_prefix.ts";
-export { RenewingLease } from "./renewing_lease.ts";
 export { restoreSnapshot, saveSnapshot } from "./snapshot_file.ts";
 export { isSilence, STORE_TIMEOUT_MS, StoreClient } from "./store_client.ts";
-export { takeLock } from "./store_lock.ts";
+export { type HeldLock, takeLock } from "./store_lock.ts";
 export { watchKeys } from "./store_watch.ts";
 export type * from "../role_api.ts";

@@ -1,11 +1,13 @@
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
-import { isSilence, type StoreClient } from "./store_client.ts";
+import { isSilence, STORE_TIMEOUT_MS, type StoreClient } from "./store_client.ts";
 
 /** Of the time of a lease: when it is asked for anew, and when its holder is told to stop if nobody has answered. */
 const RENEWAL_SHARE = 0.2;
 const LOSS_SHARE = 0.6;
 /** What its holder has from then on to stop: four fifths are certain, counted from when it has asked. */
 const GRACE_SHARE = 0.2;
+/** So many leases may come too late to be renewed in time. */
+const ATTEMPTS_MAX = 5;
 
 /** A lease that is kept alive until it is released or lost. */
 export class RenewingLease {
@@ -15,7 +17,7 @@ export class RenewingLease {
   #isReleased = false;
 
   private constructor(
-    private readonly client: StoreClient,
+    private readonly client: Pick<StoreClient, "ask">,
     readonly lease: number,
     private readonly ttlMs: number,
     renewedAtMs: number,
@@ -23,10 +25,20 @@ export class RenewingLease {
     this.#renewed(renewedAtMs);
   }
 
-  static async get(client: StoreClient, ttlMs: number): Promise<RenewingLease> {
-    const askedAtMs = performance.now();
-    const { lease, ttl_secs } = await client.ask("lease", { ttl_secs: ttlMs / SECOND });
-    return new RenewingLease(client, lease, ttl_secs * SECOND, askedAtMs);
+  /**
+   * Gets a lease. Its time counts from the request, so one that was granted after a long wait has little left. It has no keys
+   * yet, and is left to end by itself while another one is asked for. Throws DEADLINE_EXCEEDED if the store stays that slow.
+   */
+  static async get(client: Pick<StoreClient, "ask">, ttlMs: number): Promise<RenewingLease> {
+    for (let attempt = 1;; attempt++) {
+      const askedAtMs = performance.now();
+      const { lease, ttl_secs } = await client.ask("lease", { ttl_secs: ttlMs / SECOND });
+      const tookMs = performance.now() - askedAtMs;
+      if (tookMs < ttlMs * LOSS_SHARE / 2) return new RenewingLease(client, lease, ttl_secs * SECOND, askedAtMs);
+      if (attempt < ATTEMPTS_MAX) continue;
+      const found = `the store takes ${(tookMs / SECOND).toFixed(1)} s to answer`;
+      throw new CellError("DEADLINE_EXCEEDED", `getting a lease of ${ttl_secs} s: ${found}. Choose a longer TTL`);
+    }
   }
 
   /** Aborted when the lease is lost or soon may be; the reason is an error that says why. */
@@ -44,16 +56,24 @@ export class RenewingLease {
     this.#isReleased = true;
     this.#stop();
     if (this.#loss.signal.aborted) return;
-    await this.client.ask("revoke", { lease: this.lease }, this.graceMs).catch((error) => {
+    await this.client.ask("revoke", { lease: this.lease }, Math.min(this.graceMs, STORE_TIMEOUT_MS)).catch((error) => {
       if (!isSilence(error) && toCellError(error).code !== "NOT_FOUND") throw error;
+    });
+  }
+
+  /** Ends a lease that was lost, so that its keys keep nobody waiting. Throws if the store stays silent. */
+  async revoke(): Promise<void> {
+    await this.client.ask("revoke", { lease: this.lease }).catch((error) => {
+      if (isSilence(error) || toCellError(error).code !== "NOT_FOUND") throw error;
     });
   }
 
   #renewed(askedAtMs: number): void {
     this.#stop();
-    const leftMs = askedAtMs + this.ttlMs * LOSS_SHARE - performance.now();
-    this.#end = setTimeout(() => this.#lose(`the store has not answered for ${this.#seconds(LOSS_SHARE)} s`), leftMs);
-    this.#renewal = setTimeout(() => void this.#renew(), this.ttlMs * RENEWAL_SHARE);
+    const untilShare = (share: number) => Math.max(0, askedAtMs + this.ttlMs * share - performance.now());
+    const silence = `the store has not answered for ${this.#seconds(LOSS_SHARE)} s`;
+    this.#end = setTimeout(() => this.#lose(silence), untilShare(LOSS_SHARE));
+    this.#renewal = setTimeout(() => void this.#renew(), untilShare(RENEWAL_SHARE));
   }
 
   async #renew(): Promise<void> {

@@ -94,7 +94,11 @@ export class StoreClient implements AsyncDisposable {
 
   /** Opens the session that the first write needs; for clients that have something else to do meanwhile. */
   async openSession(): Promise<number> {
-    this.#session ??= this.ask("session", {}).then(({ session }) => session);
+    this.#session ??= this.ask("session", {}).then(({ session }) => session, (error) => {
+      // The next write asks again.
+      this.#session = undefined;
+      throw error;
+    });
     return await this.#session;
   }
 

@@ -1,11 +1,12 @@
-import type { RenewingLease } from "./renewing_lease.ts";
-import type { StoreClient } from "./store_client.ts";
+import { toCellError } from "../../base/mod.ts";
+import { RenewingLease } from "./renewing_lease.ts";
+import { isSilence, type StoreClient } from "./store_client.ts";
 import { watchKeys } from "./store_watch.ts";
 
 /** Who wants a lock, and for how long. */
 export interface LockOptions {
-  /** The lock goes with it. */
-  lease: RenewingLease;
+  /** The TTL of the lease that the lock goes with. */
+  ttlMs: number;
   /** What others are told who holds the lock. */
   owner: string;
   /** Ends the waiting: `takeLock` throws its reason. */
@@ -14,11 +15,40 @@ export interface LockOptions {
   onWait(owner: string): void;
 }
 
-/** Waits for a lock, in the order of arrival. Gives its fence, a number that grows with each holder. */
-export async function takeLock(
+/** A lock that was taken. Its owner releases the lease. */
+export interface HeldLock {
+  /** Grows with each owner. */
+  readonly fence: number;
+  readonly lease: RenewingLease;
+}
+
+/**
+ * Waits for a lock, in the order of arrival. A waiter whose lease is lost has done nothing under it yet, so it queues again with a
+ * new one.
+ */
+export async function takeLock(client: StoreClient, name: string, options: LockOptions): Promise<HeldLock> {
+  for (;;) {
+    const lease = await RenewingLease.get(client, options.ttlMs);
+    try {
+      const signal = AbortSignal.any([options.signal, lease.lost]);
+      const fence = await queue(client, name, lease, { ...options, signal });
+      signal.throwIfAborted();
+      return { fence, lease };
+    } catch (error) {
+      await lease.release();
+      const hasEnded = toCellError(error).code === "NOT_FOUND" && !isSilence(error);
+      if (options.signal.aborted || !(hasEnded || error === lease.lost.reason)) throw error;
+    }
+    await lease.revoke();
+  }
+}
+
+/** Returns the fence when nobody is before this lease. */
+async function queue(
   client: StoreClient,
   name: string,
-  { lease: { lease }, owner, signal, onWait }: LockOptions,
+  { lease }: RenewingLease,
+  { owner, signal, onWait }: LockOptions,
 ): Promise<number> {
   const prefix = lockPrefix(name);
   for (;;) {
