@@ -59,19 +59,19 @@ export function command({ roles }: Program): AnyCommand {
           throw new UsageError("--replicas belongs to --spread; on one node it is --instances");
         }
         const { admitRole, isSpreadByItself } = await import("./role_deploy_hooks.ts");
-        await admitRole(source, name, options);
+        const isNeededHere = await admitRole(source, name, options);
         if (options.on === undefined && await isSpreadByItself(source, options.instances)) {
           const { spreadRelease } = await import("./spread_release.ts");
-          return await spreadRelease({ source, name, by: "node", replicas: options.instances! }, options);
+          return await spreadRelease({ source, name, by: "node", replicas: options.instances!, isNeededHere }, options);
         }
         const { releaseToNode } = await import("./release_to_node.ts");
         return await releaseToNode(release, options);
       }
       const count = replicasOf(replicas, options);
       const { admitRole } = await import("./role_deploy_hooks.ts");
-      await admitRole(source, name, options);
+      const isNeededHere = await admitRole(source, name, options);
       const { spreadRelease } = await import("./spread_release.ts");
-      await spreadRelease({ source, name, by: spread, replicas: count }, options);
+      await spreadRelease({ source, name, by: spread, replicas: count, isNeededHere }, options);
     });
 }
 

@@ -18,15 +18,15 @@ export async function decommissionSurplus(
   await decommissionRole({ roles: [source] }, agent, service, on, instances);
 }
 
-/** Asks a role whether it can be deployed from this node. Throws before anything has begun. */
+/** Asks a role whether it can be deployed from this node. Throws before anything has begun. Returns whether it has to run here. */
 export async function admitRole(
   source: DeploySource,
   name: string | undefined,
   { instances, on, detach }: Pick<ReleaseOptions, "instances" | "on" | "detach">,
-): Promise<void> {
+): Promise<boolean> {
   // Another node may have what this one lacks, and nobody waits for the end of a deployment in the background.
-  if (typeof source === "string" || on !== undefined || detach || instances === 0) return;
-  await source.admit?.(name ?? source.name);
+  if (typeof source === "string" || on !== undefined || detach || instances === 0) return false;
+  return await source.admit?.(name ?? source.name) ?? false;
 }
 
 /** Finishes the deployment of a role that asks for it, and says what its operator should know. */

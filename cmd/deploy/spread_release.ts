@@ -30,6 +30,8 @@ export interface SpreadRelease {
   by: Spread;
   /** Of all nodes together. */
   replicas: number;
+  /** Whether this node has to get a share, because it has the files that the others wait for. */
+  isNeededHere: boolean;
 }
 
 /** A node's part of it. */
@@ -45,7 +47,7 @@ interface Share {
  * failed, after what was done on the others was shown; nothing is taken back.
  */
 export async function spreadRelease(
-  { source, name, by, replicas }: SpreadRelease,
+  { source, name, by, replicas, isNeededHere }: SpreadRelease,
   options: ReleaseOptions,
 ): Promise<void> {
   const env = environmentFor({ ...options, instances: replicas });
@@ -62,7 +64,10 @@ export async function spreadRelease(
   const { service, species, sha256, config } = release.built;
   const [min, max] = [options.min ?? config.minReplicas, options.max ?? config.maxReplicas];
   assertBetween(replicas, min, max);
-  const shares = sharesOf(alive, by, replicas, min, max);
+  const placed = sharesOf(alive, by, replicas, min, max);
+  const self = alive.find(({ isSelf }) => isSelf);
+  const isLeftOut = isNeededHere && self !== undefined && !placed.some(({ member }) => member === self);
+  const shares = isLeftOut ? placed.with(-1, { ...placed.at(-1)!, member: self }) : placed;
   const outcomes = await deployAll(release, shares, options);
   const skipped = away.map(({ name, id, state }) => ({ node: name, nodeId: id, reason: state }));
   if (options.json) await printJson({ service, species, package: sha256, nodes: outcomes, skipped });

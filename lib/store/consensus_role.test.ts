@@ -264,3 +264,23 @@ test("a member that was removed and hears of no leader asks the others who the m
     return member === removed.member && leader === undefined && seen.some(({ role }) => role === "leader");
   }, "an answer of the leader");
 });
+
+test("a write that a member refuses because it ends is made on another one", async () => {
+  await using members = await TestMembers.start(3);
+  const client = await members.connect();
+  let isOver = false;
+  const writers = Promise.all(Array.from({ length: 16 }, async () => {
+    while (!isOver) await client.call("write", [{ key: "a", value: "b" }]);
+  }));
+  const restarts = async () => {
+    for (const number of [1, 2, 3]) {
+      await members.stop(number);
+      await members.start(number);
+      await members.untilVoters(3);
+    }
+    isOver = true;
+  };
+  expect(await Promise.allSettled([writers, restarts()])).toMatchObject([{ status: "fulfilled" }, {
+    status: "fulfilled",
+  }]);
+});

@@ -14,6 +14,8 @@ const LEAVE_MS_MAX = 4 * SECOND;
 const LEADER_CHECK_MS = 5 * SECOND;
 /** So long a leader that ends waits for another one. */
 const HAND_OVER_MS_MAX = 3 * SECOND;
+/** So long a member that ends waits for the commands that are under way. */
+const SETTLE_MS_MAX = 2 * SECOND;
 
 interface Begun {
   readonly host: RoleHost;
@@ -48,14 +50,17 @@ export class ConsensusRole implements Role {
     clearInterval(this.#timer);
     member.endStreams();
     const wanted = claim.number === undefined ? undefined : await wantedInstances(claim.name);
+    // Once this member has left or its service drains, nobody tells it what has become of a command.
+    member.commands.pause();
+    await answerWithin(member.commands.settled(), SETTLE_MS_MAX);
     if (wanted !== undefined && wanted < member.countHere()) this.#exitKind = await this.#leave();
     // Else the others would have to miss their leader first.
     if (this.#exitKind === "stays") {
       const handingOver = membership.handOver().catch((error) => this.#warnOnce("handing over leadership", error));
       await answerWithin(handingOver, HAND_OVER_MS_MAX);
     }
-    // When the service drains, nobody tells this member any more what is decided.
-    await answerWithin(member.commands.settled(), HAND_OVER_MS_MAX);
+    // A leader has taken the commands of other members meanwhile.
+    await answerWithin(member.commands.settled(), SETTLE_MS_MAX);
   }
 
   draining(): void {

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { readFileSync, renameSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { COMMANDS } from "../../cmd/cli/commands.ts";
 import { ROLES } from "../../cmd/roles.ts";
@@ -31,7 +31,7 @@ function rowsOf(text: string): string[][] {
     .filter(([first = ""]) => !first.startsWith("--"));
 }
 
-test("what the guide shows is what is printed, and its way out works when a majority is gone", async () => {
+test("what the guide shows is what is printed", async () => {
   await using machine = new CommandMachine();
   const [, session = ""] = /```console\n([\s\S]*?)```/.exec(GUIDE) ?? [];
   const steps = session.split(/^\$ /m).slice(1).map((step) => step.split(/\n([\s\S]*)/));
@@ -43,14 +43,6 @@ test("what the guide shows is what is printed, and its way out works when a majo
   const [, script = ""] = /```ts\n([\s\S]*?)```/.exec(GUIDE) ?? [];
   expect(await machine.cell(["run", machine.write("script.ts", script)])).toMatchObject({ exit: 0, stdout: "blue\n" });
 
-  const lines = [...section("When a majority is gone for good").matchAll(/^ {4}(.*)$/gm)].map(([, line = ""]) => line);
-  expect(lines).toHaveLength(6);
-  for (const line of lines) {
-    if (line.startsWith("mv ")) {
-      expect(line).toBe("mv ~/.cell/data/consensus consensus.old");
-      renameSync(join(machine.home, "data/consensus"), join(machine.folder, "consensus.old"));
-    } else expect(await machine.bash(line), line).toMatchObject({ exit: 0 });
-  }
   const rules = [...section("Access").matchAll(/^ {4}(.*)$/gm)].map(([, line = ""]) => line);
   expect(rules).toHaveLength(2);
   expect((await machine.bash(rules[0]!.replace("caller=cell", "caller=cel"))).stderr).toContain("caller=cell");

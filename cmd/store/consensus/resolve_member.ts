@@ -33,7 +33,7 @@ export function isOnNode(member: string, { id }: Pick<Member, "id">): boolean {
 }
 
 /** All nodes that the agent remembers; none where no agent runs. */
-async function knownNodes(): Promise<Member[]> {
+export async function knownNodes(): Promise<Member[]> {
   try {
     await using agent = await connectToAgent();
     return await agent.members();

@@ -1,5 +1,4 @@
 import { Argument } from "@commander-js/extra-typings";
-import { toCellError } from "../../../lib/base/mod.ts";
 import { restoreSnapshot, saveSnapshot } from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { STORE, withStore } from "../kv/open_store.ts";
@@ -18,32 +17,20 @@ export function snapshotCommand(program: Program): AnyCommand {
     ],
     notes: "Only its owner can read the file. It has all keys with their revisions, and the\n" +
       "access rules.\n\n" +
-      "To replace a store that has lost its majority: save with --consistency stale,\n" +
-      "cell stop consensus, cell rm consensus, move ~/.cell/data/consensus away,\n" +
-      "restore, cell deploy consensus.",
+      "To replace a store that has lost its majority: cell consensus recover.",
   })
     .addArgument(new Argument("<action>", "what to do").choices(["save", "restore"] as const))
     .argument("<file>", "a new file, or a snapshot")
     .addOption(consistencyOption())
     .action(async (action, file, { consistency }) => {
-      if (action === "restore") return await restore(program, file);
+      if (action === "restore") return await restore(file);
       say(`${file}: ${formatSize(await withStore(program, (store) => saveSnapshot(store, file, consistency)))}`);
     });
 }
 
-/** Fills the store that runs. Without one, it writes a store for the next deploy. */
-async function restore(program: Program, file: string): Promise<void> {
-  const tell = (revision: number) => say(`the store has the keys of ${file}, and goes on from revision ${revision}`);
-  try {
-    await withStore(program, async ({ service }) => {
-      const fill = async (snapshot: AsyncIterable<Uint8Array>) =>
-        (await service.call("restore", [snapshot]) as { revision: number }).revision;
-      tell(await restoreSnapshot(file, fill));
-    });
-  } catch (error) {
-    if (toCellError(error).code !== "NOT_FOUND") throw error;
-    const { bootstrapFromSnapshot } = await import("../../../lib/store/mod.ts");
-    tell(await restoreSnapshot(file, (snapshot) => bootstrapFromSnapshot(STORE, snapshot)));
-    say("start it with: cell deploy consensus");
-  }
+async function restore(file: string): Promise<void> {
+  const { bootstrapFromSnapshot } = await import("../../../lib/store/mod.ts");
+  const { revision, isRunning } = await restoreSnapshot(file, (snapshot) => bootstrapFromSnapshot(STORE, snapshot));
+  say(`the store has the keys of ${file}, and goes on from revision ${revision}`);
+  if (!isRunning) say("start it with: cell deploy consensus");
 }

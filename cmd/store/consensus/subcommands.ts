@@ -1,5 +1,6 @@
 import type { AnyCommand, Program } from "../../cli/command.ts";
 import { membersCommand } from "./members.ts";
+import { recoverCommand } from "./recover.ts";
 import { removeCommand } from "./remove.ts";
 import { snapshotCommand } from "./snapshot.ts";
 import { statusCommand } from "./status.ts";
@@ -7,6 +8,6 @@ import { transferCommand } from "./transfer.ts";
 
 /** What `cell consensus` does beside playing the role: looking after the store. */
 export function subcommands(program: Program): AnyCommand[] {
-  return [statusCommand, membersCommand, transferCommand, removeCommand, snapshotCommand]
+  return [statusCommand, membersCommand, transferCommand, removeCommand, recoverCommand, snapshotCommand]
     .map((create) => create(program));
 }

@@ -2,6 +2,7 @@ import { readdirSync, rmSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { type Claim, claimName, home, nameOwners, NUCLEUS } from "../../host/home/mod.ts";
+import { noteRevision } from "../../store/identity/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
 import { eventsOnlyIn } from "./contents/events.ts";
 import { recoverRestore, replaceHome, stageIn } from "./replace_home.ts";
@@ -27,6 +28,7 @@ export interface RestoredBackup {
 }
 
 const STAGE_PREFIX = ".restoring-";
+const STORE = "consensus";
 
 /**
  * Replaces this home by a backup, and keeps what it had in a folder of the home. Stores that the backup lacks stay. After an
@@ -62,6 +64,8 @@ async function restore(file: string): Promise<RestoredBackup> {
   const { node, createdAt } = await unpackBackup(file, stage);
   for (const store of storesIn(readdirSync(stage))) store.check(stage);
   const [services, kept] = [servicesIn(stage), keptServicesIn(stage)];
+  // The store may have been founded after the backup was made. Its successor has to give greater fences.
+  noteRevision(STORE, 0);
   const steps = replaceHome(folder.path);
   for (;;) {
     const { done, value } = steps.next();

@@ -20,6 +20,8 @@ export interface RaftStatus {
   readonly commitIndex: number;
   readonly appliedIndex: number;
   readonly lastIndex: number;
+  /** The term of the entry at `lastIndex`. */
+  readonly lastTerm: number;
   /** The size of the part of the log that is held in memory. */
   readonly logBytes: number;
   /** The last configuration in the log; committed if `configurationIndex` is at most `commitIndex`. */
@@ -40,6 +42,7 @@ export function statusOf(state: MemberState, role: RoleTransitions["current"]): 
     commitIndex,
     appliedIndex: applyQueue.appliedIndex,
     lastIndex: log.lastIndex,
+    lastTerm: log.termAt(log.lastIndex)!,
     logBytes: log.bytes,
     configuration: configurations.current,
     configurationIndex: configurations.currentIndex,

@@ -33,10 +33,11 @@ export interface RoleEntry {
   /** Whether several instances go to as many nodes, where there are others. @default all are on one node */
   readonly isSpread?: boolean;
   /**
-   * Asked before a deployment from this node begins. Throws if it could not be finished.
+   * Asked before a deployment from this node begins. Throws if it could not be finished. Returns whether this
+   * node has to get one of the instances.
    * @default it can be deployed from anywhere
    */
-  admit?(service: string): Promise<void>;
+  admit?(service: string): Promise<boolean>;
   /**
    * Finishes a deployment: so many instances have just been started. Gives what an operator should know.
    * @default there is nothing to finish

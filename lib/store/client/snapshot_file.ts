@@ -35,11 +35,11 @@ export async function saveSnapshot(client: StoreClient, path: string, consistenc
   }
 }
 
-/** Gives a file of `saveSnapshot` to `restore`, which makes a store of it and returns its revision. */
-export async function restoreSnapshot(
+/** Gives a file of `saveSnapshot` to `restore`, which makes a store of it. */
+export async function restoreSnapshot<T>(
   path: string,
-  restore: (snapshot: AsyncIterable<Uint8Array>) => Promise<number>,
-): Promise<number> {
+  restore: (snapshot: AsyncIterable<Uint8Array>) => Promise<T>,
+): Promise<T> {
   const file = resolve(path);
   try {
     await using handle = await open(file);

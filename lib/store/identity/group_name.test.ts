@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { chosenGroup, newGroupName } from "./group_name.ts";
+import { chosenGroup, isRecoveryOf, newGroupName, successorGroupName } from "./group_name.ts";
 
 test("of several stores, clients use one that was made in the cluster, else the oldest, whoever asks", () => {
   const [brought, own, late] = [newGroupName("b"), newGroupName("a"), newGroupName("a")];
@@ -9,4 +9,16 @@ test("of several stores, clients use one that was made in the cluster, else the 
     expect(chosenGroup(groups, undefined)).toBe(brought);
   }
   expect(chosenGroup([], "a")).toBeUndefined();
+});
+
+test("a successor comes before the first store, and before successors with smaller revisions", () => {
+  const [first, second, third] = [
+    newGroupName("c"),
+    successorGroupName("c", 2 ** 40, "recovered"),
+    successorGroupName("c", 2 ** 50, "deployed"),
+  ] as const;
+  expect(chosenGroup([first, second], "c")).toBe(second);
+  expect(chosenGroup([second, third, first], "c")).toBe(third);
+  expect([isRecoveryOf(second, first), isRecoveryOf(third, first), isRecoveryOf(second, newGroupName("d"))])
+    .toEqual([true, false, false]);
 });

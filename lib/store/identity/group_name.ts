@@ -6,9 +6,32 @@ export function newGroupName(cluster: string | undefined): string {
   return `${cluster ?? "none"}.${Bun.randomUUIDv7()}`;
 }
 
+/** What a store that takes the place of others was made of: a copy that an operator has chosen, or what a deploy has found. */
+export type Succession = "recovered" | "deployed";
+
+/**
+ * Names a store that takes the place of the earlier ones of its cluster: "CLUSTER.-COUNTDOWN.SUCCESSION.UUID". The name sorts
+ * before theirs, and before that of a successor with a smaller first revision. So `chosenGroup` prefers it in every release.
+ */
+export function successorGroupName(cluster: string | undefined, revision: number, succession: Succession): string {
+  const countdown = String(Number.MAX_SAFE_INTEGER - revision).padStart(16, "0");
+  return `${cluster ?? "none"}.-${countdown}.${succession}.${Bun.randomUUIDv7()}`;
+}
+
+/** Whether a store was made to take the place of others. */
+export function isSuccessor(group: string): boolean {
+  return group.includes(".-");
+}
+
+/** Whether an operator has given `earlier` up for `chosen`, so that its members may go over by themselves. */
+export function isRecoveryOf(chosen: string, earlier: string): boolean {
+  const [cluster, , succession] = chosen.split(".");
+  return succession === "recovered" && earlier.startsWith(`${cluster}.`);
+}
+
 /**
  * The store that the clients of a cluster use if there are several: one that was made in this cluster, before those that machines
- * have brought with them; of these, the oldest. All nodes come to the same. Undefined if there is none.
+ * have brought with them; of these, the latest successor, else the oldest. All nodes come to the same. Undefined if there is none.
  */
 export function chosenGroup(groups: readonly string[], cluster: string | undefined): string | undefined {
   const isOwn = (group: string) => cluster !== undefined && group.startsWith(`${cluster}.`);

@@ -15,6 +15,8 @@ const CLUSTER_FILE = "cluster.json";
 const ENDED: ReadonlySet<NetworkState> = new Set(["left", "removed"]);
 /** An instance that ends does not wait longer for its agent. */
 const ASK_MS_MAX = 1 * SECOND;
+/** An agent has heard of the nodes that it can reach, and of their instances, so long after its start. */
+const HEARING_MS = 5 * SECOND;
 
 /** The id of this machine's node; undefined without an agent. */
 export async function nodeId(): Promise<string | undefined> {
@@ -42,6 +44,12 @@ export async function nodes(): Promise<Node[] | undefined> {
   } catch {
     return undefined;
   }
+}
+
+/** Whether the agent has run for long enough that a node which it does not hear is out of reach. */
+export async function hasHeardCluster(): Promise<boolean> {
+  if (await isAlone()) return true;
+  return (await nodes())?.some(({ isSelf, sinceMs }) => isSelf && sinceMs > HEARING_MS) === true;
 }
 
 /** The cluster of this machine, or the one that it would make if it were asked to. Undefined if nobody can tell now. */

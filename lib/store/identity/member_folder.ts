@@ -1,12 +1,15 @@
-import { readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, errorCode, toCellError, tolerating } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
-import { replaceFile } from "../../host/sys/mod.ts";
+import { createFile, replaceFile } from "../../host/sys/mod.ts";
 import { FolderDisk, LOCK_FILE } from "../storage/mod.ts";
+import { readStoreRecord, replaceStore } from "./store_id_file.ts";
 
 /** No backup has this file: a log without it is an old copy. */
 const ID_FILE = `id${HERE_SUFFIX}`;
+/** Names the store of the folder. A folder without it belongs to the store of the machine's record. */
+const GROUP_FILE = `group${HERE_SUFFIX}`;
 const NAME = /^member-(\d+)$/;
 /** More than a machine has instances. */
 const FOLDERS_MAX = 1_000;
@@ -18,19 +21,41 @@ const FOLDERS_MAX = 1_000;
 export class MemberFolder {
   private constructor(readonly path: string, readonly number: number, readonly disk: FolderDisk) {}
 
-  /** Takes a folder in `parent`: one that has been a member's if there is any, else a new one. */
+  /** Takes a folder in `parent`: one with a log if there is any, else one that has been a member's, else a new one. */
   static claim(parent: string): MemberFolder {
-    const known = numbersIn(parent);
-    const usable = known.filter((number) => !isCopy(pathOf(parent, number)));
-    const fresh = Array.from({ length: FOLDERS_MAX }, (_, index) => index + 1).filter((number) =>
-      !known.includes(number)
-    );
-    for (const number of [...usable, ...fresh]) {
+    const usable = numbersIn(parent).filter((number) => !isCopy(pathOf(parent, number)));
+    const withLog = usable.filter((number) => hasLog(pathOf(parent, number)));
+    return MemberFolder.#firstFree(parent, [...withLog, ...usable, ...freshNumbers(parent)]);
+  }
+
+  /** Takes a new folder in `parent`. */
+  static claimNew(parent: string): MemberFolder {
+    return MemberFolder.#firstFree(parent, freshNumbers(parent));
+  }
+
+  static #firstFree(parent: string, numbers: readonly number[]): MemberFolder {
+    for (const number of numbers) {
       const path = pathOf(parent, number);
       const disk = tryOpen(path);
       if (disk !== undefined) return new MemberFolder(path, number, disk);
     }
     throw new CellError("RESOURCE_EXHAUSTED", `starting a member: ${parent} has ${FOLDERS_MAX} of them already`);
+  }
+
+  /** Whether a member has begun a log here. */
+  get hasLog(): boolean {
+    return hasLog(this.path);
+  }
+
+  /** Whether the folder was made for another store than `group`. */
+  isOfAnother(group: string): boolean {
+    const own = tolerating(["ENOENT"], () => readFileSync(join(this.path, GROUP_FILE), "utf8").trim());
+    return own !== undefined && own !== group;
+  }
+
+  /** Makes this the folder of a store that the machine's record does not name yet. It counts from `switchStore` on. */
+  dedicateTo(group: string): void {
+    replaceFile(join(this.path, GROUP_FILE), `${group}\n`);
   }
 
   /**
@@ -39,7 +64,7 @@ export class MemberFolder {
    */
   memberId(founder: string | undefined, make: () => string): string {
     const known = this.#readId();
-    if (known !== undefined && (hasLog(readdirSync(this.path)) || known === founder)) return known;
+    if (known !== undefined && (this.hasLog || known === founder)) return known;
     const id = make();
     replaceFile(join(this.path, ID_FILE), `${id}\n`);
     return id;
@@ -52,7 +77,7 @@ export class MemberFolder {
   }
 
   /** Puts everything aside, for people. Gives the new place. */
-  putAside(reason: "damaged" | "ended"): string {
+  putAside(reason: "damaged" | "ended" | "replaced"): string {
     const place = `${this.path}-${reason}-${new Date().toISOString().replace(/[:.]/g, "-")}`;
     renameSync(this.path, place);
     return place;
@@ -68,13 +93,41 @@ export class MemberFolder {
   }
 }
 
+/**
+ * Makes this machine belong to the store `group`. One rename decides it: the folders of the store before are marked first, so that
+ * no member takes their logs for those of the new one.
+ */
+export function switchStore(parent: string, group: string): void {
+  const before = readStoreRecord(parent)?.group;
+  for (const path of before === undefined || before === group ? [] : memberFolders(parent)) {
+    if (!existsSync(join(path, ID_FILE))) continue;
+    tolerating(["ENOENT"], () => createFile(join(path, GROUP_FILE), `${before}\n`));
+  }
+  replaceStore(parent, { group });
+}
+
+/** Whether a member of this machine has a log of its own. */
+export function hasMemberLog(parent: string): boolean {
+  return existsSync(parent) && memberFolders(parent).some((path) => hasLog(path) && !isCopy(path));
+}
+
+/** The folders of all members in `parent`. */
+export function memberFolders(parent: string): string[] {
+  return numbersIn(parent).map((number) => pathOf(parent, number));
+}
+
 /** The folders in `parent` that a backup has brought back. No member may go on in them: it has forgotten what it promised. */
 export function restoredFolders(parent: string): string[] {
-  return numbersIn(parent).map((number) => pathOf(parent, number)).filter(isCopy);
+  return memberFolders(parent).filter(isCopy);
 }
 
 function numbersIn(parent: string): number[] {
   return readdirSync(parent).flatMap((name) => NAME.exec(name)?.[1] ?? []).map(Number).sort((a, b) => a - b);
+}
+
+function freshNumbers(parent: string): number[] {
+  const known = numbersIn(parent);
+  return Array.from({ length: FOLDERS_MAX }, (_, index) => index + 1).filter((number) => !known.includes(number));
 }
 
 function pathOf(parent: string, number: number): string {
@@ -97,8 +150,8 @@ function isCopy(path: string): boolean {
   }
 }
 
-function hasLog(names: readonly string[]): boolean {
-  return names.some((name) => name.endsWith(".log"));
+function hasLog(path: string): boolean {
+  return tolerating(["ENOENT"], () => readdirSync(path))?.some((name) => name.endsWith(".log")) === true;
 }
 
 function tryOpen(path: string): FolderDisk | undefined {

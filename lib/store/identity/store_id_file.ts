@@ -13,6 +13,8 @@ export interface StoreRecord {
   readonly group: string;
   /** The member that founds it; absent when that is done, and where it was founded elsewhere. */
   readonly founder?: string;
+  /** A snapshot is being restored, or that was interrupted: no member may run. */
+  readonly isRestoring?: true;
   /** The store that clients use instead, since this machine has joined a cluster that has one. */
   readonly replacedBy?: string;
 }
@@ -40,9 +42,10 @@ export function noteFounded(folder: string, group: string): void {
   replaceStore(folder, { group });
 }
 
-/** Clients use another store from now on; undefined: this one again. */
-export function noteReplacement(folder: string, replacedBy: string | undefined): void {
-  const { group } = readStoreRecord(folder)!;
+/** Clients use another store than `group` from now on; undefined: that one again. */
+export function noteReplacement(folder: string, group: string, replacedBy: string | undefined): void {
+  // Another process of this machine has gone over to a successor.
+  if (readStoreRecord(folder)?.group !== group) return;
   replaceStore(folder, { group, ...(replacedBy === undefined ? {} : { replacedBy }) });
 }
 

@@ -132,12 +132,13 @@ export class KeyValueStore {
   }
 
   /**
-   * Makes this copy of a store the beginning of another one. Revisions, leases and fences go on far ahead, because the old
-   * store may have given more since: no number stands for two things. Leases and sessions stay behind, and the keys of
-   * leases with them, such as locks: their holders come again.
+   * Makes this copy of a store the beginning of another one. Revisions, fences and the ids of leases go on from `revision`,
+   * which has to be above all that the old store may have given. Sessions and leases end, and the keys of leases with them.
+   * A lease whose TTL is over `lastingMs` may still have an owner that relies on it. It gets a new id, so that the owner
+   * cannot renew it, and keeps its keys for one more TTL.
    */
-  beginAnew(): void {
-    this.state.beginAnew();
+  beginAnew(revision: number, lastingMs = Infinity): void {
+    this.state.beginAnew(revision, lastingMs);
     this.#past.forgetOld();
   }
 

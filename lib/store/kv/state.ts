@@ -1,17 +1,11 @@
 import type { Entry } from "./key_entry.ts";
 import { type Change, History } from "./change_history.ts";
 import { Keyspace } from "./keyspace.ts";
-import { type Lease, Leases } from "./leases.ts";
+import { type Lease, Leases, orderedName } from "./leases.ts";
 import type { OrderedItems } from "./btree/ordered_map.ts";
 import { Permissions, type Rule } from "./permissions.ts";
 import { type Session, Sessions } from "./deduplication_sessions.ts";
 import { DEFAULT_SETTINGS, type Settings } from "./store_settings.ts";
-
-/**
- * So far ahead a store begins anew. The old one may have given more numbers after it was copied: in a hundred years it does
- * not give so many.
- */
-const AHEAD = 2 ** 40;
 
 /** All that commands change, and nothing else: two members that have applied the same log have the same. */
 export class State {
@@ -28,16 +22,19 @@ export class State {
   constructor(readonly history = new History()) {}
 
   /** See `KeyValueStore.beginAnew`. */
-  beginAnew(): void {
-    for (const { key, id } of [...this.leases.items()]) {
-      for (const leased of this.keyspace.keysOf(id)) {
-        this.keyspace.replace(leased, this.keyspace.get(leased), undefined);
+  beginAnew(revision: number, lastingMs: number): void {
+    this.revision = revision;
+    this.index = Math.max(this.index, revision);
+    for (const lease of [...this.leases.items()]) {
+      const id = lease.ttlMs > lastingMs ? ++this.index : undefined;
+      if (id !== undefined) this.leases.set({ ...lease, id, key: orderedName(id) });
+      for (const key of this.keyspace.keysOf(lease.id)) {
+        const entry = this.keyspace.get(key)!;
+        this.keyspace.replace(key, entry, id === undefined ? undefined : { ...entry, lease: id });
       }
-      this.leases.delete(key);
+      this.leases.delete(lease.key);
     }
     for (const { id } of this.sessions.list()) this.sessions.end(id);
-    this.index += AHEAD;
-    this.revision += AHEAD;
     this.history.beginAfter(this.revision);
   }
 

@@ -1,6 +1,14 @@
 import { CellError } from "../../base/mod.ts";
-import { currentCall } from "../../rpc/mod.ts";
-import { chosenGroup, clusterId, isAlone, noteReplacement, readStoreRecord } from "../identity/mod.ts";
+import { currentCall, ownRefusal } from "../../rpc/mod.ts";
+import {
+  chosenGroup,
+  clusterId,
+  isAlone,
+  isRecoveryOf,
+  isSuccessor,
+  noteReplacement,
+  readStoreRecord,
+} from "../identity/mod.ts";
 import type { MemberLinks } from "./member_links.ts";
 
 /**
@@ -9,7 +17,7 @@ import type { MemberLinks } from "./member_links.ts";
  */
 export class ConflictingStores {
   #isReplaced: boolean;
-  /** Members of other stores that have a leader. */
+  /** Members of other stores that have a leader, or that are successors. */
   #found: readonly string[] = [];
 
   constructor(private readonly folder: string, private readonly links: MemberLinks) {
@@ -29,19 +37,28 @@ export class ConflictingStores {
     return `${where} has a store of its own, and clients use this one: what was written there is not here. On that node, ${ENDING}`;
   }
 
-  /** Checks which stores there are; to be called every second. */
-  async check(group: string): Promise<void> {
-    const conflicting = this.links.answering().filter(({ introduction }) =>
-      introduction.group !== undefined && introduction.group !== group && introduction.leader !== undefined
+  /** Checks which stores there are; to be called every second. Returns the one that clients use, if that is another one. */
+  async check(group: string): Promise<string | undefined> {
+    const conflicting = this.links.answering().filter(({ introduction: { group: other, leader } }) =>
+      other !== undefined && other !== group && (leader !== undefined || isSuccessor(other))
     );
     this.#found = conflicting.map(({ endpoint }) => endpoint);
-    if (conflicting.length > 0) {
-      const chosen = chosenGroup(
-        [group, ...conflicting.map(({ introduction }) => introduction.group!)],
-        await clusterId(),
-      );
-      if ((chosen !== group) !== this.#isReplaced) this.#note(chosen === group ? undefined : chosen);
-    } else if (this.#isReplaced && await isAlone()) this.#note(undefined);
+    if (conflicting.length === 0) {
+      if (this.#isReplaced && await isAlone()) this.#note(group, undefined);
+      return undefined;
+    }
+    const groups = [group, ...conflicting.map(({ introduction }) => introduction.group!)];
+    const chosen = chosenGroup(groups, await clusterId());
+    const replacedBy = chosen === group ? undefined : chosen;
+    if (replacedBy !== undefined && isRecoveryOf(replacedBy, group)) return replacedBy;
+    if ((replacedBy !== undefined) !== this.#isReplaced) this.#note(group, replacedBy);
+    return replacedBy;
+  }
+
+  /** The member has gone over to another store. */
+  reset(): void {
+    this.#isReplaced = false;
+    this.#found = [];
   }
 
   /**
@@ -51,13 +68,11 @@ export class ConflictingStores {
   assertChosen(): void {
     if (!this.#isReplaced) return;
     if (currentCall()?.caller.node === undefined) throw new CellError("FAILED_PRECONDITION", REPLACED);
-    throw new CellError("UNAVAILABLE", "this member belongs to another store than the cluster's", {
-      data: { started: false },
-    });
+    throw ownRefusal(new CellError("UNAVAILABLE", "this member belongs to another store than the cluster's"));
   }
 
-  #note(replacedBy: string | undefined): void {
-    noteReplacement(this.folder, replacedBy);
+  #note(group: string, replacedBy: string | undefined): void {
+    noteReplacement(this.folder, group, replacedBy);
     this.#isReplaced = replacedBy !== undefined;
   }
 }

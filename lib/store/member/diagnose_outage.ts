@@ -15,7 +15,8 @@ export function diagnoseOutage(
   const reached = voters.filter((voter) => voter === id || isReached(voter));
   const found = `${reached.length} of ${voters.length} members ${reached.length === 1 ? "answers" : "answer"}`;
   if (reached.length * 2 <= voters.length) {
-    return `${NO_MAJORITY}: ${found}. Start the others. If they run, cell members shows which nodes this one hears, and at which addresses`;
+    return `${NO_MAJORITY}: ${found}. Start the others. If they run, cell members shows which nodes this one hears, ` +
+      "and at which addresses. If they are gone for good: cell consensus recover";
   }
   if (leaderId === undefined) return `the members have no leader at the moment (${found})`;
   return isVoter(configuration, id) ? "the store did not answer in time" : "this member is still learning the store";

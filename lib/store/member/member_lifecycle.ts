@@ -1,25 +1,29 @@
 import { CellError, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
-import type { KeyValueStore } from "../kv/mod.ts";
+import type { Position } from "../../raft/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { assertStillMember } from "./assert_still_member.ts";
 import {
-  clusterId,
   forgetStore,
+  hasHeardCluster,
+  isRecoveryOf,
   machineName,
   MemberFolder,
-  newGroupName,
   newMemberName,
   nodeId,
+  nodeOfMember,
   noteFounded,
-  replaceStore,
+  noteRevision,
+  readStoreRecord,
   restoredFolders,
   type StoreRecord,
+  switchStore,
 } from "../identity/mod.ts";
 import type { MemberLink, MemberLinks } from "./member_links.ts";
 import { type Founding, Replica, type ReplicaObserver } from "../replica/mod.ts";
 import { forgetRestored } from "./restored_backup.ts";
 import type { ConflictingStores } from "./conflicting_stores.ts";
 import { StoreDiscovery } from "./store_discovery.ts";
+import { type Successor, writeSuccessor } from "./write_successor.ts";
 
 /** How often a member that has yet to find its store polls again. */
 const POLL_MS = 250 * MS;
@@ -36,7 +40,7 @@ const LOG_AGAIN_MS = 10 * MINUTE;
 
 /** Of a member with damaged files. */
 const WAITS_FOR_REPAIR = "This member gets the store from the other members as soon as they have a leader. " +
-  "If no other member has the store, make a new one of a snapshot or a backup";
+  "If no other member has the store, make a new one of a snapshot: cell consensus recover FILE";
 
 /** What a member is started with. */
 export interface MemberOptions {
@@ -59,6 +63,8 @@ export interface LifecycleDependencies {
   readonly links: MemberLinks;
   readonly conflicts: ConflictingStores;
   readonly observer: Omit<ReplicaObserver, "onFailure">;
+  /** A replica has been opened. */
+  onOpen(): void;
   /** The replica is gone: nobody knows what has become of the commands that are under way. */
   interrupt(error: CellError): void;
 }
@@ -73,12 +79,14 @@ export class MemberLifecycle {
   replica: Replica | undefined;
   /** Why it cannot go on. */
   failure: CellError | undefined;
+  /** Whether it sends no messages yet: a successor of its store may run on a node that it has not heard of since its start. */
+  isMuted = true;
   readonly #discovery: StoreDiscovery;
   /** Undefined until its disk has given it one. */
   #claimed: MemberFolder | undefined;
   #record: StoreRecord | undefined;
-  /** What the store is to be filled with. */
-  #restoring: { readonly store: KeyValueStore; readonly done: PromiseWithResolvers<void> } | undefined;
+  /** The store that is to take the place of this one. */
+  #restoring: { readonly successor: Successor; readonly done: PromiseWithResolvers<void> } | undefined;
   #saidAtMs = -Infinity;
   #isClosed = false;
   #end: Promise<void> = Promise.resolve();
@@ -87,7 +95,8 @@ export class MemberLifecycle {
   readonly #changes = new Notifier();
 
   constructor(private readonly options: MemberOptions, private readonly dependencies: LifecycleDependencies) {
-    this.#discovery = new StoreDiscovery(options.folder, dependencies.links, (founder) => this.#ownId(founder));
+    const { schema, folder } = options;
+    this.#discovery = new StoreDiscovery(schema.name, folder, dependencies.links, (founder) => this.#ownId(founder));
   }
 
   get #folder(): MemberFolder {
@@ -102,6 +111,11 @@ export class MemberLifecycle {
   /** Why it has no store. */
   get discoveryDiagnosis(): string {
     return this.#discovery.diagnosis;
+  }
+
+  /** The end of the log that a backup has brought back; undefined if there is none. */
+  get backupEnd(): Position | undefined {
+    return this.#discovery.backupEnd;
   }
 
   /** Begins. Resolves when the log is open, or when the member has to wait for others: they find it only when it serves. */
@@ -121,10 +135,11 @@ export class MemberLifecycle {
     this.#changes.notify();
   }
 
-  /** Begins another store, with these contents, in the place of one that nobody has used. */
-  async restore(store: KeyValueStore): Promise<void> {
+  /** Begins another store in the place of this one. Resolves when that is on the disk. */
+  async restore(successor: Successor): Promise<void> {
+    if (this.#restoring !== undefined) throw new CellError("ABORTED", "restoring a store: another restore goes on");
     const done = Promise.withResolvers<void>();
-    this.#restoring = { store, done };
+    this.#restoring = { successor, done };
     this.#changes.notify();
     await done.promise;
   }
@@ -152,9 +167,8 @@ export class MemberLifecycle {
           refusal = undefined;
           this.#claimed ??= MemberFolder.claim(this.options.folder);
           this.#record ??= await this.#findStore();
-          if (this.#record === undefined) return;
-          await this.#takePart(this.#record);
-          if (this.#restoring !== undefined) await this.#foundAnew();
+          if (this.#record !== undefined) await this.#takePart(this.#record);
+          if (!this.#isClosed && this.#hasToSwitch()) await this.#switch();
         } catch (error) {
           refusal = toCellError(error);
           if (!DISK_CODES.has(refusal.code)) throw error;
@@ -164,28 +178,41 @@ export class MemberLifecycle {
       this.options.log(`error: ${toCellError(error).message}`);
       this.options.end();
     } finally {
+      this.#restoring?.done.reject(new CellError("UNAVAILABLE", "this member ends, and has restored nothing"));
       this.#begun.resolve();
     }
   }
 
-  /** Gives up a store that nobody has used, for another. */
-  async #foundAnew(): Promise<void> {
-    const { options: { folder }, replica } = this;
-    this.replica = undefined;
-    this.dependencies.interrupt(new CellError("UNAVAILABLE", "the store is being restored"));
-    await replica?.close();
-    await this.#changeFolder();
-    this.#record = { group: newGroupName(await clusterId()), founder: await this.#ownId(undefined) };
-    replaceStore(folder, this.#record);
+  /** Whether this member, or another one of this machine, gives the store up for another one. */
+  #hasToSwitch(): boolean {
+    if (this.#restoring !== undefined) return true;
+    const group = readStoreRecord(this.options.folder)?.group;
+    return this.#record !== undefined && group !== undefined && group !== this.#record.group;
   }
 
-  /** The record of the store that this member belongs to; undefined if it is closed before that is known. */
+  /** Closes the replica, and writes the successor if this member has one. The record on disk says where it goes on. */
+  async #switch(): Promise<void> {
+    const { replica } = this;
+    this.replica = this.failure = this.#record = undefined;
+    this.dependencies.interrupt(new CellError("UNAVAILABLE", "the store is being restored"));
+    await replica?.close();
+    await this.#folder.disk.close();
+    const restoring = this.#restoring;
+    if (restoring !== undefined) {
+      await writeSuccessor(restoring.successor).then(restoring.done.resolve, restoring.done.reject);
+      this.#restoring = undefined;
+    }
+    this.dependencies.conflicts.reset();
+    this.#claimed = undefined;
+  }
+
+  /** The record of the store that this member belongs to; undefined if it is closed or restored before that is known. */
   async #findStore(): Promise<StoreRecord | undefined> {
-    while (!this.#isClosed) {
+    while (!this.#isClosed && this.#restoring === undefined) {
       const seen = this.#changes.count;
       const found = await this.#discovery.poll();
       if (found !== undefined) {
-        await this.#forgetBackup(found);
+        await this.#chooseFolder(found);
         return found;
       }
       this.#logWaiting(`waiting: ${this.#discovery.diagnosis}`);
@@ -194,19 +221,28 @@ export class MemberLifecycle {
     return undefined;
   }
 
-  /** Others have the store: this member takes the place of the one that a backup has brought back, and learns from them. */
-  async #forgetBackup({ founder }: StoreRecord): Promise<void> {
-    const { folder } = this.options;
-    if (restoredFolders(folder).length === 0 || await this.#ownId(founder) === founder) return;
+  /**
+   * Sees to it that this member has a folder for the store of the record. What a backup has brought back is not needed any more,
+   * and the log of a store that was replaced is put aside.
+   */
+  async #chooseFolder({ group, founder }: StoreRecord): Promise<void> {
+    const { folder, log } = this.options;
+    if (founder !== undefined && await this.#ownId(founder) === founder) return;
+    const hadBackup = restoredFolders(folder).length > 0;
     forgetRestored(folder);
-    await this.#changeFolder();
+    // This member takes the place of the one in the backup, or a folder with a log that has come while it waited.
+    if (!this.#folder.hasLog) await this.#changeFolder(() => hadBackup && this.#folder.remove());
+    while (this.#folder.isOfAnother(group)) {
+      await this.#changeFolder(() => {
+        log(`the store was replaced: what this member had is in ${this.#folder.putAside("replaced")} now`);
+      });
+    }
   }
 
-  async #changeFolder(): Promise<void> {
-    const { disk } = this.#folder;
+  async #changeFolder(clearAway: () => void): Promise<void> {
     // Another process may take what is not locked.
-    this.#folder.remove();
-    await disk.close();
+    clearAway();
+    await this.#folder.disk.close();
     this.#claimed = MemberFolder.claim(this.options.folder);
   }
 
@@ -215,6 +251,7 @@ export class MemberLifecycle {
     const id = this.id = await this.#ownId(founder);
     try {
       this.replica = id === founder ? await this.#found(id, group) : await this.#open(id);
+      this.dependencies.onOpen();
       this.#begun.resolve();
       await this.#belong(id, group);
     } catch (error) {
@@ -225,17 +262,15 @@ export class MemberLifecycle {
     }
   }
 
-  /** Begins a new store, with what a snapshot or a backup has. One that was begun and not finished goes. */
+  /** Begins a new store, with what a backup has. One that was begun and not finished goes. */
   async #found(member: string, group: string): Promise<Replica> {
     const { folder, log } = this.options;
     this.#folder.clear();
-    const restored = this.#restoring?.store ?? await this.#discovery.takeRestored();
+    const restored = await this.#discovery.takeContents();
     const replica = await this.#open(member, { restored });
     noteFounded(folder, group);
     this.#record = { group };
     log(`founded a store: ${group}`);
-    this.#restoring?.done.resolve();
-    this.#restoring = undefined;
     return replica;
   }
 
@@ -249,27 +284,48 @@ export class MemberLifecycle {
     return Replica.open({ member, disk: this.#folder.disk, founding, log, observer: { ...observer, onFailure } });
   }
 
-  /** Sees to it that this member is one of the group. Returns when it is closed; throws if it is one no more. */
+  /** Sees to it that this member is one of the group. Returns when it is closed or has to switch; throws if it is one no more. */
   async #belong(id: string, group: string): Promise<void> {
     const { links, conflicts } = this.dependencies;
     let leaderSeenAtMs = performance.now();
     let isLetIn = false;
     while (!this.#isClosed) {
       if (this.failure !== undefined) throw this.failure;
-      if (this.#restoring !== undefined) return;
+      if (this.#hasToSwitch()) return;
       const seen = this.#changes.count;
       const { configuration: { voters }, leaderId } = this.replica!.status();
       const others = links.led(group);
-      await conflicts.check(group);
+      const chosen = await conflicts.check(group);
+      // A member that was never let in has nothing to lose.
+      if (chosen !== undefined && (isRecoveryOf(chosen, group) || voters.length === 0)) {
+        return switchStore(this.options.folder, chosen);
+      }
+      if (this.isMuted) this.isMuted = others.length === 0 && this.#missesNode(id, voters) && !await hasHeardCluster();
       if (conflicts.warning !== undefined) this.#logWaiting(`warn: ${conflicts.warning}`);
       const now = performance.now();
       if (leaderId !== undefined) leaderSeenAtMs = now;
       // A founder has made the store of it.
       if (voters.length > 0 && !isLetIn) forgetRestored(this.options.folder);
       isLetIn = voters.length > 0;
+      if (isLetIn) this.#noteRevision();
       if (!isLetIn) await this.#askToJoin(id, others);
       else if (now - leaderSeenAtMs > LEADERLESS_MS) await assertStillMember(id, others);
       await this.#changes.after(seen, undefined, leaderId === undefined ? POLL_MS : CHECK_MS);
+    }
+  }
+
+  /** Whether a voter of another node does not answer. */
+  #missesNode(id: string, voters: readonly string[]): boolean {
+    const { links } = this.dependencies;
+    return voters.some((voter) => nodeOfMember(voter) !== nodeOfMember(id) && !links.isAnswering(voter));
+  }
+
+  /** The home may be on another disk than the log: the member goes on while that one is full. */
+  #noteRevision(): void {
+    try {
+      noteRevision(this.options.schema.name, this.replica!.store.revision);
+    } catch (error) {
+      this.#logWaiting(`warn: noting the revision of the store: ${toCellError(error).message}`);
     }
   }
 
@@ -295,6 +351,9 @@ export class MemberLifecycle {
     this.dependencies.interrupt(why);
     this.replica = undefined;
     while (!this.#isClosed && !links.led(group).some(({ introduction }) => introduction.leader !== this.id)) {
+      const chosen = await this.dependencies.conflicts.check(group);
+      if (chosen !== undefined && isRecoveryOf(chosen, group)) switchStore(folder, chosen);
+      if (this.#hasToSwitch()) return await closing;
       this.#logWaiting(`waiting: ${WAITS_FOR_REPAIR}`);
       await this.#changes.after(this.#changes.count, undefined, POLL_MS);
     }
@@ -303,7 +362,7 @@ export class MemberLifecycle {
     await closing;
     log(`the store is repaired from the other members: what was here is in ${place} now`);
     this.failure = undefined;
-    this.#claimed = MemberFolder.claim(folder);
+    this.#claimed = this.#record = undefined;
   }
 
   /**
@@ -323,7 +382,7 @@ export class MemberLifecycle {
       await this.#changes.after(this.#changes.count, undefined, POLL_MS);
     }
     this.#claimed = MemberFolder.claim(this.options.folder);
-    this.failure = undefined;
+    this.failure = this.#record = undefined;
   }
 
   /** The member that this folder is. A new name begins with its location, so that its successor can be told. */

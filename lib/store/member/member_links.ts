@@ -78,9 +78,13 @@ export class MemberLinks {
     return [...this.#links.values()];
   }
 
+  /** The link to a member. After a restart, the link to its process before may not have ended yet. */
   of(member: string): MemberLink | undefined {
-    for (const link of this.#links.values()) if (link.introduction.member === member) return link;
-    return undefined;
+    let latest: MemberLink | undefined;
+    for (const link of this.#links.values()) {
+      if (link.introduction.member === member && link.introducedAtMs > (latest?.introducedAtMs ?? -1)) latest = link;
+    }
+    return latest;
   }
 
   /** Those that have said who they are a moment ago. */
@@ -145,8 +149,10 @@ export class MemberLinks {
   /** Who is linked already introduces itself again: it may have become another member, or have found its store. */
   async #connect(endpoint: Endpoint): Promise<void> {
     const { id, place } = endpoint;
-    if (this.#busy.has(id)) return;
-    this.#busy.add(id);
+    // Dialing a process that has just ended takes seconds to fail, and must not hold up the link to its successor.
+    const target = `${id} ${place}`;
+    if (this.#busy.has(target)) return;
+    this.#busy.add(target);
     try {
       const known = this.#links.get(id);
       if (known?.place === place && known !== undefined) return await this.#introduce(id, place, known.client);
@@ -164,7 +170,7 @@ export class MemberLinks {
     } catch {
       // It is starting or ending, or out of reach: the next refresh tells.
     } finally {
-      this.#busy.delete(id);
+      this.#busy.delete(target);
     }
   }
 

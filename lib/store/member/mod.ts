@@ -20,9 +20,18 @@
  * on, and keep their data until an operator ends them. Turned down: the larger store wins, because that changes while
  * clients write; and merging two stores, because nobody can say which of two values counts.
  *
+ * **A successor** takes the place of a store that has lost its majority (`write_successor.ts`). It is a new group with one member
+ * and a name that all nodes prefer. A member of the old store that meets it puts its log aside and joins as a new member. That is
+ * how the other survivors follow, and the lost members if they come back. After the start of its node, a member that misses another
+ * one sends nothing until the agent has heard the cluster: else a majority that comes back would answer clients first. Turned
+ * down: forcing a new configuration on the old log, as etcd's `--force-new-cluster` and Consul's `peers.json` do. The old majority
+ * would then be the same group, with other entries at the same indexes.
+ *
  * **"Stale" is not "empty".** A member that has just started does not know how much of its log is decided. It answers stale reads
  * only after it has heard from a majority once.
  */
 export { answerByMs, assertAdmin, assertMemberCalls, callerName } from "./caller_checks.ts";
 export type { ExitKind } from "./member_lifecycle.ts";
-export { StoreMember } from "./store_member.ts";
+export { INTERRUPTED_RESTORE, NO_STORE } from "./store_discovery.ts";
+export { RECOVERY_WAIT_MS, StoreMember } from "./store_member.ts";
+export { writeSuccessor } from "./write_successor.ts";

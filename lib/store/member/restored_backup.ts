@@ -1,7 +1,7 @@
 import { readdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { errorCode, toCellError } from "../../base/mod.ts";
-import { nodeOfMember, restoredFolders } from "../identity/mod.ts";
+import { isLonger, nodeOfMember, restoredFolders } from "../identity/mod.ts";
 import { readWholeStore, type WholeStore } from "../replica/mod.ts";
 
 const REMOVED = "removed-";
@@ -16,7 +16,7 @@ export async function readRestored(parent: string): Promise<WholeStore | undefin
   for (const folder of restoredFolders(parent)) {
     try {
       const found = await readWholeStore(folder);
-      if (best === undefined || isLonger(found, best)) best = found;
+      if (best === undefined || isLonger(found.last, best.last)) best = found;
     } catch (error) {
       if (toCellError(error).code !== "DATA_LOSS") throw error;
       damage = error;
@@ -47,8 +47,4 @@ export function forgetRestored(parent: string): void {
     }
     rmSync(removed, { recursive: true, force: true });
   }
-}
-
-function isLonger({ last: a }: WholeStore, { last: b }: WholeStore): boolean {
-  return a.term === b.term ? a.index > b.index : a.term > b.term;
 }

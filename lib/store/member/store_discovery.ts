@@ -1,33 +1,45 @@
 import { toCellError } from "../../base/mod.ts";
-import type { KeyValueStore } from "../kv/mod.ts";
+import type { Position } from "../../raft/mod.ts";
+import { KeyValueStore } from "../kv/mod.ts";
 import {
   chosenGroup,
   clusterId,
   decideStore,
+  hasHeardCluster,
+  hasMemberLog,
   isAlone,
+  knownRevision,
   newGroupName,
+  nodes,
   readStoreRecord,
   restoredFolders,
   type StoreRecord,
+  successorGroupName,
+  successorRevision,
 } from "../identity/mod.ts";
 import type { MemberLinks } from "./member_links.ts";
 import type { WholeStore } from "../replica/mod.ts";
 import { readRestored, wasOnOneMachine } from "./restored_backup.ts";
 
-const NO_STORE = "there is no store yet: cell deploy consensus founds it";
+/** The diagnosis of a member that has nothing, and knows of no store. */
+export const NO_STORE = "there is no store yet: cell deploy consensus founds it";
+/** The diagnosis of a member whose machine has a part of a snapshot. */
+export const INTERRUPTED_RESTORE = "the restore of a snapshot was not finished. Run it again: " +
+  "cell consensus snapshot restore FILE";
 const WAITS_FOR_OTHERS = "this member came back from a backup, and waits for the others of its store. " +
-  "If they are gone for good, cell deploy consensus makes a new store of the backup";
+  "If they are gone for good, cell consensus recover makes a new store of the backup";
 
 /** Looks for the store that the members of this machine belong to, and decides for a new one where that is safe. */
 export class StoreDiscovery {
   #diagnosis = NO_STORE;
   #mayFound = false;
   #restored: WholeStore | undefined;
-  /** Whether the store of the backup had members on other machines. */
-  #hadOthers = false;
+  /** What is known of the backup, once it was read: the end of its log, and whether it had members on other machines. */
+  #backup: { readonly last: Position; readonly hadOthers: boolean } | undefined;
 
   /** `ownId` names the member that looks. */
   constructor(
+    private readonly service: string,
     private readonly folder: string,
     private readonly links: MemberLinks,
     private readonly ownId: (founder?: string) => Promise<string>,
@@ -38,12 +50,23 @@ export class StoreDiscovery {
     return this.#diagnosis;
   }
 
-  /** The keys and values that a backup has brought back, for the founder of a store; undefined if there are none. */
-  async takeRestored(): Promise<KeyValueStore | undefined> {
+  /** The end of the log that a backup has brought back; undefined if there is none, or it was not read yet. */
+  get backupEnd(): Position | undefined {
+    return restoredFolders(this.folder).length === 0 ? undefined : this.#backup?.last;
+  }
+
+  /**
+   * What the founder of a store begins with: the keys of a backup, or no keys at a revision above those of the store before.
+   * Undefined for the first store.
+   */
+  async takeContents(): Promise<KeyValueStore | undefined> {
     // Read once: meanwhile another process may be reading the folders.
     const restored = this.#restored ?? await readRestored(this.folder);
     this.#restored = undefined;
-    return restored?.store;
+    if (restored === undefined && knownRevision(this.service) === undefined) return undefined;
+    const store = restored?.store ?? new KeyValueStore();
+    store.beginAnew(successorRevision(this.service, store.revision));
+    return store;
   }
 
   /** An operator wants a new store if there is none. */
@@ -55,11 +78,15 @@ export class StoreDiscovery {
   async poll(): Promise<StoreRecord | undefined> {
     // Another process of this machine may have decided.
     const known = readStoreRecord(this.folder) ?? await this.#findOthers();
+    if (known?.isRestoring) {
+      this.#diagnosis = INTERRUPTED_RESTORE;
+      return undefined;
+    }
     if (known !== undefined) return await this.#isReady(known) ? known : undefined;
     try {
       if (!await this.#isFounder()) return undefined;
       const founder = await this.ownId();
-      const decided = decideStore(this.folder, { group: newGroupName(await clusterId()), founder });
+      const decided = decideStore(this.folder, { group: await this.#newName(), founder });
       // Another process was first: the next poll finds what it has decided.
       if (decided.founder === founder) return decided;
       this.#restored = undefined;
@@ -77,7 +104,15 @@ export class StoreDiscovery {
   /** Whoever founds a store of a backup needs that until the store is there. */
   async #isReady({ group, founder }: StoreRecord): Promise<boolean> {
     if (restoredFolders(this.folder).length === 0 || this.links.led(group).length > 0) return true;
-    return await this.ownId(founder) === founder;
+    return founder === undefined ? hasMemberLog(this.folder) : await this.ownId(founder) === founder;
+  }
+
+  /** Only an operator makes a store that takes the place of another one. */
+  async #newName(): Promise<string> {
+    const cluster = await clusterId();
+    const before = this.#restored?.store.revision ?? knownRevision(this.service);
+    if (!this.#mayFound || before === undefined) return newGroupName(cluster);
+    return successorGroupName(cluster, successorRevision(this.service, before), "deployed");
   }
 
   async #findOthers(): Promise<StoreRecord | undefined> {
@@ -96,12 +131,22 @@ export class StoreDiscovery {
   async #isFounder(): Promise<boolean> {
     const isRestored = restoredFolders(this.folder).length > 0;
     this.#diagnosis = isRestored ? WAITS_FOR_OTHERS : NO_STORE;
-    if (!this.#mayFound && (this.#hadOthers || !await isAlone())) return false;
-    if (!isRestored) return true;
+    if (!isRestored) return this.#mayFound || await isAlone();
+    if (this.#backup !== undefined && !await this.#mayUseBackup()) return false;
     const restored = await readRestored(this.folder);
-    this.#hadOthers = restored !== undefined && !wasOnOneMachine(restored);
-    if (this.#hadOthers && !this.#mayFound) return false;
+    this.#backup = restored && { last: restored.last, hadOthers: !wasOnOneMachine(restored) };
+    if (!await this.#mayUseBackup()) return false;
     this.#restored = restored;
     return true;
+  }
+
+  /** A store that was on one machine may have got members on other nodes since the backup. All of them have to answer. */
+  async #mayUseBackup(): Promise<boolean> {
+    if (this.#mayFound && await hasHeardCluster()) return true;
+    if (this.#backup?.hadOthers) return false;
+    if (await isAlone()) return true;
+    if (!await hasHeardCluster() || (await nodes())?.every(({ state }) => state === "alive") !== true) return false;
+    await this.links.refresh();
+    return this.links.all().every(({ place }) => place === undefined);
   }
 }

@@ -1,13 +1,26 @@
-import { CellError, Notifier } from "../../base/mod.ts";
-import type { KeyValueStore } from "../kv/mod.ts";
-import { isVoter } from "../../raft/mod.ts";
+import { CellError, MS, Notifier, SECOND } from "../../base/mod.ts";
+import { type KeyValueStore, OWNER_SHARE } from "../kv/mod.ts";
+import type { Position } from "../../raft/mod.ts";
+import { clusterId, restoredFolders, successorGroupName, successorRevision } from "../identity/mod.ts";
+import { readRestored } from "./restored_backup.ts";
+import { ownRefusal } from "../../rpc/mod.ts";
 import { answerByMs } from "./caller_checks.ts";
 import { type ExitKind, MemberLifecycle, type MemberOptions } from "./member_lifecycle.ts";
 import { type Introduction, MemberLinks } from "./member_links.ts";
 import { diagnoseOutage } from "./diagnose_outage.ts";
-import { CommandSubmitter, type Replica } from "../replica/mod.ts";
+import { CommandSubmitter, type Replica, type WholeStore } from "../replica/mod.ts";
 import type * as Api from "../role_api.ts";
 import { ConflictingStores } from "./conflicting_stores.ts";
+
+/**
+ * `cell consensus recover` sees no majority for so long before it makes a new store. An owner relies on four fifths of its lease,
+ * so the leases of `exactly-one` and the default locks are over then.
+ */
+export const RECOVERY_WAIT_MS = 12 * SECOND;
+/** A lease with a longer TTL may outlast that wait. */
+const LASTING_MS = RECOVERY_WAIT_MS / OWNER_SHARE;
+/** How often a restore checks whether the new store is open. */
+const POLL_MS = 20 * MS;
 
 /** A member of the cluster's store, as the services of the role see it. */
 export class StoreMember {
@@ -19,6 +32,7 @@ export class StoreMember {
   readonly #lifecycle: MemberLifecycle;
   /** It has had everything that was decided before it was opened. */
   #caughtUp: Replica | undefined;
+  #backupRead: Promise<WholeStore | undefined> | undefined;
   #toldRevision = 0;
   #isEnding = false;
 
@@ -30,18 +44,20 @@ export class StoreMember {
       submit: (leader, submission) => this.links.submit(leader, submission),
       keepAlive: (leader, leases) => this.links.call(leader, "keep_leases", leases) as Promise<number[]>,
       diagnosis: () => this.diagnosis(),
+      isLedElsewhere: () => this.#isLedElsewhere,
     });
     const { commands, links, conflicts } = this;
     this.#lifecycle = new MemberLifecycle(options, {
       links,
       conflicts,
       observer: {
-        send: (messages) => links.send(messages),
+        send: (messages) => links.send(this.#lifecycle.isMuted ? [] : messages),
         onCommand: (tag, answer) => commands.onCommand(tag, answer),
         onTerm: (term) => commands.onTerm(term),
         onSnapshot: (term) => commands.onSnapshot(term),
         onTurn: (nowMs) => this.#onTurn(nowMs),
       },
+      onOpen: () => commands.restartLeaderWait(performance.now()),
       interrupt: (error) => {
         commands.interrupt(error);
         this.changes.notify();
@@ -80,7 +96,8 @@ export class StoreMember {
   get replica(): Replica {
     const { replica } = this.#lifecycle;
     if (replica !== undefined) return replica;
-    throw new CellError("UNAVAILABLE", `${this.diagnosis()}; nothing was done`);
+    const error = new CellError("UNAVAILABLE", `${this.diagnosis()}; nothing was done`);
+    throw this.#isLedElsewhere ? ownRefusal(error) : error;
   }
 
   get hasReplica(): boolean {
@@ -99,11 +116,37 @@ export class StoreMember {
     return this.replica.store;
   }
 
+  /** The end of this member's log, or of that of a backup; undefined if it has no copy of the store. */
+  get logEnd(): Position | undefined {
+    const { replica, backupEnd } = this.#lifecycle;
+    if (replica === undefined) return backupEnd;
+    const { configuration, lastIndex, lastTerm } = replica.status();
+    return configuration.voters.length === 0 ? undefined : { index: lastIndex, term: lastTerm };
+  }
+
+  /** Whether a backup has brought a store back to this machine. */
+  get hasBackup(): boolean {
+    return restoredFolders(this.options.folder).length > 0;
+  }
+
+  /** Whether neither this member nor another one that answers it knows a leader. */
+  get isStranded(): boolean {
+    const { replica } = this.#lifecycle;
+    return !this.#isLedElsewhere && (replica === undefined || this.commands.isLeaderless(performance.now()));
+  }
+
+  get #isLedElsewhere(): boolean {
+    const { group } = this.#lifecycle;
+    if (group !== undefined) return this.links.led(group).length > 0;
+    return this.links.answering().some(({ introduction }) => introduction.leader !== undefined);
+  }
+
   /** The store for a snapshot. Without a leader, "stale" gives all that this member has on its disk. */
   async storeToSave(consistency: Api.Consistency | undefined): Promise<KeyValueStore> {
-    const { configuration, leaderId } = this.replica.status();
-    const isStranded = consistency === "stale" && leaderId === undefined && isVoter(configuration, this.id!);
-    return isStranded ? await this.replica.wholeStore() : await this.storeFor(consistency);
+    const { replica } = this.#lifecycle;
+    const isFromDisk = consistency === "stale" && replica?.leaderId === undefined && this.logEnd !== undefined;
+    const whole = isFromDisk ? await replica?.wholeStore() ?? (await this.#readBackup())?.store : undefined;
+    return whole ?? await this.storeFor(consistency);
   }
 
   /** Begins. Resolves when its log is open, or when it has to wait for others: they find it only when it serves. */
@@ -112,12 +155,31 @@ export class StoreMember {
     await this.#lifecycle.begin();
   }
 
-  /** Fills the store, which has to be new, with what another one had. */
+  /** Begins a new store with these contents, in the place of one that is stranded or that nobody has used. */
   async restore(store: KeyValueStore): Promise<void> {
-    const { revision } = this.replica.store;
+    const { service, options: { folder: parent } } = this;
+    const cluster = await clusterId();
+    const { isStranded } = this;
+    if (!isStranded) this.#assertUnused();
+    const succession = store.revision === 0 && this.logEnd === undefined ? "deployed" : "recovered";
+    const copied = Math.max(store.revision, this.#lifecycle.replica?.store.revision ?? 0);
+    store.beginAnew(successorRevision(service, copied), isStranded && this.hasReplica ? LASTING_MS : Infinity);
+    const group = successorGroupName(cluster, store.revision, succession);
+    await this.#lifecycle.restore({ service, parent, group, store });
+    while (!this.hasReplica && !this.#isEnding && this.#lifecycle.failure === undefined) await Bun.sleep(POLL_MS);
+  }
+
+  /** Reading locks the folders, so calls that come together share one read. */
+  #readBackup(): Promise<WholeStore | undefined> {
+    return this.#backupRead ??= readRestored(this.options.folder).finally(() => this.#backupRead = undefined);
+  }
+
+  #assertUnused(): void {
+    const { bytes, rules } = this.replica.store;
     const { voters } = this.replica.status().configuration;
-    if (revision > 0 || voters.length !== 1 || voters[0] !== this.id) {
-      const found = revision > 0
+    const isUsed = bytes > 0 || rules.length > 0;
+    if (isUsed || voters.length !== 1 || voters[0] !== this.id) {
+      const found = isUsed
         ? "this one has been written to. End it, move its folder away, and restore before cell deploy consensus"
         : `this one has ${voters.length} members`;
       throw new CellError(
@@ -125,7 +187,6 @@ export class StoreMember {
         `restoring a snapshot: expected a new store with one member, and ${found}`,
       );
     }
-    await this.#lifecycle.restore(store);
   }
 
   /** Founds the store, if there is none. */
@@ -182,6 +243,7 @@ export class StoreMember {
   #onTurn(nowMs: number): void {
     // The first turn may come before the replica is here.
     if (!this.hasReplica) return;
+    if (this.#lifecycle.isMuted) this.commands.restartLeaderWait(nowMs);
     this.commands.onTurn(nowMs);
     const { revision } = this.replica.store;
     // Watches would wait for ever on a member that is cut off.

@@ -2,7 +2,7 @@ import { CellError, MS, toCellError } from "../../base/mod.ts";
 import { type Change, type Configuration, DEFAULTS, isVoter, membersOf, type RaftStatus } from "../../raft/mod.ts";
 import { answerByMs, callerName, type StoreMember } from "../member/mod.ts";
 import { assertAbleToLead, assertMajorityWithout } from "./change_preconditions.ts";
-import { hasLeftCluster, locationOfMember, nodeOfMember, nodes } from "../identity/mod.ts";
+import { describeLogEnd, hasLeftCluster, locationOfMember, nodeOfMember, nodes } from "../identity/mod.ts";
 import type { Replica } from "../replica/mod.ts";
 import type * as Api from "../role_api.ts";
 
@@ -24,7 +24,7 @@ export class GroupMembership {
     const { member } = this;
     if (!member.hasReplica) {
       const none = { term: 0, revision: 0, bytes: 0, bytes_max: 0, leases: 0, commit_index: 0, applied_index: 0 };
-      return { state: "waiting", ...none, warnings: [member.diagnosis()] };
+      return { state: "waiting", ...none, warnings: this.#outageWarnings() };
     }
     const { store } = member.replica;
     const status = member.replica.status();
@@ -40,7 +40,7 @@ export class GroupMembership {
       leases: store.leases.size,
       commit_index: commitIndex,
       applied_index: appliedIndex,
-      warnings: leaderId === undefined ? [member.diagnosis()] : this.#warningsOf(configuration),
+      warnings: leaderId === undefined ? this.#outageWarnings() : this.#warningsOf(configuration),
     };
   }
 
@@ -240,6 +240,11 @@ export class GroupMembership {
         await Bun.sleep(RETRY_MS);
       }
     }
+  }
+
+  #outageWarnings(): string[] {
+    const { logEnd } = this.member;
+    return [this.member.diagnosis(), ...(logEnd === undefined ? [] : [describeLogEnd(logEnd)])];
   }
 
   #warningsOf({ voters }: Configuration): string[] {

@@ -9,6 +9,10 @@
  * nodes always on the same one (`choose_bootstrap_node.ts`). A snapshot becomes a store before any member runs
  * (`bootstrap_from_snapshot.ts`), since agents write to an empty one at once.
  *
+ * **Recovery** (`recover_store.ts`) needs no authority, since that may be among the dead. Two operators who recover at once make
+ * two successors, and all members go over to the later one. The command only asks members (`member_survey.ts`) and streams a
+ * snapshot, so it can be killed at any step. It uses the methods of the released schema: another method would change the species.
+ *
  * **A member goes only when the others can do without it.** `cell rm` and `cell leave` have it removed from the store first,
  * and end nothing if that is refused. Turned down: removing the members of nodes that have said goodbye to the cluster.
  * A machine that is switched off does that, too, and its disk still counts.
@@ -16,3 +20,4 @@
 export { bootstrapFromSnapshot, loadSnapshot } from "./bootstrap_from_snapshot.ts";
 export { admitStore, bootstrapStore, settleStore } from "./bootstrap_store.ts";
 export { GroupMembership } from "./group_membership.ts";
+export { recoverStore, type StrandedStore } from "./recover_store.ts";

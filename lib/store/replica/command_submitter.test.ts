@@ -11,6 +11,7 @@ const COMMAND = new Uint8Array(1);
 /** A follower whose leader answers as the test says. */
 class Follower implements SubmitterReplica {
   isLeader = false;
+  isLedElsewhere = false;
   term = 2;
   readonly sent: Submission[] = [];
   /** So often the leader is looked for in vain before it is there again. */
@@ -27,6 +28,7 @@ class Follower implements SubmitterReplica {
     },
     keepAlive: () => Promise.try(() => this.renew()),
     diagnosis: () => "no majority",
+    isLedElsewhere: () => this.isLedElsewhere,
   });
   /** What the leader says to a lease that is kept alive. */
   renew: () => number[] = () => [];
@@ -195,4 +197,22 @@ test("a lease is kept alive again after an outage, and not after an error that s
     throw new CellError("PERMISSION_DENIED", "not a member");
   };
   await expect(follower.commands.keepAlive(1, performance.now() + 10_000)).rejects.toThrow("not a member");
+});
+
+test("a member that ends holds new commands back, and refuses them as not started when it drains", async () => {
+  const follower = new Follower();
+  follower.commands.pause();
+  const held = follower.execute().catch((error: CellError) => error);
+  await follower.commands.settled();
+  follower.commands.close();
+  expect(await held).toMatchObject({ code: "UNAVAILABLE", data: { started: false } });
+  expect(follower.sent).toEqual([]);
+});
+
+test("a member that alone misses the leader lets its caller try another one", async () => {
+  const follower = new Follower();
+  follower.leaderId = undefined;
+  await expect(follower.execute(1)).rejects.toMatchObject({ data: undefined });
+  follower.isLedElsewhere = true;
+  await expect(follower.execute(1)).rejects.toMatchObject({ data: { started: false } });
 });

@@ -1,5 +1,6 @@
 import { CellError, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { type Answer, decodeAnswer, encodeAnswer } from "../kv/mod.ts";
+import { ownRefusal } from "../../rpc/mod.ts";
 import { CommandLimiter } from "./command_limiter.ts";
 import { ForwardedCommandDeduplicator, type Submission } from "./forwarded_command_deduplicator.ts";
 import { type Outcome, PendingProposals } from "./pending_proposals.ts";
@@ -29,6 +30,8 @@ export interface CommandSubmitterOptions {
   keepAlive(leader: string, leases: readonly number[]): Promise<readonly number[]>;
   /** Why there is no answer, and what to do. */
   diagnosis(): string;
+  /** Whether another member knows a leader, so that a call may succeed there. */
+  isLedElsewhere(): boolean;
 }
 
 /**
@@ -46,6 +49,8 @@ export class CommandSubmitter {
   #leaderSeenAtMs = performance.now();
   #deadlineCheckAtMs = 0;
   #isClosing = false;
+  /** Commands wait for this from `pause` on. */
+  #pause: PromiseWithResolvers<void> | undefined;
   #end: CellError | undefined;
 
   constructor(private readonly replica: () => SubmitterReplica, private readonly options: CommandSubmitterOptions) {}
@@ -59,6 +64,7 @@ export class CommandSubmitter {
     await this.#limiter.enter(command.length, untilMs);
     try {
       for (let refusedMs = RETRY_MS;; refusedMs = Math.min(REFUSED_MS_MAX, 2 * refusedMs)) {
+        if (this.#pause !== undefined) await this.#pause.promise.then(() => this.#assertOpen());
         const answer = await this.#attempt(command, untilMs);
         if (answer !== undefined) return answer;
         if (this.replica().leaderId === undefined) refusedMs = RETRY_MS;
@@ -121,6 +127,11 @@ export class CommandSubmitter {
     return nowMs - this.#leaderSeenAtMs > LEADERLESS_MS_MAX;
   }
 
+  /** The member could not have had a leader before now: the wait for one counts from here. */
+  restartLeaderWait(nowMs: number): void {
+    this.#leaderSeenAtMs = nowMs;
+  }
+
   onTurn(nowMs: number): void {
     const { leaderId } = this.replica();
     if (leaderId !== undefined) this.#leaderSeenAtMs = nowMs;
@@ -131,7 +142,15 @@ export class CommandSubmitter {
     if (nowMs < this.#deadlineCheckAtMs) return;
     this.#deadlineCheckAtMs = nowMs + DEADLINE_CHECK_MS;
     this.#own.endLate(nowMs, () => this.#late("it may still be done"));
-    this.#limiter.endLate(this.isLeaderless(nowMs) ? Infinity : nowMs, () => this.#late("nothing was done"));
+    this.#limiter.endLate(this.isLeaderless(nowMs) ? Infinity : nowMs, () => this.#notDone());
+  }
+
+  /**
+   * Holds new commands back until `close`, so that those under way can be settled. Refusing them now would use up the retries of
+   * their callers, who do not know yet that this member ends.
+   */
+  pause(): void {
+    this.#pause ??= Promise.withResolvers();
   }
 
   /** Resolves when it is known what has become of all commands that are under way. */
@@ -142,6 +161,7 @@ export class CommandSubmitter {
   /** Begins nothing more: nobody tells this member any more what is decided, and clients ask another one. */
   close(): void {
     this.#isClosing = true;
+    this.#pause?.resolve();
   }
 
   /** The replica is gone: nobody knows what has become of the commands that are under way. */
@@ -152,6 +172,7 @@ export class CommandSubmitter {
   /** Nothing is answered any more. */
   end(error: CellError): void {
     this.#end = error;
+    this.#pause?.resolve();
     this.interrupt(error);
     this.#limiter.endLate(Infinity, () => error);
   }
@@ -159,7 +180,7 @@ export class CommandSubmitter {
   #assertOpen(): void {
     if (this.#end !== undefined) throw this.#end;
     if (!this.#isClosing) return;
-    throw new CellError("UNAVAILABLE", "this member is being stopped", { retryable: true, data: { started: false } });
+    throw ownRefusal(new CellError("UNAVAILABLE", "this member is being stopped", { retryable: true }));
   }
 
   async #attempt(command: Uint8Array, untilMs: number): Promise<Outcome> {
@@ -224,12 +245,17 @@ export class CommandSubmitter {
   async #waitToRetry(untilMs: number, waitMs = RETRY_MS): Promise<void> {
     this.#assertOpen();
     const now = performance.now();
-    if (this.isLeaderless(now) || now + waitMs >= untilMs) throw this.#late("nothing was done");
+    if (this.isLeaderless(now) || now + waitMs >= untilMs) throw this.#notDone();
     await Bun.sleep(waitMs);
   }
 
   #late(outcome: string): CellError {
     return new CellError("UNAVAILABLE", `${this.options.diagnosis()}; ${outcome}`);
+  }
+
+  #notDone(): CellError {
+    const error = this.#late("nothing was done");
+    return this.options.isLedElsewhere() ? ownRefusal(error) : error;
   }
 }
 

@@ -30,9 +30,8 @@ export async function copyStore(store: KeyValueStore, entries: readonly Entry[])
   return copy;
 }
 
-/** Begins the log of a new group with a copy of another store. */
+/** Begins the log of a new group with a copy of another store, after its `beginAnew`. */
 export async function restoreStore(files: RaftLogStore, member: string, store: KeyValueStore): Promise<StoredState> {
-  store.beginAnew();
   const { index } = store;
   const base = { index, term: 1, configuration: configurationOf([member]) };
   const ballot = { term: 1, votedFor: undefined };
@@ -52,7 +51,7 @@ export interface WholeStore {
 
 /**
  * Reads the folder of a member that takes part in nothing any more. Throws FAILED_PRECONDITION while another process reads it,
- * DATA_LOSS if it is damaged.
+ * DATA_LOSS if it is damaged or has no store.
  */
 export async function readWholeStore(folder: string): Promise<WholeStore> {
   const disk = FolderDisk.open(folder);
@@ -66,6 +65,9 @@ export async function readWholeStore(folder: string): Promise<WholeStore> {
     applyLog(store, entries);
     const change = entries.findLast(({ kind }) => kind === "configuration");
     const configuration = change === undefined ? base.configuration : decodeConfiguration(change.data);
+    if (membersOf(configuration).length === 0) {
+      throw new CellError("DATA_LOSS", `reading ${folder}: its member had not got the store yet.`);
+    }
     return { store, members: membersOf(configuration), last: entries.at(-1) ?? base };
   } finally {
     await files.close();

@@ -1,5 +1,6 @@
+import { CellError, COMMAND_SERVICE } from "../../base/mod.ts";
 import { decodeMessage } from "../../raft/mod.ts";
-import { assertAdmin, assertMemberCalls, type StoreMember } from "../member/mod.ts";
+import { assertAdmin, assertMemberCalls, callerName, type StoreMember } from "../member/mod.ts";
 import { bootstrapStore, type GroupMembership, loadSnapshot } from "../membership/mod.ts";
 import type { Submission } from "../replica/mod.ts";
 import type * as Api from "../role_api.ts";
@@ -42,7 +43,8 @@ export class AdminAndPeerService {
   }
 
   async restore(snapshot: AsyncIterable<Uint8Array>): ReturnType<typeof Api.restore> {
-    await this.#assertAdmin();
+    if (this.member.isStranded) await this.#assertOperator();
+    else await this.#assertAdmin();
     const store = await loadSnapshot(snapshot);
     await this.member.restore(store);
     return { revision: store.revision };
@@ -77,6 +79,18 @@ export class AdminAndPeerService {
   async join({ member }: Parameters<typeof Api.join>[0]): Promise<void> {
     assertMemberCalls(this.service);
     await this.membership.join(member);
+  }
+
+  /** Without a majority nobody can say which rules hold. The caller has to be a command, and an admin in this member's copy. */
+  async #assertOperator(): Promise<void> {
+    const caller = callerName();
+    if (caller !== COMMAND_SERVICE && caller !== this.service) {
+      throw new CellError(
+        "PERMISSION_DENIED",
+        `${caller} may not replace a store without a majority: only commands may`,
+      );
+    }
+    if (this.member.logEnd !== undefined) assertAdmin(this.service, await this.member.storeToSave("stale"));
   }
 
   /** A member that has just started does not know the rules yet. */

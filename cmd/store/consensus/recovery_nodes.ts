@@ -1,0 +1,64 @@
+import { CellError, toCellError } from "../../../lib/base/mod.ts";
+import type { Member as Node, NodeStatus } from "../../../lib/service/agent_api/mod.ts";
+import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
+import { findRole } from "../../../lib/service/role/mod.ts";
+import type { StrandedStore } from "../../../lib/store/mod.ts";
+import type { Program } from "../../cli/command.ts";
+import { buildRelease, deployPackage, environmentFor, requestOf, sendPackage } from "../../deploy/build_and_upload.ts";
+import { askNodes } from "../../observe/ask_nodes.ts";
+import { say } from "../../terminal/stderr.ts";
+import { warn } from "../../terminal/warn.ts";
+import { STORE } from "../kv/open_store.ts";
+import { isOnNode, knownNodes } from "./resolve_member.ts";
+
+/** Throws FAILED_PRECONDITION if a node that answers has a stopped member: that one is not lost, and may have the best copy. */
+export async function assertNoneStopped(): Promise<void> {
+  const found = (await liveNodes()).find(({ store }) => store?.state === "stopped");
+  if (found === undefined) return;
+  const on = found.node.isSelf ? "" : ` --on ${found.node.name}`;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `recovering the store: the member on ${found.node.name} is only stopped. Start it first: cell restart ${STORE}${on}`,
+  );
+}
+
+/** Says which copy the new store is made of, and which writes it may lack. */
+export async function describeLoss({ members, nodeId }: StrandedStore, file: string | undefined): Promise<string> {
+  if (file !== undefined) return `the new store is made of ${file}: all later writes are lost`;
+  const nodes = await knownNodes();
+  const source = nodes.find(({ id, isSelf }) => nodeId === undefined ? isSelf : id === nodeId)?.name ?? "this machine";
+  const lost = members.filter(({ is_reachable }) => !is_reachable)
+    .map(({ member }) => nodes.find((node) => isOnNode(member, node))?.name ?? member);
+  const others = lost.length === 0 ? "the lost members" : [...new Set(lost)].join(" and ");
+  return `the new store is made of the copy on ${source}: writes that only ${others} had are lost`;
+}
+
+/** Deploys a member on up to `count` nodes that have none. They wait for the store, and join it. Returns how many there are. */
+export async function startReplacements({ roles }: Pick<Program, "roles">, count: number): Promise<number> {
+  let started = 0;
+  for (const { node, store } of await liveNodes()) {
+    if (started >= count || store !== undefined) continue;
+    try {
+      const release = await buildRelease(findRole(roles, STORE), undefined, environmentFor({}));
+      await using agent = await connectToAgent({ node: node.id });
+      await sendPackage(agent, release.built);
+      await deployPackage(agent, requestOf("deploy", release, {}), {});
+      say(`${node.name} gets a member`);
+      started++;
+    } catch (error) {
+      warn([`${node.name} gets no member: ${toCellError(error).message}`]);
+    }
+  }
+  return started;
+}
+
+/** The nodes that answer, each with its deployment of the store. */
+async function liveNodes(): Promise<{ node: Node; store: NodeStatus["services"][number] | undefined }[]> {
+  const answers = await askNodes(
+    (await knownNodes()).filter(({ state }) => state === "alive"),
+    (agent) => agent.status(),
+  );
+  return answers.flatMap(({ member: node, value }) =>
+    value === undefined ? [] : [{ node, store: value.services.find(({ name }) => name === STORE) }]
+  );
+}

@@ -1,0 +1,55 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { tolerating } from "../../base/mod.ts";
+import { home } from "../../host/home/mod.ts";
+import { replaceFile } from "../../host/sys/mod.ts";
+
+/** No store makes a revision in each microsecond, so its revisions stay behind a clock that counts microseconds. */
+const REVISIONS_PER_MS = 1_000;
+/** A clock that shows a later year than 2200 is wrong, and would leave too few safe integers. */
+const CLOCK_MS_MAX = Date.UTC(2200, 0);
+/** The clock counts only if it is this far ahead of the known revision: one second. */
+const CLOCK_LEAD_MIN = 1_000_000;
+/** The step where the clock is of no use. In a hundred years a store does not make so many revisions. */
+const STEP = 2 ** 40;
+/** The file is written again when the revision has grown by so much, which is far less than `STEP`. */
+const NOTE_EVERY = 2 ** 30;
+
+/**
+ * A revision that a store of this name has had; undefined if this machine has never met one. The file lies outside the folder of
+ * the store, which an operator may move away.
+ */
+export function knownRevision(service: string): number | undefined {
+  const text = tolerating(["ENOENT"], () => readFileSync(pathOf(service), "utf8"));
+  if (text === undefined) return undefined;
+  return /^\d{1,16}\n$/.test(text) ? Number(text) : 0;
+}
+
+/** Remembers that a store of this name has come so far. */
+export function noteRevision(service: string, revision: number): void {
+  const known = knownRevision(service);
+  if (known === undefined || revision >= known + NOTE_EVERY) replaceFile(pathOf(service), `${revision}\n`);
+}
+
+/** The first revision of a store that takes the place of one of which this machine has a copy at `copied`. */
+export function successorRevision(service: string, copied: number): number {
+  return revisionAbove(Math.max(copied, knownRevision(service) ?? 0), Date.now());
+}
+
+/**
+ * A revision above all that earlier stores have given, of which only `known` is certain. It is the time in microseconds, so it is
+ * also above those of stores that this machine has never heard of.
+ */
+export function revisionAbove(known: number, nowMs: number): number {
+  const byClock = nowMs * REVISIONS_PER_MS;
+  return nowMs < CLOCK_MS_MAX && byClock > known + CLOCK_LEAD_MIN ? byClock : known + STEP;
+}
+
+/** Whether a store with this revision has taken the place of another one within `withinMs`. */
+export function isRecentSuccessor(revision: number, withinMs: number): boolean {
+  return Math.abs(Date.now() - revision / REVISIONS_PER_MS) < withinMs;
+}
+
+function pathOf(service: string): string {
+  return join(home(), `${service}.revision`);
+}

@@ -1,0 +1,40 @@
+import { machineName, MemberFolder, newMemberName, nodeId, noteRevision, switchStore } from "../identity/mod.ts";
+import type { KeyValueStore } from "../kv/mod.ts";
+import { restoreStore } from "../replica/mod.ts";
+import { RaftLogStore } from "../storage/mod.ts";
+
+/** A new store, and where it is written. */
+export interface Successor {
+  readonly service: string;
+  /** The folder of the service. */
+  readonly parent: string;
+  readonly group: string;
+  /** Its contents, after `beginAnew`. */
+  readonly store: KeyValueStore;
+}
+
+/**
+ * Writes the only member of a new store into a new folder, and then makes this machine belong to that store. After a crash or an
+ * error, the machine has the whole new store or all that it had before.
+ */
+export async function writeSuccessor({ service, parent, group, store }: Successor): Promise<void> {
+  const node = await nodeId() ?? machineName();
+  const folder = MemberFolder.claimNew(parent);
+  let files: RaftLogStore | undefined;
+  try {
+    try {
+      const member = folder.memberId(undefined, () => newMemberName(node, folder.number));
+      folder.dedicateTo(group);
+      ({ store: files } = await RaftLogStore.open(folder.disk, {}));
+      await restoreStore(files, member, store);
+      noteRevision(service, store.revision);
+    } catch (error) {
+      folder.remove();
+      throw error;
+    }
+    // The folder is still locked: another process would put it aside as that of another store.
+    switchStore(parent, group);
+  } finally {
+    await (files ?? folder.disk).close();
+  }
+}

@@ -1,0 +1,91 @@
+import { answerWithin, SECOND } from "../../base/mod.ts";
+import type { Position } from "../../raft/mod.ts";
+import { createClient, type RpcClient } from "../../rpc/mod.ts";
+import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
+import { chooseDirectory } from "../../service/mod.ts";
+import { isLonger, logEndIn } from "../identity/mod.ts";
+import { INTERRUPTED_RESTORE, NO_STORE } from "../member/mod.ts";
+import type * as Api from "../role_api.ts";
+
+/** A member that takes longer to connect and to answer counts as lost. */
+const ANSWER_MS_MAX = 3 * SECOND;
+
+/** What one running member says of itself. */
+export interface MemberReport {
+  readonly client: RpcClient;
+  /** The id of its node; undefined on this machine. */
+  readonly nodeId: string | undefined;
+  readonly status: Api.StoreStatus;
+  /** The members of its store, if it has a log and no leader. */
+  readonly members: readonly Api.MemberStatus[];
+  /** The end of its copy of the store, if it has one and no leader. */
+  readonly logEnd: Position | undefined;
+}
+
+/** Asks every running member of a store by itself. A service's client would ask only one. */
+export class MemberSurvey implements AsyncDisposable {
+  readonly #directory: Directory;
+  readonly #clients: RpcClient[] = [];
+
+  constructor(private readonly service: string) {
+    this.#directory = chooseDirectory(service, "auto");
+  }
+
+  /** The members that answer now. The clients of earlier reports are closed. */
+  async ask(): Promise<MemberReport[]> {
+    this.#closeClients();
+    const endpoints = await this.#directory.list(this.service);
+    const asked = endpoints.map((endpoint) => answerWithin(this.#ask(endpoint).catch(() => undefined), ANSWER_MS_MAX));
+    return (await Promise.all(asked)).filter((report) => report !== undefined);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    this.#closeClients();
+    this.#directory.close?.();
+    return Promise.resolve();
+  }
+
+  /** Nobody waits for that: a member may hang. */
+  #closeClients(): void {
+    for (const client of this.#clients.splice(0)) void client.close();
+  }
+
+  async #ask(endpoint: Endpoint): Promise<MemberReport> {
+    const client = createClient(await endpoint.dial("auto"), { service: this.service });
+    this.#clients.push(client);
+    const status = await client.call("status", []) as Api.StoreStatus;
+    const isStranded = status.member !== undefined && status.leader === undefined;
+    const members = isStranded ? await client.call("members", []).catch(() => []) as Api.MemberStatus[] : [];
+    // A member of an earlier release does not say the term of its last entry.
+    const index = members.find(({ member }) => member === status.member)?.log_index;
+    const logEnd = logEndIn(status.warnings) ?? (index === undefined ? undefined : { index, term: status.term });
+    const nodeId = endpoint.id.includes("/") ? endpoint.id.split("/")[0] : undefined;
+    return { client, nodeId, status, members, logEnd };
+  }
+}
+
+/** The member with the most advanced copy; undefined if none has a copy. */
+export function mostAdvanced(reports: readonly MemberReport[]): MemberReport | undefined {
+  const copies = reports.filter(({ logEnd }) => logEnd !== undefined);
+  return copies.find(({ logEnd }) => !copies.some((other) => isLonger(other.logEnd!, logEnd!)));
+}
+
+/** Whether a member knows a leader, so that its store has a majority. */
+export function isLed({ status }: MemberReport): boolean {
+  return status.leader !== undefined;
+}
+
+/** Whether a member has nothing, and knows of no store. */
+export function isBlank({ status }: MemberReport): boolean {
+  return status.warnings[0] === NO_STORE;
+}
+
+/** Whether a member waits for a restore that was not finished. */
+export function awaitsRestore({ status }: MemberReport): boolean {
+  return status.warnings[0] === INTERRUPTED_RESTORE;
+}
+
+/** Has a member begin a new store with a snapshot. Returns its revision. */
+export async function restoreOn({ client }: MemberReport, snapshot: AsyncIterable<unknown>): Promise<number> {
+  return (await client.call("restore", [snapshot]) as { revision: number }).revision;
+}

@@ -1,0 +1,101 @@
+import { CellError, HOUR, MS, SECOND } from "../../base/mod.ts";
+import { hasHeardCluster, isRecentSuccessor } from "../identity/mod.ts";
+import { RECOVERY_WAIT_MS } from "../member/mod.ts";
+import type * as Api from "../role_api.ts";
+import { settledWarnings } from "./bootstrap_store.ts";
+import { isLed, type MemberReport, MemberSurvey, mostAdvanced, restoreOn } from "./member_survey.ts";
+
+/** How often the members are asked whether they have a leader. */
+const POLL_MS = 500 * MS;
+/** A leader that has just lost its majority steps down within this time. */
+const CONFIRM_MS_MAX = 3 * SECOND;
+/** For so long after a recovery, the same command again is no mistake. */
+const REPEAT_MS_MAX = 1 * HOUR;
+
+/** A store without a majority. */
+export interface StrandedStore {
+  /** The members that it had; empty if no survivor knows them. */
+  readonly members: readonly Api.MemberStatus[];
+  /** The node of the most advanced copy; undefined for this machine. */
+  readonly nodeId: string | undefined;
+  /** How many members run, with or without a copy. */
+  readonly running: number;
+}
+
+/** What a recovery is made of, and what its caller does meanwhile. */
+export interface RecoveryOptions {
+  /** The contents of the new store. @default the most advanced copy that a member has */
+  readonly snapshot?: AsyncIterable<Uint8Array> | undefined;
+  /** Called when the wait for a majority begins. May throw to refuse. */
+  onWait(waitMs: number): Promise<void>;
+  /** Called before anything changes. Starts further members, and returns how many. */
+  prepare(store: StrandedStore): Promise<number>;
+}
+
+/** A store that was recovered. */
+export interface RecoveredStore {
+  readonly revision: number;
+  /** The members that run. */
+  readonly members: number;
+  readonly warnings: readonly string[];
+}
+
+/**
+ * Makes a new store in the place of one that has lost its majority. Returns undefined if that was done a moment ago. Throws
+ * FAILED_PRECONDITION if the store has a majority, or no member has a copy; then nothing has changed.
+ */
+export async function recoverStore(
+  service: string,
+  { snapshot, onWait, prepare }: RecoveryOptions,
+): Promise<RecoveredStore | undefined> {
+  await using survey = new MemberSurvey(service);
+  let reports = await survey.ask();
+  if (await isWorking(reports)) return undefined;
+  await onWait(RECOVERY_WAIT_MS);
+  // Where the answer is certain, it comes before the wait.
+  if (await hasHeardCluster()) chooseMember(reports, snapshot !== undefined);
+  for (const untilMs = performance.now() + RECOVERY_WAIT_MS; performance.now() < untilMs;) {
+    await Bun.sleep(POLL_MS);
+    reports = await survey.ask();
+    if (await isWorking(reports)) return undefined;
+  }
+  const chosen = chooseMember(reports, snapshot !== undefined);
+  const added = await prepare({ members: chosen.members, nodeId: chosen.nodeId, running: reports.length });
+  const { client } = chosen;
+  const revision = await restoreOn(chosen, snapshot ?? client.stream("snapshot", [{ consistency: "stale" }]));
+  const members = reports.length + added;
+  const warnings = await settledWarnings({
+    members: () => client.call("members", []) as Promise<Api.MemberStatus[]>,
+    status: () => client.call("status", []) as Promise<Api.StoreStatus>,
+  }, members);
+  return { revision, members, warnings };
+}
+
+/** Whether the store was recovered a moment ago and has a majority. Throws FAILED_PRECONDITION if another store has one. */
+async function isWorking(reports: readonly MemberReport[]): Promise<boolean> {
+  const confirmed = await Promise.all(reports.filter(isLed).map(async (report) => await reads(report) ? [report] : []));
+  const [led] = confirmed.flat();
+  if (led === undefined) return false;
+  if (isRecentSuccessor(led.status.revision, REPEAT_MS_MAX)) return true;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    "recovering the store: it has a majority, so nothing was changed. " +
+      "For a member that is gone for good: cell consensus remove MEMBER",
+  );
+}
+
+/** Whether a majority confirms a read. A refusal by the rules comes after that confirmation. */
+function reads({ client }: MemberReport): Promise<boolean> {
+  return client.call("range", [{ prefix: "", limit: 0 }], { timeoutMs: CONFIRM_MS_MAX })
+    .then(() => true, (error) => error instanceof CellError && error.code === "PERMISSION_DENIED");
+}
+
+/** The member that begins the new store. With a snapshot, one without a copy will do. */
+function chooseMember(reports: readonly MemberReport[], hasSnapshot: boolean): MemberReport {
+  const chosen = mostAdvanced(reports) ?? (hasSnapshot ? reports[0] : undefined);
+  if (chosen !== undefined) return chosen;
+  const found = reports.length === 0
+    ? "no member answers. To make a new store of a snapshot: cell consensus snapshot restore FILE"
+    : "no member that answers has a copy of it. Name a snapshot: cell consensus recover FILE";
+  throw new CellError("FAILED_PRECONDITION", `recovering the store: ${found}`);
+}
