@@ -15,6 +15,7 @@ import { authorPath, readHistory, releasesOf } from "../../lib/registry/core/mod
 import { TestAuthor } from "../../lib/registry/core/testing/test_author.ts";
 import { signingKeyPem } from "../../lib/registry/authors/own_signer.ts";
 import { type ClusterNode, type Finished, Machine, TestCluster, until } from "../harness/mod.ts";
+import { recipe } from "../recipes/manual.ts";
 
 const server = new GitServer();
 afterAll(() => server[Symbol.asyncDispose]());
@@ -148,7 +149,11 @@ test("an exported authority ends a stolen release key, also for a user who has t
   await user.trusts(thiefs);
   expect(await user.finds()).toEqual(["exchange 1", "miner 1"]);
 
-  const listing = await alice.fails(2, "--keep LINE", "key", "revoke", stolen);
+  const [list, revoke] = recipe("registry-trust", "A stolen release key").map((line) =>
+    line.replace("ed25519:91c2...", stolen).replace("--keep 2", "--keep 3")
+      .replace("/media/stick/authority.pem", "windows.pem").split(" ").slice(2)
+  );
+  const listing = await alice.fails(2, "--keep LINE", ...list!);
   expect(listing.stdout).toMatch(/^ +3 .* release exchange 2 /m);
   await alice.fails(5, "--authority FILE", "key", "revoke", stolen, "--keep", "3");
   await alice.fails(
@@ -162,7 +167,7 @@ test("an exported authority ends a stolen release key, also for a user who has t
   );
   const pem = readFileSync(join(alice.folder, "authority.pem"), "utf8");
   writeFileSync(join(alice.folder, "windows.pem"), `\uFEFF${pem.replaceAll("\n", "\r\n")}`, "utf16le");
-  await alice.does("key", "revoke", stolen, "--keep", "3", "--authority", "windows.pem");
+  await alice.does(...revoke!);
   const keys = JSON.parse((await alice.does("key", "--json")).stdout);
   expect(keys).toMatchObject({ hasAuthorityKey: false, keys: [keys.releaseKey] });
   expect(keys.releaseKey).not.toBe(stolen);

@@ -1,9 +1,9 @@
-import { expect } from "bun:test";
-import { inSoak } from "../../lib/base/testing/mod.ts";
+import { expect, test } from "bun:test";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
+import { recipe, type } from "../recipes/manual.ts";
 import { untilVoters } from "./wait_for_voters.ts";
 
-inSoak(
+test(
   "of two stores that meet in a cluster, clients use the cluster's; the other one says how to save and end it",
   async () => {
     await using cluster = TestCluster.ofHomes(3);
@@ -25,8 +25,7 @@ inSoak(
     await until(async () => (await cid.cell(["kv", "get", "from"])).stdout !== "", "cid to find a store");
     for (let turn = 0; turn < 5; turn++) expect((await cid.cell(["kv", "get", "from"])).stdout).toBe("node-1\n");
 
-    await bob.ok(["consensus", "snapshot", "save", "old.snapshot"]);
-    await bob.ok(["rm", "consensus"]);
+    await type(bob, recipe("store-members", "Two stores in one cluster"));
     expect((await bob.cell(["kv", "get", "from"])).stdout).toBe("node-1\n");
     await bob.ok(["deploy", "consensus"]);
     await untilVoters(cid, "node-1", "node-2");

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { KeyHolder } from "../../../lib/service/agent_api/mod.ts";
 import { issuerOf, loadIdentity } from "../../../lib/net/identity/mod.ts";
 import { BINARY, type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
+import { advice, recipe, type } from "../../recipes/manual.ts";
 import { releasedBinary, whyNoReleasedBinary } from "../../release/previous/released_binary.ts";
 
 // The binary of 5e40779 may have to be built first.
@@ -18,6 +19,11 @@ const SCRIPT = `
 import { connect } from ${JSON.stringify(join(import.meta.dir, "../../../sdk/portable/mod.ts"))};
 console.log(await (await connect(process.argv[2])).call("greet", ["x"]));
 `;
+
+/** What the manual says to do when this has happened. */
+function remedy(event: string): string[] {
+  return advice("membership", "Holders", `| ${event}`);
+}
 
 async function holdersAt(node: ClusterNode): Promise<string[]> {
   return (await node.ask<KeyHolder[]>("holders")).map(({ name }) => name.replace(/-[0-9a-f]{8}$/, ""));
@@ -88,7 +94,7 @@ test.concurrent("a promoted node goes on for a lost founder, and outvotes a stol
   await expectBridged(cid, "newer");
   const [token] = await cid.json<{ id: string; holder: string; usesLeft: number }[]>(["token", "ls", "--json"]);
   expect(token).toMatchObject({ holder: "bob", usesLeft: 1 });
-  await dan.ok(["token", "revoke", token!.id]);
+  await type(dan, advice("security", "With a token", "until it expires").slice(0, 1), { " ID": ` ${token!.id}` });
   expect(await bob.ask("tokens")).toEqual([]);
 
   await ann.up();
@@ -104,11 +110,11 @@ test.concurrent("a promoted node goes on for a lost founder, and outvotes a stol
   const pids = (listing: string) => (JSON.parse(listing) as { pid: number }[]).map(({ pid }) => pid);
   expect(pids((await cid.ok(["ps", "--json"])).stdout)).toEqual(pids(workers));
 
-  await dan.ok(["members", "remove", "cid"]);
+  await type(dan, recipe("membership", "Leaving, and removing a node").slice(-1), { board: "cid" });
   await cluster.untilSeen(bob, "cid", "gone");
   await bob.kill();
   await expectRefusal(dan, ["token", "create"], 1, "cell members promote NODE --recovery FILE");
-  await dan.ok(["members", "promote", "dan", "--recovery", key]);
+  await type(dan, remedy("all holders but the recovery key are gone"), { NODE: "dan", "key.txt": key });
   expect((await dan.ok(["token", "create"])).stdout).toStartWith("cell-");
 });
 
@@ -120,14 +126,34 @@ test.concurrent("survivors without a holder found a new cluster, and their servi
   const { cluster: before } = await bob.cluster();
   await ann.kill();
   await expectRefusal(bob, ["token", "create"], 1, "this node is no holder");
-  await Promise.all([bob.ok(["leave"]), cid.ok(["leave"])]);
-  const made = await bob.ok(["token", "create"]);
+  const [leave, create, enter] = remedy("no holder is left") as [string, string, string];
+  await Promise.all([type(bob, [leave]), type(cid, [leave])]);
+  const made = await type(bob, [create]);
   expect(made.stderr).toContain("has founded cluster");
-  await cid.ok(["join", made.stdout.trim()]);
+  await type(cid, [enter], { TOKEN: made.stdout.trim() });
   await cluster.untilAgreed([bob, cid]);
   expect((await cid.cluster()).cluster).not.toBe(before);
   expect(existsSync(join(bob.home, `keys/identity-${before}.pem`))).toBe(true);
   await expectAnswers(cid, "hello");
+});
+
+test.concurrent("a lost recovery key, a dead holder and a dead founder are shut out", async () => {
+  await using cluster = await TestCluster.start({ pi: PATIENT, vps: PATIENT, board: PATIENT });
+  const [pi, vps, board] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
+  const untilHolders = (names: string) =>
+    until(async () => (await holdersAt(board)).sort().join() === names, `the holders to be ${names}`);
+  await type(pi, recipe("membership", "Holders"));
+  const lost = (await pi.ask<KeyHolder[]>("holders")).find(({ name }) => name.startsWith("recovery"))!.name;
+  await type(pi, ["rm key.txt", ...remedy("the recovery key was lost or seen")], { "recovery-a53f2d5c": lost });
+  await pi.ok(["members", "promote", "board"]);
+
+  await vps.kill();
+  await type(pi, remedy("a promoted node was lost or stolen"));
+  await untilHolders("board,pi,recovery");
+  await pi.kill();
+  await type(board, remedy("the founder was lost or stolen"), { "key.txt": join(pi.folder, "key.txt") });
+  await untilHolders("board,recovery");
+  expect((await board.members()).map(({ name }) => name)).toEqual(["board"]);
 });
 
 const why = whyNoReleasedBinary();

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { SecretStatus } from "../../../lib/service/agent_api/mod.ts";
 import { inSoak } from "../../../lib/base/testing/mod.ts";
 import { ClusterNode, TestCluster, until } from "../../harness/mod.ts";
+import { recipe, type } from "../../recipes/manual.ts";
 import { chosenNodes, PATIENT, untilKept, untilNodeSpecsKnown, untilRunning } from "./hello_fixture.ts";
 
 const SOURCE = `if (process.env.PASSWORD === undefined) throw new Error("no password");
@@ -101,9 +102,10 @@ test("no file of any node, and no backup, has a value or its hash", async () => 
 });
 
 test("secret ls marks what a removed node could read, until the value changes", async () => {
-  await ann.ok(["members", "remove", "dan"]);
+  const [remove, list] = recipe("secrets", "After removing a node") as [string, string];
+  await type(ann, [remove], { " pi": " dan" });
   await until(async () => (await secretsAt(ann))[0]!.exposedTo.includes("dan"), "the mark");
-  expect((await ann.ok(["secret", "ls"])).stdout).toMatch(
+  expect((await type(ann, [list])).stdout).toMatch(
     /^hello +PASSWORD .* bob +removed dan could read it: change it$/m,
   );
   await untilKept(

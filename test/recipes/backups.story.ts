@@ -1,0 +1,102 @@
+import { expect, test } from "bun:test";
+import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
+import { untilVoters } from "../store/wait_for_voters.ts";
+import { advice, recipe, type } from "./manual.ts";
+import { clusterWithStore, nextFence, valueOf } from "./store_probes.ts";
+
+const [BACKUP, ON_NEW_MACHINE, WHERE_SERVICES_RUN] = recipe("backups", "Backups") as [string, string, string];
+const HERE = { "/mnt/usb/": "" };
+const HELLO = "export const greet = (): string => 'Hello';";
+
+/** The machine burns, and a new one gets its backup. */
+async function replaceMachine(node: ClusterNode): Promise<void> {
+  await node.kill();
+  rmSync(node.home, { recursive: true });
+  await type(node, [ON_NEW_MACHINE]);
+}
+
+async function untilGreeting(node: ClusterNode): Promise<void> {
+  await until(async () => (await node.cell(["call", "hello", "greet"])).stdout === '"Hello"\n', "hello to answer");
+}
+
+test.concurrent("a backup undoes a mistake and mends a damaged state.db, and so does a new deploy", async () => {
+  await using cluster = await TestCluster.start(1);
+  const node = cluster.node("node-1");
+  await node.deploy("hello", HELLO);
+  await type(node, [BACKUP], HERE);
+  await node.ok(["deploy", "consensus"]);
+  const fence = await nextFence(node);
+  await node.ok(["rm", "hello"]);
+  await type(node, [WHERE_SERVICES_RUN]);
+  await untilGreeting(node);
+
+  const damage = async () => {
+    await node.killAgent();
+    const path = join(node.home, "state.db");
+    for (const suffix of ["-wal", "-shm"]) rmSync(path + suffix, { force: true });
+    writeFileSync(path, readFileSync(path).fill(0xff, 0, 200));
+    expect(await node.cell(["up"])).toMatchObject({ exit: 1, stderr: expect.stringContaining("state.db") });
+  };
+  await damage();
+  await type(node, [WHERE_SERVICES_RUN]);
+  await untilGreeting(node);
+  await damage();
+  await type(node, recipe("backups", "state.db by hand").slice(1));
+  await node.deploy("hello", HELLO);
+  await untilGreeting(node);
+
+  // The backup is older than the store.
+  await replaceMachine(node);
+  await untilGreeting(node);
+  await node.ok(["deploy", "consensus"]);
+  expect(await nextFence(node)).toBeGreaterThan(fence);
+});
+
+test.concurrent("the only holder comes back from a backup with its keys, and its store with it", async () => {
+  await using cluster = await TestCluster.start(2);
+  const [one, two] = cluster.nodes as [ClusterNode, ClusterNode];
+  await one.ok(["deploy", "consensus"]);
+  await one.ok(["kv", "put", "color", "blue"]);
+  await type(one, [`${BACKUP} --keys`], HERE);
+  const fence = await nextFence(two);
+  await replaceMachine(one);
+  await cluster.untilAgreed();
+  expect(await valueOf(one, "color")).toBe("blue");
+  expect(await nextFence(two)).toBeGreaterThan(fence);
+  expect((await two.ok(["token", "create"])).stdout).toStartWith("cell-");
+});
+
+test.concurrent(
+  "a disk image rejoins the store, and a backup replaces a store whose members are all gone",
+  async () => {
+    await using cluster = await clusterWithStore(3);
+    const [one, two, three] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
+    const [data, image] = [join(two.home, "data"), join(two.folder, "image")];
+    two.freeze();
+    cpSync(data, image, { recursive: true });
+    two.thaw();
+    await one.ok(["kv", "put", "color", "green"]);
+    await two.kill();
+    rmSync(join(data, "consensus"), { recursive: true });
+    cpSync(join(image, "consensus"), join(data, "consensus"), { recursive: true });
+    await type(two, [recipe("consensus", "Backups").at(-1)!, "cell up"]);
+    await untilVoters(two, "node-1", "node-2", "node-3");
+    expect(await valueOf(two, "color")).toBe("green");
+
+    await valueOf(three, "color");
+    await type(three, [`${BACKUP} --keys`], HERE);
+    const fence = await nextFence(one);
+    await Promise.all([one.kill(), two.kill()]);
+    await replaceMachine(three);
+    await until(
+      async () => (await three.cell(["consensus", "status"])).stderr.includes("log ends"),
+      "the backup to be read",
+    );
+    await type(three, advice("consensus", "Backups", "If they are gone for good"));
+    expect(await valueOf(three, "color")).toBe("green");
+    expect(await nextFence(three)).toBeGreaterThan(fence);
+  },
+  180_000,
+);

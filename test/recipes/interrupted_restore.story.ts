@@ -1,0 +1,62 @@
+import { expect, test } from "bun:test";
+import { existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { MIB } from "../../lib/base/mod.ts";
+import { FullDisk } from "../../lib/project/package/testing/full_disk.ts";
+import { type ClusterNode, TestCluster } from "../harness/mod.ts";
+import { untilVoters } from "../store/wait_for_voters.ts";
+import { recipe, type } from "./manual.ts";
+import { valueOf } from "./store_probes.ts";
+
+const [SAVE, RESTORE] = recipe("consensus", "Backups") as [string, string];
+/** What a restore writes, in this order. */
+const STEPS = ["store.here", "member-1", "member-1/id.here", "member-1/0000000001.log"];
+
+/** Saves a store of some megabytes, and loses it. */
+async function loseStore(node: ClusterNode): Promise<void> {
+  await node.ok(["deploy", "consensus"]);
+  const writes = Array.from({ length: 8 }, (_, key) => JSON.stringify({ key: `${key}`, value: "x".repeat(1_000_000) }));
+  await node.ok(["call", "consensus", "write", "-"], { stdin: writes.join("\n") });
+  await node.ok(["kv", "put", "color", "blue"]);
+  await type(node, [SAVE]);
+  await endStore(node);
+}
+
+async function endStore(node: ClusterNode): Promise<void> {
+  for (const command of ["stop", "rm"]) await node.ok([command, "consensus"]);
+  rmSync(join(node.home, "data/consensus"), { recursive: true });
+}
+
+test("a restore that is killed at any step, or finds the disk full, is finished or refused", async () => {
+  await using cluster = await TestCluster.start(1);
+  const node = cluster.node("node-1");
+  const data = join(node.home, "data/consensus");
+  await loseStore(node);
+  for (const step of STEPS) {
+    const restore = node.start(["consensus", "snapshot", "restore", "store.snapshot"]);
+    // A poll with pauses would miss the step.
+    for (const untilMs = performance.now() + 30_000; !existsSync(join(data, step)) && performance.now() < untilMs;);
+    await restore.kill();
+    const { exit, stderr } = await node.cell(["deploy", "consensus"]);
+    if (exit !== 0) {
+      expect(stderr).toContain("the restore of a snapshot was not finished");
+      await type(node, [RESTORE, "cell deploy consensus"]);
+    }
+    expect(await valueOf(node, "color")).toBe("blue");
+    await endStore(node);
+  }
+
+  using disk = FullDisk.at(data, 4 * MIB);
+  if (disk === undefined) return;
+  await expect(type(node, [RESTORE])).rejects.toThrow("the disk is full");
+  await expect(type(node, ["cell deploy consensus"])).rejects.toThrow("was not finished");
+});
+
+test("a restored store gets a member on its node, also where a deploy would choose other nodes", async () => {
+  await using cluster = await TestCluster.start({ zed: {}, ann: {}, bob: {} });
+  const founder = cluster.node("zed");
+  await loseStore(founder);
+  await type(founder, [RESTORE, "cell deploy consensus --instances 2"]);
+  await untilVoters(founder, "ann", "zed");
+  expect(await valueOf(cluster.node("bob"), "color")).toBe("blue");
+});
