@@ -6,7 +6,7 @@ import { AdminAndPeerService, StoreService } from "./service/mod.ts";
 import document from "./role_schema.json" with { type: "json" };
 import { type ExitKind, StoreMember } from "./member/mod.ts";
 import { GroupMembership } from "./membership/mod.ts";
-import { wantedInstances } from "./identity/mod.ts";
+import { nodeOfMember, wantedInstances } from "./identity/mod.ts";
 
 /** A member that cannot leave in this time ends without: its process would be killed. */
 const LEAVE_MS_MAX = 4 * SECOND;
@@ -53,7 +53,7 @@ export class ConsensusRole implements Role {
     // Once this member has left or its service drains, nobody tells it what has become of a command.
     member.commands.pause();
     await answerWithin(member.commands.settled(), SETTLE_MS_MAX);
-    if (wanted !== undefined && wanted < member.countHere()) this.#exitKind = await this.#leave();
+    if (wanted !== undefined && wanted < member.countHere()) this.#exitKind = await this.#leave(wanted);
     // Else the others would have to miss their leader first.
     if (this.#exitKind === "stays") {
       const handingOver = membership.handOver().catch((error) => this.#warnOnce("handing over leadership", error));
@@ -78,11 +78,14 @@ export class ConsensusRole implements Role {
     this.#lastWarning = line;
   }
 
-  async #leave(): Promise<ExitKind> {
+  /** `wanted` is the number of members that this node keeps. */
+  async #leave(wanted: number): Promise<ExitKind> {
     const { host: { log }, member, membership } = this.#begun!;
     if (member.id === undefined || !member.hasReplica) return "stays";
     const { voters } = member.replica.status().configuration;
-    if (member.conflicts.isReplaced && voters.join() === member.id) return "ended";
+    // The other nodes of a replaced store may be gone, so that nobody could agree to a removal.
+    const isSpread = voters.some((voter) => nodeOfMember(voter) !== nodeOfMember(member.id!));
+    if (member.conflicts.isReplaced && (voters.join() === member.id || (isSpread && wanted === 0))) return "ended";
     try {
       const leaving = membership.leave(member.id).then(() => true);
       if (await answerWithin(leaving, LEAVE_MS_MAX) === undefined) throw new Error(member.diagnosis());

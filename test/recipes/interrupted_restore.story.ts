@@ -3,7 +3,7 @@ import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { MIB } from "../../lib/base/mod.ts";
 import { FullDisk } from "../../lib/project/package/testing/full_disk.ts";
-import { type ClusterNode, TestCluster } from "../harness/mod.ts";
+import { type ClusterNode, type Running, TestCluster } from "../harness/mod.ts";
 import { untilVoters } from "../store/wait_for_voters.ts";
 import { recipe, type } from "./manual.ts";
 import { valueOf } from "./store_probes.ts";
@@ -27,6 +27,29 @@ async function endStore(node: ClusterNode): Promise<void> {
   rmSync(join(node.home, "data/consensus"), { recursive: true });
 }
 
+/** Kills a process as soon as a file is there. A poll with pauses would miss the step. */
+async function killAt(running: Running, path: string): Promise<void> {
+  for (const untilMs = performance.now() + 30_000; !existsSync(path) && performance.now() < untilMs;);
+  await running.kill();
+}
+
+test("a new machine whose restore of a backup is killed does not start empty", async () => {
+  await using cluster = await TestCluster.start(1);
+  const node = cluster.node("node-1");
+  await node.ok(["deploy", "consensus"]);
+  await node.ok(["kv", "put", "color", "blue"]);
+  await node.ok(["backup", "pi.backup"]);
+  await node.kill();
+  rmSync(node.home, { recursive: true });
+  await killAt(node.start(["restore", "pi.backup"]), join(node.home, "restore-unfinished"));
+  const { exit, stderr } = await node.cell(["up"]);
+  if (exit !== 0) {
+    expect(stderr).toContain("a restore of this home was not finished");
+    await type(node, recipe("backups", "Backups").slice(1, 2));
+  }
+  expect(await valueOf(node, "color")).toBe("blue");
+});
+
 test("a restore that is killed at any step, or finds the disk full, is finished or refused", async () => {
   await using cluster = await TestCluster.start(1);
   const node = cluster.node("node-1");
@@ -34,9 +57,7 @@ test("a restore that is killed at any step, or finds the disk full, is finished 
   await loseStore(node);
   for (const step of STEPS) {
     const restore = node.start(["consensus", "snapshot", "restore", "store.snapshot"]);
-    // A poll with pauses would miss the step.
-    for (const untilMs = performance.now() + 30_000; !existsSync(join(data, step)) && performance.now() < untilMs;);
-    await restore.kill();
+    await killAt(restore, join(data, step));
     const { exit, stderr } = await node.cell(["deploy", "consensus"]);
     if (exit !== 0) {
       expect(stderr).toContain("the restore of a snapshot was not finished");

@@ -67,6 +67,15 @@ test.concurrent.each(["node-1", "node-3"])("the recipe by hand works on %s, the 
   fences.push(await nextFence(survivor));
   expect(fences[1]).toBeGreaterThan(fences[0]!);
   expect(fences[2]).toBeGreaterThan(fences[1]!);
+  if (name !== "node-1") return;
+
+  // Nobody has given the old keys up for the empty store, so their members keep them and say so.
+  await Promise.all(lost.map((node) => node.up()));
+  const isWarned = async (node: ClusterNode) => (await node.cell(["health"])).stderr.includes("a store of its own");
+  for (const node of lost) await until(() => isWarned(node), `${node.name} to warn of its store`);
+  await type(lost[0]!, [...recipe("store-members", "Two stores in one cluster"), "cell deploy consensus"]);
+  await untilVoters(survivor, "node-1", "node-2");
+  expect(await nextFence(lost[0]!)).toBeGreaterThan(fences[2]!);
 }, 180_000);
 
 test.concurrent("a snapshot takes the place of the only member, whose log is damaged", async () => {

@@ -176,7 +176,7 @@ test.concurrent("tab completion knows the commands below kv, their options and t
   expect(await offered("kv", "get", "tab/")).toEqual(["tab/one", "tab/two"]);
   expect(await offered("kv", "get", "x", "--consistency", "")).toEqual(["linearizable", "stale"]);
   expect(await offered("kv", "put", "--if")).toEqual(["--if-absent", "--if-revision"]);
-  expect(await offered("consensus", "")).toEqual(["status", "members", "transfer", "remove", "snapshot"]);
+  expect(await offered("consensus", "")).toEqual(["status", "members", "transfer", "remove", "recover", "snapshot"]);
   expect(await offered("consensus", "remove", "")).toHaveLength(3);
 });
 

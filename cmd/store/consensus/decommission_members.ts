@@ -1,9 +1,10 @@
-import { shortNodeId } from "../../../lib/service/agent_api/mod.ts";
+import { OWN_STORE } from "../../../lib/service/agent_api/mod.ts";
 import { SECOND } from "../../../lib/base/mod.ts";
-import type { MemberStatus, StoreClient } from "../../../lib/store/client/mod.ts";
+import type { MemberStatus, StoreClient, StoreStatus } from "../../../lib/store/client/mod.ts";
 import type { Program } from "../../cli/command.ts";
 import { withStore } from "../kv/open_store.ts";
 import { removeMember } from "./remove_member.ts";
+import { isOnNode } from "./resolve_member.ts";
 
 /** Members that have a store say so in less. */
 const OTHERS_MS = 1 * SECOND;
@@ -18,8 +19,12 @@ export async function decommissionMembers(
   remaining: number,
 ): Promise<void> {
   await withStore(program, async (store) => {
-    const members = await membersOf(store);
-    const here = members.filter(({ member }) => member.startsWith(`${shortNodeId(nodeId)}.`));
+    const status = await store.ask("status");
+    // Nobody uses a store that was replaced, and its data stays.
+    const isReplaced = status.warnings.some((warning) => warning.startsWith(OWN_STORE));
+    if (isReplaced && remaining === 0 && isOnNode(status.member ?? "", { id: nodeId })) return;
+    const members = await membersOf(store, status);
+    const here = members.filter(({ member }) => isOnNode(member, { id: nodeId }));
     if (remaining > 0) return await decommissionSome(store, here, here.length - remaining);
     // The store ends with them, and its data stays.
     if (here.length === members.length) return;
@@ -39,8 +44,7 @@ async function decommissionSome(store: StoreClient, here: readonly MemberStatus[
 }
 
 /** None if the nearest member waits for a store, and nobody else answers at once that there is one. */
-async function membersOf(store: StoreClient): Promise<MemberStatus[]> {
-  const { state } = await store.ask("status");
+async function membersOf(store: StoreClient, { state }: StoreStatus): Promise<MemberStatus[]> {
   return state === "waiting"
     ? await store.ask("members", undefined, OTHERS_MS).catch(() => [])
     : await store.ask("members");

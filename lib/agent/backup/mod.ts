@@ -16,7 +16,7 @@
  * its part. Then the home's content moves into `restoring/old`. If anything stops before `restoring/new` is renamed,
  * everything goes back; afterwards, everything goes on. Any process can continue a restore that was interrupted, and
  * the agent does so before it reads anything. The replaced files are kept, because the restore may have been the
- * mistake.
+ * mistake. On a new machine, going back would leave an empty home: the agent refuses to start there (`unfinished_restore.ts`).
  *
  * **Nothing is left behind** (`temporary_folder.ts`). A small process removes the unfinished files of a backup or
  * restore that was killed. The next backup or restore removes the files that a loss of power left.
@@ -27,4 +27,5 @@
  */
 export { restoreBackup } from "./restore_backup.ts";
 export { recoverRestore } from "./replace_home.ts";
+export { assertRestoreFinished } from "./unfinished_restore.ts";
 export { writeBackup } from "./write_backup.ts";

@@ -10,6 +10,7 @@ import { checkBackup, unpackBackup } from "./read_backup.ts";
 import { keptServicesIn, servicesIn } from "./contents/deployed_services.ts";
 import { storesIn } from "./contents/store_list.ts";
 import { TemporaryFolder } from "./temporary_folder.ts";
+import { forgetRestoreBegun, noteRestoreBegun } from "./unfinished_restore.ts";
 
 /** A home that was restored. */
 export interface RestoredBackup {
@@ -43,8 +44,17 @@ export async function restoreBackup(path: string): Promise<RestoredBackup> {
     }
     await checkBackup(file);
     const claim = await claimIdleHome();
+    let isFirst = false;
     try {
-      return await restore(file);
+      recoverRestore();
+      isFirst = noteRestoreBegun();
+      const restored = await restore(file);
+      forgetRestoreBegun();
+      return restored;
+    } catch (error) {
+      // A backup that was refused leaves nothing to finish.
+      if (isFirst && error instanceof CellError && error.code !== "RESOURCE_EXHAUSTED") forgetRestoreBegun();
+      throw error;
     } finally {
       claim.release();
     }
@@ -54,7 +64,6 @@ export async function restoreBackup(path: string): Promise<RestoredBackup> {
 }
 
 async function restore(file: string): Promise<RestoredBackup> {
-  recoverRestore();
   for (const name of readdirSync(home()).filter((one) => one.startsWith(STAGE_PREFIX))) {
     rmSync(join(home(), name), { recursive: true, force: true });
   }

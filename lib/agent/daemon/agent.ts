@@ -17,7 +17,7 @@ import { findWorkers, Supervisor } from "../supervisor/mod.ts";
 import { EventHubAdapter } from "./event_hub_adapter.ts";
 import { FleetWiring, heldBackOf } from "../fleet_adapter/mod.ts";
 import { PeerAgentAdapter } from "./peer_agent_adapter.ts";
-import { recoverRestore } from "../backup/mod.ts";
+import { assertRestoreFinished, recoverRestore } from "../backup/mod.ts";
 import { START_TIMEOUT_MS } from "../core/mod.ts";
 import { AgentService, RegistryInstallService } from "../api/mod.ts";
 import { autodeployGateway } from "./gateway_autodeploy.ts";
@@ -74,6 +74,7 @@ export class Agent implements Role {
     await evictStaleAgents(home());
     const settled = recoverRestore();
     if (settled !== undefined) log(`a restore of this home had been interrupted: it is ${settled.outcome}`);
+    assertRestoreFinished();
     this.#home = initHome();
     const store = StateStore.open(stateFile());
     for (const path of restrictSecretFiles()) {

@@ -1,4 +1,4 @@
-import { type InstanceStatus, NO_MAJORITY } from "../../service/agent_api/mod.ts";
+import { type InstanceStatus, NO_MAJORITY, OWN_STORE } from "../../service/agent_api/mod.ts";
 import { MS } from "../../base/mod.ts";
 import { roleWarnings } from "./role_warnings.ts";
 
@@ -6,9 +6,11 @@ const STORE = "consensus";
 /** A gateway waits one second for the agent's whole answer. */
 const ANSWER_MS_MAX = 750 * MS;
 
-/** A line for `cell health` if this node's member of the store has no majority. A node without a member asks nobody. */
+/** A line for `cell health` if this node's member of the store has no majority, or clients use another store. A node without a member asks nobody. */
 export async function storeProblems(instances: readonly InstanceStatus[]): Promise<string[]> {
   if (!instances.some(({ service, state }) => service === STORE && state === "up")) return [];
   const warnings = await roleWarnings(STORE, ANSWER_MS_MAX) ?? [];
-  return warnings.filter((warning) => warning.startsWith(NO_MAJORITY)).map((warning) => `${STORE}: ${warning}`);
+  return warnings.filter((warning) => [NO_MAJORITY, OWN_STORE].some((start) => warning.startsWith(start))).map((
+    warning,
+  ) => `${STORE}: ${warning}`);
 }

@@ -24,7 +24,7 @@ export * from "./scaling_api.ts";
 export type * from "./authority_api.ts";
 export { findMember, isIdOf, shortNodeId } from "./find_member.ts";
 export { CANARY_VARIABLE } from "./canary_env_var.ts";
-export { COPIED_KEY, isClusterFault, NO_MAJORITY } from "./cluster_fault_warnings.ts";
+export { COPIED_KEY, isClusterFault, NO_MAJORITY, OWN_STORE } from "./cluster_fault_warnings.ts";
 export { HEARTBEAT_PAGE_BYTES, HeartbeatPage, type IdleLoad } from "./shared_memory_heartbeat.ts";
 export { DELAYED_START_VARIABLE } from "./delayed_start_env_var.ts";
 export { INSTALLED_VARIABLE } from "./installed_release_env_var.ts";

@@ -1,6 +1,7 @@
 import { CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type * as Api from "../role_api.ts";
 import type { Schema } from "../../schema/mod.ts";
+import { NO_MAJORITY } from "../../service/agent_api/mod.ts";
 import { connectService } from "../../service/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import { FallbackMembers, type MemberCalls } from "./fallback_members.ts";
@@ -124,7 +125,8 @@ export class StoreClient implements AsyncDisposable {
         isAnswered = true;
       } catch (error) {
         if (isSilence(error) || (isFull(error) && ++refusals < REFUSALS_MAX)) {
-          silence = toCellError(error);
+          // A member's own diagnosis says more than a failed connection to one of the lost.
+          if (isFull(error) || !silence.message.startsWith(NO_MAJORITY)) silence = toCellError(error);
           if (this.#first === member) this.#first = this.service;
           return await Bun.sleep(PAUSE_MS);
         }

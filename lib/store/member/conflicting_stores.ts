@@ -1,5 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 import { currentCall, ownRefusal } from "../../rpc/mod.ts";
+import { OWN_STORE } from "../../service/agent_api/mod.ts";
 import {
   chosenGroup,
   clusterId,
@@ -78,6 +79,5 @@ export class ConflictingStores {
 }
 
 const ENDING = "`cell consensus snapshot save old.snapshot` saves it, and `cell rm consensus` ends it";
-const REPLACED =
-  "this node has a store of its own, and clients use another one, that of the cluster: what was written here is " +
+const REPLACED = `${OWN_STORE}, and clients use another one, that of the cluster: what was written here is ` +
   `not there. ${ENDING}`;

@@ -243,7 +243,8 @@ export class GroupMembership {
   }
 
   #outageWarnings(): string[] {
-    const { logEnd } = this.member;
+    const { logEnd, conflicts } = this.member;
+    if (conflicts.isReplaced) return [conflicts.warning!];
     return [this.member.diagnosis(), ...(logEnd === undefined ? [] : [describeLogEnd(logEnd)])];
   }
 

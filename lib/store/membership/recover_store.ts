@@ -53,7 +53,7 @@ export async function recoverStore(
   if (await isWorking(reports)) return undefined;
   await onWait(RECOVERY_WAIT_MS);
   // Where the answer is certain, it comes before the wait.
-  if (await hasHeardCluster()) chooseMember(reports, snapshot !== undefined);
+  if (!reports.some(isLed) && await hasHeardCluster()) chooseMember(reports, snapshot !== undefined);
   for (const untilMs = performance.now() + RECOVERY_WAIT_MS; performance.now() < untilMs;) {
     await Bun.sleep(POLL_MS);
     reports = await survey.ask();
