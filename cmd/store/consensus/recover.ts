@@ -29,7 +29,7 @@ async function recover(
   source: { file: string; snapshot: AsyncIterable<Uint8Array> } | undefined,
 ): Promise<void> {
   const { recoverStore } = await import("../../../lib/store/mod.ts");
-  const { assertNoneStopped, describeLoss, startReplacements } = await import("./recovery_nodes.ts");
+  const { assertAllAnswer, assertNoneStopped, describeLoss, startReplacements } = await import("./recovery_nodes.ts");
   let wanted = 0;
   const recovered = await recoverStore(STORE, {
     snapshot: source?.snapshot,
@@ -38,9 +38,10 @@ async function recover(
       say(`waiting ${waitMs / SECOND} s for a majority, and for the leases to end. Ctrl-C changes nothing`);
     },
     async prepare(store) {
+      await assertAllAnswer(store);
       wanted = store.members.length;
       warn([await describeLoss(store, source?.file)]);
-      return await startReplacements(program, wanted - store.running);
+      return await startReplacements(program, wanted - store.answering.length);
     },
   });
   if (recovered === undefined) return say("the store was recovered already, and has a majority: nothing was changed");

@@ -15,11 +15,29 @@ import { isOnNode, knownNodes } from "./resolve_member.ts";
 export async function assertNoneStopped(): Promise<void> {
   const found = (await liveNodes()).find(({ store }) => store?.state === "stopped");
   if (found === undefined) return;
-  const on = found.node.isSelf ? "" : ` --on ${found.node.name}`;
+  const on = onNodeOf(found.node);
   throw new CellError(
     "FAILED_PRECONDITION",
     `recovering the store: the member on ${found.node.name} is only stopped. Start it first: cell restart ${STORE}${on}`,
   );
+}
+
+/** Throws FAILED_PRECONDITION if a node answers and its member does not: that one may have the best copy. */
+export async function assertAllAnswer({ answering }: StrandedStore): Promise<void> {
+  const found = (await liveNodes()).find(({ node, store }) =>
+    store !== undefined && !answering.includes(node.isSelf ? undefined : node.id)
+  );
+  if (found === undefined) return;
+  const on = onNodeOf(found.node);
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `recovering the store: ${found.node.name} answers, and its member does not. Try again. ` +
+      `To do without its copy, first: cell stop ${STORE}${on}; cell rm ${STORE}${on}`,
+  );
+}
+
+function onNodeOf({ isSelf, name }: Node): string {
+  return isSelf ? "" : ` --on ${name}`;
 }
 
 /** Says which copy the new store is made of, and which writes it may lack. */

@@ -1,5 +1,5 @@
 import { CellError, HOUR, MS, SECOND } from "../../base/mod.ts";
-import { hasHeardCluster, isRecentSuccessor } from "../identity/mod.ts";
+import { isRecentSuccessor } from "../identity/mod.ts";
 import { RECOVERY_WAIT_MS } from "../member/mod.ts";
 import type * as Api from "../role_api.ts";
 import { settledWarnings } from "./bootstrap_store.ts";
@@ -18,8 +18,8 @@ export interface StrandedStore {
   readonly members: readonly Api.MemberStatus[];
   /** The node of the most advanced copy; undefined for this machine. */
   readonly nodeId: string | undefined;
-  /** How many members run, with or without a copy. */
-  readonly running: number;
+  /** The node of each member that answers, with or without a copy; undefined for this machine. */
+  readonly answering: readonly (string | undefined)[];
 }
 
 /** What a recovery is made of, and what its caller does meanwhile. */
@@ -28,7 +28,7 @@ export interface RecoveryOptions {
   readonly snapshot?: AsyncIterable<Uint8Array> | undefined;
   /** Called when the wait for a majority begins. May throw to refuse. */
   onWait(waitMs: number): Promise<void>;
-  /** Called before anything changes. Starts further members, and returns how many. */
+  /** Called before anything changes. May throw to refuse. Starts further members, and returns how many. */
   prepare(store: StrandedStore): Promise<number>;
 }
 
@@ -52,15 +52,14 @@ export async function recoverStore(
   let reports = await survey.ask();
   if (await isWorking(reports)) return undefined;
   await onWait(RECOVERY_WAIT_MS);
-  // Where the answer is certain, it comes before the wait.
-  if (!reports.some(isLed) && await hasHeardCluster()) chooseMember(reports, snapshot !== undefined);
   for (const untilMs = performance.now() + RECOVERY_WAIT_MS; performance.now() < untilMs;) {
     await Bun.sleep(POLL_MS);
     reports = await survey.ask();
     if (await isWorking(reports)) return undefined;
   }
   const chosen = chooseMember(reports, snapshot !== undefined);
-  const added = await prepare({ members: chosen.members, nodeId: chosen.nodeId, running: reports.length });
+  const answering = reports.map(({ nodeId }) => nodeId);
+  const added = await prepare({ members: chosen.members, nodeId: chosen.nodeId, answering });
   const { client } = chosen;
   const revision = await restoreOn(chosen, snapshot ?? client.stream("snapshot", [{ consistency: "stale" }]));
   const members = reports.length + added;
