@@ -227,7 +227,7 @@ test("a full disk keeps the backup that it has, and the home", async () => {
   expect(readdirSync(join(place.folder, "small"))).toEqual(["backup"]);
   moveTo(place, "small/home");
   expect(await rejection(restoreBackup(file))).toMatchObject({ code: "RESOURCE_EXHAUSTED" });
-  expect(readdirSync(home())).toEqual(["run"]);
+  expect(readdirSync(home()).sort()).toEqual(["restore-unfinished", "run"]);
 });
 
 /** Changes two tables of a database together, without a pause. */
