@@ -2,6 +2,7 @@ import { readdirSync, rmSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { type Claim, claimName, home, nameOwners, NUCLEUS } from "../../host/home/mod.ts";
+import { noteRevision } from "../../store/identity/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
 import { eventsOnlyIn } from "./contents/events.ts";
 import { recoverRestore, replaceHome, stageIn } from "./replace_home.ts";
@@ -9,6 +10,7 @@ import { checkBackup, unpackBackup } from "./read_backup.ts";
 import { keptServicesIn, servicesIn } from "./contents/deployed_services.ts";
 import { storesIn } from "./contents/store_list.ts";
 import { TemporaryFolder } from "./temporary_folder.ts";
+import { forgetRestoreBegun, noteRestoreBegun } from "./unfinished_restore.ts";
 
 /** A home that was restored. */
 export interface RestoredBackup {
@@ -27,6 +29,7 @@ export interface RestoredBackup {
 }
 
 const STAGE_PREFIX = ".restoring-";
+const STORE = "consensus";
 
 /**
  * Replaces this home by a backup, and keeps what it had in a folder of the home. Stores that the backup lacks stay. After an
@@ -41,8 +44,17 @@ export async function restoreBackup(path: string): Promise<RestoredBackup> {
     }
     await checkBackup(file);
     const claim = await claimIdleHome();
+    let isFirst = false;
     try {
-      return await restore(file);
+      recoverRestore();
+      isFirst = noteRestoreBegun();
+      const restored = await restore(file);
+      forgetRestoreBegun();
+      return restored;
+    } catch (error) {
+      // A backup that was refused leaves nothing to finish.
+      if (isFirst && error instanceof CellError && error.code !== "RESOURCE_EXHAUSTED") forgetRestoreBegun();
+      throw error;
     } finally {
       claim.release();
     }
@@ -52,7 +64,6 @@ export async function restoreBackup(path: string): Promise<RestoredBackup> {
 }
 
 async function restore(file: string): Promise<RestoredBackup> {
-  recoverRestore();
   for (const name of readdirSync(home()).filter((one) => one.startsWith(STAGE_PREFIX))) {
     rmSync(join(home(), name), { recursive: true, force: true });
   }
@@ -62,6 +73,8 @@ async function restore(file: string): Promise<RestoredBackup> {
   const { node, createdAt } = await unpackBackup(file, stage);
   for (const store of storesIn(readdirSync(stage))) store.check(stage);
   const [services, kept] = [servicesIn(stage), keptServicesIn(stage)];
+  // The store may have been founded after the backup was made. Its successor has to give greater fences.
+  noteRevision(STORE, 0);
   const steps = replaceHome(folder.path);
   for (;;) {
     const { done, value } = steps.next();
