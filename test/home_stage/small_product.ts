@@ -26,6 +26,11 @@ export async function callAll(): Promise<void> {
 }
 `;
 
+const CALLS = [...BACK_ENDS.map((name) => [name, "ping"]), ["front", "callAll"]]
+  .map((call) => ["call", ...call, "--timeout", "5s"]);
+/** A check starts many processes, which would take the processor from the machines that are booting. */
+const CHECK_PAUSE_MS = 500;
+
 /** Deploys the product, and waits until all of it answers. */
 export async function deployProduct(stage: HomeStage): Promise<void> {
   const [vps, ann, bob] = stage.cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
@@ -52,21 +57,23 @@ export interface Return {
 export async function untilBack(stage: HomeStage, waitMs?: number): Promise<Return> {
   const startedAtMs = performance.now();
   const history: string[] = [];
+  const passes = async (commands: readonly string[][]): Promise<boolean> => {
+    const faults = await Promise.all(stage.cluster.nodes.map((node) => firstFault(node, commands)));
+    const found = faults.filter((fault) => fault !== undefined);
+    history.push(...found.map((fault) => `after ${Math.round(performance.now() - startedAtMs)} ms, ${fault}`));
+    if (found.length > 0) await Bun.sleep(CHECK_PAUSE_MS);
+    return found.length === 0;
+  };
   await until(
-    async () => {
-      const faults = (await Promise.all(stage.cluster.nodes.map(firstFault))).filter((fault) => fault !== undefined);
-      history.push(...faults.map((fault) => `after ${Math.round(performance.now() - startedAtMs)} ms, ${fault}`));
-      return faults.length === 0;
-    },
+    async () => await passes([["health", "--all"]]) && await passes(CALLS),
     () => `everything to be back. The last faults:\n${history.slice(-6).join("\n")}`,
     waitMs,
   );
   return { tookMs: performance.now() - startedAtMs, faults: history };
 }
 
-async function firstFault(node: ClusterNode): Promise<string | undefined> {
-  const calls = [...BACK_ENDS.map((name) => [name, "ping"]), ["front", "callAll"]];
-  for (const command of [["health", "--all"], ...calls.map((call) => ["call", ...call, "--timeout", "2s"])]) {
+async function firstFault(node: ClusterNode, commands: readonly string[][]): Promise<string | undefined> {
+  for (const command of commands) {
     const { exit, stdout, stderr } = await node.cell(command);
     if (exit !== 0) return `${node.name}: cell ${command.join(" ")}: ${stdout}${stderr}`.trim();
   }

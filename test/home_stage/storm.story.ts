@@ -21,7 +21,7 @@ const OUTAGES_MS = IS_SOAK
   ? [5 * SECOND, 5 * SECOND, 5 * SECOND, 5 * SECOND, 15 * SECOND, 15 * SECOND, 45 * SECOND, 2 * MINUTE]
   : [5 * SECOND];
 /** A stage mostly waits, so several share the machine. */
-const STAGES_AT_ONCE = 4;
+const STAGES_AT_ONCE = 3;
 
 const returnsMs: number[] = [];
 afterAll(() => {
