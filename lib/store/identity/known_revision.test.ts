@@ -24,3 +24,7 @@ test("a machine remembers a revision that is ahead of its clock", async () => {
   for (const revision of [0, ahead, 7]) noteRevision("consensus", revision);
   expect(successorRevision("consensus", 4)).toBeGreaterThan(ahead);
 });
+
+test("a clock that was never set is not used: the store before may have given greater numbers than it shows", () => {
+  expect(revisionAbove(4, 60_000)).toBeGreaterThan(2 ** 40);
+});

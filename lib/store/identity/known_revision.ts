@@ -6,6 +6,8 @@ import { replaceFile } from "../../host/sys/mod.ts";
 
 /** No store makes a revision in each microsecond, so its revisions stay behind a clock that counts microseconds. */
 const REVISIONS_PER_MS = 1_000;
+/** A clock that shows an earlier year than 2020 was never set, as on a board without a battery. */
+const CLOCK_MS_MIN = Date.UTC(2020, 0);
 /** A clock that shows a later year than 2200 is wrong, and would leave too few safe integers. */
 const CLOCK_MS_MAX = Date.UTC(2200, 0);
 /** The clock counts only if it is this far ahead of the known revision: one second. */
@@ -42,7 +44,8 @@ export function successorRevision(service: string, copied: number): number {
  */
 export function revisionAbove(known: number, nowMs: number): number {
   const byClock = nowMs * REVISIONS_PER_MS;
-  return nowMs < CLOCK_MS_MAX && byClock > known + CLOCK_LEAD_MIN ? byClock : known + STEP;
+  const isPlausible = nowMs >= CLOCK_MS_MIN && nowMs < CLOCK_MS_MAX;
+  return isPlausible && byClock > known + CLOCK_LEAD_MIN ? byClock : known + STEP;
 }
 
 /** Whether a store with this revision has taken the place of another one within `withinMs`. */
