@@ -1,4 +1,5 @@
 import { expect, spyOn, test } from "bun:test";
+import * as fs from "node:fs";
 import { chmodSync, lutimesSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { dataDirectory } from "../../host/home/mod.ts";
@@ -29,6 +30,20 @@ test.each([
   mkdirSync(join(dataDirectory("shop"), "empty"));
   for (const [name, text] of Object.entries(files)) put(name, text);
   expect(hasData("shop")).toBe(expected);
+});
+
+test("a tag that becomes a pipe after its folder was listed does not block the agent", async () => {
+  await using _ = new TestHome();
+  put("notes.db");
+  put("CACHEDIR.TAG");
+  const tag = join(dataDirectory("shop"), "CACHEDIR.TAG");
+  const listed = fs.readdirSync(dirname(tag), { withFileTypes: true });
+  rmSync(tag);
+  Bun.spawnSync(["mkfifo", tag]);
+  // A search that waits for a writer gets a valid tag.
+  await using _writer = Bun.spawn(["sh", "-c", 'sleep 1; printf %s "$0" > "$1"', TAG, tag]);
+  using _listing = spyOn(fs, "readdirSync").mockReturnValueOnce(listed as never);
+  expect(hasData("shop")).toBe(true);
 });
 
 test("a packed file is data only when the service has changed it, and a link of the service is data", async () => {

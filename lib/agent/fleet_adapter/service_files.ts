@@ -1,6 +1,7 @@
 /** Tells a service's own files in `data/` from what Cell has put there, and from caches. */
 import {
   closeSync,
+  constants,
   type Dirent,
   lstatSync,
   openSync,
@@ -62,13 +63,17 @@ function isData(entry: Dirent, path: string): boolean {
 function isChangedThroughLink(link: string): boolean {
   const file = statSync(link);
   if (!file.isFile() || file.mtimeMs <= lstatSync(link).mtimeMs) return false;
-  const [sha256, ...names] = relative(realpathSync(join(home(), "packages")), realpathSync(link)).split(sep);
-  return Bun.CryptoHasher.hash("sha256", readFileSync(link), "hex") !== packageManifest(sha256!).files[names.join("/")];
+  // The service may change the link at any time, so only a file that a manifest lists is read.
+  const target = realpathSync(link);
+  const [sha256, ...names] = relative(realpathSync(join(home(), "packages")), target).split(sep);
+  const packed = packageManifest(sha256!).files[names.join("/")];
+  return packed === undefined || Bun.CryptoHasher.hash("sha256", readFileSync(target), "hex") !== packed;
 }
 
 function isCacheTag(path: string): boolean {
   const head = Buffer.alloc(CACHE_SIGNATURE.length);
-  const fd = openSync(path, "r");
+  // The service may have put a pipe or a link in the place of the file since its folder was listed.
+  const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
   try {
     readSync(fd, head);
   } finally {
