@@ -25,6 +25,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "rust-clippy": ["clippy-driver"],
   "rustc": ["rustc"],
   "rustfmt": ["rustfmt"],
+  "sqlite3": ["sqlite3"],
   "systemd": ["systemd-analyze"],
   "util-linux": ["nsenter", "prlimit", "setpriv", "setsid", "taskset"],
   "zsh": ["zsh"],

@@ -1,13 +1,15 @@
 import { expect, test } from "bun:test";
-import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { untilVoters } from "../store/wait_for_voters.ts";
 import { advice, recipe, type } from "./manual.ts";
 import { clusterWithStore, nextFence, valueOf } from "./store_probes.ts";
 
 const [BACKUP, ON_NEW_MACHINE, WHERE_SERVICES_RUN] = recipe("backups", "Backups") as [string, string, string];
-const HERE = { "/mnt/usb/": "" };
+const [COPY_STATE, ...PUT_COPY_IN_PLACE] = recipe("backups", "state.db by hand");
+const HERE = { "/mnt/usb/": "", "/backup/": "" };
 const HELLO = "export const greet = (): string => 'Hello';";
 
 /** The machine burns, and a new one gets its backup. */
@@ -15,6 +17,15 @@ async function replaceMachine(node: ClusterNode): Promise<void> {
   await node.kill();
   rmSync(node.home, { recursive: true });
   await type(node, [ON_NEW_MACHINE]);
+}
+
+/** The agent dies, and cannot start again. */
+async function damageState(node: ClusterNode): Promise<void> {
+  await node.killAgent();
+  const path = join(node.home, "state.db");
+  for (const suffix of ["-wal", "-shm"]) rmSync(path + suffix, { force: true });
+  writeFileSync(path, readFileSync(path).fill(0xff, 0, 200));
+  expect(await node.cell(["up"])).toMatchObject({ exit: 1, stderr: expect.stringContaining("state.db") });
 }
 
 async function untilGreeting(node: ClusterNode): Promise<void> {
@@ -32,18 +43,11 @@ test.concurrent("a backup undoes a mistake and mends a damaged state.db, and so 
   await type(node, [WHERE_SERVICES_RUN]);
   await untilGreeting(node);
 
-  const damage = async () => {
-    await node.killAgent();
-    const path = join(node.home, "state.db");
-    for (const suffix of ["-wal", "-shm"]) rmSync(path + suffix, { force: true });
-    writeFileSync(path, readFileSync(path).fill(0xff, 0, 200));
-    expect(await node.cell(["up"])).toMatchObject({ exit: 1, stderr: expect.stringContaining("state.db") });
-  };
-  await damage();
+  await damageState(node);
   await type(node, [WHERE_SERVICES_RUN]);
   await untilGreeting(node);
-  await damage();
-  await type(node, recipe("backups", "state.db by hand").slice(1));
+  await damageState(node);
+  await type(node, PUT_COPY_IN_PLACE.filter((line) => !line.startsWith("cp ")));
   await node.deploy("hello", HELLO);
   await untilGreeting(node);
 
@@ -52,6 +56,41 @@ test.concurrent("a backup undoes a mistake and mends a damaged state.db, and so 
   await untilGreeting(node);
   await node.ok(["deploy", "consensus"]);
   expect(await nextFence(node)).toBeGreaterThan(fence);
+});
+
+test.skipIf(lacksTools("sqlite3"))(
+  "a copy that sqlite3 has made beside the agent mends a damaged state.db",
+  async () => {
+    await using cluster = await TestCluster.start(1);
+    const node = cluster.node("node-1");
+    await node.deploy("hello", HELLO);
+    await type(node, [COPY_STATE!], HERE);
+    await node.deploy("later", HELLO);
+    await damageState(node);
+    await type(node, PUT_COPY_IN_PLACE, HERE);
+    await untilGreeting(node);
+    expect((await node.status()).services.map(({ name }) => name)).toEqual(["hello"]);
+    expect(statSync(join(node.home, "state.db")).mode & 0o777).toBe(0o600);
+  },
+);
+
+test.concurrent("the events that a restore has replaced are delivered when their folder is put back", async () => {
+  await using cluster = await TestCluster.start(1);
+  const node = cluster.node("node-1");
+  await node.deploy(
+    "orders",
+    `import { method } from "cell";
+    const seen: number[] = [];
+    export const all = () => seen;
+    export const take = method({ on: "ordered", shardBy: "k" }, (e: { k: string; n: number }) => void seen.push(e.n));`,
+  );
+  await node.ok(["stop", "orders"]);
+  await type(node, ["cell publish ordered k=a n:=1", BACKUP, "cell publish ordered k=a n:=2"], HERE);
+  const [down, restore, up] = WHERE_SERVICES_RUN.split(" && ") as [string, string, string];
+  const replaced = /(replaced-\S+)\/events/.exec((await type(node, [down, restore])).stderr)![1]!;
+  await type(node, [...recipe("backups", "Restoring"), up, "cell scale orders 1"], { "replaced-TIME": replaced });
+  await until(async () => (await node.call<number[]>("orders", "all")).length >= 2, "both events");
+  expect(await node.call<number[]>("orders", "all")).toEqual([1, 2]);
 });
 
 test.concurrent("the only holder comes back from a backup with its keys, and its store with it", async () => {

@@ -14,8 +14,8 @@ import { git, GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { authorPath, readHistory, releasesOf } from "../../lib/registry/core/mod.ts";
 import { TestAuthor } from "../../lib/registry/core/testing/test_author.ts";
 import { signingKeyPem } from "../../lib/registry/authors/own_signer.ts";
-import { type ClusterNode, type Finished, Machine, TestCluster, until } from "../harness/mod.ts";
-import { recipe } from "../recipes/manual.ts";
+import { type ClusterNode, CommandMachine, type Finished, Machine, TestCluster, until } from "../harness/mod.ts";
+import { recipe, type } from "../recipes/manual.ts";
 
 const server = new GitServer();
 afterAll(() => server[Symbol.asyncDispose]());
@@ -179,6 +179,29 @@ test("an exported authority ends a stolen release key, also for a user who has t
 
   await alice.fails(3, "its last release is 2", "withdraw", "exchange", "3");
   await alice.does("withdraw", "exchange", "2", "--reason", "it rounds wrongly", "--mirror", thiefs.url);
+  expect(await user.finds()).toEqual(["exchange 1"]);
+});
+
+test("an author whose machine is lost signs on another one, and users keep the releases", async () => {
+  await using user = new Person();
+  await using alice = new CommandMachine();
+  const mirror = new Mirror(two.text);
+  await user.trusts(mirror);
+  expect(await user.finds()).toEqual(["exchange 2"]);
+  const names = {
+    "ed25519:7a8f...": authority,
+    "github.com/acme/exchange": mirror.url,
+    "ed25519:91c2...": one.releaseKey.publicKey,
+    "--keep 2": "--keep 3",
+    "/media/stick/authority.pem": alice.write("authority.pem", signingKeyPem(one.authorityKey)),
+  };
+  const [joining, ...rest] = recipe("registry-trust", "A lost machine");
+  const key = (await type(alice, [joining!], names)).stdout.trim();
+  await type(alice, rest, { ...names, "ed25519:44d0...": key });
+  const { stdout } = await type(alice, ["cell registry key --json"]);
+  expect(JSON.parse(stdout)).toMatchObject({ releaseKey: key, keys: [key] });
+  expect(await user.finds()).toEqual(["exchange 2"]);
+  await type(alice, recipe("registry-trust", "Withdrawing a release"), { "exchange 3": "exchange 2" });
   expect(await user.finds()).toEqual(["exchange 1"]);
 });
 
