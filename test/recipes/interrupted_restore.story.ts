@@ -3,7 +3,7 @@ import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { MIB } from "../../lib/base/mod.ts";
 import { FullDisk } from "../../lib/project/package/testing/full_disk.ts";
-import { type ClusterNode, type Running, TestCluster } from "../harness/mod.ts";
+import { type ClusterNode, type Running, TestCluster, until } from "../harness/mod.ts";
 import { untilVoters } from "../store/wait_for_voters.ts";
 import { recipe, type } from "./manual.ts";
 import { valueOf } from "./store_probes.ts";
@@ -80,4 +80,22 @@ test("a restored store gets a member on its node, also where a deploy would choo
   await type(founder, [RESTORE, "cell deploy consensus --instances 2"]);
   await untilVoters(founder, "ann", "zed");
   expect(await valueOf(cluster.node("bob"), "color")).toBe("blue");
+});
+
+test("a restore does not replace a store whose member is silent for a moment", async () => {
+  await using cluster = await TestCluster.start(2);
+  const [founder, other] = cluster.nodes as [ClusterNode, ClusterNode];
+  await founder.ok(["deploy", "consensus", "--on", other.name]);
+  await type(founder, [SAVE, "cell kv put color blue"]);
+  const { pid } = (await other.json<{ pid: number }[]>(["ps", "consensus", "--json"]))[0]!;
+  process.kill(pid, "SIGSTOP");
+  const restore = founder.start(["consensus", "snapshot", "restore", "store.snapshot"]);
+  try {
+    await until(() => restore.stderr !== "", "the restore to find no leader");
+  } finally {
+    process.kill(pid, "SIGCONT");
+  }
+  await restore.until(() => /error|has the keys/.test(restore.stderr), "the restore to end");
+  expect(restore.stderr).toContain("has been written to");
+  expect(await valueOf(founder, "color")).toBe("blue");
 });

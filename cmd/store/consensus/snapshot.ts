@@ -1,4 +1,5 @@
 import { Argument } from "@commander-js/extra-typings";
+import { SECOND } from "../../../lib/base/mod.ts";
 import { restoreSnapshot, saveSnapshot } from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { STORE, withStore } from "../kv/open_store.ts";
@@ -30,7 +31,8 @@ export function snapshotCommand(program: Program): AnyCommand {
 
 async function restore(file: string): Promise<void> {
   const { bootstrapFromSnapshot } = await import("../../../lib/store/mod.ts");
-  const { revision, isRunning } = await restoreSnapshot(file, (snapshot) => bootstrapFromSnapshot(STORE, snapshot));
+  const onWait = (waitMs: number) => say(`waiting ${waitMs / SECOND} s to see whether the store has a majority`);
+  const { revision, isRunning } = await restoreSnapshot(file, (bytes) => bootstrapFromSnapshot(STORE, bytes, onWait));
   say(`the store has the keys of ${file}, and goes on from revision ${revision}`);
   if (!isRunning) say("start it with: cell deploy consensus");
 }

@@ -155,11 +155,14 @@ export class StoreMember {
     await this.#lifecycle.begin();
   }
 
-  /** Begins a new store with these contents, in the place of one that is stranded or that nobody has used. */
-  async restore(store: KeyValueStore): Promise<void> {
+  /**
+   * Begins a new store with these contents, in the place of one that nobody has used. A recovery may also replace one that is
+   * stranded. Throws FAILED_PRECONDITION for any other store.
+   */
+  async restore(store: KeyValueStore, isRecovery: boolean): Promise<void> {
     const { service, options: { folder: parent } } = this;
     const cluster = await clusterId();
-    const { isStranded } = this;
+    const isStranded = isRecovery && this.isStranded;
     if (!isStranded) this.#assertUnused();
     const succession = store.revision === 0 && this.logEnd === undefined ? "deployed" : "recovered";
     const copied = Math.max(store.revision, this.#lifecycle.replica?.store.revision ?? 0);

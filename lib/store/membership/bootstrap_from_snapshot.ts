@@ -17,8 +17,8 @@ import {
   successorGroupName,
   successorRevision,
 } from "../identity/mod.ts";
-import { writeSuccessor } from "../member/mod.ts";
-import { awaitsRestore, isBlank, isLed, MemberSurvey, restoreOn } from "./member_survey.ts";
+import { RECOVERY_WAIT_MS, writeSuccessor } from "../member/mod.ts";
+import { awaitsRestore, isBlank, isHere, isLed, type MemberReport, MemberSurvey, restoreOn } from "./member_survey.ts";
 
 /** The store in a snapshot. Throws `MalformedError` if that is damaged. */
 export async function loadSnapshot(snapshot: AsyncIterable<Uint8Array>): Promise<KeyValueStore> {
@@ -37,19 +37,20 @@ export interface RestoredStore {
 /**
  * Makes a store of a snapshot: fills a running store that nobody has used, or writes one for the next deploy. Throws
  * FAILED_PRECONDITION if the running store has keys or no majority, if this node has files of a store, or if another node has to
- * found it.
+ * found it. `onWait` is called before it waits for other members.
  */
 export async function bootstrapFromSnapshot(
   service: string,
   snapshot: AsyncIterable<Uint8Array>,
+  onWait: (waitMs: number) => void,
 ): Promise<RestoredStore> {
   await using survey = new MemberSurvey(service);
-  const reports = await survey.ask();
-  const here = reports.find(({ nodeId }) => nodeId === undefined);
+  const reports = await conclusiveReports(survey, onWait);
+  const here = reports.find(isHere);
   const led = reports.find(isLed);
   if (led !== undefined) return { revision: await restoreOn(led, snapshot), isRunning: true };
   if (here === undefined) return { revision: await writeStore(service, snapshot), isRunning: false };
-  if (!isBlank(here) && !awaitsRestore(here)) {
+  if (knowsStore(here)) {
     const advice = "To put the snapshot in the place of this store: cell consensus recover FILE";
     throw new CellError("FAILED_PRECONDITION", `restoring a snapshot: ${here.status.warnings[0]}\n${advice}`);
   }
@@ -57,7 +58,28 @@ export async function bootstrapFromSnapshot(
   return { revision: await restoreOn(here, snapshot), isRunning: true };
 }
 
-/** The record says from the first step to the last that a restore goes on, so no client ever meets an empty store. */
+/**
+ * The new store takes the place of every other one. So members that are silent or in an election get as much time to show a leader
+ * as a recovery gives them. Throws FAILED_PRECONDITION if one stays silent.
+ */
+async function conclusiveReports(survey: MemberSurvey, onWait: (waitMs: number) => void): Promise<MemberReport[]> {
+  let reports = await survey.ask();
+  const isDecided = () => reports.some((report) => isLed(report) || (isHere(report) && knowsStore(report)));
+  if (isDecided() || (survey.silent === 0 && !reports.some(knowsStore))) return reports;
+  onWait(RECOVERY_WAIT_MS);
+  for await (reports of survey.askFor(RECOVERY_WAIT_MS)) if (isDecided()) return reports;
+  if (survey.silent === 0) return reports;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    "restoring a snapshot: a member of the store runs, and does not answer. Try again; cell ps --all shows its node",
+  );
+}
+
+function knowsStore(report: MemberReport): boolean {
+  return !isBlank(report) && !awaitsRestore(report);
+}
+
+/** Writes a store for the next deploy. Until that is done, `isRestoring` in the record keeps members from founding an empty one. */
 async function writeStore(service: string, snapshot: AsyncIterable<Uint8Array>): Promise<number> {
   await assertMayRestore(service);
   const cluster = await clusterId();

@@ -1,4 +1,4 @@
-import { answerWithin, SECOND } from "../../base/mod.ts";
+import { answerWithin, MS, SECOND } from "../../base/mod.ts";
 import type { Position } from "../../raft/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
 import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
@@ -7,8 +7,10 @@ import { isLonger, logEndIn } from "../identity/mod.ts";
 import { INTERRUPTED_RESTORE, NO_STORE } from "../member/mod.ts";
 import type * as Api from "../role_api.ts";
 
-/** A member that takes longer to connect and to answer counts as lost. */
+/** A member that takes longer to connect and to answer counts as silent. */
 const ANSWER_MS_MAX = 3 * SECOND;
+/** The pause between two rounds of `askFor`. */
+const POLL_MS = 500 * MS;
 
 /** What one running member says of itself. */
 export interface MemberReport {
@@ -22,8 +24,10 @@ export interface MemberReport {
   readonly logEnd: Position | undefined;
 }
 
-/** Asks every running member of a store by itself. A service's client would ask only one. */
+/** Asks each running member of a store for its status. A service's client would ask only one of them. */
 export class MemberSurvey implements AsyncDisposable {
+  /** The number of members that run, and have not answered the last round. */
+  silent = 0;
   readonly #directory: Directory;
   readonly #clients: RpcClient[] = [];
 
@@ -36,7 +40,17 @@ export class MemberSurvey implements AsyncDisposable {
     this.#closeClients();
     const endpoints = await this.#directory.list(this.service);
     const asked = endpoints.map((endpoint) => answerWithin(this.#ask(endpoint).catch(() => undefined), ANSWER_MS_MAX));
-    return (await Promise.all(asked)).filter((report) => report !== undefined);
+    const reports = (await Promise.all(asked)).filter((report) => report !== undefined);
+    this.silent = endpoints.length - reports.length;
+    return reports;
+  }
+
+  /** Asks again and again until `durationMs` is over. */
+  async *askFor(durationMs: number): AsyncGenerator<MemberReport[], void, void> {
+    for (const untilMs = performance.now() + durationMs; performance.now() < untilMs;) {
+      await Bun.sleep(POLL_MS);
+      yield await this.ask();
+    }
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -45,7 +59,7 @@ export class MemberSurvey implements AsyncDisposable {
     return Promise.resolve();
   }
 
-  /** Nobody waits for that: a member may hang. */
+  /** Does not wait for the connections to close, because a member may hang. */
   #closeClients(): void {
     for (const client of this.#clients.splice(0)) void client.close();
   }
@@ -68,6 +82,11 @@ export class MemberSurvey implements AsyncDisposable {
 export function mostAdvanced(reports: readonly MemberReport[]): MemberReport | undefined {
   const copies = reports.filter(({ logEnd }) => logEnd !== undefined);
   return copies.find(({ logEnd }) => !copies.some((other) => isLonger(other.logEnd!, logEnd!)));
+}
+
+/** Whether a member runs on this machine. */
+export function isHere({ nodeId }: MemberReport): boolean {
+  return nodeId === undefined;
 }
 
 /** Whether a member knows a leader, so that its store has a majority. */

@@ -18,6 +18,7 @@
  * A machine that is switched off does that, too, and its disk still counts.
  */
 export { bootstrapFromSnapshot, loadSnapshot } from "./bootstrap_from_snapshot.ts";
-export { admitStore, bootstrapStore, settleStore } from "./bootstrap_store.ts";
+export { bootstrapStore } from "./bootstrap_store.ts";
+export { admitStore, settleStore } from "./deploy_hooks.ts";
 export { GroupMembership } from "./group_membership.ts";
 export { recoverStore, type StrandedStore } from "./recover_store.ts";

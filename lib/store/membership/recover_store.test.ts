@@ -1,8 +1,16 @@
 import { expect, test } from "bun:test";
 import { until } from "../../../test/harness/mod.ts";
 import type * as Api from "../role_api.ts";
+import { KeyValueStore } from "../kv/mod.ts";
 import { TestMembers } from "../testing/mod.ts";
 import { isLed, MemberSurvey, mostAdvanced, restoreOn } from "./member_survey.ts";
+import { recoverStore } from "./recover_store.ts";
+
+/** An empty snapshot, whose first piece waits for `before`. */
+async function* emptySnapshot(before: () => Promise<void> = async () => {}): AsyncGenerator<Uint8Array> {
+  await before();
+  yield* new KeyValueStore().checkpoint();
+}
 
 test("of two survivors the one that is ahead begins the new store, and all other members join it", async () => {
   await using members = await TestMembers.start(5);
@@ -35,4 +43,35 @@ test("of two survivors the one that is ahead begins the new store, and all other
   const waiting = await client.call("queue", [{ prefix: "lock/", lease: next.lease }]) as { fence: number };
   expect(waiting).toHaveProperty("waits_for");
   expect(waiting.fence).toBeGreaterThan(held.fence + 2 ** 39);
+});
+
+test("a new store that lacks the wanted keys does not count as recovered", async () => {
+  await using members = await TestMembers.start(1);
+  const client = await members.connect();
+  await client.call("restore", [emptySnapshot()]);
+  await members.untilVoters(1);
+  const unreached = () => Promise.reject(new Error("the recovery has begun"));
+  const recover = (snapshot?: AsyncIterable<Uint8Array>) =>
+    recoverStore("consensus", { snapshot, onWait: unreached, prepare: unreached });
+  await expect(recover()).rejects.toThrow("cell consensus snapshot restore FILE");
+  await client.call("write", [{ key: "a", value: "new" }]);
+  await expect(recover(emptySnapshot())).rejects.toThrow("it has a majority");
+  expect(await recover()).toBeUndefined();
+});
+
+test("a restore that began beside a leader does not replace the store when the majority is lost meanwhile", async () => {
+  await using members = await TestMembers.start(2);
+  const client = await members.connectTo("consensus@1");
+  await client.call("write", [{ key: "color", value: "blue" }]);
+  const snapshot = emptySnapshot(async () => {
+    await client.call("status", []);
+    await members.stop(2);
+    await until(async () => (await client.call("status", []) as Api.StoreStatus).leader === undefined, "no leader");
+    // A write waits for a leader until the member counts as stranded.
+    await until(
+      () => client.call("session", [{}]).then(() => false, ({ message }) => message.includes("nothing was done")),
+      "the member to give up waiting for a leader",
+    );
+  });
+  await expect(client.call("restore", [snapshot])).rejects.toThrow("has been written to");
 });

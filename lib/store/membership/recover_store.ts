@@ -1,12 +1,10 @@
-import { CellError, HOUR, MS, SECOND } from "../../base/mod.ts";
+import { CellError, HOUR, SECOND } from "../../base/mod.ts";
 import { isRecentSuccessor } from "../identity/mod.ts";
 import { RECOVERY_WAIT_MS } from "../member/mod.ts";
 import type * as Api from "../role_api.ts";
-import { settledWarnings } from "./bootstrap_store.ts";
 import { isLed, type MemberReport, MemberSurvey, mostAdvanced, restoreOn } from "./member_survey.ts";
+import { settledWarnings } from "./settled_warnings.ts";
 
-/** How often the members are asked whether they have a leader. */
-const POLL_MS = 500 * MS;
 /** A leader that has just lost its majority steps down within this time. */
 const CONFIRM_MS_MAX = 3 * SECOND;
 /** For so long after a recovery, the same command again is no mistake. */
@@ -50,14 +48,13 @@ export async function recoverStore(
 ): Promise<RecoveredStore | undefined> {
   await using survey = new MemberSurvey(service);
   let reports = await survey.ask();
-  if (await isWorking(reports)) return undefined;
+  const hasSnapshot = snapshot !== undefined;
+  if (await isRecovered(reports, hasSnapshot)) return undefined;
   await onWait(RECOVERY_WAIT_MS);
-  for (const untilMs = performance.now() + RECOVERY_WAIT_MS; performance.now() < untilMs;) {
-    await Bun.sleep(POLL_MS);
-    reports = await survey.ask();
-    if (await isWorking(reports)) return undefined;
+  for await (reports of survey.askFor(RECOVERY_WAIT_MS)) {
+    if (await isRecovered(reports, hasSnapshot)) return undefined;
   }
-  const chosen = chooseMember(reports, snapshot !== undefined);
+  const chosen = chooseMember(reports, hasSnapshot);
   const answering = reports.map(({ nodeId }) => nodeId);
   const added = await prepare({ members: chosen.members, nodeId: chosen.nodeId, answering });
   const { client } = chosen;
@@ -70,16 +67,21 @@ export async function recoverStore(
   return { revision, members, warnings };
 }
 
-/** Whether the store was recovered a moment ago and has a majority. Throws FAILED_PRECONDITION if another store has one. */
-async function isWorking(reports: readonly MemberReport[]): Promise<boolean> {
+/**
+ * Whether the store was recovered a moment ago and has a majority. Throws FAILED_PRECONDITION if any other store has one. A store
+ * without keys may be one that a deploy has founded, and no member can tell whether its store was made of a certain snapshot.
+ */
+async function isRecovered(reports: readonly MemberReport[], hasSnapshot: boolean): Promise<boolean> {
   const confirmed = await Promise.all(reports.filter(isLed).map(async (report) => await reads(report) ? [report] : []));
   const [led] = confirmed.flat();
   if (led === undefined) return false;
-  if (isRecentSuccessor(led.status.revision, REPEAT_MS_MAX)) return true;
+  const { revision, bytes } = led.status;
+  if (!hasSnapshot && bytes > 0 && isRecentSuccessor(revision, REPEAT_MS_MAX)) return true;
+  const advice = "For a member that is gone for good: cell consensus remove MEMBER" +
+    (hasSnapshot || bytes === 0 ? ". To fill a store that has no keys: cell consensus snapshot restore FILE" : "");
   throw new CellError(
     "FAILED_PRECONDITION",
-    "recovering the store: it has a majority, so nothing was changed. " +
-      "For a member that is gone for good: cell consensus remove MEMBER",
+    `recovering the store: it has a majority, so nothing was changed. ${advice}`,
   );
 }
 

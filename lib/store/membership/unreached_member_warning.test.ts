@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { settledWarnings } from "./bootstrap_store.ts";
+import { settledWarnings } from "./settled_warnings.ts";
 import { UNREACHED } from "./group_membership.ts";
 
 test("a deploy does not warn of a new member that only the leader has reached so far", async () => {

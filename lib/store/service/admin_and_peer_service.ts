@@ -43,10 +43,12 @@ export class AdminAndPeerService {
   }
 
   async restore(snapshot: AsyncIterable<Uint8Array>): ReturnType<typeof Api.restore> {
-    if (this.member.isStranded) await this.#assertOperator();
+    // The majority may be lost while the snapshot arrives. That must not turn a restore into a recovery.
+    const isRecovery = this.member.isStranded;
+    if (isRecovery) await this.#assertOperator();
     else await this.#assertAdmin();
     const store = await loadSnapshot(snapshot);
-    await this.member.restore(store);
+    await this.member.restore(store, isRecovery);
     return { revision: store.revision };
   }
 

@@ -1,0 +1,112 @@
+/** What `cell deploy consensus` does before it starts members, and after. */
+import { join } from "node:path";
+import { CellError, MINUTE, MS, SECOND } from "../../base/mod.ts";
+import { dataDirectory } from "../../host/home/mod.ts";
+import { connectToAgent } from "../../service/agent_client/mod.ts";
+import { connectService } from "../../service/mod.ts";
+import {
+  hasHeardCluster,
+  hasMemberLog,
+  isAlone,
+  isRecentSuccessor,
+  knownRevision,
+  nodes,
+  noteRevision,
+  readStoreRecord,
+} from "../identity/mod.ts";
+import { KeyValueStore } from "../kv/mod.ts";
+import { INTERRUPTED_RESTORE } from "../member/mod.ts";
+import type * as Api from "../role_api.ts";
+import { assertAuthority } from "./bootstrap_store.ts";
+import { bootstrapNode } from "./choose_bootstrap_node.ts";
+import { awaitsRestore, isBlank, MemberSurvey, mostAdvanced, restoreOn } from "./member_survey.ts";
+import { settledWarnings } from "./settled_warnings.ts";
+
+/** How often a deploy asks for the store again. */
+const POLL_MS = 100 * MS;
+/** Other nodes hear of a new store within this time. */
+const HEARD_MS_MAX = 2 * SECOND;
+/** An empty store that is younger than this was probably founded by this deploy. */
+const NEW_MS_MAX = 1 * MINUTE;
+
+const BEGAN_EMPTY = "the store is new and has no keys. Clients use it in the place of any earlier store, also of one " +
+  "on nodes that are away. To have the earlier keys, before anything is written: cell consensus snapshot restore FILE";
+
+/**
+ * Throws FAILED_PRECONDITION, before any member is started, if a restore was not finished here, or if a store would have to be
+ * founded and another node has to do that. Where that is not known yet, the members find out. Returns whether this node has to
+ * run a member, because it has the files of a store that runs nowhere.
+ */
+export async function admitStore(service: string): Promise<boolean> {
+  assertNotRestoring(service);
+  await using agent = await connectToAgent();
+  const isRunning = async () => (await agent.discover(service)).length > 0;
+  if (readStoreRecord(folderOf(service)) !== undefined) return hasMemberLog(folderOf(service)) && !await isRunning();
+  const untilMs = performance.now() + HEARD_MS_MAX;
+  while (bootstrapNode(await nodes() ?? [])?.isSelf === false && !await isRunning()) {
+    if (performance.now() > untilMs) {
+      await assertAuthority();
+      break;
+    }
+    await Bun.sleep(POLL_MS);
+  }
+  return false;
+}
+
+/** Makes one store of the members that were just deployed. Returns warnings for the operator. */
+export async function settleStore(service: string, instances: number): Promise<string[]> {
+  assertNotRestoring(service);
+  const client = await connectService(service);
+  try {
+    const hasBegunEmpty = await found(service, () => client.call("found", []));
+    const status = () => client.call("status", []) as Promise<Api.StoreStatus>;
+    const members = () => client.call("members", []) as Promise<Api.MemberStatus[]>;
+    const warnings = await settledWarnings({ members, status }, instances);
+    const { member, revision, bytes } = await status();
+    if (member !== undefined) noteRevision(service, revision);
+    // The member of a single machine founds a store by itself.
+    const isEmpty = hasBegunEmpty || (bytes === 0 && isRecentSuccessor(revision, NEW_MS_MAX));
+    return isEmpty ? [BEGAN_EMPTY, ...warnings] : warnings;
+  } finally {
+    await client.close();
+  }
+}
+
+/** Founds a store if there is none. Returns whether it is an empty one in the place of an earlier store. */
+async function found(service: string, foundOnAny: () => Promise<unknown>): Promise<boolean> {
+  // A member of this machine is about to open the store.
+  if (hasMemberLog(folderOf(service))) return false;
+  const mayHaveHadStore = knownRevision(service) !== undefined || bootstrapNode(await nodes() ?? [])?.isPromoted;
+  await using survey = new MemberSurvey(service);
+  for (;; await Bun.sleep(POLL_MS)) {
+    const reports = await survey.ask();
+    if (reports.some(awaitsRestore)) throw new CellError("FAILED_PRECONDITION", INTERRUPTED_RESTORE);
+    const isAllBlank = reports.length > 0 && reports.every(isBlank);
+    if (!isAllBlank || !mayHaveHadStore || await isAlone()) {
+      const others = reports.filter((report) => !isBlank(report));
+      // Any other member would found an empty store beside a backup.
+      const chosen = mostAdvanced(others) ?? others[0];
+      await (chosen?.client.call("found", []) ?? foundOnAny());
+      return false;
+    }
+    if (!await hasHeardCluster()) continue;
+    await assertAuthority();
+    // The members may be new machines, which do not know that there was a store.
+    await restoreOn(reports[0]!, emptySnapshot());
+    return true;
+  }
+}
+
+async function* emptySnapshot(): AsyncGenerator<Uint8Array> {
+  yield* new KeyValueStore().checkpoint();
+}
+
+function folderOf(service: string): string {
+  return join(dataDirectory(), service);
+}
+
+function assertNotRestoring(service: string): void {
+  if (!readStoreRecord(folderOf(service))?.isRestoring) return;
+  const advice = `To do without the snapshot, remove ${folderOf(service)}`;
+  throw new CellError("FAILED_PRECONDITION", `${INTERRUPTED_RESTORE}. ${advice}`);
+}

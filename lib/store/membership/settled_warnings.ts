@@ -1,0 +1,30 @@
+import { MS, SECOND } from "../../base/mod.ts";
+import type * as Api from "../role_api.ts";
+import { UNREACHED } from "./group_membership.ts";
+
+/** How often the members are listed. */
+const POLL_MS = 100 * MS;
+/** The longest wait for all members to get a vote. A large store takes longer. */
+const SETTLE_MS_MAX = 10 * SECOND;
+
+/** The questions that tell whether a store is whole. */
+interface SettlingStore {
+  members(): Promise<Pick<Api.MemberStatus, "role" | "is_reachable">[]>;
+  status(): Promise<Pick<Api.StoreStatus, "warnings">>;
+}
+
+/** Waits until a store has `instances` voters that reach each other, or for `SETTLE_MS_MAX`. Gives its warnings. */
+export async function settledWarnings(store: SettlingStore, instances: number): Promise<string[]> {
+  const untilMs = performance.now() + SETTLE_MS_MAX;
+  for (; performance.now() < untilMs; await Bun.sleep(POLL_MS)) {
+    // A member that has not joined yet fails. The last question reports a failure that stays.
+    const members = await store.members().catch(() => []);
+    const isWhole = members.length >= instances && members.some(({ role }) => role === "leader") &&
+      members.every(({ role, is_reachable }) => role !== "learner" && is_reachable);
+    if (!isWhole) continue;
+    // The list is the leader's. Any member tells the status, and it may find the newest one later.
+    const { warnings } = await store.status();
+    if (!warnings.some((warning) => warning.includes(UNREACHED))) return warnings;
+  }
+  return (await store.status()).warnings;
+}
