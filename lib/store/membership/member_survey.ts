@@ -2,6 +2,7 @@ import { answerWithin, MS, SECOND } from "../../base/mod.ts";
 import type { Position } from "../../raft/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
 import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
+import { OWN_STORE } from "../../service/agent_api/mod.ts";
 import { chooseDirectory } from "../../service/mod.ts";
 import { isLonger, logEndIn } from "../identity/mod.ts";
 import { INTERRUPTED_RESTORE, NO_STORE } from "../member/mod.ts";
@@ -92,6 +93,11 @@ export function isHere({ nodeId }: MemberReport): boolean {
 /** Whether a member knows a leader, so that its store has a majority. */
 export function isLed({ status }: MemberReport): boolean {
   return status.leader !== undefined;
+}
+
+/** Whether a member with a copy is of a release that cannot begin a successor. Such a member does not warn where its log ends. */
+export function isOfEarlierRelease({ status: { warnings }, logEnd }: MemberReport): boolean {
+  return logEnd !== undefined && logEndIn(warnings) === undefined && !warnings[0]?.startsWith(OWN_STORE);
 }
 
 /** Whether a member has nothing, and knows of no store. */

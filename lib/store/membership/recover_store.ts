@@ -2,7 +2,14 @@ import { CellError, HOUR, SECOND } from "../../base/mod.ts";
 import { isRecentSuccessor } from "../identity/mod.ts";
 import { RECOVERY_WAIT_MS } from "../member/mod.ts";
 import type * as Api from "../role_api.ts";
-import { isLed, type MemberReport, MemberSurvey, mostAdvanced, restoreOn } from "./member_survey.ts";
+import {
+  isLed,
+  isOfEarlierRelease,
+  type MemberReport,
+  MemberSurvey,
+  mostAdvanced,
+  restoreOn,
+} from "./member_survey.ts";
 import { settledWarnings } from "./settled_warnings.ts";
 
 /** A leader that has just lost its majority steps down within this time. */
@@ -40,7 +47,7 @@ export interface RecoveredStore {
 
 /**
  * Makes a new store in the place of one that has lost its majority. Returns undefined if that was done a moment ago. Throws
- * FAILED_PRECONDITION if the store has a majority, or no member has a copy; then nothing has changed.
+ * FAILED_PRECONDITION if the store has a majority, or no member can begin the new one; then nothing has changed.
  */
 export async function recoverStore(
   service: string,
@@ -94,8 +101,11 @@ function reads({ client }: MemberReport): Promise<boolean> {
 /** The member that begins the new store. With a snapshot, one without a copy will do. */
 function chooseMember(reports: readonly MemberReport[], hasSnapshot: boolean): MemberReport {
   const chosen = mostAdvanced(reports) ?? (hasSnapshot ? reports[0] : undefined);
-  if (chosen !== undefined) return chosen;
-  const found = reports.length === 0
+  if (chosen !== undefined && !isOfEarlierRelease(chosen)) return chosen;
+  const found = chosen !== undefined
+    ? `the member with the best copy, ${chosen.status.member}, runs an earlier release of Cell. ` +
+      "Upgrade its node, and try again. cell consensus members names the node"
+    : reports.length === 0
     ? "no member answers. To make a new store of a snapshot: cell consensus snapshot restore FILE"
     : "no member that answers has a copy of it. Name a snapshot: cell consensus recover FILE";
   throw new CellError("FAILED_PRECONDITION", `recovering the store: ${found}`);
