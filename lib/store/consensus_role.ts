@@ -14,7 +14,7 @@ const LEAVE_MS_MAX = 4 * SECOND;
 const LEADER_CHECK_MS = 5 * SECOND;
 /** So long a leader that ends waits for another one. */
 const HAND_OVER_MS_MAX = 3 * SECOND;
-/** So long a member that ends waits for the commands that are under way. */
+/** How long a member that is being stopped waits for the commands that are under way. */
 const SETTLE_MS_MAX = 2 * SECOND;
 
 interface Begun {
@@ -50,7 +50,7 @@ export class ConsensusRole implements Role {
     clearInterval(this.#timer);
     member.endStreams();
     const wanted = claim.number === undefined ? undefined : await wantedInstances(claim.name);
-    // Once this member has left or its service drains, nobody tells it what has become of a command.
+    // Once this member has left or its service drains, the leader no longer tells it the results of its commands.
     member.commands.pause();
     await answerWithin(member.commands.settled(), SETTLE_MS_MAX);
     if (wanted !== undefined && wanted < member.countHere()) this.#exitKind = await this.#leave(wanted);
@@ -59,7 +59,7 @@ export class ConsensusRole implements Role {
       const handingOver = membership.handOver().catch((error) => this.#warnOnce("handing over leadership", error));
       await answerWithin(handingOver, HAND_OVER_MS_MAX);
     }
-    // A leader has taken the commands of other members meanwhile.
+    // If this member was the leader, other members have forwarded commands to it meanwhile.
     await answerWithin(member.commands.settled(), SETTLE_MS_MAX);
   }
 

@@ -20,7 +20,7 @@ export interface Importer {
 
 /**
  * Records what a package needs to start while the services that it imports are away: the schemas that its project has
- * recorded. Of a service without one that is imported as a whole, it takes the names of the methods that it has now.
+ * recorded. If the code imports a service as a whole and has no schema of it, this asks that service for the names of its methods.
  *
  * The types of such a service are left out on purpose. An instance that started without it would keep them after the
  * service has changed, and its calls would then work or fail by the order in which the machines came up.

@@ -9,7 +9,7 @@ export function notStarted(error: CellError): CellError {
 
 const refusals = new WeakSet<CellError>();
 
-/** For a role's handler that has done nothing: the same error, which reaches its caller as not started. */
+/** Marks the error of a role's handler that has done nothing, so that the caller gets it as not started and may retry. */
 export function ownRefusal(error: CellError): CellError {
   const refusal = notStarted(error);
   refusals.add(refusal);

@@ -6,7 +6,7 @@ const RENEWAL_SHARE = 0.2;
 const LOSS_SHARE = 0.6;
 /** What its holder has from then on to stop: four fifths are certain, counted from when it has asked. */
 const GRACE_SHARE = 0.2;
-/** So many leases may come too late to be renewed in time. */
+/** The maximum number of leases that `get` asks for while the store grants them too slowly. */
 const ATTEMPTS_MAX = 5;
 
 /** A lease that is kept alive until it is released or lost. */
@@ -26,8 +26,8 @@ export class RenewingLease {
   }
 
   /**
-   * Gets a lease. Its time counts from the request, so one that was granted after a long wait has little left. It has no keys
-   * yet, and is left to end by itself while another one is asked for. Throws DEADLINE_EXCEEDED if the store stays that slow.
+   * Gets a lease. Its time counts from the request, so one that was granted after a long wait has little left. Such a lease has no
+   * keys yet, so this lets it expire and asks for another one. Throws DEADLINE_EXCEEDED if the store stays that slow.
    */
   static async get(client: Pick<StoreClient, "ask">, ttlMs: number): Promise<RenewingLease> {
     for (let attempt = 1;; attempt++) {

@@ -43,7 +43,7 @@ export async function takeLock(client: StoreClient, name: string, options: LockO
   }
 }
 
-/** Returns the fence when nobody is before this lease. */
+/** Waits until this lease is the first in the queue, and returns its fence. */
 async function queue(
   client: StoreClient,
   name: string,

@@ -6,7 +6,7 @@ export function newGroupName(cluster: string | undefined): string {
   return `${cluster ?? "none"}.${Bun.randomUUIDv7()}`;
 }
 
-/** What a store that takes the place of others was made of: a copy that an operator has chosen, or what a deploy has found. */
+/** How a successor began: from a copy that an operator has chosen, or by a deploy, which takes a restored backup or no keys. */
 export type Succession = "recovered" | "deployed";
 
 /**
@@ -23,7 +23,7 @@ export function isSuccessor(group: string): boolean {
   return group.includes(".-");
 }
 
-/** Whether an operator has given `earlier` up for `chosen`, so that its members may go over by themselves. */
+/** Whether an operator has replaced the store `earlier` by `chosen`, so that the members of `earlier` may join it by themselves. */
 export function isRecoveryOf(chosen: string, earlier: string): boolean {
   const [cluster, , succession] = chosen.split(".");
   return succession === "recovered" && earlier.startsWith(`${cluster}.`);

@@ -27,13 +27,13 @@ export function knownRevision(service: string): number | undefined {
   return /^\d{1,16}\n$/.test(text) ? Number(text) : 0;
 }
 
-/** Remembers that a store of this name has come so far. */
+/** Remembers that a store of this name has reached `revision`. */
 export function noteRevision(service: string, revision: number): void {
   const known = knownRevision(service);
   if (known === undefined || revision >= known + NOTE_EVERY) replaceFile(pathOf(service), `${revision}\n`);
 }
 
-/** The first revision of a store that takes the place of one of which this machine has a copy at `copied`. */
+/** The first revision of a successor. `copied` is the revision of the copy that it is made of. */
 export function successorRevision(service: string, copied: number): number {
   return revisionAbove(Math.max(copied, knownRevision(service) ?? 0), Date.now());
 }

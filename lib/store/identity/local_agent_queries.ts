@@ -15,7 +15,7 @@ const CLUSTER_FILE = "cluster.json";
 const ENDED: ReadonlySet<NetworkState> = new Set(["left", "removed"]);
 /** An instance that ends does not wait longer for its agent. */
 const ASK_MS_MAX = 1 * SECOND;
-/** An agent has heard of the nodes that it can reach, and of their instances, so long after its start. */
+/** Within this time after its start, an agent has heard of all nodes that it can reach, and of their instances. */
 const HEARING_MS = 5 * SECOND;
 
 /** The id of this machine's node; undefined without an agent. */

@@ -6,7 +6,10 @@ import type { Position } from "../../raft/mod.ts";
  */
 const UNDECIDED_MAX = 1_000_000;
 
-/** The warning by which a member without a leader tells operators, and `cell consensus recover`, how much it has. */
+/**
+ * The warning in which a member without a leader says where its log ends. `cell consensus recover` of other releases parses it, so
+ * keep its words.
+ */
 export function describeLogEnd({ index, term }: Position): string {
   return `this member's log ends with entry ${index} of term ${term}`;
 }

@@ -78,7 +78,7 @@ export class MemberLinks {
     return [...this.#links.values()];
   }
 
-  /** The link to a member. After a restart, the link to its process before may not have ended yet. */
+  /** The link to a member. After a restart, the link to its previous process may still be open, so the latest one counts. */
   of(member: string): MemberLink | undefined {
     let latest: MemberLink | undefined;
     for (const link of this.#links.values()) {

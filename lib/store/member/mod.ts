@@ -22,8 +22,9 @@
  *
  * **A successor** takes the place of a store that has lost its majority (`write_successor.ts`). It is a new group with one member
  * and a name that all nodes prefer. A member of the old store that meets it puts its log aside and joins as a new member. That is
- * how the other survivors follow, and the lost members if they come back. After the start of its node, a member that misses another
- * one sends nothing until the agent has heard the cluster: else a majority that comes back would answer clients first. Turned
+ * how the other survivors follow, and the lost members if they come back. After the start of its node, a member that cannot reach
+ * all voters sends nothing until its agent has heard the cluster. Otherwise a lost majority that comes back would answer clients
+ * before it meets the successor. Turned
  * down: forcing a new configuration on the old log, as etcd's `--force-new-cluster` and Consul's `peers.json` do. The old majority
  * would then be the same group, with other entries at the same indexes.
  *

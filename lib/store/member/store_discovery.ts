@@ -21,9 +21,9 @@ import type { MemberLinks } from "./member_links.ts";
 import type { WholeStore } from "../replica/mod.ts";
 import { readRestored, wasOnOneMachine } from "./restored_backup.ts";
 
-/** The diagnosis of a member that has nothing, and knows of no store. */
+/** The diagnosis of a member that has nothing, and knows of no store. Commands of other releases compare its exact words. */
 export const NO_STORE = "there is no store yet: cell deploy consensus founds it";
-/** The diagnosis of a member whose machine has a part of a snapshot. */
+/** The diagnosis of a member whose machine has a part of a snapshot. Commands of other releases compare its exact words. */
 export const INTERRUPTED_RESTORE = "the restore of a snapshot was not finished. Run it again: " +
   "cell consensus snapshot restore FILE";
 const WAITS_FOR_OTHERS = "this member came back from a backup, and waits for the others of its store. " +

@@ -49,7 +49,7 @@ export class CommandSubmitter {
   #leaderSeenAtMs = performance.now();
   #deadlineCheckAtMs = 0;
   #isClosing = false;
-  /** Commands wait for this from `pause` on. */
+  /** Set by `pause`. New commands wait until it is resolved. */
   #pause: PromiseWithResolvers<void> | undefined;
   #end: CellError | undefined;
 
@@ -127,7 +127,7 @@ export class CommandSubmitter {
     return nowMs - this.#leaderSeenAtMs > LEADERLESS_MS_MAX;
   }
 
-  /** The member could not have had a leader before now: the wait for one counts from here. */
+  /** Restarts the wait for a leader, for a member that could not have heard of one before `nowMs`. */
   restartLeaderWait(nowMs: number): void {
     this.#leaderSeenAtMs = nowMs;
   }

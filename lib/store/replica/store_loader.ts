@@ -66,7 +66,7 @@ export async function readWholeStore(folder: string): Promise<WholeStore> {
     const change = entries.findLast(({ kind }) => kind === "configuration");
     const configuration = change === undefined ? base.configuration : decodeConfiguration(change.data);
     if (membersOf(configuration).length === 0) {
-      throw new CellError("DATA_LOSS", `reading ${folder}: its member had not got the store yet.`);
+      throw new CellError("DATA_LOSS", `reading ${folder}: its member had not received the store yet.`);
     }
     return { store, members: membersOf(configuration), last: entries.at(-1) ?? base };
   } finally {

@@ -31,7 +31,7 @@ export interface PackageManifest {
   defaultClass: boolean;
   /** Where the runtime finds the function of each method. */
   origins: { [method: string]: MethodOrigin };
-  /** The names that the code uses of other services. Beside a `*` stand the methods that the service had at the build. */
+  /** The names that the code uses of other services. A list with `*` also has the methods that the service had at the build. */
   remoteImports: RemoteImports;
   /** The recorded schemas of other services that the code was compiled against. */
   imports: { [service: string]: Schema };

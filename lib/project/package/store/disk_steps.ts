@@ -1,7 +1,7 @@
 import { closeSync, fsync, openSync, rm, rmSync } from "node:fs";
 import { syncPath } from "../../../host/sys/mod.ts";
 
-/** So many steps take a few milliseconds, and a fraction of a second on a slow card. */
+/** The steps between two turns of the event loop. They take a few milliseconds, and a fraction of a second on a slow card. */
 export const STEPS_PER_TURN = 16;
 
 /** Something that may wait for the disk for seconds, in a form that blocks and one that does not. */

@@ -23,7 +23,7 @@ export async function isStoredWhole(sha256: string): Promise<boolean> {
   return await inTurns(storedState(sha256)) === "whole";
 }
 
-/** `isStoredWhole`, in steps, and with what is stored instead. */
+/** `isStoredWhole` in steps. It also tells a missing package from a damaged one. */
 export function* storedState(sha256: string): DiskSteps<"missing" | "whole" | "damaged"> {
   const path = packagePath(sha256);
   const now = new Date();

@@ -14,7 +14,7 @@ export const FORGOTTEN_AGE_MS_MIN = 60 * MINUTE;
 /**
  * Removes packages that are not in `keep` and what interrupted builds left behind, as far as they are older than
  * `FORGOTTEN_AGE_MS_MIN`; those in `keep` count as young from now on. Returns the hashes of the packages that it removed.
- * What cannot be removed stays. They lose their names before this returns, and their files are deleted in the background.
+ * What cannot be removed stays. The packages are renamed at once, and the promise resolves when their files are deleted.
  */
 export async function prunePackages(keep: ReadonlySet<string>): Promise<string[]> {
   const packages = packagesDirectory();

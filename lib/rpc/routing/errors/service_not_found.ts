@@ -37,7 +37,7 @@ export function serviceNotFound({ service, here, services, wasAsked, silent }: S
   return new CellError("UNAVAILABLE", here.message + asked + may + near, { retryable: true, data, cause: here });
 }
 
-/** The error for a service whose node is away. Callers do not wait for it any longer than for a name that nobody has. */
+/** The error for a service whose node is away. Callers give up on it as quickly as on an unknown name. */
 export function serviceAway(message: string): CellError {
   return new CellError("UNAVAILABLE", message, { retryable: true, data: { started: false, reason: REASON } });
 }
