@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
@@ -62,20 +62,14 @@ test.concurrent.each(["node-1", "node-3"])("the recipe by hand works on %s, the 
   const end = lines.slice(1, 4);
   if (name === "node-1") {
     await type(survivor, end, { "consensus.old": "second.old" });
+    const refused = await survivor.cell(["deploy", "consensus"]);
+    expect(refused).toMatchObject({ exit: 1, stderr: expect.stringContaining("on a node that is away: node-") });
+    for (const node of lost) await survivor.ok(["members", "remove", node.name]);
     expect((await survivor.ok(["deploy", "consensus"])).stderr).toContain("the store is new and has no keys");
   } else await type(survivor, [...end, lines[4]!, "cell deploy consensus"], { "consensus.old": "second.old" });
   fences.push(await nextFence(survivor));
   expect(fences[1]).toBeGreaterThan(fences[0]!);
   expect(fences[2]).toBeGreaterThan(fences[1]!);
-  if (name !== "node-1") return;
-
-  // Nobody has given the old keys up for the empty store, so their members keep them and say so.
-  await Promise.all(lost.map((node) => node.up()));
-  const isWarned = async (node: ClusterNode) => (await node.cell(["health"])).stderr.includes("a store of its own");
-  for (const node of lost) await until(() => isWarned(node), `${node.name} to warn of its store`);
-  await type(lost[0]!, [...recipe("store-members", "Two stores in one cluster"), "cell deploy consensus"]);
-  await untilVoters(survivor, "node-1", "node-2");
-  expect(await nextFence(lost[0]!)).toBeGreaterThan(fences[2]!);
 }, 180_000);
 
 test.concurrent("a snapshot takes the place of the only member, whose log is damaged", async () => {
@@ -98,3 +92,27 @@ test.concurrent("a snapshot takes the place of the only member, whose log is dam
   expect(await valueOf(node, "color")).toBe("blue");
   expect(await nextFence(node)).toBeGreaterThan(fence);
 }, 180_000);
+
+test.concurrent(
+  "a deploy founds no empty store while the only member is away, and its member joins that one later",
+  async () => {
+    await using cluster = await TestCluster.start(2);
+    const [one, two] = cluster.nodes as [ClusterNode, ClusterNode];
+    await one.ok(["deploy", "consensus", "--instances", "2"]);
+    await untilVoters(one, "node-1", "node-2");
+    await one.ok(["kv", "put", "color", "blue"]);
+    await one.ok(["rm", "consensus"]);
+    await untilVoters(two, "node-2");
+    rmSync(join(one.home, "data/consensus"), { recursive: true, force: true });
+    await two.ok(["down"]);
+    await cluster.untilSeen(one, "node-2", "left");
+    expect(await one.cell(["deploy", "consensus"])).toMatchObject({
+      exit: 1,
+      stderr: expect.stringContaining("away: node-2"),
+    });
+    await two.up();
+    await untilVoters(one, "node-1", "node-2");
+    expect(await valueOf(one, "color")).toBe("blue");
+  },
+  180_000,
+);

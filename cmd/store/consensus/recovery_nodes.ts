@@ -47,7 +47,7 @@ export async function describeLoss({ members, nodeId }: StrandedStore, file: str
   const source = nodes.find(({ id, isSelf }) => nodeId === undefined ? isSelf : id === nodeId)?.name ?? "this machine";
   const lost = members.filter(({ is_reachable }) => !is_reachable)
     .map(({ member }) => nodes.find((node) => isOnNode(member, node))?.name ?? member);
-  const others = lost.length === 0 ? "the lost members" : [...new Set(lost)].join(" and ");
+  const others = lost.length === 0 ? "the lost members" : [...new Set(lost)].sort().join(" and ");
   return `the new store is made of the copy on ${source}: writes that only ${others} had are lost`;
 }
 

@@ -29,8 +29,8 @@ const HEARD_MS_MAX = 2 * SECOND;
 /** An empty store that is younger than this was probably founded by this deploy. */
 const NEW_MS_MAX = 1 * MINUTE;
 
-const BEGAN_EMPTY = "the store is new and has no keys. Clients use it in the place of any earlier store, also of one " +
-  "on nodes that are away. To have the earlier keys, before anything is written: cell consensus snapshot restore FILE";
+const BEGAN_EMPTY = "the store is new and has no keys. Clients use it in the place of any earlier store. " +
+  "To have the earlier keys, before anything is written: cell consensus snapshot restore FILE";
 
 /**
  * Throws FAILED_PRECONDITION, before any member is started, if a restore was not finished here, or if a store would have to be
@@ -91,10 +91,23 @@ async function found(service: string, foundOnAny: () => Promise<unknown>): Promi
     }
     if (!await hasHeardCluster()) continue;
     await assertAuthority();
+    await assertNobodyAway();
     // The members may be new machines, which do not know that there was a store.
     await restoreOn(reports[0]!, emptySnapshot());
     return true;
   }
+}
+
+/** An empty store would hide the keys of members that are only switched off. The new members wait, and join those when they return. */
+async function assertNobodyAway(): Promise<void> {
+  const away = (await nodes() ?? []).filter(({ state }) => state !== "alive").map(({ name }) => name);
+  if (away.length === 0) return;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `founding an empty store: this cluster had a store, and it may be on a node that is away: ${away.join(", ")}. ` +
+      "Start the nodes. If they are gone for good: cell consensus recover FILE with a snapshot, " +
+      "or for an empty store first: cell members remove NODE",
+  );
 }
 
 async function* emptySnapshot(): AsyncGenerator<Uint8Array> {
