@@ -99,9 +99,8 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi> {
     }
   }
 
-  async lookup(service: string): Promise<CatalogInstance[]> {
-    const { network, overview } = this.clusterOfNode;
-    return overview.withEstimates(await network?.lookup.find(service) ?? []);
+  lookup(service: string): Promise<CatalogInstance[]> {
+    return this.clusterOfNode.lookup(service);
   }
 
   speciesSchema(species: string): Promise<string> {

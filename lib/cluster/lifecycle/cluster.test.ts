@@ -240,6 +240,18 @@ test("an agent that starts or is being replaced does not say that its network is
   await expect(refusal()).rejects.toMatchObject({ code: "UNAVAILABLE", message: expect.stringContaining("replaced") });
 });
 
+test("an agent that starts or is being replaced does not say that no other node has a service", async () => {
+  const { cluster } = node("one");
+  await expect(cluster.lookup("hello")).rejects.toMatchObject({ code: "UNAVAILABLE", retryable: true });
+  await cluster.begin();
+  expect(await cluster.lookup("hello")).toEqual([]);
+  await cluster.createToken({});
+  expect(await cluster.lookup("hello")).toEqual([]);
+  const [interrupted] = await Promise.allSettled([cluster.lookup("other"), cluster.pause()]);
+  expect(interrupted).toMatchObject({ reason: { code: "UNAVAILABLE", message: expect.stringContaining("replaced") } });
+  await expect(cluster.lookup("hello")).rejects.toMatchObject({ code: "UNAVAILABLE" });
+});
+
 test("a full disk does not keep an agent that starts from its network", async () => {
   const before = node("one");
   await before.cluster.createToken({});

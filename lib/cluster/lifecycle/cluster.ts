@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import type { IssuedToken, NetworkCondition, TokenRequest } from "../../service/agent_api/mod.ts";
+import type { CatalogInstance, IssuedToken, NetworkCondition, TokenRequest } from "../../service/agent_api/mod.ts";
 import { CellError, type Notifier, toCellError } from "../../base/mod.ts";
 import { seekKeyOf } from "../gossip/lan_discovery/mod.ts";
 import { nodeIdOfHost, type NodeSettings, parseHostPort } from "../../host/home/mod.ts";
@@ -127,11 +127,24 @@ export class Cluster {
    */
   networkFor(what: string): Network {
     if (this.#network !== undefined) return this.#network;
-    if (this.#queue.closing.aborted) throw closing(`${what}: ${toCellError(this.#queue.closing.reason).message}`);
-    if (!this.#hasBegun) throw closing(`${what}: the node agent is starting`);
+    this.#assertRunning(what);
     const why = this.condition.problem ??
       "the network of this node is off. Turn it on with cell token create, or join others with cell join TOKEN.";
     throw new CellError("FAILED_PRECONDITION", `${what}: ${why}`, { data: { started: false } });
+  }
+
+  /** See `ClusterApi.lookup`. Throws UNAVAILABLE while the agent starts or ends: it cannot ask the other nodes then. */
+  async lookup(service: string): Promise<CatalogInstance[]> {
+    const network = this.#network;
+    const found = await network?.lookup.find(service) ?? [];
+    const isUnasked = network === undefined || this.#queue.closing.aborted;
+    if (found.length === 0 && isUnasked) this.#assertRunning(`looking for ${service.slice(0, 64)}`);
+    return this.overview.withEstimates(found);
+  }
+
+  #assertRunning(what: string): void {
+    if (this.#queue.closing.aborted) throw closing(`${what}: ${toCellError(this.#queue.closing.reason).message}`);
+    if (!this.#hasBegun) throw closing(`${what}: the node agent is starting`);
   }
 
   /** The list of roots, also while the network is off. */

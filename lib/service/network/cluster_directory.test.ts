@@ -139,6 +139,17 @@ test("what is not deployed here is waited for where others are asked for it", as
   expect(await found).toEqual(["far/hello@1 3"]);
 });
 
+test("an agent that comes online while it is asked to start a service is asked about the other nodes too", async () => {
+  const world = new World({ state: "starting" });
+  const refuse = world.start;
+  world.start = () => {
+    world.agent.current = "online";
+    return refuse();
+  };
+  world.offer(FAR);
+  expect(await world.find()).toEqual(["far/hello@1 3"]);
+});
+
 test("what keeps another node from starting it is what the caller is told", async () => {
   const world = new World();
   world.agent.onLookup = () => Promise.reject(new CellError("FAILED_PRECONDITION", "hello is stopped on node far"));

@@ -76,7 +76,11 @@ export class ClusterDirectory implements Directory {
     // What was known before the agent ended is as good as before.
     if (known.length > 0) return known;
     if (isInsisting) throw offlineError(service, state);
-    return await local.find(service, reach);
+    return await local.find(service, reach).catch((thrown: unknown) => {
+      // An agent that was starting has answered for this node only.
+      if (toCellError(thrown).code !== "NOT_FOUND" || agent.state() !== "online") throw thrown;
+      return this.#ask(service, here);
+    });
   }
 
   onChange(listener: () => void): void {
