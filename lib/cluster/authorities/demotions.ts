@@ -33,7 +33,8 @@ export function demoteIn(signedRoots: SignedRootList, names: AuthorityNames, req
   const { what, target, members, isForwarded } = request;
   const { list } = signedRoots;
   if (list.authorities().length === 1) {
-    const advice = "Promote another node first: cell members promote NODE.";
+    const advice = "While it runs, promote another node first: cell members promote NODE. If it is gone for good, " +
+      "found a new cluster: cell leave on all nodes, cell token create on one, and cell join TOKEN on the others.";
     throw new CellError("FAILED_PRECONDITION", `${what}: it is the only holder. ${advice}`);
   }
   const signers = request.signers.filter(({ id }) => !isForwarded || list.isAbove(id, target));
