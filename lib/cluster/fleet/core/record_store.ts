@@ -102,7 +102,8 @@ export class RecordStore {
     const before = this.#held(record);
     if (before === undefined && this.table.countOf(record.writer) >= WRITER_RECORDS_MAX) return "surplus";
     this.#put(record);
-    const conflict = before && conflictOf(before, record, this.nameOf(before.writer));
+    const conflict = before &&
+      conflictOf(before, record, this.nameOf(before.writer), this.table.group("secret", record.subject));
     if (conflict !== undefined && this.table.get(conflict.kind, record.subject)?.body.winner !== conflict.winner) {
       this.write(record.subject, conflict);
     }

@@ -64,6 +64,20 @@ for (const [what, change, word, others] of OTHER_SIDE) {
   );
 }
 
+test.each([[false, []], [true, ["ann"]]])(
+  "a merged change of a secret is not named as lost, but a deploy before it is (deploy: %p)",
+  (hasDeployed, losers) => {
+    const [world, ann, bob] = apart();
+    if (hasDeployed) ann.keep("hello", "lost");
+    world.run(10 * SECOND);
+    ann.setSecret("hello", "A", "new");
+    world.run(10 * SECOND);
+    bob.keep("hello", "v3");
+    meet(world);
+    expect(bob.status("hello").conflicts.map(({ node }) => node)).toEqual(losers);
+  },
+);
+
 test("a change that was undone is not merged, and does not hide the change before it", () => {
   const [world, ann, bob] = apart();
   ann.setSecret("hello", "A", "new");

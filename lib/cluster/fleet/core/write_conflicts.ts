@@ -1,18 +1,27 @@
-import type { CodeRecord, Conflict, Signed, SizeRecord } from "./record_types.ts";
+import type { CodeRecord, Conflict, SecretRecord, Signed, SizeRecord } from "./record_types.ts";
 
 /**
  * The conflict of a record with the one that replaces it; undefined if the winner may descend from it. Two versions with one
  * parent conflict, and so do their descendants as far as the generations show it. `node` names the writer of the loser.
+ * `secrets` are the service's changes of secrets.
  */
 export function conflictOf(
   { body: loser, clock }: Signed,
   { body: winner }: Signed,
   node: string,
+  secrets: readonly Signed<SecretRecord>[],
 ): Conflict | undefined {
   if ((loser.kind !== "code" && loser.kind !== "size") || winner.kind !== loser.kind) return undefined;
   const mayDescend = winner.id === loser.id || winner.parent === loser.id || winner.generation > loser.generation + 1;
   if (mayDescend) return undefined;
+  if (loser.kind === "code" && winner.kind === "code" && isMerged(loser, winner, secrets)) return undefined;
   return { kind: `${loser.kind}-conflict`, winner: winner.id, node, change: changeOf(loser), atMs: clock };
+}
+
+/** Whether the loser has only changed a secret, and the winner is a deploy into which that change is merged. */
+function isMerged(loser: CodeRecord, winner: CodeRecord, secrets: readonly Signed<SecretRecord>[]): boolean {
+  return loser.parent === winner.parent && winner.releases[0]?.again === 0 &&
+    secrets.some(({ body }) => body.release === loser.id && body.value.mayAdd);
 }
 
 function changeOf(body: CodeRecord | SizeRecord): string {
