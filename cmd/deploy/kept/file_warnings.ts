@@ -5,10 +5,17 @@ import { nameList } from "../../terminal/name_list.ts";
 import { warn } from "../../terminal/warn.ts";
 import { whereaboutsOf } from "./fleet_queries.ts";
 
-/** After a change of a kept service: names the nodes that had a replica `before`, have files, and have no replica now. */
-export async function warnOfFilesLeft(agent: AgentClient, service: string, before: KeptService | null): Promise<void> {
+/** After a change of a kept service: warns of files that it leaves behind, and of replicas that start without its files. */
+export async function warnOfFiles(agent: AgentClient, service: string, before: KeptService | null): Promise<void> {
   const after = before && await agent.kept(service);
   if (before === null || after === null) return;
+  warnOfFilesLeft(before, after);
+  warnOfSeparateFiles(before, after);
+}
+
+/** Names the nodes that had a replica `before`, have files, and have no replica now. */
+function warnOfFilesLeft(before: KeptService, after: KeptService): void {
+  const service = after.name;
   const left = before.holders.filter(({ nodeId, wanted, hasData }) => {
     const now = after.holders.find((holder) => holder.nodeId === nodeId);
     // A service that is scaled to 0 sleeps on the node with its files.
@@ -16,6 +23,20 @@ export async function warnOfFilesLeft(agent: AgentClient, service: string, befor
   }).map(({ node }) => node);
   if (left.length === 0) return;
   warn([`${service} leaves its files behind on ${nameList(left)}: they stay in data/${service}, and are not in use`]);
+}
+
+/** Names the nodes that get a replica beside the only node that had one, if that node has files. */
+function warnOfSeparateFiles(before: KeptService, after: KeptService): void {
+  const [home, ...others] = before.holders.filter(({ state }) => state !== "leaving");
+  const chosen = after.holders.filter(({ wanted }) => wanted > 0);
+  const added = chosen.filter(({ nodeId }) => nodeId !== home?.nodeId).map(({ node }) => node);
+  if (!home?.hasData || others.length > 0 || added.length === 0 || added.length === chosen.length) return;
+  warn([
+    `${after.name} has files on ${home.node}, and starts without them on ${
+      nameList(added)
+    }. Each node keeps files of ` +
+    `its own, so callers see different data. To undo this: cell scale ${after.name} 1`,
+  ]);
 }
 
 /** Before a deploy to one node: names the other nodes that have the files of an earlier deployment of the name. */

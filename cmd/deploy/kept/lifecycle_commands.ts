@@ -5,7 +5,7 @@ import { nameList } from "../../terminal/name_list.ts";
 import { OutcomeError } from "../../cli/negative_outcome_error.ts";
 import { say } from "../../terminal/stderr.ts";
 import { warn } from "../../terminal/warn.ts";
-import { warnOfFilesLeft } from "./file_warnings.ts";
+import { warnOfFiles } from "./file_warnings.ts";
 import { followRollout, settleKept } from "./follow_rollout.ts";
 import { answeringNodes, nodeReasonText, upText } from "./status_text.ts";
 
@@ -16,7 +16,7 @@ export async function scaleKept(agent: AgentClient, service: string, count: numb
   if (before?.keep === "every-node") {
     warn([`${service} is no longer kept on every node; cell deploy FILE --keep every-node brings that back`]);
   }
-  await warnOfFilesLeft(agent, service, before);
+  await warnOfFiles(agent, service, before);
   if (detach) return say(`${service}: ${count} wanted in the cluster`);
   const kept = await settleKept(agent, service);
   if (kept.wanted === 0) return say(`${service} is kept without replicas; the next call starts one`);

@@ -17,7 +17,7 @@ import { say } from "../../terminal/stderr.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 import { warn } from "../../terminal/warn.ts";
 import { connectFleet, findKept, meansCluster } from "./fleet_queries.ts";
-import { warnOfFilesLeft } from "./file_warnings.ts";
+import { warnOfFiles } from "./file_warnings.ts";
 import { settleRelease } from "./follow_rollout.ts";
 import { type KeepOptions, sizeOf } from "./keep_options.ts";
 import { upText } from "./status_text.ts";
@@ -74,7 +74,7 @@ export async function releaseToCluster(
   if (options.keep === undefined && size.keep !== undefined && before !== null && before.keep !== size.keep) {
     say(`${service}: keep goes from ${before.keep} to ${size.keep}, as cell.toml says`);
   }
-  await warnOfFilesLeft(agent, service, before);
+  await warnOfFiles(agent, service, before);
   const kept = await settleRelease(agent, answer, options, before);
   if (kept === undefined) return;
   say(`${style.bold(style.green(service))} is kept: release ${answer.release}, ${upText(kept)}`);

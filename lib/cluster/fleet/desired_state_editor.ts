@@ -144,7 +144,9 @@ export class DesiredStateEditor {
   resize(service: string, change: (before: Sizing) => Partial<Sizing>): Promise<void> {
     return this.#edit(service, ({ changes }) => {
       const { size } = changes.require(service);
-      return changes.resize(service, { ...size, ...change(size) });
+      const sizing = { ...size, ...change(size) };
+      changes.assertDataStays(service, sizing);
+      return changes.resize(service, sizing);
     });
   }
 

@@ -49,6 +49,7 @@ test("after a power cut behind its first file the service waits, and callers and
     expect(await other.cell(command.split(" ")), command)
       .toMatchObject({ exit: 3, stderr: expect.stringContaining(`UNAVAILABLE: hello does not run: ${wait}`) });
   }
+  expect((await other.cell(["scale", "hello", "2"])).stderr).toContain(`more than one replica of hello: ${wait}`);
   expect(await other.cell(["health"])).toMatchObject({ exit: 0, stderr: expect.stringContaining(wait) });
   expect(await other.cell(["health", "--all"])).toMatchObject({ exit: 1, stdout: expect.stringContaining(wait) });
   await comeBack(home);
@@ -89,8 +90,9 @@ test("a deploy after cell rm goes to the files, and one to another node warns of
   expect(await notes()).toBe("second");
 });
 
-test("cell scale warns of the files that it leaves behind", async () => {
-  await home.ok(["scale", "hello", "2"]);
+test("cell scale warns of a second set of files, and of the files that it leaves behind", async () => {
+  expect((await home.ok(["scale", "hello", "2"])).stderr)
+    .toContain(`hello has files on ${other.name}, and starts without them on ${home.name}`);
   await home.call("hello", "add", "third");
   expect((await home.ok(["scale", "hello", "1"])).stderr).toContain(`hello leaves its files behind on ${home.name}`);
   expect(await notes()).toBe("second");

@@ -18,7 +18,7 @@ function withFiles(options: WorldOptions, sizing: Partial<Sizing> = { keep: 1 })
 
 const startedOn = ({ starts }: SimulatedFleet): string[] => [...new Set(starts.map(({ node }) => node))];
 
-test.each([1, "exactly-one"] as const)("keep %s waits for its files through restarts, a join and a deploy", (keep) => {
+test.each([1, "exactly-one"] as const)("keep %j waits for its files through restarts, a join and a deploy", (keep) => {
   const { world, holders: [home], others: [other] } = withFiles({ nodes: [{}, {}, { capacity: 1000 }], later: 1 }, {
     keep,
   });
@@ -169,6 +169,30 @@ test("the files that a smaller number leaves behind are no problem", () => {
   ann!.resize("hello", { keep: 1 });
   world.run(20 * SECOND);
   expect(ann!.status("hello")).toMatchObject({ problems: [], notes: [expect.stringContaining("are not in use")] });
+});
+
+test.each([2, "every-node"] as const)("keep %j is refused while one replica waits for its files", (keep) => {
+  const { world, holders: [home], others: [other] } = withFiles({ nodes: 2 });
+  const ask = () => other!.changes.assertDataStays("hello", other!.changes.sizing("hello", { keep }));
+  expect(ask).not.toThrow();
+  home!.crash();
+  world.run(20 * SECOND);
+  expect(ask).toThrow(`cell move hello ${home!.name} ${other!.name} --leave-data`);
+});
+
+test("a replica that a smaller number leaves behind ends also while the node with the older files is away", () => {
+  const { world, holders: [home], others: [other] } = withFiles({ nodes: 2 });
+  home!.resize("hello", { keep: 2 });
+  world.settle();
+  other!.host.write("hello");
+  home!.crash();
+  world.run(20 * SECOND);
+  other!.resize("hello", { keep: 1 });
+  world.run(10 * SECOND);
+  expect(world.running("hello")).toEqual([]);
+  home!.start();
+  world.settle();
+  expect(world.replicaNodes("hello")).toEqual([home!]);
 });
 
 test("beside an earlier release the size record says never, in the same version and in each later one", () => {

@@ -74,6 +74,11 @@ export function dataNodeOf(size: SizeRecord, reports: Iterable<Report>, nowMs: n
   return (replacement ?? all.find(({ node }) => node.isLive || nowMs < node.goneSinceMs + waitMs))?.node;
 }
 
+/** Whether a service waits without a time limit for the node with its files. */
+export function isWaitingForFiles({ size, dataNode }: Pick<Plan, "size" | "dataNode">): boolean {
+  return dataNode?.isLive === false && filesWaitMs(size) === Infinity;
+}
+
 /** The nodes with a second set of files: the service has written there too, and no user has said to leave them. */
 export function forkedNodesOf({ size, reports, dataNode }: Plan): MemberNode[] {
   if (dataNode === undefined) return [];

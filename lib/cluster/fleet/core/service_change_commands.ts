@@ -9,11 +9,12 @@ import {
   isReplaceAfterChosen,
   isSingle,
   isTakenOff,
+  isWaitingForFiles,
 } from "./data_placement.ts";
 import type { CodeRecord, Move, NodeSpec, Release, SizeRecord, VersionId } from "./record_types.ts";
 import { hasEarlierRelease } from "./secret_changes.ts";
 import { replicaNodesOf } from "./record_endorser.ts";
-import { unfitOf } from "./service_status_report.ts";
+import { unfitOf, waitText } from "./service_status_report.ts";
 import { MOVES_MAX } from "./record_body_codec.ts";
 import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
 import {
@@ -110,8 +111,15 @@ export class ServiceChanges {
     if (unfit.length === context.membership.size) throw unfitError(`keeping ${service}: no node fits`, unfit);
   }
 
-  /** Throws FAILED_PRECONDITION if new conditions take a service off a node with its data, or a first deploy cannot go there. */
+  /**
+   * Throws FAILED_PRECONDITION if new conditions take a service off a node with its data, if a first deploy cannot go there, or
+   * if more replicas would end the wait for that node.
+   */
   assertDataStays(service: string, sizing: Sizing): void {
+    const plan = this.current(service);
+    if (plan !== undefined && isWaitingForFiles(plan) && !isSingle(sizing)) {
+      throw refusal(`keeping more than one replica of ${service}: ${waitText(plan, this.core.context)}`);
+    }
     const left = this.#nodesLeft(service, sizing);
     if (left.length === 0) return;
     const names = left.filter(({ labels }) => unmetCondition(sizing.where, labels) !== undefined).map(({ name }) =>

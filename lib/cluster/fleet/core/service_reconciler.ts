@@ -1,5 +1,5 @@
 import { MS, SECOND } from "../../../base/mod.ts";
-import { isMoveSource, isSingle, isTakenOff } from "./data_placement.ts";
+import { isMoveSource, isSingle, isTakenOff, isWaitingForFiles } from "./data_placement.ts";
 import { PendingAction } from "./pending_action_retry.ts";
 import { ExactlyOneFailureBackoff } from "./exactly_one_failure_backoff.ts";
 import type { Ending, FleetLeases, LocalState, Order, SupervisorPort } from "./supervisor_interface.ts";
@@ -101,7 +101,9 @@ export class ServiceReconciler {
     if (plan.releases.length === 0) return this.#remove(input, plan.code.phase === "removed" ? "removed" : "undone");
 
     const hasSurplus = local !== undefined && local.replicas > (plan.shares.get(self.id) ?? -1);
-    this.#upSinceMs = hasSurplus && areChosenUp(plan) ? Math.min(this.#upSinceMs, nowMs) : Infinity;
+    // A replica that went on while the service waits would take writes that the older files hide later.
+    const isUnneeded = hasSurplus && (areChosenUp(plan) || (isWaitingForFiles(plan) && !isFirstTrial(plan)));
+    this.#upSinceMs = isUnneeded ? Math.min(this.#upSinceMs, nowMs) : Infinity;
     const mayEnd = this.#hasCome(this.#upSinceMs + SURPLUS_MS, nowMs);
     if (!isChosen && mayEnd && !isFirstTrial(plan)) return this.#remove(input, "moved");
     const release = !isChosen && (isByHand || this.#upSinceMs !== Infinity)
