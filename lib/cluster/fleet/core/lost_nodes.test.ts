@@ -39,6 +39,20 @@ test("a node that is back within replace_after causes no start elsewhere", () =>
   expect(world.starts.map(({ node }) => node)).toEqual([lost!.name]);
 });
 
+test("a node that restarts before gossip has noticed is waited for, and not called silent or skipped", () => {
+  const { world, holders: [home], others: [other] } = withHello({ nodes: 2 }, { keep: "exactly-one" });
+  world.run(5 * MINUTE);
+  home!.crash();
+  home!.start();
+  const states = new Set<string>();
+  for (let step = 0; step < 200; step++) {
+    world.run(100);
+    for (const { state } of other!.status("hello").holders) states.add(state);
+  }
+  expect(states).toContain("waiting");
+  expect(states).not.toContain("skipped");
+});
+
 test("another node stands in for one that cannot start, until that one can", () => {
   for (const keep of [1, "exactly-one"] as const) {
     const world = new SimulatedFleet({ nodes: [{}, { capacity: 1000 }] });

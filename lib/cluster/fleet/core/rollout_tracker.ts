@@ -22,7 +22,9 @@ export class RolloutTracker {
 
   follow(plan: Plan, nowMs: number): void {
     const { trial, size, reports, live } = plan;
-    const change = [plan.releases[0]?.id, size.id, ...live].join();
+    // A node can restart before gossip has missed it. It gets the same time as one that returns.
+    const starts = live.map((node) => `${node}@${reports.get(node)?.node.startedAtMs}`);
+    const change = [plan.releases[0]?.id, size.id, ...starts].join();
     if (change !== this.#change) [this.#change, this.#changedAtMs] = [change, nowMs];
     if (trial !== undefined) this.#triedAtMs = nowMs;
     const ofRelease = (node: string): WaveProgress => {
