@@ -4,6 +4,7 @@ import {
   isClusterFault,
   type Member,
   type NodeStatus,
+  shortNodeId,
 } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { answeringMembers, askNodes, type NodeAnswer } from "./ask_nodes.ts";
@@ -42,7 +43,7 @@ function healthOf(
     ...fleet.services.filter(({ release }) => release !== null).map(({ name }) => name),
   ]);
   const problems = [
-    ...failed.filter((member) => !isDrained(member)).map(({ name }) => `node ${name} has failed`),
+    ...failed.filter((member) => !isDrained(member)).map((member) => failedText(member, members)),
     ...fleet.services.flatMap(({ name, problems }) => problems.map((problem) => `${name}: ${problem}`)),
     ...answers.flatMap(({ member: { name }, value, error }) => {
       if (error !== undefined) return isClosed(error) ? [] : [`node ${name} does not answer: ${error.message}`];
@@ -63,6 +64,14 @@ function healthOf(
     ...[tooOldText(fleet), refusedText(fleet)].filter((text) => text !== undefined),
   ];
   return { healthy: problems.length === 0, problems, warnings };
+}
+
+/** A machine that has joined again without its keys has the name of the node that it was. */
+function failedText({ id, name }: Member, members: readonly Member[]): string {
+  if (!members.some((other) => other.name === name && other.id !== id)) return `node ${name} has failed`;
+  const shortId = shortNodeId(id);
+  return `node ${name} (${shortId}) has failed, and another node has its name. If it is gone for good: ` +
+    `cell members remove ${shortId}`;
 }
 
 function warningsOf({ health, network }: NodeReport): string[] {

@@ -6,16 +6,27 @@ type Remembered = Pick<Member, "id" | "name">;
 
 /**
  * The member that is to be removed, named as commands name nodes. A `remembered` node counts too: one that was shut down in order is
- * no longer among the `members` after a restart. Throws INVALID_ARGUMENT for this node, and NOT_FOUND.
+ * no longer among the `members` after a restart. Throws INVALID_ARGUMENT for this node, FAILED_PRECONDITION for a name
+ * that a failed node shares with another one, and NOT_FOUND.
  */
 export function findRemovalTarget(node: string, members: readonly Member[], remembered: readonly Remembered[]): Member {
   if (members.some(({ isSelf, name, id }) => isSelf && (node === name || isIdOf(node, id)))) {
     throw new CellError("INVALID_ARGUMENT", `removing ${node}: that is this node itself. To leave: cell leave`);
   }
+  assertUnambiguous(node, members);
   // A name means the listed node, if an earlier one had it too.
   const listed = new Set(members.flatMap(({ id, name }) => [id, name]));
   const unlisted = remembered.filter(({ id, name }) => !listed.has(id) && !listed.has(name)).map(unheard);
   return find(node, [...members.filter(({ isSelf }) => !isSelf), ...unlisted]);
+}
+
+/** A machine with a new disk joins under its old name. Other commands mean the new node then, but a removal cannot be undone. */
+function assertUnambiguous(node: string, members: readonly Member[]): void {
+  const named = members.filter(({ name }) => name === node);
+  if (named.length < 2 || named.every(({ state }) => state !== "failed")) return;
+  const ids = named.map(({ id, state }) => `${shortId(id)} (${state})`).join(", ");
+  const message = `removing ${node}: ${named.length} nodes have this name. Write one of their ids: ${ids}`;
+  throw new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
 }
 
 /** Also one that this node does not remember, if it is named by its whole id: a stolen node may keep quiet. */

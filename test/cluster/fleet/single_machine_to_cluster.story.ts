@@ -1,6 +1,6 @@
 /** A kept service from a single machine into a cluster and out again. Each test goes on where the one before has ended. */
 import { afterAll, expect, test } from "bun:test";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { FleetStatus, InstanceStatus } from "../../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
@@ -145,4 +145,18 @@ test("a renamed node says who it was, and the removal of that node ends the wait
   await untilKept(dan, ({ problems }) => problems.join().includes("eve is missing"), "the earlier node");
   expect((await dan.ok(["members", "remove", earlier!])).stderr).not.toContain("warning");
   await untilKept(dan, ({ problems, up }) => problems.length === 0 && up === 3, "nothing missing");
+});
+
+test("after a machine with a new disk has joined under its name, health names the earlier node by its id", async () => {
+  await using pair = await TestCluster.start({ dan: {}, eve: {} });
+  const [dan, eve] = [pair.node("dan"), pair.node("eve")];
+  await eve.kill();
+  rmSync(join(eve.home, "keys"), { recursive: true });
+  await Promise.all([eve.up(), pair.untilSeen(dan, "eve", "failed")]);
+  await eve.join(await dan.token());
+  await until(async () => (await dan.members()).length === 3, "both nodes of that name");
+  expect((await dan.cell(["members", "remove", "eve"])).stderr).toContain("2 nodes have this name");
+  const [, earlier] = /cell members remove (\w+)/.exec((await dan.cell(["health", "--all"])).stdout)!;
+  await dan.ok(["members", "remove", earlier!]);
+  await until(async () => (await dan.cell(["health", "--all"])).exit === 0, "a healthy cluster");
 });
