@@ -45,6 +45,11 @@ test.concurrent("one command recovers a store without its founder, and the lost 
   await two.kill();
   await type(one, advice("store-members", "How many", "its machine is gone for good"), { MEMBER: "node-2" });
   await untilVoters(one, "node-1", "node-3", "node-4");
+
+  // The recovery has given this member another folder. Its backup takes its place all the same.
+  for (const line of ["backup three.backup", "down", "restore three.backup", "up"]) await three.ok(line.split(" "));
+  await until(async () => (await three.cell(["consensus", "status"])).stdout.includes("follower"), "the new member");
+  await untilVoters(one, "node-1", "node-3", "node-4");
 }, 180_000);
 
 test.concurrent.each(["node-1", "node-3"])("the recipe by hand works on %s, the only survivor", async (name) => {

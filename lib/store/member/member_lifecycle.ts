@@ -1,3 +1,4 @@
+import { mkdirSync } from "node:fs";
 import { CellError, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { Position } from "../../raft/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
@@ -228,10 +229,16 @@ export class MemberLifecycle {
   async #chooseFolder({ group, founder }: StoreRecord): Promise<void> {
     const { folder, log } = this.options;
     if (founder !== undefined && await this.#ownId(founder) === founder) return;
-    const hadBackup = restoredFolders(folder).length > 0;
+    const restored = restoredFolders(folder);
     forgetRestored(folder);
     // This member takes the place of the one in the backup, or a folder with a log that has come while it waited.
-    if (!this.#folder.hasLog) await this.#changeFolder(() => hadBackup && this.#folder.remove());
+    if (!this.#folder.hasLog) {
+      await this.#changeFolder(() => {
+        if (restored.length > 0) this.#folder.remove();
+        // The store knows a member's place by the number of its folder, and after a recovery that is not 1.
+        for (const path of restored) mkdirSync(path, { recursive: true, mode: 0o700 });
+      });
+    }
     while (this.#folder.isOfAnother(group)) {
       await this.#changeFolder(() => {
         log(`the store was replaced: what this member had is in ${this.#folder.putAside("replaced")} now`);
