@@ -7,6 +7,8 @@ import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { durationWithin, formatDuration } from "../options/duration.ts";
 import { ensureAgent } from "../node/start_agent.ts";
+import { askFleet } from "../deploy/kept/fleet_queries.ts";
+import { warn } from "../terminal/warn.ts";
 import { say } from "../terminal/stderr.ts";
 import { print, printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
@@ -80,6 +82,12 @@ async function tellOfFounding(agent: AgentClient, before: string): Promise<void>
   if (cluster === before) return;
   say(`this node was out of cluster ${shortNodeId(before)}, and has founded cluster ${shortNodeId(cluster)}`);
   say("other nodes of the old one follow with cell leave, then cell join TOKEN");
+  const stopped = (await askFleet(agent)).services.filter(({ isStopped }) => isStopped);
+  warn(
+    stopped.map(({ name }) =>
+      `${name} is stopped. If another node has its files, let that node join first. To start it: cell restart ${name}`
+    ),
+  );
 }
 
 /** What to do with a token. It is only repeated where it was shown: what goes into a pipe is kept from logs. */

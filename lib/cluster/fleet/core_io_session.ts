@@ -5,7 +5,10 @@ import {
   FleetCore,
   type FleetCoreOptions,
   type FleetMember,
+  hasWantedData,
   isPersonal,
+  isReplaceAfterChosen,
+  isSingle,
   type NodeSpec,
   readRecord,
   type RecordBody,
@@ -47,7 +50,7 @@ export class FleetSession {
   /** Throws as `readRecordFile`. */
   constructor(private readonly options: SessionOptions) {
     const { path, identity: { node }, link, log } = options;
-    const stored = this.#stored();
+    const { stored, former } = this.#stored();
     this.file = new RecordFile(path, node.clusterId, () => this.core.records.entries(), log);
     this.core = new FleetCore({
       ...options,
@@ -68,6 +71,7 @@ export class FleetSession {
     });
     this.changes = new ServiceChanges(this.core, () => crypto.getRandomValues(new Uint8Array(8)).toHex(), Date.now);
     this.secrets = new SecretEdits(this.core, this.changes);
+    this.#stopWithoutFiles(former);
   }
 
   get link(): FleetTransport | undefined {
@@ -99,21 +103,42 @@ export class FleetSession {
     await this.file.flush();
   }
 
-  /** A node that founds a new cluster takes its services along. One that joins another cluster must not change that one's. */
-  #stored(): readonly StoredEntry[] {
+  /**
+   * A node that founds a new cluster takes its services along. One that joins another cluster must not change that one's.
+   * `former` are the records that the nodes of the cluster before wrote about themselves, if this one was just founded.
+   */
+  #stored(): { stored: readonly StoredEntry[]; former: readonly Signed[] } {
     const { path, identity: { node, authority }, log } = this.options;
-    const stored = readRecordFile(path);
-    if (stored === undefined) return [];
-    if (stored.cluster === node.clusterId) return stored.entries;
-    // The nodes of the cluster before would count as missing, and be waited for.
-    const isOfFormerNode = ({ kind, bytes }: StoredEntry): boolean => {
-      const record = kind === "record" ? ifWellFormed(() => readRecord(bytes)) : undefined;
-      return record !== undefined && isPersonal(record.body.kind) && record.writer !== node.nodeId;
-    };
-    if (authority !== undefined) return stored.entries.filter((entry) => !isOfFormerNode(entry));
-    this.options.onDropped();
-    log("the records of the cluster before are dropped: its kept services go on here as if deployed by hand");
-    return [];
+    const file = readRecordFile(path);
+    if (file === undefined || file.cluster === node.clusterId) return { stored: file?.entries ?? [], former: [] };
+    if (authority === undefined) {
+      this.options.onDropped();
+      log("the records of the cluster before are dropped: its kept services go on here as if deployed by hand");
+      return { stored: [], former: [] };
+    }
+    const stored: StoredEntry[] = [];
+    const former: Signed[] = [];
+    for (const entry of file.entries) {
+      const record = entry.kind === "record" ? ifWellFormed(() => readRecord(entry.bytes)) : undefined;
+      // The nodes of the cluster before would count as missing, and be waited for.
+      if (record !== undefined && isPersonal(record.body.kind) && record.writer !== node.nodeId) former.push(record);
+      else stored.push(entry);
+    }
+    return { stored, former };
+  }
+
+  /** A new cluster cannot wait for a node of the one before. So it stops the services that would start without their files. */
+  #stopWithoutFiles(former: readonly Signed[]): void {
+    const { host, log } = this.options;
+    for (const { subject: service, body } of former) {
+      if (body.kind !== "holding" || !hasWantedData(body) || host.view(service)?.hasData) continue;
+      const size = this.changes.current(service)?.size;
+      if (size === undefined || size.isStopped || !isSingle(size) || isReplaceAfterChosen(size)) continue;
+      for (const stop of this.changes.resize(service, { ...size, isStopped: true })) {
+        this.core.records.write(service, stop);
+      }
+      log(`${service} is stopped: its files are on another node of the cluster before`);
+    }
   }
 
   #members(): FleetMember[] {

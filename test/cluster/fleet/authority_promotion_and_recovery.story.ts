@@ -1,11 +1,12 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { copyFileSync, existsSync, readFileSync, renameSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { KeyHolder } from "../../../lib/service/agent_api/mod.ts";
+import type { KeptService, KeyHolder } from "../../../lib/service/agent_api/mod.ts";
 import { issuerOf, loadIdentity } from "../../../lib/net/identity/mod.ts";
 import { BINARY, type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { advice, recipe, type } from "../../recipes/manual.ts";
 import { releasedBinary, whyNoReleasedBinary } from "../../release/previous/released_binary.ts";
+import { chosenNodes, untilNodeSpecsKnown } from "./hello_fixture.ts";
 
 // The binary of 5e40779 may have to be built first.
 setDefaultTimeout(600_000);
@@ -14,6 +15,13 @@ setDefaultTimeout(600_000);
 const PATIENT = { network: ['preset = "lan"'] };
 
 const HELLO = "export function greet(name: string): string {\n  return `Hello, ${name}!`;\n}\n";
+
+const DIARY = `import { appendFileSync, readFileSync } from "node:fs";
+export function add(text: string): string {
+  appendFileSync("diary", text);
+  return readFileSync("diary", "utf8");
+}
+`;
 
 const SCRIPT = `
 import { connect } from ${JSON.stringify(join(import.meta.dir, "../../../sdk/portable/mod.ts"))};
@@ -123,6 +131,11 @@ test.concurrent("survivors without a holder found a new cluster, and their servi
   const [ann, bob, cid] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
   await bob.deploy("hello", HELLO);
   await expectAnswers(cid, "hello");
+  await untilNodeSpecsKnown(cluster.nodes);
+  await bob.deploy("diary", DIARY, ["--keep", "1"]);
+  await bob.cell(["move", "diary", chosenNodes(await bob.ask("kept", "diary"))[0]!, "cid"]);
+  await cid.call("diary", "add", "first");
+  await until(async () => (await bob.ask<KeptService>("kept", "diary")).waitsFor === "cid", "the files on cid");
   const { cluster: before } = await bob.cluster();
   await ann.kill();
   await expectRefusal(bob, ["token", "create"], 1, "this node is no holder");
@@ -130,11 +143,16 @@ test.concurrent("survivors without a holder found a new cluster, and their servi
   await Promise.all([type(bob, [leave]), type(cid, [leave])]);
   const made = await type(bob, [create]);
   expect(made.stderr).toContain("has founded cluster");
+  expect(made.stderr).toContain("cell restart diary");
+  expect((await bob.cell(["call", "diary", "add", "hidden"])).stderr).toContain("diary is stopped");
   await type(cid, [enter], { TOKEN: made.stdout.trim() });
   await cluster.untilAgreed([bob, cid]);
   expect((await cid.cluster()).cluster).not.toBe(before);
   expect(existsSync(join(bob.home, `keys/identity-${before}.pem`))).toBe(true);
   await expectAnswers(cid, "hello");
+  await until(async () => (await bob.ask<KeptService>("kept", "diary")).waitsFor === "cid", "the files on cid");
+  await bob.ok(["restart", "diary"]);
+  expect(await bob.call<string>("diary", "add", "second")).toBe("firstsecond");
 });
 
 test.concurrent("a lost recovery key, a dead holder and a dead founder are shut out", async () => {

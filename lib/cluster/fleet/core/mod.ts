@@ -18,6 +18,7 @@ export type { StoredEntry } from "./record_store.ts";
 export { LISTEN_MS_MAX } from "./record_spreader.ts";
 export { type FleetMember, type MemberNode, obeys } from "./fleet_membership.ts";
 export { type Change, ServiceChanges } from "./service_change_commands.ts";
+export { hasWantedData, isReplaceAfterChosen, isSingle } from "./data_placement.ts";
 export { SecretEdits } from "./secret_edits.ts";
 export type { ListedName, SecretChange } from "./secret_changes.ts";
 export { type Absence, absenceOf, whereaboutsOf } from "./service_whereabouts.ts";
