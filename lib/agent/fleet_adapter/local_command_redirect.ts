@@ -113,13 +113,22 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     });
   }
 
-  /** A caller waits while the one instance of a service passes to another node. */
+  /**
+   * A caller waits while the one instance of a service passes to another node. A name that another node has is never answered
+   * with an empty list, which callers take to mean that nobody has it.
+   */
   async lookup(service: string): Promise<CatalogInstance[]> {
-    await this.options.failover.untilRunning(service);
-    return await this.options.others.lookup(service).catch((error: unknown) => {
+    const { failover, fleet, others, isHere } = this.options;
+    await failover.untilRunning(service);
+    const instances = await others.lookup(service).catch((error: unknown) => {
       // The error of the lookup advises --on, which a kept name refuses.
-      throw this.options.fleet.desiredState(service)?.size.isStopped ? stoppedError(service) : error;
+      throw fleet.desiredState(service)?.size.isStopped ? stoppedError(service) : error;
     });
+    if (instances.length > 0 || isHere(service)) return instances;
+    const session = await fleet.loaded();
+    const absence = session && absenceOf(service, session.core);
+    if (absence !== undefined) throw this.#errorOf(absence);
+    return instances;
   }
 
   /** An undone first release stays listed until its name is removed from the last node that has it. */

@@ -274,7 +274,8 @@ export interface ClusterApi {
   advertise(advertisement: Advertisement): AsyncGenerator<boolean, void, void>;
   /**
    * Instances of a service on other nodes, for who wants to call one. Where none is known the others are asked once, for
-   * at most 500 ms, and one that is deployed somewhere and sleeps is woken.
+   * at most 500 ms, and one that is deployed somewhere and sleeps is woken. Fails with UNAVAILABLE if another node has the service
+   * and no instance can be had, and while the agent starts or ends.
    */
   lookup(service: string): Promise<CatalogInstance[]>;
   /** The schema of a species as JSON, from whichever node has it. Throws NOT_FOUND. */

@@ -64,7 +64,7 @@ test("a node that restarts meanwhile still knows what is away, kept or not, and 
   await other.ok(["down"]);
   await other.up();
   const away = `UNAVAILABLE: plain is deployed on ${home.name}, which is away`;
-  for (const command of ["call plain greet", "restart plain", "ps plain --all"]) {
+  for (const command of ["call plain greet", "call nucleus lookup plain", "restart plain", "ps plain --all"]) {
     expect((await other.cell(command.split(" "))).stderr, command).toContain(away);
   }
   expect((await other.cell(["call", "nobody", "greet"])).stderr).toContain("no service named nobody");
