@@ -39,9 +39,9 @@ function warnOfSeparateFiles(before: KeptService, after: KeptService): void {
   ]);
 }
 
-/** Before a deploy to one node: names the other nodes that have the files of an earlier deployment of the name. */
+/** Before a deploy to one node: names the other nodes that have the files of another deployment of the name. */
 export async function warnOfFilesElsewhere(agent: AgentClient, service: string): Promise<void> {
-  const { unusedFilesOn: nodes } = await whereaboutsOf(agent, service);
+  const { filesOn: nodes } = await whereaboutsOf(agent, service);
   if (nodes.length === 0) return;
   warn([
     `${service} has files on ${nameList(nodes)}, and runs without them on this node. To use them, remove it here and ` +

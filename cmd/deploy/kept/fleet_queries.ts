@@ -67,7 +67,7 @@ export async function whereaboutsOf(agent: AgentClient, service: string): Promis
   try {
     return await agent.whereabouts(service);
   } catch (error) {
-    if (isTooOld(error)) return { absence: null, deployedOn: [], unusedFilesOn: [] };
+    if (isTooOld(error)) return { absence: null, deployedOn: [], filesOn: [] };
     throw error;
   }
 }

@@ -73,9 +73,9 @@ export class FleetService implements FleetApi {
 
   async whereabouts(service: string): Promise<Whereabouts> {
     const core = (await this.options.fleet.loaded())?.core;
-    if (core === undefined) return { absence: null, deployedOn: [], unusedFilesOn: [] };
+    if (core === undefined) return { absence: null, deployedOn: [], filesOn: [] };
     // A user may have deleted the files since their node last looked.
-    if (whereaboutsOf(service, core).unusedFilesOn.length > 0) await readRepair(core, service);
+    if (whereaboutsOf(service, core).filesOn.length > 0) await readRepair(core, service);
     return whereaboutsOf(service, core);
   }
 

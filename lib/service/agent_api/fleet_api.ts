@@ -190,8 +190,11 @@ export interface Whereabouts {
   absence: string | null;
   /** The live nodes on which it is deployed, sorted. */
   deployedOn: string[];
-  /** The nodes with files that it used last and that are not in use, sorted. Empty if this node has such files. */
-  unusedFilesOn: string[];
+  /**
+   * The nodes with files that it used last, sorted. Files of a deployment by hand count unless this node has such a deployment too.
+   * Empty if this node has such files.
+   */
+  filesOn: string[];
 }
 
 /** One step of a drain. */

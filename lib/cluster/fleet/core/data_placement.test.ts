@@ -133,7 +133,7 @@ test("a deploy goes to the files of a removed service, also while their node is 
   second!.host.write("hello");
   first!.remove("hello");
   world.run(10 * SECOND);
-  expect(whereaboutsOf("hello", first!.core).unusedFilesOn).toEqual([second!.name]);
+  expect(whereaboutsOf("hello", first!.core).filesOn).toEqual([second!.name]);
   second!.crash();
   world.run(20 * SECOND);
   world.starts.length = 0;
@@ -154,6 +154,7 @@ test("a deploy goes to the files of a deployment by hand, whose callers learn th
   ann.crash();
   world.run(20 * SECOND);
   expect(absenceOf("hello", bob.core)).toEqual({ message: "hello is deployed on ann, which is away", isAway: true });
+  expect(whereaboutsOf("hello", bob.core).filesOn).toEqual(["ann"]);
   expect(absenceOf("other", bob.core)).toBeUndefined();
   const elsewhere = bob.changes.sizing("hello", { where: ["node=bob"] });
   expect(() => bob.changes.assertDataStays("hello", elsewhere)).toThrow("--where takes it off ann");

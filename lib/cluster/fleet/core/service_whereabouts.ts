@@ -22,8 +22,9 @@ export function whereaboutsOf(service: string, core: FleetCore): Whereabouts {
   return {
     absence: absence?.isAway ? absence.message : null,
     deployedOn: namesOf(others.filter(({ node, status }) => node.isLive && (status.isHeld || status.isByHand))),
-    unusedFilesOn: here?.hasData && here.isDataWanted ? [] : namesOf(
-      others.filter(({ status }) => status.isDataWanted && status.hasData && !status.isHeld && !status.isByHand),
+    filesOn: here?.hasData && here.isDataWanted ? [] : namesOf(
+      others.filter(({ status }) => status.isDataWanted && status.hasData && !status.isHeld)
+        .filter(({ status }) => !(status.isByHand && here?.isByHand)),
     ),
   };
 }
