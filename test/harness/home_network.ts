@@ -16,6 +16,24 @@ export const ADDRESSES: Readonly<Record<HomeMachine, string>> = {
 /** The floating IP that the VPS can be given. */
 export const SECOND_VPS_ADDRESS = "203.0.113.8";
 
+/** The address that the VPS has on a stage with IPv6. */
+export const VPS_IPV6_ADDRESS = "2001:db8:1::7";
+
+/** What a home router does with IPv6: it translates nothing, and lets only answers in. */
+const IPV6_FIREWALL = `table ip6 home {
+  chain through { type filter hook forward priority 0; policy drop; ct state established,related accept; iifname "home0" accept; };
+}`;
+/** The addresses of IPv6 (RFC 3849) of each part, by interface, and its gateway. */
+const IPV6: Readonly<Record<string, { readonly addresses: Record<string, string>; readonly gateway: string }>> = {
+  vps: { addresses: { eth0: VPS_IPV6_ADDRESS }, gateway: "2001:db8:1::1" },
+  datacenter: { addresses: { br0: "2001:db8:1::1", site0: "2001:db8:9::1" }, gateway: "2001:db8:9::2" },
+  provider: { addresses: { br0: "2001:db8:2::1", site1: "2001:db8:9::2" }, gateway: "2001:db8:9::1" },
+  router: { addresses: { eth0: "2001:db8:2::2", home0: "2001:db8:3::1" }, gateway: "2001:db8:2::1" },
+  ann: { addresses: { eth0: "2001:db8:3::11" }, gateway: "2001:db8:3::1" },
+  bob: { addresses: { eth0: "2001:db8:3::12" }, gateway: "2001:db8:3::1" },
+  cid: { addresses: { eth0: "2001:db8:3::13" }, gateway: "2001:db8:3::1" },
+};
+
 /** The namespaces that never go off: the data center's gateway, the home's provider, and the switch of the home. */
 type Fixed = "datacenter" | "provider" | "switch";
 
@@ -35,11 +53,11 @@ export class HomeNetwork implements AsyncDisposable {
   #routerNumber = 20;
   #hasSecondAddress = false;
 
-  private constructor() {}
+  private constructor(private readonly hasIpv6: boolean) {}
 
   /** The router and `machines` are switched on. `rttMs` is the round trip between the VPS and the home. */
-  static async build(machines: readonly HomeMachine[], rttMs: number): Promise<HomeNetwork> {
-    const network = new HomeNetwork();
+  static async build(machines: readonly HomeMachine[], rttMs: number, hasIpv6: boolean): Promise<HomeNetwork> {
+    const network = new HomeNetwork(hasIpv6);
     try {
       await network.#buildFixedParts(rttMs);
       for (const device of ["router", ...machines] as const) network.switchOn(device);
@@ -68,6 +86,7 @@ export class HomeNetwork implements AsyncDisposable {
     this.#plug(device, "eth0", uplink);
     ipBatch(this.#name(device), [`addr add ${ADDRESSES[device]}/24 dev eth0`, `route add default via ${gateway}`]);
     if (device === "vps" && this.#hasSecondAddress) this.#addSecondAddress();
+    if (this.hasIpv6) this.#addIpv6(device);
   }
 
   /** Cuts the cables at once: whatever still runs on the machine cannot say goodbye. */
@@ -123,6 +142,9 @@ export class HomeNetwork implements AsyncDisposable {
       // It is as silent about a machine that is off.
       nft(namespace, "table ip silent { chain out { type filter hook output priority 0; ip protocol icmp drop; }; }");
     });
+    if (!this.hasIpv6) return;
+    for (const part of ["datacenter", "provider"] as const) this.#addIpv6(part);
+    ip("-n", provider, "route", "add", "2001:db8:3::/64", "via", "2001:db8:2::2");
   }
 
   #setUpRouter(): void {
@@ -134,6 +156,17 @@ export class HomeNetwork implements AsyncDisposable {
     ip("-n", router, "addr", "add", "192.168.1.1/24", "dev", "home0");
     this.#addPublicAddress();
     this.#setBoardPorts("up");
+    if (!this.hasIpv6) return;
+    nft(router, IPV6_FIREWALL);
+    this.#addIpv6("router");
+  }
+
+  #addIpv6(part: HomeMachine | "router" | Fixed): void {
+    const { addresses, gateway } = IPV6[part]!;
+    const adds = Object.entries(addresses).map(([name, address]) => `addr add ${address}/64 dev ${name} nodad`);
+    ipBatch(this.#name(part), [...adds, `route add ::/0 via ${gateway}`]);
+    if (adds.length === 1) return;
+    ip("netns", "exec", this.#name(part), "sh", "-c", "echo 1 > /proc/sys/net/ipv6/conf/all/forwarding");
   }
 
   #addPublicAddress(): void {

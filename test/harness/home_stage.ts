@@ -22,6 +22,8 @@ export interface HomeStageOptions {
   readonly nodes?: ClusterNodes;
   /** Whether the VPS has its floating IP from the start. @default false */
   readonly hasSecondAddress?: boolean;
+  /** Whether every machine also has a public address of IPv6. The router's firewall guards those of the boards. @default false */
+  readonly hasIpv6?: boolean;
 }
 
 /** Why this process cannot build a `HomeStage`; undefined when it can. For root with CI=true it throws instead. */
@@ -48,7 +50,8 @@ export class HomeStage implements AsyncDisposable {
     const nodes = describeNodes(options.nodes ?? { vps: {}, ann: {}, bob: {} });
     await using building = new AsyncDisposableStack();
     const binary = copyBinary(building);
-    const network = building.use(await HomeNetwork.build(HOME_MACHINES.slice(0, nodes.length), options.rttMs ?? 0));
+    const { rttMs = 0, hasIpv6 = false } = options;
+    const network = building.use(await HomeNetwork.build(HOME_MACHINES.slice(0, nodes.length), rttMs, hasIpv6));
     const placed = nodes.map(([name, given], index): [string, ClusterNodeOptions] => {
       const machine = HOME_MACHINES[index]!;
       const enter = ["nsenter", `--net=${network.namespacePath(machine)}`, `--setuid=${NOBODY}`, `--setgid=${NOBODY}`];

@@ -1,6 +1,13 @@
-/** A VPS with a floating IP. The boards' router lets an answer in only if it comes from the address that was asked. */
+/** Machines with a floating IP, or with IPv6. The boards' router lets only answers in, and only from the address that was asked. */
 import { expect, test } from "bun:test";
-import { type ClusterNode, HomeStage, SECOND_VPS_ADDRESS, until, whyNoHomeStage } from "../harness/mod.ts";
+import {
+  type ClusterNode,
+  HomeStage,
+  SECOND_VPS_ADDRESS,
+  until,
+  VPS_IPV6_ADDRESS,
+  whyNoHomeStage,
+} from "../harness/mod.ts";
 
 const onStage = test.skipIf(whyNoHomeStage() !== undefined);
 
@@ -47,4 +54,14 @@ onStage("DNS and the DHT answer at both addresses of a VPS that gets its second 
       expect(await until(isAnswered, `an answer of ${host}:${port}`)).toBe(true);
     }
   }
+});
+
+onStage("the VPS calls a board that speaks IPv6 through its router's firewall", async () => {
+  const nodes = { vps: { network: [`addresses = ["${VPS_IPV6_ADDRESS}"]`] }, ann: {} };
+  await using stage = await HomeStage.start({ nodes, hasIpv6: true });
+  const [vps, ann] = stage.cluster.nodes as [ClusterNode, ClusterNode];
+  await ann.deploy("echo", "export const echo = (text: string) => text;");
+  const isRelayed = async () => (await vps.discover("echo"))[0]?.endpoints[0]?.startsWith("relay:") === true;
+  await until(isRelayed, "the VPS to be the board's relay");
+  expect(await vps.call<string>("echo", "echo", "hi")).toBe("hi");
 });

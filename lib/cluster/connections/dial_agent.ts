@@ -1,3 +1,4 @@
+import { SECOND } from "../../base/mod.ts";
 import type { NodeRecord, StreamTarget } from "../gossip/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { shortId, type Trust } from "../../net/identity/mod.ts";
@@ -5,6 +6,9 @@ import { type Dial, type DialCandidate, type Link, staggeredDial, tlsFirst } fro
 import { dialQuic } from "../../net/quic/mod.ts";
 import { bytePipe, type CredentialsSource, dialTls, type LinkRegistry } from "../../net/tls/mod.ts";
 import type { PeerApi } from "../peer_api/mod.ts";
+
+/** How long `isReachable` tries. The node that has asked waits 5 s for the answer. */
+const REACH_MS_MAX = 3 * SECOND;
 
 /** What connecting to an agent needs. */
 export interface AgentDialer {
@@ -46,4 +50,14 @@ export function dialAgent(
   const target = node === undefined ? `an agent at ${hosts[0]}` : `the agent of node ${shortId(node)}`;
   const direct = node !== undefined && dialer.isTlsFaster(node) ? tlsFirst([...quic, ...tls]) : [...quic, ...tls];
   return staggeredDial([...relayed, ...direct], dial, { target, signal });
+}
+
+/** Whether a new connection gets to the agent of a node without a relay. */
+export async function isReachable(target: StreamTarget, dialer: AgentDialer): Promise<boolean> {
+  try {
+    (await dialAgent(target, { ...dialer, relaysOf: () => [] }, AbortSignal.timeout(REACH_MS_MAX))).close();
+    return true;
+  } catch {
+    return false;
+  }
 }

@@ -3,15 +3,15 @@
  * another agent is made when one is needed, and is shared by everything that the two say (`peer_pool.ts`, `dial_agent.ts`).
  * Gossip's pings decide between QUIC and TLS for each other node (`transport_selector.ts`).
  *
- * **Behind a router** (`reverse_tunnels.ts`, `relay_ranking.ts`). A node asks two members whether it speaks from one of its own
- * addresses. If it does not, it says so in its record and keeps a connection to each of the two: a reverse tunnel. These
+ * **Behind a router** (`reverse_tunnels.ts`, `relay_ranking.ts`). A node asks two members whether it can be reached at its own
+ * addresses. If it cannot, it says so in its record and keeps a connection to each of the two: a reverse tunnel. These
  * relays call the node's agent over the tunnel, and `pass` the connections of other nodes through it. Every node
  * derives the same two from the members. Turned down: punching holes, which fails at many routers and so needs a relay
  * anyway.
  */
 export { AgentListener } from "./agent_listener.ts";
 export { bindAddress } from "./bind_address.ts";
-export { dialAgent } from "./dial_agent.ts";
+export { type AgentDialer, dialAgent, isReachable } from "./dial_agent.ts";
 export { isLoopbackOnly, ownAddresses } from "./own_addresses.ts";
 export { type PeerCalls, PeerPool } from "./peer_pool.ts";
 export { portsToTry } from "./port_binding.ts";

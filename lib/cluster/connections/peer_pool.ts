@@ -19,7 +19,7 @@ const RENEW_MS_MAX = 10 * SECOND;
 const SCHEMA_MS_MAX = 10 * SECOND;
 const COORDINATES_MS_MAX = 10 * SECOND;
 /** The other agent answers these without any work, so their duration is a round trip. */
-const INSTANT_METHODS: ReadonlySet<string> = new Set(["probe", "has", "isBehindRouter"]);
+const INSTANT_METHODS: ReadonlySet<string> = new Set(["probe", "has"]);
 
 /** Connects to the agent of a node. Throws UNAVAILABLE, UNAUTHENTICATED, CANCELLED by `signal`. */
 export type DialAgent = (target: StreamTarget, signal: AbortSignal) => Promise<Link>;

@@ -23,17 +23,27 @@ test("relays are ranked by a public address, the authority, and the age of the a
   }
 });
 
-test("a member is behind a router only when nothing comes from its own addresses", () => {
+const reachable = () => Promise.resolve(true);
+const unreachable = () => Promise.resolve(false);
+
+test("a member is behind a router when nothing comes from its own addresses", async () => {
   const board = member("board", "192.168.1.10");
-  expect(isBehindRouter(board, "203.0.113.1")).toBe(true);
+  expect(await isBehindRouter(board, "203.0.113.1", reachable)).toBe(true);
   for (const host of ["192.168.1.10", "[::ffff:192.168.1.10]", "127.0.0.1", "[::1]", ""]) {
-    expect(isBehindRouter(board, host), host).toBe(false);
+    expect(await isBehindRouter(board, host, unreachable), host).toBe(false);
   }
-  expect(isBehindRouter({ ...board, isHeardDirectly: true }, "203.0.113.1")).toBe(false);
-  expect(isBehindRouter(member("six", "2001:db8::1"), "[2001:db8::1]")).toBe(false);
-  expect(isBehindRouter(member("named", "pi.example"), "203.0.113.1")).toBe(false);
+  expect(await isBehindRouter({ ...board, isHeardDirectly: true }, "203.0.113.1", reachable)).toBe(false);
+  expect(await isBehindRouter(member("six", "2001:db8::1"), "[2001:db8::1]", unreachable)).toBe(false);
+  expect(await isBehindRouter(member("named", "pi.example"), "203.0.113.1", unreachable)).toBe(false);
 });
 
-test("an agent that does not know the caller yet gives no answer rather than a wrong one", () => {
-  expect(() => isBehindRouter(undefined, "203.0.113.1")).toThrow("does not know the caller's addresses yet");
+test("a board with a public address of IPv6 is behind a router if no connection gets to it", async () => {
+  const board = member("board", "", { addresses: ["192.168.1.10", "2001:db8::10"] });
+  expect(await isBehindRouter(board, "[2001:db8::10]", unreachable)).toBe(true);
+  expect(await isBehindRouter({ ...board, isHeardDirectly: true }, "203.0.113.1", unreachable)).toBe(true);
+  expect(await isBehindRouter(board, "[2001:db8::10]", reachable)).toBe(false);
+});
+
+test("an agent that does not know the caller yet gives no answer rather than a wrong one", async () => {
+  await expect(isBehindRouter(undefined, "203.0.113.1", reachable)).rejects.toThrow("does not know the caller's");
 });

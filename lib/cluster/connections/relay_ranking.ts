@@ -24,17 +24,23 @@ export function rankRelays(members: readonly Pick<ClusterMember, "state" | "reco
 /**
  * Whether a member whose connection comes from `host` is behind a router. A member that names itself by a DNS name is taken
  * to be reachable there. Throws UNAVAILABLE for a member that this agent has not heard of since its start.
+ *
+ * A machine at home may also speak from its own address of IPv6, to which the router's firewall lets no connection in. So a member
+ * with a private first address that calls over the internet has to pass `isReachable`.
  */
-export function isBehindRouter(
+export async function isBehindRouter(
   member: Pick<ClusterMember, "record" | "isHeardDirectly"> | undefined,
   host: string,
-): boolean {
+  isReachable: (record: NodeRecord) => Promise<boolean>,
+): Promise<boolean> {
   if (member === undefined) {
     throw new CellError("UNAVAILABLE", "this agent does not know the caller's addresses yet", { retryable: true });
   }
+  const { record, isHeardDirectly } = member;
   const source = host.replace(/^\[(?:::ffff:(?=.*\.))?|\]$/g, "");
-  if (member.isHeardDirectly || source === "" || LOOPBACK.test(source)) return false;
-  return member.record.addresses.every((address) => address !== source && isIP(address) !== 0);
+  if (source === "" || LOOPBACK.test(source)) return false;
+  if (!isHeardDirectly && record.addresses.every((address) => address !== source && isIP(address) !== 0)) return true;
+  return isPrivateAddress(record.addresses[0]!) && !isPrivateAddress(source) && !await isReachable(record);
 }
 
 function scoreOf({ addresses, isAuthority }: NodeRecord): number {

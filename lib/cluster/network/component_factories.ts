@@ -1,5 +1,5 @@
-import type { GossipNode } from "../gossip/mod.ts";
-import { isBehindRouter, ReverseTunnels } from "../connections/mod.ts";
+import { type GossipNode, type NodeRecord, targetOf } from "../gossip/mod.ts";
+import { isBehindRouter, isReachable, ReverseTunnels } from "../connections/mod.ts";
 import { CoordinateManager } from "../coordinates/mod.ts";
 import { Admission, InvalidTokenLog } from "../joining/mod.ts";
 import { AuthorityManager } from "../authorities/mod.ts";
@@ -70,6 +70,7 @@ export function makePeerService(
   admission: Admission,
   schemas: SchemaCache,
 ): PeerService {
+  const reaches = (record: NodeRecord) => isReachable(targetOf(record), context.dialer);
   return new PeerService({
     node: context.options.node,
     advertisements: context.advertisements,
@@ -78,7 +79,7 @@ export function makePeerService(
     peers: context.peers,
     authorities,
     nodePort: () => context.nodePort,
-    isBehindRouter: (caller, host) => isBehindRouter(context.startedGossip().member(caller), host),
+    isBehindRouter: (caller, host) => isBehindRouter(context.startedGossip().member(caller), host, reaches),
     exchange: (request, caller) => context.startedGossip().answerExchange(request, caller),
     speciesSchema: (species) => schemas.own(species),
     coordinates: () => context.coordinates?.statements() ?? [],

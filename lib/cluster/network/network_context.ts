@@ -21,6 +21,7 @@ import {
 import { type ClusterFile, KnownMembers } from "../persistence/mod.ts";
 import type { CoordinateManager } from "../coordinates/mod.ts";
 import {
+  type AgentDialer,
   type AgentListener,
   dialAgent,
   isLoopbackOnly,
@@ -95,19 +96,7 @@ export class NetworkContext {
     this.revocations.restore(Buffer.from(file.memory.revocations, "base64"), Date.now());
     this.trust = { ...createTrust(stored.node.authorityPem, (node) => this.revocations.has(node)), roots };
     this.peers = new PeerPool(
-      (target, signal) =>
-        dialAgent(
-          target,
-          {
-            credentials: this.credentials.current,
-            trust: this.trust,
-            registry: this.links,
-            relaysOf: (node) => this.remoteNodes.relaysOf(node).filter(({ nodeId }) => nodeId !== this.identity.nodeId),
-            agentOf: (node) => this.remoteNodes.agentOf(node),
-            isTlsFaster: (node) => this.isTlsFaster(node),
-          },
-          signal,
-        ),
+      (target, signal) => dialAgent(target, this.dialer, signal),
       (node) => this.#whereabouts(node),
       (node, rttMs) => this.coordinates?.onCallTrip(node, rttMs),
     );
@@ -122,6 +111,18 @@ export class NetworkContext {
 
   get nodePort(): number {
     return this.listener.port;
+  }
+
+  /** What connecting to another agent needs. */
+  get dialer(): AgentDialer {
+    return {
+      credentials: this.credentials.current,
+      trust: this.trust,
+      registry: this.links,
+      relaysOf: (node) => this.remoteNodes.relaysOf(node).filter(({ nodeId }) => nodeId !== this.identity.nodeId),
+      agentOf: (node) => this.remoteNodes.agentOf(node),
+      isTlsFaster: (node) => this.isTlsFaster(node),
+    };
   }
 
   /** HOST:PORT where other nodes reach this one's agent. */

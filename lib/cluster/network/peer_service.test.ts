@@ -27,7 +27,7 @@ function world(overrides: Partial<PeerServiceOptions> = {}) {
     peers: new PeerPool(() => expect.unreachable()),
     authorities: undefined as never,
     nodePort: () => 0,
-    isBehindRouter: () => true,
+    isBehindRouter: () => Promise.resolve(true),
     cluster: "a".repeat(32),
     exchange: (request) => request,
     speciesSchema: () => Promise.resolve("{}"),

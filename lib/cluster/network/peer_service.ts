@@ -38,7 +38,7 @@ export interface PeerServiceOptions {
   /** The port of this agent. */
   nodePort(): number;
   /** Whether a node that connects from this host is behind a router. */
-  isBehindRouter(node: string, host: string): boolean;
+  isBehindRouter(node: string, host: string): Promise<boolean>;
   exchange(request: Uint8Array, caller: string): Uint8Array;
   speciesSchema(species: string): Promise<string | undefined>;
   coordinates(): Uint8Array[];
@@ -194,7 +194,7 @@ export class PeerService implements PeerApi {
   }
 
   isBehindRouter(): Promise<boolean> {
-    return Promise.resolve(this.options.isBehindRouter(assertAgent("isBehindRouter"), callerHost()));
+    return this.options.isBehindRouter(assertAgent("isBehindRouter"), callerHost());
   }
 
   async *tether(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {

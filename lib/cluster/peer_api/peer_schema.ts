@@ -50,7 +50,7 @@ export interface PeerApi extends ArtifactPeer, EventPeer, RootPeer {
   pass(node: string, instance: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void>;
   /** An item of the registry, such as "packages/HASH". NOT_FOUND: this node does not offer it. */
   lend(item: string): AsyncGenerator<Uint8Array, void, void>;
-  /** Whether the calling node speaks from none of its own addresses, as seen from here. */
+  /** Whether the calling node cannot be reached at its own addresses, as seen from here. */
   isBehindRouter(): Promise<boolean>;
   /** A connection in the other direction: this agent calls the methods of the calling one over it. */
   tether(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void>;
