@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { readFileSync } from "node:fs";
 import { TestCluster, until } from "../harness/mod.ts";
 
 test.concurrent(
@@ -79,6 +80,19 @@ test.concurrent(
     expect((await three!.cluster()).nodeId).not.toBe(idBefore);
   },
 );
+
+test.concurrent("a node that is removed while it is off is not kept among the addresses to dial", async () => {
+  await using cluster = await TestCluster.start({ one: {}, two: {} });
+  const [one, two] = [cluster.node("one"), cluster.node("two")];
+  const { address } = (await two.members()).find(({ isSelf }) => isSelf)!;
+  const isKept = () => readFileSync(`${one.home}/keys/cluster.json`, "utf8").includes(`/${address.split(":")[1]}"`);
+  await until(isKept, "one to remember two");
+  await two.ok(["down"]);
+  await one.ok(["restart", "nucleus"]);
+  await one.ok(["members", "remove", "two"]);
+  await one.ok(["down"]);
+  expect(isKept()).toBe(false);
+});
 
 test.concurrent("a node that is no holder, and no manager of one, makes no tokens and removes no nodes", async () => {
   await using cluster = await TestCluster.start({ one: { network: ["managers = []"] }, two: {} });

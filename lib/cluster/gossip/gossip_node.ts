@@ -173,6 +173,13 @@ export class GossipNode {
     );
   }
 
+  /** Stops looking for a node that was removed, at the HOST:NODEPORT that it had. */
+  forgetContact(address: string): void {
+    const { contactList } = this.#seedDialer;
+    contactList.forget(address);
+    this.#options.events.onContacts?.(contactList.remembered());
+  }
+
   /** The cluster's keys, for a node that joins over an authenticated stream. */
   keys(): Uint8Array {
     return encodeKeys(this.#state.keys());

@@ -41,7 +41,8 @@ export function shutOut(context: NetworkContext, node: string, why: string): voi
   context.links.closeWhere((peer) => peer.node === node, error);
   context.listener?.closeConnectionsOf(node, error);
   context.peers.drop(node, error);
-  context.known.forget(node);
+  const address = context.known.forget(node);
+  if (address !== undefined) context.gossip?.forgetContact(address);
   context.transports.forget(node);
   context.coordinates?.forget(node);
   context.renewed.notify();

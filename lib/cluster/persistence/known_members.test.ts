@@ -35,6 +35,12 @@ test("a member that is off is missed after a restart, until it is removed", () =
   expect(names(open())).toEqual(["ann failed"]);
 });
 
+test("the address of a removed node is given up only when no other node has it", () => {
+  const known = open();
+  for (const one of [member("ann", "failed"), member("bob", "left")]) known.see(one, RECORD);
+  expect(["ann", "bob", "nobody"].map((id) => known.forget(id))).toEqual([undefined, "192.0.2.1:9043", undefined]);
+});
+
 test("who has left, and whose name another one has, is not missed", () => {
   const known = open();
   for (const one of [member("ann"), member("bob"), member("ann", "left"), member("bob", "alive", "new")]) {

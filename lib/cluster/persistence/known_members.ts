@@ -29,6 +29,8 @@ type Known = Pick<Member, "id" | "name" | "address" | "region" | "zone" | "versi
 
 /** A node that has said goodbye, and can come back while its certificate lasts. */
 interface Departed extends Pick<Known, "id" | "name" | "listensAt"> {
+  /** Absent in the files of earlier releases. */
+  readonly address?: string;
   /** Epoch milliseconds. */
   readonly leftAt: number;
 }
@@ -63,7 +65,7 @@ export class KnownMembers {
       & Pick<NodeRecord, "isBehindRouter" | "knowsRoots">,
   ): void {
     const listensAt = isBehindRouter ? null : { addresses, gossipPort, nodePort };
-    if (state === "left") return this.#depart({ id, name, listensAt, leftAt: Date.now() });
+    if (state === "left") return this.#depart({ id, name, address, listensAt, leftAt: Date.now() });
     this.#departed.delete(id);
     const before = this.#members.get(id);
     const missingSince = state === "failed" ? before?.missingSince ?? Date.now() : null;
@@ -78,8 +80,12 @@ export class KnownMembers {
     this.#writeSoon();
   }
 
-  forget(id: string): void {
+  /** Returns the HOST:NODEPORT that the node had, unless another node has that address, too. */
+  forget(id: string): string | undefined {
+    const { address } = this.#members.get(id) ?? this.#departed.get(id) ?? {};
     if (this.#members.delete(id) || this.#departed.delete(id)) this.#writeSoon();
+    const others = [...this.#members.values(), ...this.#departed.values()];
+    return others.some((other) => other.address === address) ? undefined : address;
   }
 
   /** All nodes that may come back, also those that have said goodbye. */

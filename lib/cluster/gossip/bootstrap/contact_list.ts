@@ -1,4 +1,4 @@
-import { MINUTE, SECOND, setBounded } from "../../../base/mod.ts";
+import { formatAddress, MINUTE, SECOND, setBounded } from "../../../base/mod.ts";
 import { type Contact, formatContact, parseContact } from "./contact_address.ts";
 
 /** Nodes that are remembered for the next start. */
@@ -46,6 +46,13 @@ export class ContactList {
     for (const contact of contacts) this.#meet(contact);
     const after = new Set(this.remembered());
     return before.length !== after.size || before.some((text) => !after.has(text));
+  }
+
+  /** Forgets the node that was met at this HOST:NODEPORT. */
+  forget(address: string): void {
+    for (const [text, { gossip, nodePort }] of this.#met) {
+      if (nodePort !== undefined && formatAddress(gossip.host, nodePort) === address) this.#met.delete(text);
+    }
   }
 
   /** For the next start, whoever was met last first. */
