@@ -17,6 +17,7 @@ async function boardWithTunnel() {
     members: [member("ann", "192.168.1.11"), member("vps", "203.0.113.7")],
     answers: { vps: [true] } as Record<string, (boolean | CellError)[]>,
     asked: [] as string[],
+    greeted: [] as string[],
     tunnels: 0,
     announced: [] as boolean[],
   };
@@ -36,6 +37,7 @@ async function boardWithTunnel() {
     peerOf: (node) => agentPeer("cluster", node, node),
     accept: () => void world.tunnels++,
     ping: () => {},
+    greet: (node) => world.greeted.push(node),
     onBehindRouter: (isBehindRouter) => world.announced.push(isBehindRouter),
     log: () => {},
   });
@@ -52,6 +54,13 @@ test("a board stays behind its router while the VPS is away, whatever its neighb
   board.change(member("ann", "192.168.1.11"), member("vps", "203.0.113.7", 1, "left"), member("bob", "192.168.1.12"));
   await until(() => board.world.asked.includes("bob"), "bob to be asked");
   expect(board.world.announced).toEqual([true]);
+});
+
+test("a board says hello to its relay with each new tunnel", async () => {
+  using board = await boardWithTunnel();
+  board.change(member("ann", "192.168.1.11"), member("vps", "203.0.113.7", 2));
+  await until(() => board.world.tunnels === 2, "the second tunnel");
+  expect(board.world.greeted).toEqual(["vps", "vps"]);
 });
 
 test("a board opens its tunnel again to a restarted relay that fails at first, and then says no", async () => {

@@ -28,6 +28,8 @@ export interface ReverseTunnelsOptions {
   accept(link: Link): void;
   /** Sends a datagram of gossip to a relay. */
   ping(node: string): void;
+  /** Sends a hello of gossip to a relay. */
+  greet(node: string): void;
   /** Called when this node finds itself behind a router, or no longer. */
   onBehindRouter(isBehindRouter: boolean): void;
   log(line: string): void;
@@ -127,6 +129,8 @@ export class ReverseTunnels implements Disposable {
     const { link, ended } = tunnelLink((bytes) => agent.tether(bytes), this.options.peerOf(node));
     state.link = link;
     this.options.accept(link);
+    // After a power cut, an agent of fdf4ef19 answers the pings of a node that it does not know. Only a hello makes the two meet.
+    this.options.greet(node);
     const pings = setInterval(() => this.options.ping(node), PING_MS).unref();
     void ended.then(() => {
       clearInterval(pings);

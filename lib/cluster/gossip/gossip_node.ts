@@ -21,7 +21,7 @@ import type { NodeFacts } from "./node_record/node_record.ts";
 import { DatagramSender } from "./datagram_sender.ts";
 import { DnsResolver } from "./transport/dns_resolver.ts";
 import { DatagramKind, type Refusal } from "./encryption/mod.ts";
-import type { SocketAddress } from "./transport/socket_address.ts";
+import { parseAddress, type SocketAddress } from "./transport/socket_address.ts";
 import { StreamClient } from "./push_pull/stream_client.ts";
 import { type StreamTarget, targetOf } from "./push_pull/stream_target.ts";
 import { openGossipSocket, type UdpSocket } from "./transport/udp_socket.ts";
@@ -214,6 +214,12 @@ export class GossipNode {
   ping(node: NodeId): void {
     this.#state.ping(node);
     this.#schedule();
+  }
+
+  /** Says hello to a member. If its agent has started anew, the answer shows that, and the two exchange what they know. */
+  greet(node: NodeId): void {
+    const to = parseAddress(this.#state.routes.resolve(node) ?? "");
+    if (to !== undefined) this.#datagramSender.sayHello(to, true);
   }
 
   /** Sends these bytes with every answer to a ping from now on. */

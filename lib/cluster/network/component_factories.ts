@@ -150,6 +150,7 @@ export function makeReverseTunnels(context: NetworkContext): ReverseTunnels {
     peerOf: (node) => agentPeer(clusterId, node, context.remoteNodes.nameOf(node)),
     accept: (link) => context.listener.accept(link),
     ping: (node) => context.startedGossip().ping(node),
+    greet: (node) => context.startedGossip().greet(node),
     onBehindRouter: (isBehindRouter) => context.startedGossip().describe({ isBehindRouter }),
     log: context.options.log,
   });
