@@ -219,3 +219,21 @@ test("a member behind a router is pinged at its mapping before the router forget
   bob.state.receive(ada.state.self, ada.address, ada.sent[0]!.packet);
   expect(bob.sent.map(({ to }) => to)).toEqual([ada.address]);
 });
+
+test("a member that boots without its network has no copied key, and one that is at two addresses has", async () => {
+  const cluster = await TestCluster.create();
+  const harness = async (name: string, port: number) =>
+    new GossipStateHarness(await cluster.identity(name), cluster.authority.key.publicKey, port);
+  const [observer, board] = [await harness("ann", 7001), await harness("bob", 7002)];
+  const moveTo = (...hosts: string[]): void => {
+    for (const host of hosts) {
+      board.state.describe({ addresses: [host] });
+      meet(board, observer);
+    }
+  };
+  moveTo("192.168.1.12", "127.0.0.1", "192.168.1.12");
+  expect(observer.state.copiedKey).toBeUndefined();
+  for (const one of [observer, board]) one.nowMs += 10 * 60_000;
+  moveTo("192.168.1.13", "192.168.1.12");
+  expect(observer.state.copiedKey?.addresses).toEqual(["192.168.1.13:7002", "192.168.1.12:7002"]);
+});

@@ -334,6 +334,8 @@ export class GossipState implements ExchangeState {
         if (effect.id === this.#sender) this.options.events.onRoundTrip?.(effect.id, effect.rttMs, this.#sample);
         return;
       case "conflict":
+        // A machine that boots before its network has only its loopback address for a moment.
+        if (effect.addresses.filter((address) => address.startsWith("127.")).length === 1) return;
         this.copiedKey = { node: effect.id, addresses: effect.addresses, atMs: this.options.clocks.steadyMs() };
         return this.limitedLog.say(
           `conflict ${effect.id}`,

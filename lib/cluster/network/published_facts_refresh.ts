@@ -1,10 +1,12 @@
-import { SECOND, toCellError } from "../../base/mod.ts";
+import { ANY_HOSTS, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { NetworkSettings } from "../../host/home/mod.ts";
 import { ClockJumpDetector } from "./clock_jump_detector.ts";
 import { isLoopbackOnly, ownAddresses } from "../connections/mod.ts";
 
 /** How often others are told how instances do, and this machine's addresses and clock are checked. */
 const REFRESH_MS = 5 * SECOND;
+/** How often a machine that has started without a network looks for an address. */
+const FIRST_ADDRESS_MS = 500 * MS;
 
 /** The parts of a `PeriodicRefresh`. */
 export interface PeriodicRefreshOptions {
@@ -24,11 +26,15 @@ export interface PeriodicRefreshOptions {
 export class PeriodicRefresh implements Disposable {
   readonly #clock = new ClockJumpDetector();
   readonly #timer: ReturnType<typeof setInterval>;
+  #addressTimer: ReturnType<typeof setInterval> | undefined;
   #lastTold = "";
 
   constructor(private readonly options: PeriodicRefreshOptions) {
     this.#timer = setInterval(() => this.check(), REFRESH_MS);
     this.#timer.unref();
+    const { network: { host, addresses } } = options;
+    if (!ANY_HOSTS.has(host) || addresses !== undefined || !isLoopbackOnly(options.addresses())) return;
+    this.#addressTimer = setInterval(() => this.#checkFirstAddress(), FIRST_ADDRESS_MS).unref();
   }
 
   /** Checks now. An error is logged once, and the other checks go on. */
@@ -44,6 +50,13 @@ export class PeriodicRefresh implements Disposable {
 
   [Symbol.dispose](): void {
     clearInterval(this.#timer);
+    clearInterval(this.#addressTimer);
+  }
+
+  #checkFirstAddress(): void {
+    if (isLoopbackOnly(ownAddresses(this.options.network))) return;
+    clearInterval(this.#addressTimer);
+    this.check();
   }
 
   #followClock(): void {
