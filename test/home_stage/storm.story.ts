@@ -66,7 +66,10 @@ async function playStorm(seed: number): Promise<void> {
     for (let round = 1; round <= ROUNDS; round++) {
       const moves = chooseRound(random, OUTAGES_MS);
       const title = `seed ${seed}, round ${round} (${describeRound(moves)})`;
-      await Promise.all(moves.map((move) => play(stage, move)));
+      const playing = moves.map((move) => play(stage, move));
+      // All moves end before a failure is thrown. A late one would boot a machine after the stage is gone.
+      await Promise.allSettled(playing);
+      await Promise.all(playing);
       const { tookMs, faults } = await untilBack(stage, RETURN_MS_MAX).catch((error: Error) => {
         throw new Error(`${title}: ${error.message}`);
       });
@@ -87,6 +90,7 @@ for (const [index, seed] of SEEDS.entries()) {
   test.concurrent.skipIf(whyNoHomeStage() !== undefined)(title, () => {
     const lane = index % STAGES_AT_ONCE;
     const played = (lanes[lane] ?? Promise.resolve()).then(() => playStorm(seed));
+    // The failure belongs to this test. The next seed of the lane runs all the same.
     lanes[lane] = played.catch(() => {});
     return played;
   }, soakSize(4, 60) * MINUTE);

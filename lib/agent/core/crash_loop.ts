@@ -1,6 +1,6 @@
 import { MINUTE } from "../../base/mod.ts";
 
-/** So many quick failures in a row are a crash loop: whoever waits for the instance is told that it does not come. */
+/** So many quick failures in a row are a crash loop: the agent then fails the deploys and calls that wait for the instance. */
 export const CRASH_LOOP_FAILURES = 5;
 /**
  * A failure is quick when the process had lived for less than this. One that served for longer than that was in order

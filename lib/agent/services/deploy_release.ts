@@ -48,7 +48,7 @@ export async function deploy(
   // Also where nothing has changed: how the deploy before ended says nothing about this one.
   supervisor.reload(service);
   if (request.replicas !== undefined) supervisor.rescale(service);
-  // Whoever deploys the same again means it: what keeps failing is tried at once.
+  // A deploy of the same release makes the agent start a crash-looping service at once.
   if (plan.action === "unchanged" && supervisor.core.service(service)?.state === "down") supervisor.restart(service);
   const action = plan.action === "unchanged" && hasOtherRules ? "configured" : plan.action;
   return {

@@ -8,7 +8,23 @@ import { ReverseTunnels } from "./reverse_tunnels.ts";
 type Member = Pick<ClusterMember, "state" | "record">;
 
 function member(nodeId: string, address: string, startedAtMs = 1, state: Member["state"] = "alive"): Member {
-  return { state, record: { nodeId, addresses: [address], nodePort: 9043, startedAtMs } as unknown as NodeRecord };
+  const record: NodeRecord = {
+    nodeId,
+    name: nodeId,
+    addresses: [address],
+    nodePort: 9043,
+    tlsPort: 9043,
+    gossipPort: 9044,
+    region: "",
+    zone: "",
+    version: "",
+    startedAtMs,
+    isAuthority: false,
+    publicKey: new Uint8Array(),
+    certificate: new Uint8Array(),
+    incarnation: 0,
+  };
+  return { state, record };
 }
 
 /** A board that has a tunnel to the VPS. `answers` says what each member answers next; without one it says no. */

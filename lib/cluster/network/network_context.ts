@@ -113,7 +113,7 @@ export class NetworkContext {
     return this.listener.port;
   }
 
-  /** What connecting to another agent needs. */
+  /** The dependencies of `dialAgent` and `isReachable`. */
   get dialer(): AgentDialer {
     return {
       credentials: this.credentials.current,

@@ -130,6 +130,7 @@ class PortListener implements QuicListener, ListenerContext {
   private async listenAt(host: string, port: number): Promise<QuicEndpoint> {
     const options = listenOptions({ address: formatAddress(host, port), ...SOCKET_OPTIONS }, this.shown, this.options);
     const endpoint = await this.quic.listen((session) => this.accept(session), options);
+    // `bind` reads the reason of a failed endpoint. A later failure must not end the process.
     endpoint.closed.catch(() => {});
     if (endpoint.address !== undefined) ignoreDatagramErrors(endpoint.address.port);
     return endpoint;

@@ -3,7 +3,7 @@ import type { RemoteImports } from "../../schema/typescript/mod.ts";
 import { findPinnedSchema, liveSchema } from "../../service/mod.ts";
 import type { PackageManifest } from "./format/manifest.ts";
 
-/** What a package records of the services that it imports, and a line for each one that could not be asked. */
+/** The manifest's fields about imported services, and a warning for each service that did not answer. */
 export interface RecordedImports extends Pick<PackageManifest, "remoteImports" | "imports"> {
   readonly warnings: readonly string[];
 }
@@ -12,7 +12,7 @@ export interface RecordedImports extends Pick<PackageManifest, "remoteImports" |
 export interface Importer {
   readonly file: string;
   readonly name: string;
-  /** What the author's own files import. */
+  /** The imports of services in the author's own files. */
   readonly remoteImports: RemoteImports;
   /** The services that the packed code imports, npm packages included. */
   readonly services: readonly string[];

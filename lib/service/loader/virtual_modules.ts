@@ -95,9 +95,8 @@ function moduleOf(service: string, known: KnownMethods): OnLoadResult {
 }
 
 /**
- * What is known of a service without a recorded schema: what runs, else `names`. One that is deployed and idle is started
- * only when there are no names: its importers need not start it by being started. A package starts even if nothing is
- * known. A file that somebody runs by hand fails then, with NOT_FOUND.
+ * The methods of a service without a recorded schema: those of its running instance, else `names`. The loader wakes a sleeping
+ * service only if it has no names. A package starts even without any methods; a file under `cell run` then fails with NOT_FOUND.
  */
 async function askService(service: string, names: readonly string[]): Promise<KnownMethods> {
   const alias = aliasOf(service);

@@ -34,7 +34,7 @@ export class StoreDiscovery {
   #diagnosis = NO_STORE;
   #mayFound = false;
   #restored: WholeStore | undefined;
-  /** What is known of the backup, once it was read: the end of its log, and whether it had members on other machines. */
+  /** The end of the backup's log, and whether its store had members on other machines. Undefined until the backup is read. */
   #backup: { readonly last: Position; readonly hadOthers: boolean } | undefined;
 
   /** `ownId` names the member that looks. */
@@ -56,7 +56,7 @@ export class StoreDiscovery {
   }
 
   /**
-   * What the founder of a store begins with: the keys of a backup, or no keys at a revision above those of the store before.
+   * The first contents of a new store: the keys of a backup, or no keys at a revision above those of the store before.
    * Undefined for the first store.
    */
   async takeContents(): Promise<KeyValueStore | undefined> {

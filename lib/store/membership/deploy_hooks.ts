@@ -1,4 +1,4 @@
-/** What `cell deploy consensus` does before it starts members, and after. */
+/** The steps of `cell deploy consensus` before and after it starts the members. */
 import { join } from "node:path";
 import { CellError, MINUTE, MS, SECOND } from "../../base/mod.ts";
 import { dataDirectory } from "../../host/home/mod.ts";

@@ -40,6 +40,7 @@ export class MemberSurvey implements AsyncDisposable {
   async ask(): Promise<MemberReport[]> {
     this.#closeClients();
     const endpoints = await this.#directory.list(this.service);
+    // A member that fails to answer counts as silent.
     const asked = endpoints.map((endpoint) => answerWithin(this.#ask(endpoint).catch(() => undefined), ANSWER_MS_MAX));
     const reports = (await Promise.all(asked)).filter((report) => report !== undefined);
     this.silent = endpoints.length - reports.length;

@@ -2,7 +2,7 @@ import { SECOND } from "../../../base/mod.ts";
 
 /** A node tries again after this time, which doubles with each failure. */
 const RETRY_MS_MIN = 5 * SECOND;
-/** What was missing may be a machine that reboots, and everything is to be back within 30 s of its return. */
+/** An action may fail because another machine reboots. The node has to retry within 30 s of its return. */
 const RETRY_MS_MAX = 20 * SECOND;
 
 /** Why an action has not worked. */

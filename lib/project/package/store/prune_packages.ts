@@ -14,7 +14,7 @@ export const FORGOTTEN_AGE_MS_MIN = 60 * MINUTE;
 /**
  * Removes packages that are not in `keep` and what interrupted builds left behind, as far as they are older than
  * `FORGOTTEN_AGE_MS_MIN`; those in `keep` count as young from now on. Returns the hashes of the packages that it removed.
- * What cannot be removed stays. The packages are renamed at once, and the promise resolves when their files are deleted.
+ * A folder that cannot be removed stays. The packages are renamed at once, and the promise resolves when their files are deleted.
  */
 export async function prunePackages(keep: ReadonlySet<string>): Promise<string[]> {
   const packages = packagesDirectory();
@@ -30,7 +30,7 @@ export async function prunePackages(keep: ReadonlySet<string>): Promise<string[]
       if (isPackage) removed.push(name);
     }
   }
-  // What is left has a temporary name, and is tried again the next time.
+  // A folder that is not deleted keeps its temporary name, so the next call tries it again.
   for (const trash of trashed) await removal(trash).inBackground().catch(() => {});
   return removed.sort();
 }
