@@ -1,9 +1,10 @@
 import { afterEach, beforeEach, expect, test } from "bun:test";
 import { join } from "node:path";
-import { MINUTE } from "../../base/mod.ts";
+import { MINUTE, SECOND } from "../../base/mod.ts";
 import { encodeMessage, PACKET_VERSION } from "./membership/packet.ts";
 import { decodeKeys } from "./keys/key_rotation_policy.ts";
 import { DatagramKind, DatagramSeal, KeyRing } from "./encryption/mod.ts";
+import type { Clocks } from "./gossip_options.ts";
 import { HELLO_ENTRY } from "./testing/sample_catalog_entry.ts";
 import { FAST, livingOf, TestCluster, type TestNode } from "./testing/test_cluster.ts";
 import { waitUntil } from "./testing/wait_until.ts";
@@ -323,10 +324,14 @@ test("a node that is back before anybody has missed it is found by the next prob
     reconnectIntervalMs: 60 * MINUTE,
     suspicionMultiplier: 1e4,
   };
-  const vps = await cluster.start("vps", { membership });
+  // Both runs begin in the same second, so they have the same incarnation.
+  const secondMs = Math.floor(cluster.clock.wallMs() / SECOND) * SECOND;
+  const clocksAt = (wallMs: number): Clocks => ({ wallMs: () => wallMs, steadyMs: cluster.clock.steadyMs });
+  const vps = await cluster.start("vps", { membership, clocks: clocksAt(secondMs) });
   const board = await cluster.join("ann", vps, { membership });
   await untilAllKnow([vps, board]);
+  await waitUntil("the broadcasts of the join have ended", () => board.gossip.stats().membership.probes >= 3);
   const again = { identity: vps.identity, keys: vps.gossip.keys(), port: vps.gossip.port, membership };
   cluster.kill(vps);
-  await untilAllKnow([await cluster.start("vps", again), board]);
+  await untilAllKnow([await cluster.start("vps", { ...again, clocks: clocksAt(secondMs + 1) }), board]);
 });

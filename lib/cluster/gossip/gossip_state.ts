@@ -1,4 +1,4 @@
-import { formatAddress, SECOND } from "../../base/mod.ts";
+import { ByteReader, formatAddress, SECOND } from "../../base/mod.ts";
 import {
   type NodeId,
   type NodeIdentity,
@@ -17,7 +17,7 @@ import { type Change, type Effect, isLive, Membership, type MemberView, type Rec
 import type { ExchangeState } from "./push_pull/exchanger.ts";
 import type { ClusterMember, ValidGossipOptions } from "./gossip_options.ts";
 import { decodeKeys } from "./keys/key_rotation_policy.ts";
-import type { NodeFacts, NodeRecord } from "./node_record/node_record.ts";
+import { decodeRecord, type NodeFacts, type NodeRecord } from "./node_record/node_record.ts";
 import { RateLimitedLog } from "./rate_limited_log.ts";
 import { NodeRecordVerifier } from "./node_record/node_record_verifier.ts";
 import { RouteTable } from "./transport/member_route_table.ts";
@@ -221,8 +221,9 @@ export class GossipState implements ExchangeState {
   /** Whether this record, or a later one of the same run of its agent, is that of a live member. */
   isKnown({ nodeId, incarnation, startedAtMs }: NodeRecord): boolean {
     const member = this.membership.member(nodeId);
-    const isSameRun = this.verifier.of(nodeId)?.startedAtMs === startedAtMs;
-    return member !== undefined && isLive(member) && member.incarnation >= incarnation && isSameRun;
+    if (member === undefined || !isLive(member) || member.incarnation < incarnation) return false;
+    // The verifier's record would not do here: it is replaced by any record of the same incarnation that was just read.
+    return decodeRecord(new ByteReader(member.record), member.record).facts.startedAtMs === startedAtMs;
   }
 
   /** How another node is reached over a stream; undefined for one of which no record was read. */
