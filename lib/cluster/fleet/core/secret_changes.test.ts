@@ -149,6 +149,9 @@ test("the record of a node that is no manager changes no secret", () => {
   cid.core.records.write(subject, { ...body, value: { ...body.value, atMs, settings } });
   meet(world);
   expect(runningSecrets(world)).toEqual(["A=good"]);
+  cid.core.records.write(subject, { ...body, value: { ...body.value, atMs: atMs + 1000 * MINUTE } });
+  meet(world);
+  expect(ann.setSecret("hello", "A", "better")).toBeLessThan(atMs + 1000 * MINUTE);
 });
 
 function storm(seed: number): void {

@@ -48,7 +48,8 @@ export class SecretEdits {
 
   /** The time of a new change: later than every change of this secret that this node knows, whatever their clocks were. */
   nextAtMs(service: string, name: string, listed: readonly ListedName[], wallMs: number): number {
-    const recorded = this.core.records.table.group("secret", service).filter(({ body }) => body.name === name);
+    const recorded = secretRecordsOf(this.changes.require(service), this.core.context)
+      .filter(({ body }) => body.name === name);
     const known = [
       ...recorded.map(({ body }) => body.value.atMs),
       ...listed.filter((secret) => secret.name === name).map(({ setAtMs }) => setAtMs),
