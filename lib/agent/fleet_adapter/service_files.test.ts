@@ -6,7 +6,7 @@ import { dataDirectory } from "../../host/home/mod.ts";
 import { buildPackage, linkFiles, openPackage } from "../../project/package/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { FirstFileWatcher } from "./first_file_watcher.ts";
-import { hasData } from "./service_files.ts";
+import { FOLDERS_MAX, hasData } from "./service_files.ts";
 
 const TAG = "Signature: 8a477f597d28d172789f06886806bc55\n# a cache\n";
 
@@ -30,6 +30,14 @@ test.each([
   mkdirSync(join(dataDirectory("shop"), "empty"));
   for (const [name, text] of Object.entries(files)) put(name, text);
   expect(hasData("shop")).toBe(expected);
+});
+
+test("the search ends in a tree of very many folders, which counts as data", async () => {
+  await using _ = new TestHome();
+  for (let count = 0; count < FOLDERS_MAX; count++) mkdirSync(join(dataDirectory("shop"), String(count)));
+  let folders = 0;
+  expect(hasData("shop", () => folders++)).toBe(true);
+  expect(folders).toBe(FOLDERS_MAX);
 });
 
 test("a tag that becomes a pipe after its folder was listed does not block the agent", async () => {

@@ -24,15 +24,18 @@ const CACHE_FOLDER = ".cache";
 const RUNTIME_CACHE = join(".bun", "install", "cache");
 /** A link or a list that `linkFiles` is about to rename. */
 const DRAFT_PATTERN = /^\.draft-\d+$/;
+/** The search blocks the agent, so it ends after so many folders. */
+export const FOLDERS_MAX = 2000;
 
 /**
  * Whether a service has files of its own. Empty folders, sockets and pipes hold nothing. A folder that cannot be read may have
- * some. `onFolder` hears of each folder before it is read.
+ * some, and so may a tree that is too large to search. `onFolder` hears of each folder before it is read.
  */
 export function hasData(service: string, onFolder: (path: string) => void = () => {}): boolean {
   const root = join(home(), "data", service);
   const folders = [root];
-  for (let folder; (folder = folders.pop()) !== undefined;) {
+  for (let folder, count = 0; (folder = folders.pop()) !== undefined; count++) {
+    if (count === FOLDERS_MAX) return true;
     try {
       onFolder(folder);
       const entries = readdirSync(folder, { withFileTypes: true });
