@@ -15,8 +15,8 @@ import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { sayingWhere } from "../cluster/service_elsewhere_hints.ts";
 
-/** How long the agent may take to execute its binary anew and to adopt what runs. */
-const EXECUTE_MS_MAX = 30 * SECOND;
+/** How long the agent may take to execute its binary anew and to adopt what runs, also on a board with a busy SD card. */
+const EXECUTE_MS_MAX = 60 * SECOND;
 const POLL_MS = 20 * MS;
 
 /** `cell restart` */
@@ -71,11 +71,13 @@ async function successorOf(before: NodeStatus, node: string | undefined): Promis
   }
   throw new CellError(
     "DEADLINE_EXCEEDED",
-    `restarting the nucleus: the one of before goes on after ${EXECUTE_MS_MAX / SECOND} s. See: cell logs nucleus`,
+    `restarting the nucleus: no new agent has answered within ${EXECUTE_MS_MAX / SECOND} s. See: cell logs nucleus`,
   );
 }
 
-/** Between the old program and the new one nobody accepts connections. */
+/** Between the old program and the new one nobody accepts connections, and a slow machine may outlast one attempt. */
 function notYet(error: unknown): undefined {
-  if (!(error instanceof CellError) || error.code !== "UNAVAILABLE") throw error;
+  if (!(error instanceof CellError) || (error.code !== "UNAVAILABLE" && error.code !== "DEADLINE_EXCEEDED")) {
+    throw error;
+  }
 }

@@ -13,7 +13,7 @@ export type Move =
 
 /** The accidents of a round begin within this time. */
 const BEGIN_MS_MAX = 4 * SECOND;
-/** `cell restart nucleus` gives up on an agent that takes much longer. */
+/** A slow restart lasts at most so long. */
 const SLOW_MS_MAX = 15 * SECOND;
 
 /** The moves of one round, at most one for each device. An outage lasts one of `outagesMs`. */
