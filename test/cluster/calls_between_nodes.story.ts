@@ -253,13 +253,15 @@ test.concurrent.each(["its process", "its node"])(
   async (what) => {
     await using cluster = await TestCluster.start({ "node-1": {}, "node-2": {}, "node-3": { region: "far" } });
     const [one, two, three] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
-    for (const node of [two, three]) await node.deploy("holding", HOLDING, named(node));
-    await until(
-      async () => (await one.discover("holding")).length === 2,
-      "both to be known",
-    );
+    const deployOn = async (node: ClusterNode, count: number): Promise<void> => {
+      await node.deploy("holding", HOLDING, named(node));
+      await until(async () => (await one.discover("holding")).length === count, `${count} instances to be known`);
+    };
+    // The other instance comes later, so that the calls can only go to the one that holds them.
+    await deployOn(two, 1);
     const caller = one.start(["run", one.write("caller.ts", WAITING)]);
     await caller.until(() => caller.stdout.includes("waiting"), "the caller to wait");
+    await deployOn(three, 2);
     if (what === "its node") await two.kill();
     else process.kill((await two.json<{ pid: number }[]>(["ps", "--json"]))[0]!.pid, "SIGKILL");
     await caller.until(() => caller.stdout.includes("again: node-3"), "the call to be answered elsewhere", 90_000);
