@@ -16,9 +16,14 @@ export const ADDRESSES: Readonly<Record<HomeMachine, string>> = {
 /** The floating IP that the VPS can be given. */
 export const SECOND_VPS_ADDRESS = "203.0.113.8";
 
+/** The public address that the data center translates to the VPS's own. It leads nowhere from the VPS itself. */
+export const TRANSLATED_VPS_ADDRESS = "203.0.113.99";
 /** The address that the VPS has on a stage with IPv6. */
 export const VPS_IPV6_ADDRESS = "2001:db8:1::7";
 
+const TRANSLATION = `table ip cloud {
+  chain in { type nat hook prerouting priority -100; iifname "site0" ip daddr ${TRANSLATED_VPS_ADDRESS} dnat to ${ADDRESSES.vps}; };
+}`;
 /** What a home router does with IPv6: it translates nothing, and lets only answers in. */
 const IPV6_FIREWALL = `table ip6 home {
   chain through { type filter hook forward priority 0; policy drop; ct state established,related accept; iifname "home0" accept; };
@@ -142,6 +147,7 @@ export class HomeNetwork implements AsyncDisposable {
       // It is as silent about a machine that is off.
       nft(namespace, "table ip silent { chain out { type filter hook output priority 0; ip protocol icmp drop; }; }");
     });
+    nft(datacenter, TRANSLATION);
     if (!this.hasIpv6) return;
     for (const part of ["datacenter", "provider"] as const) this.#addIpv6(part);
     ip("-n", provider, "route", "add", "2001:db8:3::/64", "via", "2001:db8:2::2");

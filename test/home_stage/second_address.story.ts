@@ -4,6 +4,7 @@ import {
   type ClusterNode,
   HomeStage,
   SECOND_VPS_ADDRESS,
+  TRANSLATED_VPS_ADDRESS,
   until,
   VPS_IPV6_ADDRESS,
   whyNoHomeStage,
@@ -56,12 +57,19 @@ onStage("DNS and the DHT answer at both addresses of a VPS that gets its second 
   }
 });
 
-onStage("the VPS calls a board that speaks IPv6 through its router's firewall", async () => {
-  const nodes = { vps: { network: [`addresses = ["${VPS_IPV6_ADDRESS}"]`] }, ann: {} };
-  await using stage = await HomeStage.start({ nodes, hasIpv6: true });
-  const [vps, ann] = stage.cluster.nodes as [ClusterNode, ClusterNode];
-  await ann.deploy("echo", "export const echo = (text: string) => text;");
-  const isRelayed = async () => (await vps.discover("echo"))[0]?.endpoints[0]?.startsWith("relay:") === true;
-  await until(isRelayed, "the VPS to be the board's relay");
-  expect(await vps.call<string>("echo", "echo", "hi")).toBe("hi");
-});
+for (
+  const [situation, address] of [
+    ["a board that speaks IPv6 through its router's firewall", VPS_IPV6_ADDRESS],
+    ["a board, although its provider translates its public address", TRANSLATED_VPS_ADDRESS],
+  ] as const
+) {
+  onStage(`the VPS calls ${situation}`, async () => {
+    const nodes = { vps: { network: [`addresses = ["${address}"]`] }, ann: {} };
+    await using stage = await HomeStage.start({ nodes, hasIpv6: address === VPS_IPV6_ADDRESS });
+    const [vps, ann] = stage.cluster.nodes as [ClusterNode, ClusterNode];
+    await ann.deploy("echo", "export const echo = (text: string) => text;");
+    const isRelayed = async () => (await vps.discover("echo"))[0]?.endpoints.some((one) => one.includes("/")) === true;
+    await until(isRelayed, "the VPS to be the board's relay");
+    expect(await vps.call<string>("echo", "echo", "hi")).toBe("hi");
+  });
+}

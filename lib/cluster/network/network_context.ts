@@ -102,7 +102,7 @@ export class NetworkContext {
     );
     this.known = new KnownMembers(options.membersFile, this.identity.clusterId, options.log);
     const missing = (present: ReadonlySet<string>) => this.known.missing(present, this.onForMs);
-    this.remoteNodes = new RemoteNodes(() => this.startedGossip(), this.peers, missing);
+    this.remoteNodes = new RemoteNodes(() => this.startedGossip(), this.peers, missing, this.instanceHost);
   }
 
   get identity(): NodeIdentity {

@@ -17,6 +17,8 @@ export class RemoteNodes {
     private readonly peers: Pick<PeerPool, "of">,
     /** Members that this node knows and gossip does not, beside those that it does. */
     readonly missing: (present: ReadonlySet<string>) => readonly Member[] = () => [],
+    /** Where the processes of this node reach its agent's port. */
+    private readonly localHost = "127.0.0.1",
   ) {}
 
   members(): Member[] {
@@ -35,7 +37,7 @@ export class RemoteNodes {
     return entries.flatMap((entry) => {
       const member = entry.node === id ? undefined : this.gossip().member(entry.node);
       if (member === undefined) return [];
-      if (!relays.has(member.id)) relays.set(member.id, this.relaysOf(member.id));
+      if (!relays.has(member.id)) relays.set(member.id, this.#relaysForCallers(member.id));
       const instance = catalogInstance(entry, member, relays.get(member.id)!);
       const remappings = sum(
         [member.record, ...relays.get(member.id)!].map(({ nodeId }) => this.#remappings.get(nodeId) ?? 0),
@@ -106,5 +108,12 @@ export class RemoteNodes {
 
   #idsIn(...states: ClusterMember["state"][]): string[] {
     return this.gossip().members().filter(({ isSelf, state }) => !isSelf && states.includes(state)).map(({ id }) => id);
+  }
+
+  /** A provider may translate this node's public address, which then leads nowhere from the machine itself. */
+  #relaysForCallers(node: string): NodeRecord[] {
+    return this.relaysOf(node).map((relay) =>
+      relay.nodeId === this.gossip().id ? { ...relay, addresses: [this.localHost] } : relay
+    );
   }
 }
