@@ -46,7 +46,7 @@ import {
   withError,
 } from "../services/mod.ts";
 import { ClosedGatewayPorts, diskProblems, storeProblems } from "../health/mod.ts";
-import { assertCount, assertTogether, unknownServiceError } from "../deployed/mod.ts";
+import { assertCount, assertTogether, scalingModeOf, unknownServiceError } from "../deployed/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 import { claimInstanceName } from "./claim_instance_name.ts";
 
@@ -140,9 +140,8 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     assertCount(`scaling ${service}`, replicas);
     await this.#change(`scaling ${service}`, service, (stored) => {
       assertTogether({ ...stored, replicas });
-      const { rules } = this.#supervisor.scaled;
-      if (rules.modeOf(stored) === "auto") rules.set(service, rules.rulesOf(stored), stored.replicas);
-      this.local.store.configure(service, { replicas, stopped: staysStopped(stored) });
+      const fixedAfter = scalingModeOf(stored) === "auto" ? stored.replicas : stored.fixedAfter;
+      this.local.store.configure(service, { replicas, fixedAfter, stopped: staysStopped(stored) });
     });
     this.#supervisor.rescale(service);
   }
@@ -217,8 +216,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
 
   async endsForPort(service: string): Promise<boolean> {
     const stored = this.#find(`asking how ${service} is replaced`, service);
-    const { swapModes, core } = this.#supervisor;
-    return await endsForPort(stored, swapModes.of(service), core.instances());
+    return await endsForPort(stored, stored.swap, this.#supervisor.core.instances());
   }
 
   async portNews(service: string): Promise<string | null> {

@@ -1,13 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import {
-  type DeployAnswer,
-  type InstallRequest,
-  type NamedRelease,
-  type Origin,
-  originIn,
-  type RegistryApi,
-} from "../../service/agent_api/mod.ts";
+import type { DeployAnswer, InstallRequest, NamedRelease, Origin, RegistryApi } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { assertUserServiceName, home } from "../../host/home/mod.ts";
@@ -53,11 +46,11 @@ export class RegistryInstallService implements RegistryApi {
   origins(): Promise<NamedRelease[]> {
     return Promise.resolve(
       this.options.local.supervisor.deployed.all().flatMap(({ name, releases }) =>
-        releases.map(({ package: sha256, species, env }) => ({
+        releases.map(({ package: sha256, species, marks }) => ({
           name,
           package: sha256,
           species,
-          origin: originIn(env) ?? null,
+          origin: marks.origin ?? null,
         }))
       ),
     );
@@ -88,10 +81,9 @@ export class RegistryInstallService implements RegistryApi {
   #putLatestLast(name: string): void {
     const { store, supervisor } = this.options.local;
     const { releases } = supervisor.deployed.get(name)!;
-    const latest = releases.toSorted((a, b) => originIn(a.env)!.release - originIn(b.env)!.release).at(-1)!;
+    const latest = releases.toSorted((a, b) => a.marks.origin!.release - b.marks.origin!.release).at(-1)!;
     if (latest === releases.at(-1) || releases.some(({ role }) => role === "candidate")) return;
-    const { package: sha256, species, env } = latest;
-    const again = { package: sha256, species, env, parallel: false, observeMs: 0 };
+    const again = { ...latest, parallel: false, observeMs: 0 };
     store.atomically(() => store.promote(name, store.addCandidate(name, again)));
     supervisor.reload(name);
   }
@@ -103,8 +95,7 @@ export class RegistryInstallService implements RegistryApi {
     refuseTaken(name);
     if (roles.adviceFor(name) !== "") throw taken(request, "a role of cell has this name");
     const releases = supervisor.deployed.get(name)?.releases;
-    for (const { env } of releases ?? []) {
-      const found = originIn(env);
+    for (const { marks: { origin: found } } of releases ?? []) {
       if (found === undefined) throw taken(request, "a service that was deployed from files has this name here");
       if (ownerOf(found) !== ownerOf(origin)) throw taken(request, `${ownerOf(found)} has this name here`);
     }

@@ -1,5 +1,5 @@
 import type { LoadSample, ScalingApi, ScalingChange, ScalingReport } from "../../service/agent_api/mod.ts";
-import { rulesAfter } from "../../service/scaling_rules/mod.ts";
+import { isScaling, rulesAfter, type ScalingRules } from "../../service/scaling_rules/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import type { DesiredStateEditor, Fleet, RuleCheck } from "../../cluster/fleet/mod.ts";
 import { parseInstanceId } from "../../host/home/mod.ts";
@@ -7,7 +7,7 @@ import { assertOwnSandbox } from "../../service/mod.ts";
 import { packageSchema, roleOf } from "../../project/package/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 import { checkBounds, settingsAfter, unknownServiceError } from "../deployed/mod.ts";
-import { assertRulesFit, modeOf } from "../autoscaler/mod.ts";
+import { assertRulesFit } from "../autoscaler/mod.ts";
 
 /** The cluster as far as the methods need it. */
 export interface ScalingDependencies {
@@ -64,7 +64,7 @@ export class ScalingService implements ScalingApi {
     if (release === undefined) throw new CellError("FAILED_PRECONDITION", `${what}: it has no release`);
     const check = await deploys.ruleCheck(service, release.package, release.species);
     await editor.free(service, change, (rules, maxReplicas) => {
-      assertTarget(what, modeOf(rules, false));
+      assertTarget(what, rules);
       check(rules, maxReplicas);
     });
     this.local.supervisor.scaled.review(service);
@@ -79,9 +79,9 @@ export class ScalingService implements ScalingApi {
       const { package: sha256 } = stored.releases.at(-1)!;
       if (roleOf(sha256) !== undefined) throw new CellError("FAILED_PRECONDITION", `${what}: it is a role`);
       const { rules: given, ...bounds } = change;
-      const rules = rulesAfter(scaled.rules.rulesOf(stored), given);
-      assertTarget(what, modeOf(rules, false));
-      const replicas = scaled.rules.fixedAfter(stored) ?? stored.replicas;
+      const rules = rulesAfter(stored.rules, given);
+      assertTarget(what, rules);
+      const replicas = stored.fixedAfter ?? stored.replicas;
       const settings = settingsAfter({ ...stored, replicas }, { service, package: sha256, mode: "deploy", ...bounds });
       const idleMemoryBytes = given.memoryTargetBytes === undefined ? undefined : scaled.idleMemoryBytes(service);
       assertRulesFit(rules, {
@@ -89,18 +89,14 @@ export class ScalingService implements ScalingApi {
         maxReplicas: settings.maxReplicas,
         idleMemoryBytes,
       });
-      local.store.configure(service, { ...settings, cpuTarget: rules.cpuTarget });
-      try {
-        scaled.rules.set(service, rules, undefined);
-      } finally {
-        local.supervisor.reload(service);
-      }
+      local.store.configure(service, { ...settings, rules, fixedAfter: undefined });
+      local.supervisor.reload(service);
     });
   }
 }
 
-function assertTarget(what: string, mode: ScalingReport["mode"]): void {
-  if (mode !== "manual") return;
+function assertTarget(what: string, rules: ScalingRules): void {
+  if (isScaling(rules)) return;
   throw new CellError(
     "FAILED_PRECONDITION",
     `${what}: it has no target. Write one below [cell.biology] in cell.toml, such as cpu_target = "70%", and deploy it again.`,

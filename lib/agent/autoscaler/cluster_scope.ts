@@ -2,9 +2,8 @@ import { decodeDemand, encodeDemand, type Member, type Outcome } from "./core/mo
 import { decodeRules } from "../../service/scaling_rules/mod.ts";
 import { MINUTE } from "../../base/mod.ts";
 import { type Fleet, type Plan, scoreOf, sha256OfText } from "../../cluster/fleet/mod.ts";
-import type { DeployedServices } from "../deployed/mod.ts";
+import { type DeployedServices, scalingModeOf } from "../deployed/mod.ts";
 import type { ScalingSettings } from "./effective_policy.ts";
-import { modeOf } from "./rule_store.ts";
 import type { NodePosition, Scope } from "./scaling_scope.ts";
 
 /** A node that could not start its share takes no new instances for this long. */
@@ -38,7 +37,7 @@ export class ClusterScope implements Scope {
     const { keep, isFixed, minReplicas, maxReplicas } = size;
     const { rules } = decodeRules(size.policy);
     if (typeof keep === "number") {
-      return { mode: modeOf(rules, isFixed), rules, replicas: keep, minReplicas, maxReplicas };
+      return { mode: scalingModeOf({ rules }, isFixed), rules, replicas: keep, minReplicas, maxReplicas };
     }
     return { mode: "manual", rules, replicas: this.fleet.plan(service)?.ownShares.size ?? 0, minReplicas, maxReplicas };
   }

@@ -2,7 +2,7 @@
  * The autoscaler's driver in the agent. `lib/agent/autoscaler/core` decides; this driver gives it the reports of the
  * workers and the headroom of the machine, and hands its number to the supervisor.
  *
- * **Only the rules are stored** (`rule_store.ts`), never the number that the load has led to. After a restart the agent keeps
+ * **Only the rules are stored**, never the number that the load has led to. After a restart the agent keeps
  * the instances that it finds, and measures anew.
  *
  * **Two scopes** (`scaling_scope.ts`). A service that was deployed by hand is scaled by its node alone, and the number goes to
@@ -12,5 +12,4 @@
  */
 export { ClusterScope } from "./cluster_scope.ts";
 export { assertRulesFit } from "./rule_checks.ts";
-export { modeOf, RuleStore } from "./rule_store.ts";
 export { ScaledServices } from "./scaled_services.ts";

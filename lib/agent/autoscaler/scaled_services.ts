@@ -8,7 +8,6 @@ import { adviceOf } from "./supervisor_instance_counts.ts";
 import { NodeHeadroom } from "./node_headroom.ts";
 import { effectivePolicy, type ScalingSettings } from "./effective_policy.ts";
 import { memoryRefusal } from "./rule_checks.ts";
-import type { RuleStore } from "./rule_store.ts";
 import { WorkerSamples } from "./worker_samples.ts";
 import { reportOf } from "./scaling_report.ts";
 import { NodeScope, type Scope } from "./scaling_scope.ts";
@@ -40,11 +39,10 @@ export class ScaledServices {
 
   constructor(
     private readonly host: ScalingHost,
-    readonly rules: RuleStore,
     private readonly heartbeatMs: number,
     private readonly log: (line: string) => void,
   ) {
-    this.#node = new NodeScope(host.deployed, rules);
+    this.#node = new NodeScope(host.deployed);
   }
 
   /** Kept services are scaled in this scope from now on. */

@@ -1,7 +1,6 @@
 import type { Member, Outcome } from "./core/mod.ts";
-import { ALWAYS_ALL, type DeployedServices } from "../deployed/mod.ts";
+import { ALWAYS_ALL, type DeployedServices, scalingModeOf } from "../deployed/mod.ts";
 import type { ScalingSettings } from "./effective_policy.ts";
-import type { RuleStore } from "./rule_store.ts";
 
 /** This node's position among the nodes of a service. */
 export interface NodePosition {
@@ -40,7 +39,7 @@ const SELF = "self";
 
 /** The scope of services that were deployed on this node by hand. Nobody else has to hear of them. */
 export class NodeScope implements Scope {
-  constructor(private readonly deployed: DeployedServices, private readonly rules: RuleStore) {}
+  constructor(private readonly deployed: DeployedServices) {}
 
   self(): string {
     return SELF;
@@ -55,8 +54,8 @@ export class NodeScope implements Scope {
     if (stored === undefined) return undefined;
     const { replicas, minReplicas, maxReplicas } = stored;
     return {
-      mode: this.rules.modeOf(stored),
-      rules: this.rules.rulesOf(stored),
+      mode: scalingModeOf(stored),
+      rules: stored.rules,
       replicas,
       minReplicas: minReplicas === ALWAYS_ALL ? undefined : minReplicas,
       maxReplicas,
@@ -65,7 +64,7 @@ export class NodeScope implements Scope {
 
   isMeasured(service: string): boolean {
     const stored = this.deployed.get(service);
-    return stored !== undefined && !stored.stopped && this.rules.modeOf(stored) !== "manual";
+    return stored !== undefined && !stored.stopped && scalingModeOf(stored) !== "manual";
   }
 
   isOnTrial(): boolean {

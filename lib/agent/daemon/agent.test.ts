@@ -8,6 +8,7 @@ import { type AgentClient, connectToAgent } from "../../service/agent_client/mod
 import { CellError } from "../../base/mod.ts";
 import { nameOwners } from "../../host/home/mod.ts";
 import { hostRole } from "../../service/role/mod.ts";
+import { RELEASE, SETTINGS } from "../state/testing/sample_state.ts";
 import { Agent } from "./agent.ts";
 import { FOLLOWERS_MAX } from "../supervisor/progress_followers.ts";
 
@@ -56,8 +57,7 @@ class TestAgent implements AsyncDisposable {
   /** Deploys without a package: what runs is sh. */
   create(name: string, replicas: number): void {
     const { store, supervisor } = this.agent.services;
-    const settings = { replicas, minReplicas: 0, maxReplicas: 4, idleMs: 60_000, cpuTarget: undefined };
-    store.create({ name, ...settings }, { package: "a".repeat(64), species: SPECIES, env: {} });
+    store.create(name, { ...SETTINGS, replicas, maxReplicas: 4 }, { ...RELEASE, species: SPECIES });
     supervisor.reload(name);
   }
 
@@ -237,7 +237,7 @@ test("a promotion whose outcome cannot be read is tried again", async () => {
   await using test = await TestAgent.start();
   test.create("hello", 1);
   const { store, supervisor } = test.agent.services;
-  store.addCandidate("hello", { package: "b".repeat(64), species: SPECIES, env: {}, parallel: false, observeMs: 0 });
+  store.addCandidate("hello", { ...RELEASE, package: "b".repeat(64), species: SPECIES, parallel: false, observeMs: 0 });
   supervisor.reload("hello");
   const read = store.service.bind(store);
   store.service = () => {

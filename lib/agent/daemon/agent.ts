@@ -1,16 +1,7 @@
 import { type NodeStatus, SANDBOX_METHODS } from "../../service/agent_api/mod.ts";
 import { answerWithin, CellError, counted, SECOND, toCellError } from "../../base/mod.ts";
 import { AuthorityService, Cluster, ClusterService } from "../../cluster/mod.ts";
-import {
-  home,
-  initHome,
-  type InitResult,
-  keysDirectory,
-  restrictSecretFiles,
-  scalingFile,
-  stateFile,
-  swapsFile,
-} from "../../host/home/mod.ts";
+import { home, initHome, type InitResult, keysDirectory, restrictSecretFiles, stateFile } from "../../host/home/mod.ts";
 import { BridgeProcesses, ReachRpcHandler } from "../socket_bridge/mod.ts";
 import type { Role, RoleHost } from "../../service/role/mod.ts";
 import { findWorkers, Supervisor } from "../supervisor/mod.ts";
@@ -24,9 +15,7 @@ import { autodeployGateway } from "./gateway_autodeploy.ts";
 import { LocalRoles, LocalServices } from "../services/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { evictStaleAgents, reapInheritedChildren, ReleaseSandboxes, sweepSandboxes } from "../process/mod.ts";
-import { RuleStore } from "../autoscaler/mod.ts";
 import { StateStore } from "../state/mod.ts";
-import { SwapModeStore } from "../deployed/mod.ts";
 import { assertAtHome, checkBinary, executeAgain, isResumed } from "./binary_upgrade.ts";
 
 /** Container runtimes and service managers lose patience at some time; a drain of 12 s fits in. */
@@ -76,11 +65,10 @@ export class Agent implements Role {
     if (settled !== undefined) log(`a restore of this home had been interrupted: it is ${settled.outcome}`);
     assertRestoreFinished();
     this.#home = initHome();
-    const store = StateStore.open(stateFile());
+    const store = StateStore.open(stateFile(), { log });
     for (const path of restrictSecretFiles()) {
       log(`warn: other users could read ${path}, now closed: renew its secrets if one may have`);
     }
-    const swapModes = new SwapModeStore(swapsFile(), log);
     const { heartbeatMs } = this;
     const roles = new LocalRoles(this.options);
     const sandboxes = sweepSandboxes();
@@ -88,11 +76,9 @@ export class Agent implements Role {
     const heldBack = heldBackOf(store.services(), workers.map(({ id }) => id.service));
     const supervisor = new Supervisor({
       store,
-      swapModes,
-      rules: new RuleStore(scalingFile(), log),
       inProcessRoles: roles.inProcess,
       isOff: (service) => roles.isOff(service) || heldBack.has(service.name),
-      environmentOf: (service, stored) => this.#kept!.environmentOf(service, stored),
+      environmentOf: (service, release) => this.#kept!.environmentOf(service, release),
       onEvent: (service) => this.#kept?.fleet.requestReconcile(service),
       onApplied: () => this.#events?.scheduleRefresh(),
       workerCommand,

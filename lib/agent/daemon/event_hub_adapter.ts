@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
 import {
-  CANARY_VARIABLE,
   type DeadLetter,
   type EventParty,
   type EventsApi,
@@ -183,14 +182,13 @@ export class EventHubAdapter implements EventsApi, EventListener {
     const known = this.#events;
     this.#events = new Map();
     const all = deployed.all().flatMap(({ name, releases }) =>
-      releases.flatMap(({ number, package: sha256, role, env, createdAt }) => {
+      releases.flatMap(({ number, package: sha256, role, marks, createdAt }) => {
         const events = known.has(sha256) ? known.get(sha256) : this.#read(name, sha256);
         this.#events.set(sha256, events);
         if (events === undefined) return [];
         const isCandidate = role === "candidate";
-        const share = isCandidate ? Number.parseFloat(env[CANARY_VARIABLE] ?? "") : NaN;
         const party = { service: name, sinceMs: createdAt.getTime(), isCandidate, events: JSON.stringify(events) };
-        return [{ number, party, events, share: Number.isNaN(share) ? null : share }];
+        return [{ number, party, events, share: isCandidate ? marks.canary?.share ?? null : null }];
       })
     );
     this.#releases = { revision: deployed.revision, all };

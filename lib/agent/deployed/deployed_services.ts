@@ -1,6 +1,5 @@
 import type { CellError } from "../../base/mod.ts";
 import type { StateStore, StoredService } from "../state/mod.ts";
-import { markOf } from "./fleet_release_marker.ts";
 
 /** Releases of one service whose numbers are remembered: the instances of those before have long ended. */
 const NUMBERS_KEPT = 8;
@@ -59,6 +58,12 @@ export class DeployedServices {
     return service;
   }
 
+  /** Reads a service again after a change that no request has caused, so that its last failure stays. */
+  refresh(name: string): void {
+    const service = this.store.service(name);
+    if (service !== undefined && this.#services.has(name)) this.#put(service);
+  }
+
   /** The number of a release that people are told: of a kept service it is the cluster's. */
   shownNumber(name: string, release: number): number {
     return this.#keptNumbers.get(name)?.get(release) ?? release;
@@ -83,7 +88,7 @@ export class DeployedServices {
 
   #put(service: StoredService): void {
     const before = this.#services.has(service.name) ? this.#keptNumbers.get(service.name) ?? [] : [];
-    const now = service.releases.map((release) => [release.number, markOf(release)?.number ?? release.number] as const);
+    const now = service.releases.map(({ number, marks }) => [number, marks.kept?.number ?? number] as const);
     this.#keptNumbers.set(service.name, new Map([...new Map([...before, ...now])].slice(-NUMBERS_KEPT)));
     this.#services.set(service.name, service);
   }

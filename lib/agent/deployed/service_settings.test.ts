@@ -24,10 +24,15 @@ test("a new service has one instance that never stops, and what the request says
     minReplicas: ALWAYS_ALL,
     maxReplicas: undefined,
     idleMs: 300_000,
-    cpuTarget: undefined,
+    rules: {},
+    swap: "auto",
   });
-  const all = { replicas: 4, minReplicas: 2, maxReplicas: 6, idleMs: 500, cpuTarget: 0.6 };
-  expect(settingsAfter(undefined, asked(all))).toEqual(all);
+  const all = { replicas: 4, minReplicas: 2, maxReplicas: 6, idleMs: 500 };
+  expect(settingsAfter(undefined, asked({ ...all, cpuTarget: 0.6 }))).toEqual({
+    ...usual,
+    ...all,
+    rules: { cpuTarget: 0.6 },
+  });
 });
 
 test("what a request does not say stays as it was", () => {

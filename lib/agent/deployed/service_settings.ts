@@ -1,5 +1,5 @@
 import { IDLE_MS_MIN, type ScaledDeployRequest } from "../../service/agent_api/mod.ts";
-import { CPU_TARGET_MAX } from "../../service/scaling_rules/mod.ts";
+import { CPU_TARGET_MAX, isScaling, rulesAfterDeploy } from "../../service/scaling_rules/mod.ts";
 import { CellError, MINUTE, SECOND } from "../../base/mod.ts";
 import { INSTANCES_MAX } from "../../host/home/mod.ts";
 import { checkEnvironment } from "../../project/package/mod.ts";
@@ -20,7 +20,9 @@ const DEFAULTS: Settings = {
   minReplicas: ALWAYS_ALL,
   maxReplicas: undefined,
   idleMs: IDLE_MS_DEFAULT,
-  cpuTarget: undefined,
+  rules: {},
+  fixedAfter: undefined,
+  swap: "auto",
 };
 
 /** Timers of the runtime hold no longer time: 24.8 days. */
@@ -40,10 +42,13 @@ export function assertCount(what: string, count: number): void {
  */
 export function settingsAfter(before: Settings | undefined, request: ScaledDeployRequest): Settings {
   checkBounds(request);
-  const { minReplicas, maxReplicas, idleMs, cpuTarget } = { ...(before ?? DEFAULTS), ...given(request) };
+  const was = before ?? DEFAULTS;
+  const { minReplicas = was.minReplicas, maxReplicas = was.maxReplicas, idleMs = was.idleMs } = request;
   const floor = minReplicas === ALWAYS_ALL ? 0 : minReplicas;
-  const replicas = request.replicas ?? clamp(before?.replicas ?? DEFAULTS.replicas, floor, maxReplicas);
-  const settings = { replicas, minReplicas, maxReplicas, idleMs, cpuTarget };
+  const replicas = request.replicas ?? clamp(was.replicas, floor, maxReplicas);
+  const rules = rulesAfterDeploy(was.rules, request);
+  const fixedAfter = request.replicas === undefined && isScaling(rules) ? was.fixedAfter : undefined;
+  const settings = { replicas, minReplicas, maxReplicas, idleMs, rules, fixedAfter, swap: was.swap };
   assertTogether(settings);
   return settings;
 }
@@ -81,13 +86,13 @@ export function checkBounds(
   if (env !== undefined) checkEnvironment(env, "the environment");
 }
 
-/** Only the settings that the request has. */
-function given({ minReplicas, maxReplicas, idleMs, cpuTarget, scaling }: ScaledDeployRequest): Partial<Settings> {
-  const all = Object.entries({ minReplicas, maxReplicas, idleMs, cpuTarget }).filter(([, value]) =>
-    value !== undefined
-  );
-  // The rules are replaced together.
-  return { ...scaling !== undefined && { cpuTarget: scaling.cpuTarget }, ...Object.fromEntries(all) };
+/** "auto": the load decides. "fixed": it would, but for `cell scale`. "manual": there is neither a target nor a timetable. */
+export function scalingModeOf(
+  { rules, fixedAfter }: Pick<Settings, "rules" | "fixedAfter">,
+  isFixed: boolean = fixedAfter !== undefined,
+): "auto" | "fixed" | "manual" {
+  if (!isScaling(rules)) return "manual";
+  return isFixed ? "fixed" : "auto";
 }
 
 function clamp(count: number, minimum: number, maximum = INSTANCES_MAX): number {

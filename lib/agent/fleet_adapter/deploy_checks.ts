@@ -1,4 +1,4 @@
-import { CANARY_VARIABLE, INSTALLED_VARIABLE, type KeepRequest, SEALED_VARIABLE } from "../../service/agent_api/mod.ts";
+import type { KeepRequest } from "../../service/agent_api/mod.ts";
 import { CellError, counted } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import type { DeployPort, Release, RuleCheck } from "../../cluster/fleet/mod.ts";
@@ -6,7 +6,7 @@ import { assertUserServiceName } from "../../host/home/mod.ts";
 import { packageSchema, roleOf } from "../../project/package/mod.ts";
 import { compareSchemas, parseSchema } from "../../schema/mod.ts";
 import { codeOf, type LocalServices } from "../services/mod.ts";
-import { checkBounds, markOf } from "../deployed/mod.ts";
+import { checkBounds } from "../deployed/mod.ts";
 import { hasData } from "./service_files.ts";
 import { assertRulesFit } from "../autoscaler/mod.ts";
 
@@ -62,15 +62,13 @@ export class DeployChecks implements DeployPort {
 
   environmentOf(service: string): Readonly<Record<string, string>> | undefined {
     const release = this.local.supervisor.deployed.get(service)?.releases.at(-1);
-    if (release === undefined || markOf(release) !== undefined || SEALED_VARIABLE in release.env) return undefined;
-    const { [CANARY_VARIABLE]: _, [INSTALLED_VARIABLE]: _origin, ...env } = release.env;
-    return env;
+    return release?.marks.kept === undefined && release?.marks.sealed === undefined ? release?.env : undefined;
   }
 
   sealedOf(service: string): ReturnType<DeployPort["sealedOf"]> {
     const release = this.local.store.service(service)?.releases.findLast(({ role }) => role === "active");
-    const settings = release?.env[SEALED_VARIABLE];
-    return settings === undefined ? undefined : { settings, isMarked: markOf(release) !== undefined };
+    const { sealed, kept } = release?.marks ?? {};
+    return sealed === undefined ? undefined : { settings: sealed, isMarked: kept !== undefined };
   }
 
   hasData(service: string): boolean {

@@ -1,4 +1,3 @@
-import { SEALED_VARIABLE } from "../../service/agent_api/mod.ts";
 import { type Labels, toCellError, unmetCondition } from "../../base/mod.ts";
 import {
   ArtifactManager,
@@ -110,9 +109,8 @@ export class FleetArtifacts implements ArtifactsPort {
     }
   }
 
-  async obtain(release: ReleaseArtifacts): Promise<Readonly<Record<string, string>>> {
-    await this.manager.obtain(release);
-    return release.settings === undefined ? {} : { [SEALED_VARIABLE]: release.settings };
+  obtain(release: ReleaseArtifacts): Promise<void> {
+    return this.manager.obtain(release);
   }
 
   retain(releases: readonly ReleaseArtifacts[]): void {

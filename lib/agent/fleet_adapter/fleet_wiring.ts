@@ -1,22 +1,19 @@
-import { SEALED_VARIABLE } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import { type Cluster, ClusterService } from "../../cluster/mod.ts";
 import { DesiredStateEditor, Fleet, FleetService, SecretMerger } from "../../cluster/fleet/mod.ts";
-import { type NodeSettings, recordsFile, takeoversFile } from "../../host/home/mod.ts";
+import { type NodeSettings, recordsFile } from "../../host/home/mod.ts";
 import { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
-import type { StoredService } from "../state/mod.ts";
+import { neededReleases, type ReleaseCode, type StoredService } from "../state/mod.ts";
 import { FleetArtifacts } from "./fleet_artifacts.ts";
 import { DeployChecks } from "./deploy_checks.ts";
-import { keptWorkerVariables } from "./worker_variables.ts";
-import { markOf } from "../deployed/mod.ts";
+import { workerVariables } from "./worker_variables.ts";
 import { LocalCommandRedirect } from "./local_command_redirect.ts";
 import { OrderExecutor } from "./order_executor.ts";
 import type { LocalServices } from "../services/mod.ts";
 import { type AgentService, ScalingService } from "../api/mod.ts";
 import { ClusterScope } from "../autoscaler/mod.ts";
 import { SecretsService } from "./secrets_service.ts";
-import { ReplacedLocalDeploys } from "./replaced_local_deploys.ts";
 import { FailoverWait } from "./failover_wait.ts";
 
 /** The parts of the agent that the fleet is put together from. */
@@ -32,7 +29,7 @@ export interface FleetWiringOptions {
 
 /** The kept services that a starting agent does not start before it has listened: all of which no worker runs. */
 export function heldBackOf(services: readonly StoredService[], running: readonly string[]): Set<string> {
-  const kept = services.filter(({ releases }) => releases.some((release) => markOf(release) !== undefined));
+  const kept = services.filter(({ releases }) => releases.some(({ marks }) => marks.kept !== undefined));
   return new Set(kept.map(({ name }) => name).filter((name) => !running.includes(name)));
 }
 
@@ -43,7 +40,6 @@ export class FleetWiring {
   readonly leases: LeaseManager;
   /** They answer the agent's methods, and stand before the parts that answer for this node alone. */
   readonly parts: readonly object[];
-  readonly #takeovers: ReplacedLocalDeploys;
   #artifacts: FleetArtifacts | undefined;
 
   constructor(private readonly options: FleetWiringOptions) {
@@ -63,11 +59,9 @@ export class FleetWiring {
       log,
     });
     const flush = async () => await this.fleet.session?.file.flush();
-    const takeovers = this.#takeovers = new ReplacedLocalDeploys(takeoversFile(), local, log);
     const host = new OrderExecutor({
       local,
       artifacts,
-      takeovers,
       heldBack,
       flush,
       outdatedSecrets: async (name, release) =>
@@ -115,8 +109,7 @@ export class FleetWiring {
     const others = new ClusterService(cluster);
     const routing = new LocalCommandRedirect({ node, others, fleet, editor, service, failover, isHeldBack, isHere });
     this.parts = [scaling, routing, service, new SecretsService(this)];
-    local.sparedPackages = () =>
-      fleet.releaseArtifacts()?.map((one) => one.package).concat(takeovers.releases().map((one) => one.package));
+    local.sparedPackages = () => fleet.releaseArtifacts()?.map((one) => one.package);
   }
 
   /** Made at the first need: a single machine that keeps nothing has no key for sealed settings. */
@@ -134,9 +127,9 @@ export class FleetWiring {
         return plan?.releases.length === 0 ? plan.code.id : undefined;
       },
       deployedSettings: () =>
-        [...local.store.services().flatMap(({ releases }) => releases), ...this.#takeovers.releases()].flatMap((
-          { env },
-        ) => env[SEALED_VARIABLE] ?? []).concat(this.fleet.secretSettings()),
+        local.store.services().flatMap(neededReleases).flatMap(({ marks }) => marks.sealed ?? []).concat(
+          this.fleet.secretSettings(),
+        ),
       peer: (node) => {
         if (cluster.network === undefined) throw new CellError("UNAVAILABLE", "the network of this node is off");
         return cluster.network.remoteNodes.agentOf(node);
@@ -146,8 +139,8 @@ export class FleetWiring {
   }
 
   /** See `keptWorkerVariables`. */
-  environmentOf(service: string, stored: Variables): Variables {
-    return keptWorkerVariables(service, stored, {
+  environmentOf(service: string, release: ReleaseCode): Variables {
+    return workerVariables(service, release, {
       open: (name, settings) => this.artifacts.manager.settings.open(name, settings),
       fenceOf: (name) => this.leases.fenceOf(name),
     });

@@ -2,7 +2,7 @@
  * Ties the fleet (`lib/cluster/fleet`), which places kept services on nodes, to this node's supervisor.
  *
  * `FleetWiring` puts the pieces together. `OrderExecutor` carries the fleet's orders out as local deploys, with packages
- * and sealed settings from `FleetArtifacts`. `ReplacedLocalDeploys` remembers a deployment by hand until the kept release that
+ * and sealed settings from `FleetArtifacts`. `takeover.ts` remembers a deployment by hand until the kept release that
  * replaces it has been rolled out. `DeployChecks` validates a deploy to the cluster. `LocalCommandRedirect` sends methods such
  * as `scale` and `stop` to the cluster when they name a kept service, and `FailoverWait` holds callers back while an
  * `exactly-one` service moves to another node. `service_files.ts` says whether a service has files of its own, and

@@ -1,6 +1,5 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { KEPT_VARIABLE, LEASED_VARIABLE } from "../../service/agent_api/mod.ts";
 import { CellError, MINUTE, orElse, toCellError } from "../../base/mod.ts";
 import {
   type ArtifactsPort,
@@ -15,11 +14,11 @@ import { home } from "../../host/home/mod.ts";
 import { roleOf } from "../../project/package/mod.ts";
 import { FirstFileWatcher } from "./first_file_watcher.ts";
 import { hasData } from "./service_files.ts";
-import type { StoredService, StoredSettings } from "../state/mod.ts";
+import type { ReleaseMarks, StoredService, StoredSettings } from "../state/mod.ts";
 import { type Code, codeOf, type LocalServices, refuseTaken } from "../services/mod.ts";
 import { RecentFailures } from "./recent_failures.ts";
-import { ALWAYS_ALL, IDLE_MS_DEFAULT, markOf, markVariable } from "../deployed/mod.ts";
-import { hasKeptActive, type ReplacedLocalDeploys } from "./replaced_local_deploys.ts";
+import { ALWAYS_ALL, IDLE_MS_DEFAULT } from "../deployed/mod.ts";
+import { beginTakeover, hasKeptActive, undoTakeover } from "./takeover.ts";
 
 /** How the supervisor words a failure that is the machine's and not the code's. */
 const OF_NODE = /could not be started: |since memory was short|Instances wanted from now on/;
@@ -31,7 +30,6 @@ const PRUNE_AFTER_MS = 1 * MINUTE;
 export interface OrderExecutorOptions {
   readonly local: LocalServices;
   readonly artifacts: ArtifactsPort;
-  readonly takeovers: ReplacedLocalDeploys;
   /** Services that the supervisor has not been told of since this agent began. */
   readonly heldBack: Set<string>;
   /** Resolves when the records that led to an order are on the disk. */
@@ -67,7 +65,7 @@ export class OrderExecutor implements SupervisorPort {
     const { supervisor } = this.options.local;
     const stored = this.#stored(service);
     if (stored === undefined) return void this.#firstFiles.forget(service);
-    const active = markOf(stored.releases.findLast(({ role }) => role === "active"));
+    const active = stored.releases.findLast(({ role }) => role === "active")?.marks.kept;
     const view = supervisor.core.service(service);
     const failure = view && supervisor.failureOf(service, true)?.message.replace(`${service}: `, "");
     const reason = failure === undefined ? undefined : this.failures.add(service, failure);
@@ -75,7 +73,7 @@ export class OrderExecutor implements SupervisorPort {
     return {
       active: active?.id ?? NO_VERSION,
       number: active?.number ?? 0,
-      candidate: markOf(stored.releases.find(({ role }) => role === "candidate"))?.id,
+      candidate: stored.releases.find(({ role }) => role === "candidate")?.marks.kept?.id,
       replicas: stored.replicas,
       up: view?.up ?? 0,
       isUp: hasArrived && view.up >= view.wanted,
@@ -83,7 +81,7 @@ export class OrderExecutor implements SupervisorPort {
       isStopped: stored.stopped,
       isHeldBack: this.options.heldBack.has(service),
       failure: reason === undefined ? undefined : { reason, isOfNode: OF_NODE.test(reason) },
-      canGoBack: this.options.takeovers.has(service),
+      canGoBack: stored.earlier.beforeTakeover !== undefined,
       hasData: this.#firstFiles.hasData(service),
       isRole: active === undefined && stored.releases.some((release) => roleOf(release.package) !== undefined),
       createdAtMs: stored.createdAt.getTime(),
@@ -103,20 +101,24 @@ export class OrderExecutor implements SupervisorPort {
   }
 
   endTakeover(service: string): void {
-    this.#report(
-      `${service}: the end of its take-over`,
-      Promise.try(() => this.options.takeovers.forget(service)),
-      () => {},
-    );
+    const { store, supervisor } = this.options.local;
+    const end = (): void => {
+      if (this.#stored(service)?.earlier.beforeTakeover === undefined) return;
+      store.setBeforeTakeover(service, undefined);
+      supervisor.deployed.refresh(service);
+    };
+    this.#report(`${service}: the end of its take-over`, Promise.try(end), () => {});
   }
 
   /** Turns all kept services into ones that were deployed by hand. Throws as the store does. */
   disown(): void {
-    const { local: { store, supervisor }, takeovers, heldBack } = this.options;
-    for (const { name, releases } of store.services()) {
-      takeovers.forget(name);
-      if (releases.every((release) => markOf(release) === undefined)) continue;
-      store.unsetVariable(name, KEPT_VARIABLE);
+    const { local: { store, supervisor }, heldBack } = this.options;
+    for (const { name, releases, earlier } of store.services()) {
+      if (earlier.beforeTakeover === undefined && releases.every(({ marks }) => marks.kept === undefined)) continue;
+      store.atomically(() => {
+        store.setBeforeTakeover(name, undefined);
+        store.mark(name, { kept: undefined });
+      });
       if (!heldBack.has(name)) supervisor.reload(name);
     }
   }
@@ -149,14 +151,15 @@ export class OrderExecutor implements SupervisorPort {
       }, and waits for one that has it`;
       throw new CellError("FAILED_PRECONDITION", why);
     }
-    const sealed = await artifacts.obtain({ service, package: release.package, settings: release.settings, where });
+    await artifacts.obtain({ service, package: release.package, settings: release.settings, where });
     const request = { service, package: release.package, mode: "deploy" } as const;
     const code = await codeOf(request);
     await local.roles.assertFits(request, this.#stored(service));
-    const env = { ...sealed, ...markVariable(release), ...(order.isLeased && { [LEASED_VARIABLE]: "1" }) };
+    const kept = { number: release.number, id: release.id };
+    const marks = { kept, sealed: release.settings, isLeased: order.isLeased || undefined };
     await this.#change(
       service,
-      () => (isThere ? this.#configure(service, order) : this.#install(service, order, code, env)),
+      () => (isThere ? this.#configure(service, order) : this.#install(service, order, code, marks)),
     );
     this.#pruning ??= setTimeout(() => {
       this.#pruning = undefined;
@@ -165,22 +168,20 @@ export class OrderExecutor implements SupervisorPort {
   }
 
   /** A new release is tried beside the old one only where that runs. Elsewhere the old one must not start again. */
-  #install(service: string, order: Order, { sha256, species, swap }: Code, env: Record<string, string>): void {
-    const { store, supervisor } = this.options.local;
+  #install(service: string, order: Order, code: Code, marks: ReleaseMarks): void {
+    const { store } = this.options.local;
     refuseTaken(service);
     const before = this.#stored(service);
-    if (before === undefined) this.options.takeovers.forget(service);
-    else this.options.takeovers.remember(before);
-    // The cluster's rules replace those of a copy that was deployed by hand.
-    supervisor.scaled.rules.set(service, {}, undefined);
-    if (order.isLeased || swap !== undefined) supervisor.swapModes.set(service, order.isLeased ? "after" : swap!);
-    const release = { package: sha256, species, env, numberMin: order.release.number };
+    const swap = order.isLeased ? "after" : code.swap ?? before?.swap ?? "auto";
+    const settings = { ...settingsOf(order), swap };
+    const release = { package: code.sha256, species: code.species, env: {}, marks, numberMin: order.release.number };
     const isTried = before?.stopped === false && !order.isStopped && !this.options.heldBack.has(service);
     store.atomically(() => {
-      if (before === undefined) return store.create({ name: service, ...settingsOf(order) }, release);
+      if (before === undefined) return store.create(service, settings, release);
+      beginTakeover(store, before);
       const number = store.addCandidate(service, { ...release, parallel: false, observeMs: order.observeMs });
+      store.configureTrial(service, settings);
       if (!isTried) store.promote(service, number);
-      store.configure(service, settingsOf(order));
     });
     this.options.log(`${service}: this node takes the cluster's release ${order.release.number}`);
     this.#reload(service);
@@ -196,11 +197,13 @@ export class OrderExecutor implements SupervisorPort {
     const isHeldBack = this.options.heldBack.has(service);
     const isTried = ordered.role === "candidate" && !order.isStopped && !isHeldBack;
     const settings = settingsOf(order);
-    const isSame = Object.entries(settings).every(([key, value]) => before[key as keyof StoredSettings] === value);
+    const isSame = Object.entries(settings).every(([key, value]) =>
+      Bun.deepEquals(before[key as keyof StoredSettings], value)
+    );
     if (!isSame || isHeldBack || (!isTried && before.releases.length > 1)) {
       store.atomically(() => {
+        if (isTried) return store.configureTrial(service, settings);
         store.configure(service, settings);
-        if (isTried) return;
         if (ordered.role === "candidate") store.promote(service, ordered.number);
         for (const { number, role, species } of store.service(service)!.releases) {
           if (role === "candidate") store.abort(service, number, "the cluster has given it up");
@@ -213,15 +216,17 @@ export class OrderExecutor implements SupervisorPort {
   }
 
   async #remove(service: string, ending: Ending): Promise<void> {
-    const { local: { store, supervisor }, takeovers, log } = this.options;
+    const { local: { store, supervisor }, log } = this.options;
     await this.#change(service, () => {
       const stored = this.#stored(service);
-      const goesBack = ending === "undone" && takeovers.has(service);
+      const goesBack = ending === "undone" && stored?.earlier.beforeTakeover !== undefined;
       if (stored !== undefined && ending !== "moved" && (goesBack || !hasKeptActive(stored))) {
-        for (const { number } of stored.releases.filter(markOf)) {
-          store.abort(service, number, "the cluster has given it up");
-        }
-        takeovers.goBack(stored);
+        store.atomically(() => {
+          for (const { number, marks } of stored.releases) {
+            if (marks.kept !== undefined) store.abort(service, number, "the cluster has given it up");
+          }
+          undoTakeover(store, stored);
+        });
         log(`${service}: the cluster has no release of it: its deployment by hand goes on`);
       } else if (stored !== undefined) {
         store.remove(service);
@@ -232,7 +237,6 @@ export class OrderExecutor implements SupervisorPort {
       if (ending === "removed") supervisor.sparedLogs.delete(service);
       else supervisor.sparedLogs.add(service);
       this.#reload(service);
-      takeovers.forget(service);
     });
     const isOver = () =>
       supervisor.deployed.get(service) !== undefined || supervisor.core.service(service) === undefined;
@@ -260,17 +264,19 @@ export class OrderExecutor implements SupervisorPort {
   }
 }
 
-function isOrdered(release: StoredService["releases"][number], { release: { id }, isLeased }: Order): boolean {
-  return markOf(release)?.id === id && (LEASED_VARIABLE in release.env) === isLeased;
+function isOrdered({ marks }: StoredService["releases"][number], { release: { id }, isLeased }: Order): boolean {
+  return marks.kept?.id === id && (marks.isLeased ?? false) === isLeased;
 }
 
-function settingsOf({ replicas, minReplicas, maxReplicas, idleMs, isStopped }: Order): StoredSettings {
+/** The cluster scales a kept service, so it has no rules of its own here. */
+function settingsOf({ replicas, minReplicas, maxReplicas, idleMs, isStopped }: Order): Omit<StoredSettings, "swap"> {
   return {
     replicas,
     minReplicas: minReplicas ?? ALWAYS_ALL,
     maxReplicas,
     idleMs: idleMs ?? IDLE_MS_DEFAULT,
-    cpuTarget: undefined,
+    rules: {},
+    fixedAfter: undefined,
     stopped: isStopped,
   };
 }

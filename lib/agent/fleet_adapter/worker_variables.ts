@@ -1,6 +1,7 @@
-import { FENCE_VARIABLE, LEASED_VARIABLE, SEALED_VARIABLE } from "../../service/agent_api/mod.ts";
+import { CANARY_VARIABLE, FENCE_VARIABLE, INSTALLED_VARIABLE } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
+import type { ReleaseCode } from "../state/mod.ts";
 
 /** The sources of the variables that `state.db` does not have. */
 export interface KeptSources {
@@ -9,13 +10,18 @@ export interface KeptSources {
 }
 
 /**
- * The variables of a worker that starts now, from those that are stored with its release. Throws FAILED_PRECONDITION when its
- * settings do not open, or it needs a lease that this node does not have.
+ * The variables of a worker of a release that starts now. Throws FAILED_PRECONDITION when its sealed settings do not open, or it
+ * needs a lease that this node does not have.
  */
-export function keptWorkerVariables(service: string, stored: Variables, sources: KeptSources): Variables {
-  const { [SEALED_VARIABLE]: settings, [LEASED_VARIABLE]: leased, ...env } = stored;
-  const opened = settings === undefined ? env : { ...env, ...sources.open(service, settings) };
-  if (leased === undefined) return opened;
+export function workerVariables(service: string, { env, marks }: ReleaseCode, sources: KeptSources): Variables {
+  const { sealed, origin, canary, isLeased } = marks;
+  const opened = {
+    ...env,
+    ...sealed !== undefined && sources.open(service, sealed),
+    ...origin && { [INSTALLED_VARIABLE]: JSON.stringify(origin) },
+    ...canary && { [CANARY_VARIABLE]: [canary.share, ...canary.replaces].join(" ") },
+  };
+  if (!isLeased) return opened;
   const fence = sources.fenceOf(service);
   if (fence === undefined) {
     throw new CellError("FAILED_PRECONDITION", "it is kept as exactly-one, and this node has no lease");

@@ -12,7 +12,7 @@ import { askToEnd, identityOf, killGroup } from "./signal.ts";
 const HAS_PROC = process.platform === "linux";
 const SHA256 = "a".repeat(64);
 const HELLO = { service: "hello", number: 1 };
-const CODE = { release: 3, package: SHA256, env: {}, isHeld: false };
+const CODE = { release: 3, package: SHA256, env: {}, marks: {}, isHeld: false };
 
 let folder: string;
 let home: string;

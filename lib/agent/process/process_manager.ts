@@ -12,6 +12,7 @@ import {
 import { dataDirectory, formatInstanceId, logsDirectory, runDirectory } from "../../host/home/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
+import type { ReleaseMarks } from "../state/mod.ts";
 import { waitForAdoptedExit } from "./adopted_worker_exit.ts";
 import { workerEnvironment } from "./worker_environment.ts";
 import { InProcessRoles } from "./in_process_roles.ts";
@@ -29,6 +30,7 @@ export interface WorkerCode {
   readonly package: string;
   /** What the service was deployed with. */
   readonly env: { readonly [name: string]: string };
+  readonly marks: ReleaseMarks;
   /** It asks the agent before it runs any of this. */
   readonly isHeld: boolean;
 }

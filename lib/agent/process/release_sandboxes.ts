@@ -1,5 +1,4 @@
 import { dirname, isAbsolute } from "node:path";
-import { INSTALLED_VARIABLE } from "../../service/agent_api/mod.ts";
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
 import {
   bubblewrapConfiner,
@@ -38,7 +37,7 @@ import type { WorkerCode } from "./process_manager.ts";
 const RESOLVER_RENEWAL_MS = 1 * SECOND;
 
 /** The part of a release that decides its sandbox. */
-export type ReleaseCode = Pick<WorkerCode, "package" | "env">;
+export type SandboxedCode = Pick<WorkerCode, "package" | "marks">;
 
 /** Gives the releases of this node their sandboxes. */
 export class ReleaseSandboxes {
@@ -62,8 +61,8 @@ export class ReleaseSandboxes {
    * The sandbox that a release gets here. Undefined for a role, which is cell's own code and needs the node's keys. Throws
    * FAILED_PRECONDITION for settings that this machine cannot keep, and like `packageManifest`.
    */
-  choose({ package: sha256, env }: ReleaseCode): ChosenSandbox | undefined {
-    const isInstalled = env[INSTALLED_VARIABLE] !== undefined;
+  choose({ package: sha256, marks }: SandboxedCode): ChosenSandbox | undefined {
+    const isInstalled = marks.origin !== undefined;
     if (!isInstalled && roleOf(sha256) !== undefined) return undefined;
     const wish = { settings: packageManifest(sha256).capsid, isInstalled };
     const chosen = chooseSandbox(wish, (level) => this.#confiner(level, viewOf(wish)).problem());
@@ -79,7 +78,7 @@ export class ReleaseSandboxes {
   }
 
   /** Makes the files that a worker cannot make in its sandbox, and plans it. The caller removes the plan's own folder. */
-  prepare(id: InstanceId, code: ReleaseCode, chosen: ChosenSandbox): SandboxPlan {
+  prepare(id: InstanceId, code: SandboxedCode, chosen: ChosenSandbox): SandboxPlan {
     const instance = formatInstanceId(id);
     const [executable, script] = this.launcher.filter((word) => isAbsolute(word));
     const isConfined = chosen.level !== "none";

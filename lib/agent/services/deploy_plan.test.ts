@@ -21,6 +21,7 @@ const release = (number: number, of: Code, role: StoredRelease["role"] = "active
   package: of.sha256,
   species: of.species,
   env: {},
+  marks: {},
   role,
   parallel: false,
   observeMs: 0,
@@ -32,7 +33,16 @@ const REQUEST: DeployRequest = { service: "hello", package: OLD.sha256, mode: "d
 
 function stored(releases: StoredRelease[], other: Partial<StoredService> = {}): StoredService {
   const settings = settingsAfter(undefined, { ...REQUEST, replicas: 2 });
-  return { name: "hello", ...settings, stopped: false, createdAt: new Date(0), failure: undefined, releases, ...other };
+  return {
+    name: "hello",
+    ...settings,
+    stopped: false,
+    createdAt: new Date(0),
+    failure: undefined,
+    earlier: {},
+    releases,
+    ...other,
+  };
 }
 
 const plan = (existing: StoredService | undefined, of: Code, request: Partial<ReleaseRequest> = {}) =>
@@ -56,9 +66,9 @@ test("the same code again is no new release: other settings are taken, and the s
 });
 
 test("a service that was kept goes on with its sealed settings, until a deploy gives other variables", async () => {
-  const existing = stored([{ ...release(1, OLD), env: { CELL_SEALED: "ab", CELL_KEPT: "1 cd" } }]);
-  expect((await plan(existing, code("b", TEXT))).env).toEqual({ CELL_SEALED: "ab" });
-  expect((await plan(existing, OLD, { env: { A: "b" } })).env).toEqual({ A: "b" });
+  const existing = stored([{ ...release(1, OLD), marks: { sealed: "ab", kept: { number: 1, id: "cd" } } }]);
+  expect((await plan(existing, code("b", TEXT))).marks).toEqual({ sealed: "ab" });
+  expect((await plan(existing, OLD, { env: { A: "b" } })).marks).toEqual({});
 });
 
 test("another environment is a new release, since it can be as wrong as other code; none means the one that is there", async () => {
@@ -135,11 +145,11 @@ test("two releases of one species are not kept in parallel: callers could not ch
 test("a canary's share is stored with its release, and neither makes nor marks the next one", async () => {
   const next = code("b", TEXT);
   const existing = stored([{ ...release(1, OLD), env: { A: "b" } }]);
-  const { env } = await plan(existing, next, { canary: 0.05 });
-  expect(env).toEqual({ A: "b", CELL_CANARY: "0.05 1" });
-  const promoted = stored([{ ...release(2, next), env }]);
+  const { env, marks } = await plan(existing, next, { canary: 0.05 });
+  expect(marks).toEqual({ canary: { share: 0.05, replaces: [1] } });
+  const promoted = stored([{ ...release(2, next), env, marks }]);
   expect((await plan(promoted, next)).action).toBe("unchanged");
-  expect((await plan(promoted, OLD)).env).toEqual({ A: "b" });
+  expect((await plan(promoted, OLD)).marks).toEqual({});
 });
 
 test("a canary is refused where it cannot run beside the release before, or has no share", async () => {

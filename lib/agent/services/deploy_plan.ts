@@ -1,18 +1,8 @@
 import { CellError, counted } from "../../base/mod.ts";
 import { type Change, compareSchemas, type Schema } from "../../schema/mod.ts";
-import {
-  CANARY_VARIABLE,
-  type DeployAnswer,
-  INSTALLED_VARIABLE,
-  KEPT_VARIABLE,
-  LEASED_VARIABLE,
-  type Origin,
-  originIn,
-  originVariable,
-  type ScaledDeployRequest,
-} from "../../service/agent_api/mod.ts";
+import type { DeployAnswer, Origin, ScaledDeployRequest } from "../../service/agent_api/mod.ts";
 import { OBSERVE_MS_DEFAULT, type Settings, settingsAfter } from "../deployed/mod.ts";
-import type { StoredRelease, StoredService } from "../state/mod.ts";
+import { type ReleaseMarks, settingsOf, type StoredRelease, type StoredService } from "../state/mod.ts";
 
 /** A package that was built of a service. */
 export interface Code {
@@ -38,6 +28,7 @@ export interface DeployPlan {
   readonly settings: Settings;
   /** Of "created" and "swapping". */
   readonly env: StoredRelease["env"];
+  readonly marks: ReleaseMarks;
   /** Of "swapping". */
   readonly parallel: boolean;
   readonly observeMs: number;
@@ -59,20 +50,21 @@ export async function planDeploy(
   code: Code,
   schemaOf: (sha256: string) => Promise<Schema>,
 ): Promise<DeployPlan> {
-  const settings = settingsAfter(existing, request);
+  const settings = { ...settingsAfter(existing, request), ...code.swap && { swap: code.swap } };
   const { force = false, observeMs = OBSERVE_MS_DEFAULT } = request;
   const isBeside = request.parallel === true;
   // What was stopped does not run again beside what is deployed.
   const parallel = isBeside && existing?.stopped !== true;
   const previous = previousOf(existing?.releases ?? [], code);
   // A package stays marked as installed, whatever request deploys it again.
-  const origin = request.origin ?? originIn(existing?.releases.find((one) => one.package === code.sha256)?.env ?? {});
-  const { [INSTALLED_VARIABLE]: _, ...variables } = inherited(request.env ?? previous?.env ?? {});
-  const env = { ...variables, ...origin && originVariable(origin) };
-  const plan = { settings, env, parallel, observeMs, release: undefined };
+  const origin = request.origin ?? existing?.releases.find((one) => one.package === code.sha256)?.marks.origin;
+  const env = request.env ?? previous?.env ?? {};
+  // A service that was kept goes on with its sealed settings.
+  const marks = { origin, sealed: request.env === undefined ? previous?.marks.sealed : undefined };
+  const plan = { settings, env, marks, parallel, observeMs, release: undefined };
   if (existing === undefined) return { ...plan, action: "created" };
-  if (previous?.package === code.sha256 && isSameEnvironment(inherited(previous.env), env) && !isBeside) {
-    const isSame = !existing.stopped && isSameSettings(existing, settings);
+  if (previous?.package === code.sha256 && isSameRelease(previous, plan) && !isBeside) {
+    const isSame = Bun.deepEquals(settingsOf(existing), { ...settings, stopped: false });
     return { ...plan, action: isSame ? "unchanged" : "configured", release: previous };
   }
   const active = existing.releases.filter(({ role }) => role === "active");
@@ -82,17 +74,8 @@ export async function planDeploy(
   if (canary === undefined) return { ...plan, action: "swapping" };
   refuseCanary(request, canary, code);
   const ofSpecies = active.filter(({ species }) => species === code.species);
-  const replaced = (ofSpecies.length > 0 ? ofSpecies : active).map(({ number }) => number);
-  return { ...plan, env: { ...env, [CANARY_VARIABLE]: [canary, ...replaced].join(" ") }, action: "swapping" };
-}
-
-/**
- * The variables that the next release inherits: it is no canary, and one that is deployed by hand is not kept. It goes on with
- * the sealed settings of a service that was kept.
- */
-function inherited(env: StoredRelease["env"]): StoredRelease["env"] {
-  const marks = [CANARY_VARIABLE, KEPT_VARIABLE, LEASED_VARIABLE];
-  return Object.fromEntries(Object.entries(env).filter(([name]) => !marks.includes(name)));
+  const replaces = (ofSpecies.length > 0 ? ofSpecies : active).map(({ number }) => number);
+  return { ...plan, marks: { ...marks, canary: { share: canary, replaces } }, action: "swapping" };
 }
 
 /** Throws INVALID_ARGUMENT for a release that cannot be a canary. */
@@ -148,12 +131,9 @@ async function refuseBreaking(
   }
 }
 
-function isSameSettings(a: Settings, b: Settings): boolean {
-  return a.replicas === b.replicas && a.minReplicas === b.minReplicas && a.maxReplicas === b.maxReplicas &&
-    a.idleMs === b.idleMs && a.cpuTarget === b.cpuTarget;
-}
-
-function isSameEnvironment(a: StoredRelease["env"], b: StoredRelease["env"]): boolean {
-  const names = Object.keys(a);
-  return names.length === Object.keys(b).length && names.every((name) => a[name] === b[name]);
+function isSameRelease(
+  { env, marks: { origin, sealed } }: StoredRelease,
+  plan: Pick<DeployPlan, "env" | "marks">,
+): boolean {
+  return Bun.deepEquals([env, origin, sealed], [plan.env, plan.marks.origin, plan.marks.sealed]);
 }

@@ -1,6 +1,5 @@
 import { realpathSync } from "node:fs";
 import type { DeployAnswer, DeployRequest } from "../../service/agent_api/mod.ts";
-import { isScaling, rulesAfterDeploy } from "../../service/scaling_rules/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { home, nameOwners } from "../../host/home/mod.ts";
 import { assertRunsHere, openPackage, packageSchema, roleOf } from "../../project/package/mod.ts";
@@ -41,39 +40,23 @@ export async function deploy(
   const asked = supervisor.mayHaveCallers(service) ? request : { ...request, force: true };
   const before = supervisor.deployed.get(service);
   const plan = await planDeploy(before, asked, code, packageSchema);
-  const sandboxWarnings = supervisor.sandboxes?.choose({ package: code.sha256, env: plan.env })?.warnings ?? [];
-  const hasOtherRules = storeRules(request, code, plan, supervisor);
-  if (code.swap !== undefined) supervisor.swapModes.set(service, code.swap);
+  const sandboxWarnings = supervisor.sandboxes?.choose({ package: code.sha256, marks: plan.marks })?.warnings ?? [];
+  const { rules, maxReplicas } = plan.settings;
+  const idleMemoryBytes = plan.release === undefined ? undefined : supervisor.scaled.idleMemoryBytes(service);
+  assertRulesFit(rules, { schema: code.schema, maxReplicas, idleMemoryBytes });
   const release = storePlan(store, request, code, plan, before);
   // Also where nothing has changed: how the deploy before ended says nothing about this one.
   supervisor.reload(service);
   if (request.replicas !== undefined) supervisor.rescale(service);
   // A deploy of the same release makes the agent start a crash-looping service at once.
   if (plan.action === "unchanged" && supervisor.core.service(service)?.state === "down") supervisor.restart(service);
-  const action = plan.action === "unchanged" && hasOtherRules ? "configured" : plan.action;
   return {
     service,
     release,
-    action,
+    action: plan.action,
     species: code.species,
     ...sandboxWarnings.length > 0 && { sandboxWarnings: [...sandboxWarnings] },
   };
-}
-
-/** Checks and stores the scaling rules that hold after a deploy. Says whether they have changed. */
-function storeRules(
-  request: ReleaseRequest,
-  { schema }: Code,
-  plan: DeployPlan,
-  { scaled, deployed }: Supervisor,
-): boolean {
-  const { service } = request;
-  const before = deployed.get(service);
-  const rules = rulesAfterDeploy(before === undefined ? {} : scaled.rules.rulesOf(before), request);
-  const idleMemoryBytes = plan.release === undefined ? undefined : scaled.idleMemoryBytes(service);
-  assertRulesFit(rules, { schema, maxReplicas: plan.settings.maxReplicas, idleMemoryBytes });
-  const isFreed = before === undefined || request.replicas !== undefined || !isScaling(rules);
-  return scaled.rules.set(service, rules, isFreed ? undefined : scaled.rules.fixedAfter(before));
 }
 
 /** Makes a plan durable; returns the number of the release that it is about. */
@@ -84,20 +67,22 @@ function storePlan(
   plan: DeployPlan,
   before: StoredService | undefined,
 ): number {
-  const { action, settings, env, parallel, observeMs, release } = plan;
+  const { action, settings, env, marks, parallel, observeMs, release } = plan;
+  const code = { package: sha256, species, env, marks };
   switch (action) {
     case "created":
-      store.create({ name: service, ...settings }, { package: sha256, species, env });
+      store.create(service, { ...settings, stopped: false }, code);
       return store.service(service)!.releases[0]!.number;
     case "swapping":
       return store.atomically(() => {
-        store.configure(service, settings);
-        const number = store.addCandidate(service, { package: sha256, species, env, parallel, observeMs });
+        const number = store.addCandidate(service, { ...code, parallel, observeMs });
+        store.configureTrial(service, settings);
         if (isUntried) store.promote(service, number);
         return number;
       });
     case "configured":
-      store.configure(service, { ...settings, stopped: before !== undefined && staysStopped(before) });
+      if (release!.role === "candidate") store.configureTrial(service, settings);
+      else store.configure(service, { ...settings, stopped: staysStopped(before!) });
       return release!.number;
     case "unchanged":
       return release!.number;

@@ -4,7 +4,6 @@ import { CellError, MIB, toCellError } from "../../base/mod.ts";
 import { packageManifest, packRole, roleOf } from "../../project/package/mod.ts";
 import { findRole, type RoleEntry, roleSchema } from "../../service/role/mod.ts";
 import type { StoredService } from "../state/mod.ts";
-import { markOf } from "../deployed/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
 
 /** With less memory a node has no headroom for a process per role. */
@@ -86,7 +85,7 @@ export class LocalRoles {
         const entry = findRole(this.#table, role);
         const renewed = packRole({ role, schema: await roleSchema(entry, name), swap: entry.swap });
         // The package of a kept role is the cluster's to change.
-        const isNew = renewed.sha256 !== sha256 && markOf(releases.at(-1)) === undefined;
+        const isNew = renewed.sha256 !== sha256 && releases.at(-1)!.marks.kept === undefined;
         // The old types went with the old program: no process can answer their callers.
         if (isNew) await deploy({ service: name, package: renewed.sha256, mode: "deploy", force: true });
         else if (!pidsOf(name, supervisor).every(runsThisProgram)) supervisor.restart(name);

@@ -2,7 +2,8 @@ import type { InstanceStatus, ServiceStatus } from "../../service/agent_api/mod.
 import { toCellError } from "../../base/mod.ts";
 import { prunePackages, trimOffered } from "../../project/package/mod.ts";
 import type { LocalRoles } from "./local_roles.ts";
-import type { StateStore } from "../state/mod.ts";
+import { scalingModeOf } from "../deployed/mod.ts";
+import { neededReleases, type StateStore } from "../state/mod.ts";
 import { endingError, type Supervisor } from "../supervisor/mod.ts";
 import { instanceStatus, serviceStatus } from "./service_status.ts";
 
@@ -59,14 +60,12 @@ export class LocalServices {
   }
 
   statuses(): ServiceStatus[] {
-    const { core, deployed, scaled } = this.supervisor;
+    const { core, deployed } = this.supervisor;
     return deployed.all().flatMap((stored) => {
       const view = core.service(stored.name);
       if (view === undefined) return [];
       // The number that the load has led to is the one that was asked for.
-      const target = scaled.rules.modeOf(stored) === "auto"
-        ? core.scaling(stored.name, this.supervisor.now())!.target
-        : 0;
+      const target = scalingModeOf(stored) === "auto" ? core.scaling(stored.name, this.supervisor.now())!.target : 0;
       return [{ ...serviceStatus(stored, view), ...target > 0 && { replicas: target } }];
     });
   }
@@ -92,6 +91,6 @@ export class LocalServices {
   }
 
   #neededPackages(): string[] {
-    return this.store.services().flatMap(({ releases }) => releases.map((release) => release.package));
+    return this.store.services().flatMap(neededReleases).map((release) => release.package);
   }
 }

@@ -7,7 +7,6 @@ import type {
 } from "../../service/agent_api/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import type { InstanceView, ServiceView } from "../core/mod.ts";
-import { markOf } from "../deployed/mod.ts";
 import { headlineOf } from "../crash_log/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 
@@ -46,8 +45,8 @@ export function serviceStatus(stored: StoredService, view: ServiceView): Service
     maxReplicas: maxReplicas ?? null,
     idleMs,
     up: view.up,
-    releases: releases.map(({ number, species, package: sha256, role, createdAt, env }) => ({
-      number: markOf({ env })?.number ?? number,
+    releases: releases.map(({ number, species, package: sha256, role, createdAt, marks }) => ({
+      number: marks.kept?.number ?? number,
       species,
       package: sha256,
       role,

@@ -159,7 +159,7 @@ test("a state that a newer cell wrote is refused, even when its tables are other
   using folder = new StateFolder();
   folder.open().close();
   const database = new Database(folder.path);
-  database.run("UPDATE meta SET format = 2");
+  database.run("UPDATE meta SET format = 3");
   database.run("CREATE TABLE tenants (name TEXT)");
   database.close();
   const error = refusal(folder);

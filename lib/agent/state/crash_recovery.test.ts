@@ -3,7 +3,7 @@ import { appendFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { soakSize } from "../../base/testing/mod.ts";
-import { fill, snapshotOf } from "./testing/sample_state.ts";
+import { fill, RELEASE, SETTINGS, snapshotOf } from "./testing/sample_state.ts";
 import { FullDisk } from "../../project/package/testing/full_disk.ts";
 import { StateFolder } from "./testing/state_folder.ts";
 
@@ -69,8 +69,7 @@ test("processes that make the same state at the same instant all find it made", 
 test("two that have the state open see each other's changes", () => {
   using folder = new StateFolder();
   const [one, other] = [folder.open(), folder.open()];
-  const settings = { name: "a", replicas: 1, minReplicas: 0, maxReplicas: undefined, idleMs: 1, cpuTarget: undefined };
-  one.create(settings, { package: "a".repeat(64), species: "1".repeat(16), env: {} });
+  one.create("a", SETTINGS, RELEASE);
   other.configure("a", { replicas: 2 });
   expect(one.service("a")!.replicas).toBe(2);
 });
@@ -78,8 +77,7 @@ test("two that have the state open see each other's changes", () => {
 test("a state that another process has locked is UNAVAILABLE, and changes nothing", () => {
   using folder = new StateFolder();
   const [one, other] = [folder.open(), folder.open({ busyMs: 1 })];
-  const settings = { name: "a", replicas: 1, minReplicas: 0, maxReplicas: undefined, idleMs: 1, cpuTarget: undefined };
-  one.create(settings, { package: "a".repeat(64), species: "1".repeat(16), env: {} });
+  one.create("a", SETTINGS, RELEASE);
   let refused: unknown;
   one.atomically(() => {
     try {
@@ -96,8 +94,7 @@ test("a state that another process has locked is UNAVAILABLE, and changes nothin
 test("a count of restarts waits for nobody who has the state locked: a service would wait with it", () => {
   using folder = new StateFolder();
   const [one, other] = [folder.open(), folder.open({ busyMs: 60_000 })];
-  const settings = { name: "a", replicas: 1, minReplicas: 0, maxReplicas: undefined, idleMs: 1, cpuTarget: undefined };
-  one.create(settings, { package: "a".repeat(64), species: "1".repeat(16), env: {} });
+  one.create("a", SETTINGS, RELEASE);
   one.atomically(() => {
     one.configure("a", { replicas: 2 });
     expect(() => other.setRestarts("a", 1, 7)).toThrow("another process has locked it");
@@ -110,9 +107,8 @@ test("when no space is left a change is refused as a whole, and a later one that
   using folder = new StateFolder();
   folder.open().close();
   const store = folder.open({ pagesMax: 24 });
-  const settings = { name: "a", replicas: 1, minReplicas: 0, maxReplicas: undefined, idleMs: 1, cpuTarget: undefined };
-  const release = { package: "a".repeat(64), species: "1".repeat(16), env: { A: "small" } };
-  store.create(settings, release);
+  const release = { ...RELEASE, env: { A: "small" } };
+  store.create("a", SETTINGS, release);
   const before = store.services();
   let refused: unknown;
   try {
@@ -156,7 +152,7 @@ test("on a full disk a change is an error, the state stays as it was, and it ope
   fill(store, 3);
   const before = snapshotOf(store);
   fillUp();
-  const large = { package: "a".repeat(64), species: "1".repeat(16), env: { A: "x".repeat(30_000) } };
+  const large = { ...RELEASE, env: { A: "x".repeat(30_000) } };
   expect(codeOf(() => store.addCandidate("service-1", { ...large, parallel: false, observeMs: 0 }))).toBe(
     "RESOURCE_EXHAUSTED",
   );

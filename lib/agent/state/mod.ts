@@ -25,11 +25,16 @@
  * again. So every change marks the first page (`wal_mismatch_check.ts`), and a log that does not continue the marks of its
  * database is an error.
  *
+ * **Everything about a service is in this one file**, so a deploy is one transaction, and a release that fails takes
+ * its settings back with it (`EarlierStates`). The agent migrates a state of format 1 when it opens it (`format_1.ts`).
+ *
  * **Invariants.** A service has at least one active release, and at most one candidate. The numbers of its releases
  * only grow while it exists. Every method is one transaction; `atomically` makes one of several.
  */
 export { assertOwnLog } from "./wal_mismatch_check.ts";
-export { survivingReleases } from "./surviving_releases.ts";
+export { neededReleases, survivingReleases } from "./surviving_releases.ts";
 export { type OpenOptions } from "./open_database.ts";
 export { StateStore } from "./state_store.ts";
-export type { NewRelease, NewService, StoredRelease, StoredService, StoredSettings } from "./stored_types.ts";
+export { SIDE_FILES } from "./format_1.ts";
+export { settingsOf } from "./row_mapping.ts";
+export type { ReleaseCode, ReleaseMarks, StoredRelease, StoredService, StoredSettings } from "./stored_types.ts";

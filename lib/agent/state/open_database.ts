@@ -7,7 +7,7 @@ import { assertOwnLog } from "./wal_mismatch_check.ts";
 import { verified } from "./checksum.ts";
 import { damaged, notAState, stateError } from "./state_errors.ts";
 import { checkFile, checkFolder } from "./file_checks.ts";
-import { type Checked, CHECKED_TABLES, STATE_FORMAT, TABLES } from "./tables.ts";
+import { type Checked, CHECKED_TABLES, STATE_FORMAT, TABLES, TABLES_1 } from "./tables.ts";
 
 /** Whoever has the file locked gets this long: a backup, a second agent that is about to find out that it is one. */
 const BUSY_MS_MAX = 5 * SECOND;
@@ -24,6 +24,8 @@ export interface OpenOptions {
   pagesMax?: number;
   /** How long a lock of somebody else is waited for. @default 5_000 */
   busyMs?: number;
+  /** Hears of what a migration has left out. */
+  log?(line: string): void;
 }
 
 /**
@@ -44,6 +46,11 @@ export function openDatabase(path: string, options: OpenOptions = {}): Database 
   } catch (error) {
     throw stateError(path, attempt, error);
   }
+}
+
+/** The format of a database that `openDatabase` has accepted. */
+export function formatOf(database: Database): number {
+  return database.query<{ format: number }, []>("SELECT format FROM meta").get()!.format;
 }
 
 /**
@@ -69,7 +76,7 @@ export function withoutWaiting(database: Database, work: () => void): void {
   }
 }
 
-function connect(path: string, { pagesMax, busyMs }: Required<OpenOptions>): Database {
+function connect(path: string, { pagesMax, busyMs }: Required<Omit<OpenOptions, "log">>): Database {
   const database = new Database(path, { readwrite: true, strict: true });
   try {
     database.run(`PRAGMA busy_timeout = ${busyMs}`);
@@ -100,7 +107,7 @@ function inspect(path: string, busyMs: number): void {
     database.run("PRAGMA trusted_schema = OFF");
     database.run("PRAGMA cell_size_check = ON");
     checkFormat(path, database);
-    checkTables(path, database);
+    checkTables(path, database, formatOf(database) === 1 ? TABLES_1 : TABLES);
     const [finding] = database.query<{ integrity_check: string }, []>("PRAGMA integrity_check(1)").all();
     if (finding?.integrity_check !== "ok") throw damaged(path, finding?.integrity_check ?? "it cannot be checked");
     checkRows(database);
@@ -125,12 +132,12 @@ function checkFormat(path: string, database: Database): void {
   );
 }
 
-function checkTables(path: string, database: Database): void {
+function checkTables(path: string, database: Database, tables: typeof TABLES): void {
   const found = database.query<{ name: string; sql: string | null }, []>("SELECT name, sql FROM sqlite_schema").all();
   const texts = new Map(found.filter(({ sql }) => sql !== null).map(({ name, sql }) => [name, sql]));
-  const wrong = Object.keys(TABLES).find((name) => texts.get(name) !== TABLES[name]);
+  const wrong = Object.keys(tables).find((name) => texts.get(name) !== tables[name]);
   if (wrong !== undefined) throw damaged(path, `its table ${wrong} is not as it was made`);
-  if (texts.size > Object.keys(TABLES).length) throw damaged(path, "it has tables that cell does not make");
+  if (texts.size > Object.keys(tables).length) throw damaged(path, "it has tables that cell does not make");
 }
 
 /** Looks at every row, also at those that nothing leads to because their key is damaged. */

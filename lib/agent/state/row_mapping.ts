@@ -1,17 +1,19 @@
 import { DamagedRow } from "./checksum.ts";
-import type { StoredRelease, StoredService } from "./stored_types.ts";
+import type { EarlierStates, ReleaseMarks, StoredRelease, StoredService, StoredSettings } from "./stored_types.ts";
 import type { ReleaseRow, ServiceRow } from "./tables.ts";
 
+/** The settings of a service, without its other fields. */
+export function settingsOf(service: StoredSettings): StoredSettings {
+  const { replicas, minReplicas, maxReplicas, idleMs, rules, fixedAfter, swap, stopped } = service;
+  return { replicas, minReplicas, maxReplicas, idleMs, rules, fixedAfter, swap, stopped };
+}
+
 /** A service as it is stored. */
-export function rowOf(service: Omit<StoredService, "releases">, lastRelease: number): ServiceRow {
+export function serviceRowOf(service: Omit<StoredService, "releases">, lastRelease: number): ServiceRow {
   return {
     name: service.name,
-    replicas: service.replicas,
-    min_replicas: service.minReplicas,
-    max_replicas: service.maxReplicas ?? null,
-    idle_ms: service.idleMs,
-    cpu_target: service.cpuTarget ?? null,
-    stopped: Number(service.stopped),
+    settings: JSON.stringify(settingsOf(service)),
+    earlier: JSON.stringify(service.earlier),
     created_at: service.createdAt.getTime(),
     last_release: lastRelease,
     failure: service.failure ?? null,
@@ -22,15 +24,27 @@ export function rowOf(service: Omit<StoredService, "releases">, lastRelease: num
 export function serviceOf(row: ServiceRow, releases: readonly StoredRelease[]): StoredService {
   return {
     name: row.name,
-    replicas: row.replicas,
-    minReplicas: row.min_replicas,
-    maxReplicas: row.max_replicas ?? undefined,
-    idleMs: row.idle_ms,
-    cpuTarget: row.cpu_target ?? undefined,
-    stopped: row.stopped !== 0,
+    ...settingsOf(JSON.parse(row.settings) as StoredSettings),
+    earlier: JSON.parse(row.earlier) as EarlierStates,
     createdAt: new Date(row.created_at),
     releases,
     failure: row.failure ?? undefined,
+  };
+}
+
+/** A release as it is stored. */
+export function releaseRowOf(service: string, release: StoredRelease): ReleaseRow {
+  return {
+    service,
+    number: release.number,
+    package: release.package,
+    species: release.species,
+    env: JSON.stringify(release.env),
+    marks: JSON.stringify(release.marks),
+    role: release.role,
+    parallel: Number(release.parallel),
+    observe_ms: release.observeMs,
+    created_at: release.createdAt.getTime(),
   };
 }
 
@@ -45,6 +59,7 @@ export function releaseOf(row: ReleaseRow): StoredRelease {
     package: row.package,
     species: row.species,
     env: JSON.parse(row.env) as StoredRelease["env"],
+    marks: JSON.parse(row.marks) as ReleaseMarks,
     role,
     parallel: row.parallel !== 0,
     observeMs: row.observe_ms,

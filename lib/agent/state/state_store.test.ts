@@ -1,21 +1,16 @@
 import { expect, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
-import { type NewService, StateStore } from "./mod.ts";
+import { StateStore, type StoredSettings } from "./mod.ts";
+import { SETTINGS } from "./testing/sample_state.ts";
 import { StateFolder } from "./testing/state_folder.ts";
 
-const HELLO: NewService = {
-  name: "hello",
-  replicas: 3,
-  minReplicas: 1,
-  maxReplicas: undefined,
-  idleMs: 300_000,
-  cpuTarget: undefined,
-};
-const FIRST = { package: "a".repeat(64), species: "1111111111111111", env: { KEY: "value" } };
+const HELLO: StoredSettings = { ...SETTINGS, replicas: 3, minReplicas: 1 };
+const FIRST = { package: "a".repeat(64), species: "1111111111111111", env: { KEY: "value" }, marks: { sealed: "ab" } };
 const SECOND = {
   package: "b".repeat(64),
   species: "2222222222222222",
   env: { A: "1\n2", B: "" },
+  marks: {},
   parallel: false,
   observeMs: 2000,
 };
@@ -32,7 +27,7 @@ function codeOf(work: () => unknown): string {
 test("what was deployed is there after opening again", () => {
   using folder = new StateFolder();
   const store = folder.open();
-  store.create(HELLO, FIRST);
+  store.create("hello", HELLO, FIRST);
   store.setRestarts("hello", 2, 7);
   const before = store.services();
   store.close();
@@ -52,7 +47,7 @@ test("what was deployed is there after opening again", () => {
 test("only the settings that are given change, and one that is given as undefined is unset", () => {
   using folder = new StateFolder();
   const store = folder.open();
-  store.create({ ...HELLO, maxReplicas: 5, cpuTarget: 0.6 }, FIRST);
+  store.create("hello", { ...HELLO, maxReplicas: 5, rules: { cpuTarget: 0.6 } }, FIRST);
   const before = store.service("hello")!;
   store.configure("hello", { replicas: 0, stopped: true });
   expect(store.service("hello")).toEqual({ ...before, replicas: 0, stopped: true });
@@ -60,10 +55,35 @@ test("only the settings that are given change, and one that is given as undefine
   expect(store.service("hello")).toEqual({ ...before, replicas: 0, maxReplicas: undefined });
 });
 
+test("the settings that came with candidates go when the last one fails, and changes by hand stay", () => {
+  using folder = new StateFolder();
+  const store = folder.open();
+  store.create("hello", { ...HELLO, rules: { cpuTarget: 0.6 } }, FIRST);
+  const before = store.service("hello")!;
+  store.addCandidate("hello", SECOND);
+  store.configureTrial("hello", { rules: { metric: "backlog" }, maxReplicas: 9, swap: "beside" });
+  store.configure("hello", { replicas: 2 });
+  const number = store.addCandidate("hello", SECOND);
+  store.configureTrial("hello", { idleMs: 5 });
+  store.abort("hello", number, "it threw");
+  expect(store.service("hello")).toEqual({ ...before, replicas: 2, failure: "it threw" });
+});
+
+test("the settings of a candidate that has passed outlast the next one's failure", () => {
+  using folder = new StateFolder();
+  const store = folder.open();
+  store.create("hello", HELLO, FIRST);
+  store.addCandidate("hello", SECOND);
+  store.configureTrial("hello", { swap: "after" });
+  store.promote("hello", 2);
+  store.abort("hello", store.addCandidate("hello", SECOND), "it threw");
+  expect(store.service("hello")!.swap).toBe("after");
+});
+
 test("a candidate that is promoted takes the place of the others", () => {
   using folder = new StateFolder();
   const store = folder.open();
-  store.create(HELLO, FIRST);
+  store.create("hello", HELLO, FIRST);
   expect(store.addCandidate("hello", SECOND)).toBe(2);
   expect(store.service("hello")!.releases.map(({ number, role }) => [number, role])).toEqual([[1, "active"], [
     2,
@@ -76,7 +96,7 @@ test("a candidate that is promoted takes the place of the others", () => {
 test("a parallel candidate that is promoted leaves the others active", () => {
   using folder = new StateFolder();
   const store = folder.open();
-  store.create(HELLO, FIRST);
+  store.create("hello", HELLO, FIRST);
   store.promote("hello", store.addCandidate("hello", { ...SECOND, parallel: true }));
   expect(store.service("hello")!.releases.map(({ number, role }) => [number, role])).toEqual([[1, "active"], [
     2,
@@ -87,7 +107,7 @@ test("a parallel candidate that is promoted leaves the others active", () => {
 test("of several species that are active, a candidate takes the place of its own alone", () => {
   using folder = new StateFolder();
   const store = folder.open();
-  store.create(HELLO, FIRST);
+  store.create("hello", HELLO, FIRST);
   store.promote("hello", store.addCandidate("hello", { ...SECOND, parallel: true }));
   const numbers = () => store.service("hello")!.releases.map(({ number }) => number);
   store.promote("hello", store.addCandidate("hello", SECOND));
@@ -101,7 +121,7 @@ test("of several species that are active, a candidate takes the place of its own
 test("a second candidate supersedes the first, and numbers are never used again", () => {
   using folder = new StateFolder();
   const store = folder.open();
-  store.create(HELLO, FIRST);
+  store.create("hello", HELLO, FIRST);
   expect(store.addCandidate("hello", SECOND)).toBe(2);
   expect(store.addCandidate("hello", SECOND)).toBe(3);
   expect(store.service("hello")!.releases.map(({ number }) => number)).toEqual([1, 3]);
@@ -118,7 +138,7 @@ test("a second candidate supersedes the first, and numbers are never used again"
 test("an active release is not aborted", () => {
   using folder = new StateFolder();
   const store = folder.open();
-  store.create(HELLO, FIRST);
+  store.create("hello", HELLO, FIRST);
   store.abort("hello", 1, "a mistake");
   expect(store.service("hello")).toMatchObject({ failure: undefined, releases: [{ number: 1, role: "active" }] });
 });
@@ -126,7 +146,7 @@ test("an active release is not aborted", () => {
 test("a species is removed alone, and with the last one the service goes", () => {
   using folder = new StateFolder();
   const store = folder.open();
-  store.create(HELLO, FIRST);
+  store.create("hello", HELLO, FIRST);
   store.setRestarts("hello", 1, 1);
   store.promote("hello", store.addCandidate("hello", { ...SECOND, parallel: true }));
   expect(codeOf(() => store.removeSpecies("hello", "3333333333333333"))).toBe("NOT_FOUND");
@@ -140,7 +160,7 @@ test("a species is removed alone, and with the last one the service goes", () =>
 test("a candidate whose active release is removed becomes active", () => {
   using folder = new StateFolder();
   const store = folder.open();
-  store.create(HELLO, FIRST);
+  store.create("hello", HELLO, FIRST);
   store.addCandidate("hello", SECOND);
   store.removeSpecies("hello", FIRST.species);
   expect(store.service("hello")!.releases).toMatchObject([{ number: 2, role: "active" }]);
@@ -149,10 +169,10 @@ test("a candidate whose active release is removed becomes active", () => {
 test("a removed service leaves nothing behind and can be deployed anew", () => {
   using folder = new StateFolder();
   const store = folder.open();
-  store.create(HELLO, FIRST);
+  store.create("hello", HELLO, FIRST);
   store.setRestarts("hello", 1, 5);
   store.remove("hello");
-  store.create(HELLO, FIRST);
+  store.create("hello", HELLO, FIRST);
   expect(store.restarts("hello")).toEqual(new Map());
   expect(store.service("hello")!.releases.map(({ number }) => number)).toEqual([1]);
 });
@@ -160,8 +180,8 @@ test("a removed service leaves nothing behind and can be deployed anew", () => {
 test("a service that is not there is NOT_FOUND with near names, and one that is there is not made again", () => {
   using folder = new StateFolder();
   const store = folder.open();
-  store.create(HELLO, FIRST);
-  expect(codeOf(() => store.create(HELLO, FIRST))).toBe("ALREADY_EXISTS");
+  store.create("hello", HELLO, FIRST);
+  expect(codeOf(() => store.create("hello", HELLO, FIRST))).toBe("ALREADY_EXISTS");
   const calls = [
     () => store.configure("helo", {}),
     () => store.addCandidate("helo", SECOND),
@@ -179,7 +199,7 @@ test("a service that is not there is NOT_FOUND with near names, and one that is 
 test("several changes are made all or not at all", () => {
   using folder = new StateFolder();
   const store = folder.open();
-  store.create(HELLO, FIRST);
+  store.create("hello", HELLO, FIRST);
   const before = store.services();
   expect(() =>
     store.atomically(() => {
@@ -201,7 +221,7 @@ test("names, values and reasons may hold anything that text can", () => {
     EMOJI: "\u{1f9ec}\n\r\t",
     LONG: "x".repeat(100_000),
   };
-  store.create(HELLO, { ...FIRST, env });
+  store.create("hello", HELLO, { ...FIRST, env });
   store.abort("hello", store.addCandidate("hello", SECOND), `reason\n${"y".repeat(100_000)}`);
   store.close();
   const again = folder.open().service("hello")!;
@@ -213,7 +233,7 @@ test("names, values and reasons may hold anything that text can", () => {
 test("a restart count of zero is forgotten", () => {
   using folder = new StateFolder();
   const store = folder.open();
-  store.create(HELLO, FIRST);
+  store.create("hello", HELLO, FIRST);
   store.setRestarts("hello", 1, 3);
   store.setRestarts("hello", 1, 0);
   expect(store.restarts("hello")).toEqual(new Map());

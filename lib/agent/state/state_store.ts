@@ -1,21 +1,24 @@
 import type { Database } from "bun:sqlite";
-import { closeSync, openSync } from "node:fs";
+import { closeSync, openSync, rmSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { CellError, didYouMean } from "../../base/mod.ts";
 import { verified, withChecksum } from "./checksum.ts";
+import { readFormat1, SIDE_FILES } from "./format_1.ts";
 import { markChange } from "./wal_mismatch_check.ts";
 import { stateError } from "./state_errors.ts";
 import { survivingReleases } from "./surviving_releases.ts";
-import { emptyLog, openDatabase, type OpenOptions, withoutWaiting } from "./open_database.ts";
-import { releaseOf, rowOf, serviceOf } from "./row_mapping.ts";
+import { emptyLog, formatOf, openDatabase, type OpenOptions, withoutWaiting } from "./open_database.ts";
+import { releaseOf, releaseRowOf, serviceOf, serviceRowOf, settingsOf } from "./row_mapping.ts";
 import type {
+  Deployment,
   NewCandidate,
   NewRelease,
-  NewService,
+  ReleaseMarks,
   StoredRelease,
   StoredService,
   StoredSettings,
 } from "./stored_types.ts";
-import type { Checked, InstanceRow, ReleaseRow, ServiceRow } from "./tables.ts";
+import { type Checked, type InstanceRow, type ReleaseRow, type ServiceRow, STATE_FORMAT, TABLES } from "./tables.ts";
 
 /** A restart count does not grow beyond this: it is for people. */
 const RESTARTS_MAX = 2 ** 31 - 1;
@@ -37,11 +40,44 @@ export class StateStore implements Disposable {
   }
 
   /**
-   * Opens the state at `path`, or makes an empty one. Throws, naming the file and what to do, when it is damaged, not a
-   * state, not writable, another user's, or written by a newer cell; then the file is as it was.
+   * Opens the state at `path`, or makes an empty one, and migrates one of an earlier format. Only for the agent: an older
+   * agent that still ran could not go on. Throws, naming the file and what to do, when it is damaged, not a state, not
+   * writable, another user's, or written by a newer cell; then the file is as it was.
    */
   static open(path: string, options: OpenOptions = {}): StateStore {
-    return new StateStore(path, openDatabase(path, options));
+    const store = new StateStore(path, openDatabase(path, options));
+    try {
+      if (formatOf(store.#database) === 1) store.#migrate(options.log ?? (() => {}));
+      // Also after a crash that followed the migration's commit.
+      for (const name of SIDE_FILES) rmSync(join(dirname(path), name), { force: true });
+      return store;
+    } catch (error) {
+      store.close();
+      throw stateError(path, "opening the state", error);
+    }
+  }
+
+  /** The services of the state at `path`, whose format stays as it is. Throws like `open`. */
+  static read(path: string): StoredService[] {
+    using store = new StateStore(path, openDatabase(path));
+    return formatOf(store.#database) === 1 ? readFormat1(store.#database, dirname(path), () => {}) : store.services();
+  }
+
+  /**
+   * Writes a copy of one moment to `target`, where no file is, while the agent goes on changing the state. No log of the original
+   * continues the copy. The format of both stays as it is.
+   */
+  static copy(path: string, target: string): void {
+    using original = new StateStore(path, openDatabase(path));
+    try {
+      // SQLite would make it for everybody to read.
+      closeSync(openSync(target, "wx", 0o600));
+      original.#database.run("VACUUM INTO ?", [target]);
+    } catch (error) {
+      throw stateError(target, "copying the state", error);
+    }
+    using copy = new StateStore(target, openDatabase(target));
+    copy.atomically(() => {});
   }
 
   /** All services, sorted by name. */
@@ -60,26 +96,42 @@ export class StateStore implements Disposable {
   }
 
   /** Adds a service with its first release, which is active at once. Throws ALREADY_EXISTS. */
-  create(settings: NewService, release: NewRelease): void {
-    const { name } = settings;
+  create(name: string, settings: StoredSettings, release: NewRelease): void {
     this.#write(`deploying ${name}`, () => {
       if (this.#serviceRow(name) !== undefined) {
         throw new CellError("ALREADY_EXISTS", `deploying ${name}: there is a service of this name already`);
       }
       const createdAt = new Date();
-      const stored = { ...settings, stopped: settings.stopped ?? false, createdAt, failure: undefined };
       const number = release.numberMin ?? 1;
-      this.#putService(rowOf(stored, number));
+      this.#put("services", serviceRowOf({ ...settings, name, createdAt, failure: undefined, earlier: {} }, number));
       this.#putRelease(name, { ...release, number, role: "active", parallel: false, observeMs: 0, createdAt });
     });
   }
 
-  /** Changes the settings that are given; one that is given as undefined is unset. */
+  /** Changes the settings that are given; one that is given as undefined is unset. The change outlasts a candidate that fails. */
   configure(name: string, settings: Partial<StoredSettings>): void {
-    this.#write(`configuring ${name}`, () => {
-      const row = this.#known(name);
-      this.#putService(rowOf({ ...serviceOf(row, []), ...settings }, row.last_release));
-    });
+    this.#write(`configuring ${name}`, () =>
+      this.#change(name, ({ earlier }) => ({
+        ...settings,
+        earlier: { ...earlier, beforeTrial: earlier.beforeTrial && { ...earlier.beforeTrial, ...settings } },
+      })));
+  }
+
+  /** Changes settings that come with the candidate. They are taken back if it fails. */
+  configureTrial(name: string, settings: Partial<StoredSettings>): void {
+    this.#write(`configuring ${name}`, () =>
+      this.#change(name, (service) => ({
+        ...settings,
+        earlier: { ...service.earlier, beforeTrial: service.earlier.beforeTrial ?? settingsOf(service) },
+      })));
+  }
+
+  /** Remembers the deployment by hand that the cluster takes over, or forgets it. */
+  setBeforeTakeover(name: string, beforeTakeover: Deployment | undefined): void {
+    this.#write(
+      `changing ${name}`,
+      () => this.#change(name, ({ earlier }) => ({ earlier: { ...earlier, beforeTakeover } })),
+    );
   }
 
   /** Adds a release that is to prove itself, and drops the candidate that is there already. Returns its number. */
@@ -88,7 +140,7 @@ export class StateStore implements Disposable {
       const row = this.#known(name);
       const number = Math.max(row.last_release + 1, candidate.numberMin ?? 1);
       this.#database.run("DELETE FROM releases WHERE service = ? AND role = 'candidate'", [name]);
-      this.#putService({ ...row, last_release: number, failure: null });
+      this.#put("services", { ...row, last_release: number, failure: null });
       this.#putRelease(name, { ...candidate, number, role: "candidate", createdAt: new Date() });
       return number;
     });
@@ -111,15 +163,18 @@ export class StateStore implements Disposable {
         this.#database.run("DELETE FROM releases WHERE service = ? AND number = ?", [name, release.number]);
       }
       this.#putRelease(name, { ...candidate, role: "active" });
+      this.#endTrial(name, "passed");
     });
   }
 
-  /** Drops a candidate and keeps the reason. Nothing happens when it has gone already. */
+  /** Drops a candidate with the settings that came with it, and keeps the reason. Nothing happens when it has gone already. */
   abort(name: string, number: number, reason: string): void {
     this.#write(`giving up release ${number} of ${name}`, () => {
       const sql = "DELETE FROM releases WHERE service = ? AND number = ? AND role = 'candidate'";
       const { changes } = this.#database.run(sql, [name, number]);
-      if (changes > 0) this.#putService({ ...this.#known(name), failure: reason.slice(0, FAILURE_LENGTH_MAX) });
+      if (changes === 0) return;
+      this.#endTrial(name, "failed");
+      this.#change(name, () => ({ failure: reason.slice(0, FAILURE_LENGTH_MAX) }));
     });
   }
 
@@ -144,16 +199,17 @@ export class StateStore implements Disposable {
       const [first] = rest;
       if (first !== undefined && rest.every(({ role }) => role === "candidate")) {
         this.#putRelease(name, { ...first, role: "active" });
-      }
+        this.#endTrial(name, "passed");
+      } else if (rest.every(({ role }) => role === "active")) this.#endTrial(name, "failed");
     });
   }
 
-  /** Takes a variable out of all releases of a service. */
-  unsetVariable(name: string, variable: string): void {
+  /** Changes the marks that are given in all releases of a service; one that is given as undefined is taken off. */
+  mark(name: string, marks: ReleaseMarks): void {
     this.#write(`changing ${name}`, () => {
       this.#known(name);
-      for (const { env: { [variable]: _, ...env }, ...release } of this.#releases(name)) {
-        this.#putRelease(name, { ...release, env });
+      for (const release of this.#releases(name)) {
+        this.#putRelease(name, { ...release, marks: { ...release.marks, ...marks } });
       }
     });
   }
@@ -196,22 +252,6 @@ export class StateStore implements Disposable {
     return this.#write("changing the state", work);
   }
 
-  /**
-   * Writes a copy of one moment to `path`, where no file is, while others go on changing the state. No log of the original
-   * continues the copy.
-   */
-  copyTo(path: string): void {
-    try {
-      // SQLite would make it for everybody to read.
-      closeSync(openSync(path, "wx", 0o600));
-      this.#database.run("VACUUM INTO ?", [path]);
-    } catch (error) {
-      throw stateError(path, "copying the state", error);
-    }
-    using copy = StateStore.open(path);
-    copy.atomically(() => {});
-  }
-
   /** Nothing can be done with the store afterwards. Closing it twice does no harm. */
   close(): void {
     this.#database.close();
@@ -219,6 +259,34 @@ export class StateStore implements Disposable {
 
   [Symbol.dispose](): void {
     this.close();
+  }
+
+  /** One transaction: after a crash the database is whole in one of the two formats. */
+  #migrate(log: (line: string) => void): void {
+    this.#write("migrating the state", () => {
+      const services = readFormat1(this.#database, dirname(this.path), log);
+      const instances = this.#database.query<Checked<InstanceRow>, []>("SELECT * FROM instances").all();
+      for (const table of ["releases", "services"]) this.#database.run(`DROP TABLE ${table}; ${TABLES[table]}`);
+      for (const service of services) {
+        this.#put("services", serviceRowOf(service, service.lastRelease));
+        for (const release of service.releases) this.#putRelease(service.name, release);
+      }
+      for (const row of instances) this.#put("instances", verified("instances", row));
+      this.#database.run("UPDATE meta SET format = ?", [STATE_FORMAT]);
+    });
+  }
+
+  #endTrial(name: string, outcome: "passed" | "failed"): void {
+    this.#change(name, ({ earlier: { beforeTrial, ...earlier } }) => ({
+      ...outcome === "failed" && beforeTrial && settingsOf(beforeTrial),
+      earlier,
+    }));
+  }
+
+  #change(name: string, change: (service: StoredService) => Partial<StoredService>): void {
+    const row = this.#known(name);
+    const service = serviceOf(row, []);
+    this.#put("services", serviceRowOf({ ...service, ...change(service) }, row.last_release));
   }
 
   #assemble(stored: Checked<ServiceRow>): StoredService {
@@ -249,23 +317,8 @@ export class StateStore implements Disposable {
     this.#database.run("DELETE FROM services WHERE name = ?", [name]);
   }
 
-  #putService(row: ServiceRow): void {
-    this.#put("services", row);
-  }
-
   #putRelease(service: string, release: StoredRelease): void {
-    const row: ReleaseRow = {
-      service,
-      number: release.number,
-      package: release.package,
-      species: release.species,
-      env: JSON.stringify(release.env),
-      role: release.role,
-      parallel: Number(release.parallel),
-      observe_ms: release.observeMs,
-      created_at: release.createdAt.getTime(),
-    };
-    this.#put("releases", row);
+    this.#put("releases", releaseRowOf(service, release));
   }
 
   /** Inserts a row or replaces the one with its key, without touching what refers to it. */

@@ -1,11 +1,18 @@
+import type { Origin } from "../../service/agent_api/mod.ts";
+import type { ScalingRules } from "../../service/scaling_rules/mod.ts";
+import type { SwapMode } from "../core/mod.ts";
+
 /** How a service is to run, whichever release. */
 export interface StoredSettings {
   readonly replicas: number;
   readonly minReplicas: number;
-  readonly maxReplicas: number | undefined;
+  readonly maxReplicas?: number | undefined;
   readonly idleMs: number;
-  /** Share of one core. */
-  readonly cpuTarget: number | undefined;
+  readonly rules: ScalingRules;
+  /** Present while `cell scale` has fixed the number of a service with rules: its `replicas` before that. */
+  readonly fixedAfter?: number | undefined;
+  /** How its releases replace each other, as cell.toml has said or the supervisor has found out. */
+  readonly swap: SwapMode;
   readonly stopped: boolean;
 }
 
@@ -17,17 +24,54 @@ export interface StoredService extends StoredSettings {
   readonly releases: readonly StoredRelease[];
   /** Why the candidate before was given up; undefined once another one is there. */
   readonly failure: string | undefined;
+  readonly earlier: EarlierStates;
 }
 
-/** One version of a service's code. */
-export interface StoredRelease {
-  /** From 1; it only grows. */
-  readonly number: number;
+/** The states that a service may go back to. */
+export interface EarlierStates {
+  /** The settings that hold again if the candidate fails. */
+  readonly beforeTrial?: StoredSettings | undefined;
+  /** The deployment by hand that a first kept release replaces, until that has passed on all nodes. */
+  readonly beforeTakeover?: Deployment | undefined;
+}
+
+/** Releases, and the settings under which they ran. */
+export interface Deployment {
+  readonly settings: StoredSettings;
+  readonly releases: readonly (ReleaseCode & { readonly number: number })[];
+}
+
+/** What a release runs. */
+export interface ReleaseCode {
   /** The SHA-256 of the package. */
   readonly package: string;
   readonly species: string;
   /** Is given up with the release: a wrong one must not outlive it. */
   readonly env: { readonly [name: string]: string };
+  readonly marks: ReleaseMarks;
+}
+
+/** What the agent knows of a release beside its code and its variables. */
+export interface ReleaseMarks {
+  /**
+   * The cluster's number and id of a kept release. The node's own numbers only grow, so they differ from the cluster's after an
+   * undone release and after a take-over.
+   */
+  readonly kept?: { readonly number: number; readonly id: string } | undefined;
+  /** It is kept as `exactly-one`: its worker runs only while the node has the lease. */
+  readonly isLeased?: true | undefined;
+  /** The hash of its sealed settings. The agent opens them for each worker that it starts. */
+  readonly sealed?: string | undefined;
+  /** It was installed from a registry. It sees only its own files, and its package cannot widen its sandbox. */
+  readonly origin?: Origin | undefined;
+  /** The share of calls that it gets as a canary, and the numbers of the releases that it replaces. */
+  readonly canary?: { readonly share: number; readonly replaces: readonly number[] } | undefined;
+}
+
+/** One version of a service's code. */
+export interface StoredRelease extends ReleaseCode {
+  /** From 1; it only grows. */
+  readonly number: number;
   /** A candidate becomes active when its instances have proved healthy. */
   readonly role: "active" | "candidate";
   /** Of a candidate: all active releases stay beside it. */
@@ -37,20 +81,10 @@ export interface StoredRelease {
   readonly createdAt: Date;
 }
 
-/** A service that is deployed for the first time. */
-export interface NewService extends Omit<StoredSettings, "stopped"> {
-  readonly name: string;
-  /** @default false */
-  readonly stopped?: boolean;
-}
-
 /** The code of a first release. */
-export interface NewRelease {
+export interface NewRelease extends ReleaseCode {
   /** The release gets this number unless it has been given out before. @default 1 */
   readonly numberMin?: number;
-  readonly package: string;
-  readonly species: string;
-  readonly env: { readonly [name: string]: string };
 }
 
 /** The code of a release that is to prove itself. */

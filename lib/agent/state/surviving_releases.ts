@@ -1,4 +1,4 @@
-import type { StoredRelease } from "./stored_types.ts";
+import type { ReleaseCode, StoredRelease, StoredService } from "./stored_types.ts";
 
 /**
  * The active releases that stay when a candidate becomes active. All of them beside a parallel one. Where several species
@@ -12,4 +12,9 @@ export function survivingReleases(
   if (parallel) return active;
   const others = active.filter((release) => release.species !== species);
   return others.length === active.length ? [] : others;
+}
+
+/** The releases that a service runs or may go back to. Their packages and sealed settings have to stay. */
+export function neededReleases({ releases, earlier }: StoredService): ReleaseCode[] {
+  return [...releases, ...earlier.beforeTakeover?.releases ?? []];
 }

@@ -1,5 +1,5 @@
 /** The version of the tables; a file with a higher one is not touched. */
-export const STATE_FORMAT = 1;
+export const STATE_FORMAT = 2;
 
 /**
  * The tables as they are created, by name. Every row but that of `meta` ends with a checksum of the others: SQLite notices a damaged
@@ -7,6 +7,41 @@ export const STATE_FORMAT = 1;
  */
 export const TABLES: { readonly [name: string]: string } = {
   meta: "CREATE TABLE meta (format INTEGER NOT NULL)",
+  services: `CREATE TABLE services (
+  name TEXT PRIMARY KEY NOT NULL,
+  settings TEXT NOT NULL,
+  earlier TEXT NOT NULL,
+  created_at INTEGER NOT NULL,
+  last_release INTEGER NOT NULL,
+  failure TEXT,
+  checksum TEXT NOT NULL
+) WITHOUT ROWID`,
+  releases: `CREATE TABLE releases (
+  service TEXT NOT NULL REFERENCES services (name) ON DELETE CASCADE,
+  number INTEGER NOT NULL,
+  package TEXT NOT NULL,
+  species TEXT NOT NULL,
+  env TEXT NOT NULL,
+  marks TEXT NOT NULL,
+  role TEXT NOT NULL,
+  parallel INTEGER NOT NULL,
+  observe_ms REAL NOT NULL,
+  created_at INTEGER NOT NULL,
+  checksum TEXT NOT NULL,
+  PRIMARY KEY (service, number)
+) WITHOUT ROWID`,
+  instances: `CREATE TABLE instances (
+  service TEXT NOT NULL REFERENCES services (name) ON DELETE CASCADE,
+  number INTEGER NOT NULL,
+  restarts INTEGER NOT NULL,
+  checksum TEXT NOT NULL,
+  PRIMARY KEY (service, number)
+) WITHOUT ROWID`,
+};
+
+/** The tables of format 1. */
+export const TABLES_1: typeof TABLES = {
+  ...TABLES,
   services: `CREATE TABLE services (
   name TEXT PRIMARY KEY NOT NULL,
   replicas INTEGER NOT NULL,
@@ -33,13 +68,6 @@ export const TABLES: { readonly [name: string]: string } = {
   checksum TEXT NOT NULL,
   PRIMARY KEY (service, number)
 ) WITHOUT ROWID`,
-  instances: `CREATE TABLE instances (
-  service TEXT NOT NULL REFERENCES services (name) ON DELETE CASCADE,
-  number INTEGER NOT NULL,
-  restarts INTEGER NOT NULL,
-  checksum TEXT NOT NULL,
-  PRIMARY KEY (service, number)
-) WITHOUT ROWID`,
 };
 
 /** Those whose rows have a checksum. */
@@ -48,12 +76,10 @@ export const CHECKED_TABLES: readonly string[] = Object.keys(TABLES).filter((nam
 /** Of `services`, without the checksum. */
 export interface ServiceRow {
   name: string;
-  replicas: number;
-  min_replicas: number;
-  max_replicas: number | null;
-  idle_ms: number;
-  cpu_target: number | null;
-  stopped: number;
+  /** JSON */
+  settings: string;
+  /** JSON */
+  earlier: string;
   /** Milliseconds since 1970. */
   created_at: number;
   last_release: number;
@@ -68,6 +94,8 @@ export interface ReleaseRow {
   species: string;
   /** JSON */
   env: string;
+  /** JSON */
+  marks: string;
   role: string;
   parallel: number;
   observe_ms: number;

@@ -5,7 +5,7 @@ import type { Effect, InstanceId, InstanceView, SupervisorCore } from "../core/m
 import { ADDRESS_IN_USE, SWAP_ADVICE } from "./instance_failure_error.ts";
 import { LINES_SEARCHED_MAX, readCrashLog } from "../crash_log/mod.ts";
 import { countProcesses, heldPorts } from "../process/mod.ts";
-import type { SwapModeStore } from "../deployed/mod.ts";
+import type { DeployedServices } from "../deployed/mod.ts";
 
 /** Servers that find their port taken usually try again after a second. */
 const REOPENING_MS = 1.5 * SECOND;
@@ -44,7 +44,7 @@ export class LostPortDetector {
 
   constructor(
     private readonly core: SupervisorCore,
-    private readonly swapModes: SwapModeStore,
+    private readonly deployed: Pick<DeployedServices, "get">,
     private readonly apply: (effects: readonly Effect[]) => void,
   ) {}
 
@@ -81,7 +81,7 @@ export class LostPortDetector {
   lossOf(service: string): string | undefined {
     const lost = closed(this.#changes.get(service)?.lost ?? []);
     if (lost.length === 0) return undefined;
-    const advice = this.swapModes.of(service) === "after" ? `See: cell logs ${service}` : SWAP_ADVICE;
+    const advice = this.deployed.get(service)?.swap === "after" ? `See: cell logs ${service}` : SWAP_ADVICE;
     return `${nameOf(lost)}, which the instance before had, is open no more. ${advice}`;
   }
 
@@ -107,7 +107,7 @@ export class LostPortDetector {
     if (lost.length > 0) {
       change.hasComplained ||= instances.some(({ id }) => complainsOf(lost, formatInstanceId(id)));
       if (isEarly) return this.#scheduleCheck();
-      if (change.hasComplained && this.swapModes.of(service) === "auto") {
+      if (change.hasComplained && this.deployed.get(service)?.swap === "auto") {
         return this.#restartStopFirst(service, lost, change.processesMax, now);
       }
     }

@@ -7,7 +7,7 @@ import { formatInstanceId, runDirectory } from "../../host/home/mod.ts";
 import { appendSystemLine, removeLogs } from "../../host/logs/mod.ts";
 import { ActivationWaiters, type Availability, endingError, isStopped, stoppedError } from "./activation_waiters.ts";
 import type { FoundWorker } from "./worker_adoption.ts";
-import { DeployedServices, type SwapModeStore } from "../deployed/mod.ts";
+import { DeployedServices, scalingModeOf } from "../deployed/mod.ts";
 import { type Effect, type ExitStatus, type InstanceId, type ServiceSpec, SupervisorCore } from "../core/mod.ts";
 import { portConflictOf } from "./port_conflict.ts";
 import { failureError } from "./instance_failure_error.ts";
@@ -17,9 +17,9 @@ import { LostPortDetector } from "./lost_port_detector.ts";
 import { OomGuard } from "./oom_guard.ts";
 import { ping, type Pong, ProcessManager, type ReleaseSandboxes } from "../process/mod.ts";
 import { RestartCounts } from "./restart_counts.ts";
-import { type RuleStore, ScaledServices } from "../autoscaler/mod.ts";
+import { ScaledServices } from "../autoscaler/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
-import { type StateStore, type StoredService, survivingReleases } from "../state/mod.ts";
+import { type ReleaseCode, type StateStore, type StoredService, survivingReleases } from "../state/mod.ts";
 import { TickTimer } from "./tick_timer.ts";
 import { StartPermissionWaiters } from "./start_permission_waiters.ts";
 import { recordRolloutResult, type ResultEffect } from "./record_rollout_result.ts";
@@ -33,14 +33,12 @@ const KILLED_MS_MAX = 2 * SECOND;
 /** What the supervisor works with. */
 export interface SupervisorOptions {
   readonly store: StateStore;
-  readonly swapModes: SwapModeStore;
-  readonly rules: RuleStore;
   /** Roles that are played in this process. */
   readonly inProcessRoles: readonly RoleEntry[];
   /** Services that are left alone as if they were not deployed. */
   readonly isOff: (service: StoredService) => boolean;
-  /** The variables of a worker, from those that are stored with its release. An error fails its start. */
-  environmentOf?(service: string, stored: Variables): Variables;
+  /** The variables of a worker of a release. An error fails its start. */
+  environmentOf?(service: string, release: ReleaseCode): Variables;
   /** Something has happened to an instance of a service. */
   onEvent?(service: string): void;
   /** The services or their instances may have changed. */
@@ -66,7 +64,6 @@ export class Supervisor {
   readonly workers = new WorkerStats();
   readonly heldWorkers = new StartPermissionWaiters();
   readonly pages: HeartbeatPages;
-  readonly swapModes: SwapModeStore;
   readonly sandboxes: ReleaseSandboxes | undefined;
   readonly lostPorts: LostPortDetector;
   readonly scaled: ScaledServices;
@@ -82,15 +79,14 @@ export class Supervisor {
 
   constructor(private readonly options: SupervisorOptions) {
     const { store, inProcessRoles, isOff, workerCommand, heartbeatMs, log } = options;
-    this.swapModes = options.swapModes;
     this.sandboxes = options.sandboxes;
     this.deployed = new DeployedServices(store, isOff);
     this.#restarts = new RestartCounts(store, log);
     this.core = new SupervisorCore({ heartbeatMs }, Math.random, () => this.#memory.startHeadroom());
     for (const { name } of this.deployed.all()) this.core.setRestarts(name, this.#restarts.read(name));
     this.pages = new HeartbeatPages(heartbeatMs, (id, pid, load, ageMs) => this.#onIdleHeartbeat(id, pid, load, ageMs));
-    this.lostPorts = new LostPortDetector(this.core, this.swapModes, (effects) => this.apply(effects));
-    this.scaled = new ScaledServices(this, options.rules, heartbeatMs, log);
+    this.lostPorts = new LostPortDetector(this.core, this.deployed, (effects) => this.apply(effects));
+    this.scaled = new ScaledServices(this, heartbeatMs, log);
     this.processes = new ProcessManager({
       workerCommand,
       sandboxes: this.sandboxes,
@@ -126,8 +122,6 @@ export class Supervisor {
     if (service !== undefined) this.sparedLogs.delete(name);
     if (service !== undefined) return this.apply(this.core.setSpec(this.#specOf(service), this.now()));
     this.#restarts.forget(name);
-    this.#attempt(`forgetting how ${name} is replaced`, () => this.swapModes.set(name, "auto"));
-    this.#attempt(`forgetting how ${name} scales`, () => this.scaled.rules.set(name, {}, undefined));
     this.apply(this.core.removeService(name, this.now()));
     this.#forget(name);
   }
@@ -259,7 +253,7 @@ export class Supervisor {
       case "limit":
         return this.#settle(effect);
       case "remember":
-        return this.swapModes.set(effect.service, effect.swap);
+        return this.#remember(effect);
       case "undone":
         return this.#undone(effect.service, effect.reason);
       case "event":
@@ -273,8 +267,8 @@ export class Supervisor {
     try {
       if (code === undefined) throw new Error(`release ${release} is gone`);
       this.#memory.assertHeadroom();
-      const env = this.options.environmentOf?.(id.service, code.env) ?? code.env;
-      pid = this.processes.spawn(id, { release, package: code.package, env, isHeld });
+      const env = this.options.environmentOf?.(id.service, code) ?? code.env;
+      pid = this.processes.spawn(id, { release, package: code.package, env, marks: code.marks, isHeld });
     } catch (error) {
       this.#queue.push(...this.core.onSpawnFailed(id, (error as Error).message, this.now()));
       return;
@@ -311,6 +305,13 @@ export class Supervisor {
       return;
     }
     if (effect.kind !== "promote") this.#undone(service, effect.reason);
+  }
+
+  /** The core knows it already. */
+  #remember({ service, swap }: EffectOf<"remember">): void {
+    if (this.deployed.get(service) === undefined) return;
+    this.options.store.configure(service, { swap });
+    this.deployed.refresh(service);
   }
 
   /** Its log is read now: the instance that failed may have a successor soon. */
@@ -355,16 +356,15 @@ export class Supervisor {
 
   /** What the core wants to know of a service. */
   #specOf(service: StoredService): ServiceSpec {
-    const swap = this.swapModes.of(service.name);
     const releases = service.releases.map((release) => {
       const beside = release.role === "active"
         ? []
         : survivingReleases(service.releases, release).map(({ number }) => number);
       return { ...release, beside };
     });
-    const mode = this.scaled.rules.modeOf(service);
+    const mode = scalingModeOf(service);
     const minReplicas = Math.min(mode === "fixed" ? Infinity : service.minReplicas, service.replicas);
-    return { ...service, swap, releases, minReplicas, isScaled: mode === "auto" };
+    return { ...service, releases, minReplicas, isScaled: mode === "auto" };
   }
 
   /** Nothing is kept of a service that was removed and whose last instance has ended, but its data. */

@@ -39,11 +39,8 @@ export interface ArtifactsPort {
   changesSecrets(service: string, release: Release, before: Release | undefined): Promise<boolean>;
   /** Ends the wait of the secrets for a new service: its first release has this id, or without one the service was removed. */
   endWaiting(service: string, release?: string): void;
-  /**
-   * Runs on a replica node before it starts a release: fetches the package and the settings. Returns the variables to store with
-   * the local release. An error skips the node, which tries again later.
-   */
-  obtain(release: ReleaseArtifacts): Promise<Readonly<Record<string, string>>>;
+  /** Fetches the package and the settings before this node starts a release. An error skips the node, which tries again later. */
+  obtain(release: ReleaseArtifacts): Promise<void>;
   /** Tells all releases that the cluster remembers, whenever they or the nodes have changed. */
   retain(releases: readonly ReleaseArtifacts[]): void;
 }

@@ -71,11 +71,6 @@ export function stateFile(homePath: string = home()): string {
   return join(homePath, "state.db");
 }
 
-/** The file of the home that says how the releases of a service replace each other, where that is not the usual way. */
-export function swapsFile(): string {
-  return join(home(), "swaps.json");
-}
-
 /** The folder of the home with stored events and the handlers of the cluster. It exists only where events are used. */
 export function eventsFolder(): string {
   return join(home(), "events");
@@ -86,19 +81,9 @@ export function recordsFile(): string {
   return join(home(), "fleet.records");
 }
 
-/** The file of the home with the deployments by hand that the cluster is taking over. It exists only meanwhile. */
-export function takeoversFile(): string {
-  return join(home(), "takeovers.json");
-}
-
 /** The folder of the home with the encrypted variables and secrets of kept services. It need not exist. */
 export function sealedFolder(): string {
   return join(home(), "sealed");
-}
-
-/** The file of the home with the scaling rules of its services, as far as `state.db` has no column for them. */
-export function scalingFile(): string {
-  return join(home(), "scaling.json");
 }
 
 /** The key with which this node signs its values in the DHT. It need not exist. */

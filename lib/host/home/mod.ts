@@ -4,7 +4,7 @@
  *     node.toml     who this node is: id, name, location, network settings   node_config/
  *     run/          a lock and a socket for each name that is served         service_names/
  *     keys/         the user's secret and the node's identity                local_secret.ts
- *     packages/ logs/ data/ cache/ state.db swaps.json scaling.json          home_paths.ts has the paths
+ *     packages/ logs/ data/ cache/ state.db                                  home_paths.ts has the paths
  *
  * **A name is a lock.** A process that serves NAME holds a lock (flock) on `run/NAME.lock`. The kernel gives it to exactly
  * one of any number of processes that start at the same instant, and takes it back from a process that dies in any way.
@@ -67,11 +67,8 @@ export {
   recordsFile,
   registryDirectory,
   runDirectory,
-  scalingFile,
   sealedFolder,
   stateFile,
-  swapsFile,
-  takeoversFile,
 } from "./home_paths.ts";
 export {
   GATEWAY_DEFAULTS,

@@ -1,6 +1,6 @@
 /** Scaling by load on one node. The services report their demand as a custom metric, so that a busy machine does not change it. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ScalingReport } from "../../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
@@ -178,5 +178,6 @@ test("a new agent keeps the instances and the rules, and rm forgets the rules", 
   await untilReport("jobs", ({ notes }) => notes.some((note) => note.includes("measuring has just begun")));
   expect(await machine.pids("jobs")).toEqual(pids);
   await machine.ok(["rm", "jobs"]);
-  expect(readFileSync(join(machine.home, "scaling.json"), "utf8")).not.toContain("jobs");
+  await machine.deploy("jobs", "export const ready = (): boolean => true;");
+  await untilReport("jobs", ({ mode }) => mode === "manual");
 });

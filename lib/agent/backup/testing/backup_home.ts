@@ -4,6 +4,7 @@ import { home, initHome } from "../../../host/home/mod.ts";
 import { PACKAGE_FORMAT, SCHEMA_FILE } from "../../../project/package/format/manifest.ts";
 import { writePackage } from "../../../project/package/store/write_package.ts";
 import { StateStore } from "../../state/mod.ts";
+import { RELEASE, SETTINGS } from "../../state/testing/sample_state.ts";
 
 const SPECIES = "1".repeat(16);
 
@@ -17,8 +18,8 @@ export function fillHome(service: string): void {
   ]));
   const { sha256 } = writePackage({ ...manifest, origins: {}, remoteImports: {}, imports: {} }, files);
   using store = StateStore.open(join(home(), "state.db"));
-  const settings = { replicas: 2, minReplicas: 0, maxReplicas: undefined, idleMs: 1, cpuTarget: undefined };
-  store.create({ name: service, ...settings }, { package: sha256, species: SPECIES, env: { SECRET: service } });
+  const release = { ...RELEASE, package: sha256, species: SPECIES, env: { SECRET: service } };
+  store.create(service, { ...SETTINGS, replicas: 2 }, release);
   mkdirSync(join(home(), "data", service, "empty"), { recursive: true, mode: 0o700 });
   writeFileSync(join(home(), "data", service, "notes.txt"), service, { mode: 0o600 });
 }

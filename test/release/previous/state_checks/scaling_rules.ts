@@ -20,7 +20,7 @@ async function scalingOf(node: ClusterNode): Promise<object> {
   return { mode, min, max, wanted, cooldownMs, rules };
 }
 
-/** `scaling.json`. */
+/** fdf4ef19 keeps them in `scaling.json`. */
 export const scalingRules: StoredThing = {
   title: "a service has its scaling rules, and its fixed number stays fixed",
   async make(node) {

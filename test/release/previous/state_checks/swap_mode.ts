@@ -10,7 +10,7 @@ process.on("SIGTERM", async () => rmSync("running.here", { force: true }));
 export const start = (): { code: string; metAnother: boolean } => ({ code: "${code}", metAnother });
 `;
 
-/** `swaps.json`. */
+/** fdf4ef19 keeps it in `swaps.json`. */
 export const swapMode: StoredThing = {
   title: 'a service with swap = "after" still begins only when its old process has ended',
   async make(node) {

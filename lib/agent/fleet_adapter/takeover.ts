@@ -1,0 +1,45 @@
+/**
+ * A first kept release replaces a deployment by hand. It may pass here and fail on a later node, so the deployment is
+ * remembered until the roll-out has ended. The functions throw as `StateStore` does.
+ */
+import { settingsOf, type StateStore, type StoredService } from "../state/mod.ts";
+
+/** To be called before a kept release changes a service. Does nothing unless the service is as it was deployed by hand. */
+export function beginTakeover(store: StateStore, service: StoredService): void {
+  if (hasKeptActive(service) || isUnchanged(service)) return;
+  const releases = activeOf(service).map(({ number, package: sha256, species, env, marks }) => (
+    { number, package: sha256, species, env, marks }
+  ));
+  store.setBeforeTakeover(service.name, { settings: settingsOf(service), releases });
+}
+
+/** Puts the deployment by hand back, unless a newer one has replaced it. The caller reloads the service. */
+export function undoTakeover(store: StateStore, service: StoredService): void {
+  const { name, earlier: { beforeTakeover } } = service;
+  if (beforeTakeover === undefined) return;
+  store.atomically(() => {
+    store.setBeforeTakeover(name, undefined);
+    if (!hasKeptActive(service) && !isUnchanged(service)) return;
+    store.configure(name, settingsOf(beforeTakeover.settings));
+    for (const [index, release] of (hasKeptActive(service) ? beforeTakeover.releases : []).entries()) {
+      store.promote(name, store.addCandidate(name, { ...release, parallel: index > 0, observeMs: 0 }));
+      const others = index > 0 ? [] : store.service(name)!.releases.filter((one) => one.species !== release.species);
+      for (const { species } of others) store.removeSpecies(name, species);
+    }
+  });
+}
+
+/** Whether a kept release is active in a service. */
+export function hasKeptActive(service: StoredService): boolean {
+  return activeOf(service).some(({ marks }) => marks.kept !== undefined);
+}
+
+/** Whether the remembered releases are still the active ones. */
+function isUnchanged(service: StoredService): boolean {
+  const numbers = (releases: readonly { number: number }[] = []) => releases.map(({ number }) => number).join();
+  return numbers(service.earlier.beforeTakeover?.releases) === numbers(activeOf(service));
+}
+
+function activeOf({ releases }: StoredService): StoredService["releases"] {
+  return releases.filter(({ role }) => role === "active");
+}

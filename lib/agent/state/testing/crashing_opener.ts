@@ -1,0 +1,20 @@
+/** `bun crashing_opener.ts PATH STEP` opens a state, and kills itself before its STEP-th statement or removal of a file. */
+import { Database } from "bun:sqlite";
+import { mock } from "bun:test";
+import * as fs from "node:fs";
+
+const [path = "", step = ""] = process.argv.slice(2);
+let left = Number(step);
+
+function counted<Args extends unknown[], Result>(work: (...args: Args) => Result): (...args: Args) => Result {
+  return function (this: unknown, ...args) {
+    if (--left === 0) process.kill(process.pid, "SIGKILL");
+    return work.apply(this, args);
+  };
+}
+
+const original = { ...fs };
+await mock.module("node:fs", () => ({ ...original, rmSync: counted(original.rmSync) }));
+const { StateStore } = await import("../mod.ts");
+Object.assign(Database.prototype, { run: counted(Database.prototype.run) });
+StateStore.open(path).close();

@@ -1,0 +1,17 @@
+/** The variables by which the agent tells a worker about its release. */
+import type { Origin } from "./registry_api.ts";
+
+/** The share of calls that the release gets as a canary, then the numbers of the releases that it replaces: "0.05 3". */
+export const CANARY_VARIABLE = "CELL_CANARY";
+
+/** The `Origin` of a release that was installed from a registry, as JSON. */
+export const INSTALLED_VARIABLE = "CELL_INSTALLED";
+
+/** For the worker of an `exactly-one` service: a number that grows with each owner of the lease. */
+export const FENCE_VARIABLE = "CELL_FENCE";
+
+/** The origin that the variables of a worker name. Undefined for a release that was deployed from files. */
+export function originIn(env: { readonly [name: string]: string | undefined }): Origin | undefined {
+  const text = env[INSTALLED_VARIABLE];
+  return text === undefined ? undefined : JSON.parse(text) as Origin;
+}
