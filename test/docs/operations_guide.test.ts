@@ -39,6 +39,10 @@ test("both systemd units keep services running when one runs out of memory or th
   expect([user["User"], user["StateDirectory"]]).toEqual([undefined, undefined]);
 });
 
+test("systemd goes on starting an agent that fails at a boot, as it does on a full disk", () => {
+  for (const unit of UNITS) expect(settingsOf(unit)).toMatchObject({ StartLimitIntervalSec: "0" });
+});
+
 test("the journal finds the agent by the name of its process", () => {
   // The journal knows units by the names of their files, not by aliases.
   const files = [...GUIDE.matchAll(/`\S+\/([\w-]+)\.service`/g)].map(([, name]) => name);
