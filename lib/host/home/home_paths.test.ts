@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { chmodSync, chownSync, mkdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, chownSync, mkdirSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eachInHome, thrownBy } from "../../base/testing/mod.ts";
 import {
@@ -30,6 +30,11 @@ test("directories are created for their owner alone", () => {
   const inner = [runDirectory, cacheDirectory, logsDirectory, packagesDirectory, keysDirectory, dataDirectory];
   const paths = [...inner.map((directory) => directory()), dataDirectory("hello"), home()];
   for (const path of paths) expect(statSync(path).mode & 0o777).toBe(0o700);
+});
+
+test("a link to a folder that is missing is named with its target", () => {
+  symlinkSync(join(folder, "usb"), join(dataDirectory(), "notes"));
+  expect(thrownBy(() => dataDirectory("notes")).message).toContain(`a link to ${folder}/usb, which is missing`);
 });
 
 test("looking creates nothing", () => {

@@ -1,7 +1,7 @@
-import { mkdirSync, type Stats, statSync } from "node:fs";
+import { mkdirSync, readlinkSync, type Stats, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { CellError, errorCode } from "../../base/mod.ts";
+import { CellError, errorCode, orElse } from "../../base/mod.ts";
 import { effectiveUserId, restrictToOwner } from "../sys/mod.ts";
 import { describeUser } from "../file_trust/mod.ts";
 import { sudoCommand } from "./sudo_command.ts";
@@ -155,6 +155,13 @@ function innerDirectory(name: string): string {
 
 function ensure(path: string, forbiddenBits: number): void {
   if (inspect(path, forbiddenBits) === "fine") return;
+  const target = orElse(() => readlinkSync(path), undefined);
+  if (target !== undefined) {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `using ${path}: it is a link to ${target}, which is missing. Mount its disk, or remove the link.`,
+    );
+  }
   try {
     mkdirSync(path, { recursive: true, mode: DIRECTORY_MODE });
   } catch (error) {
