@@ -3,7 +3,7 @@ import type { IdleLoad, InstanceLoad } from "../../service/agent_api/mod.ts";
 import { CellError, type Code, SECOND, toCellError } from "../../base/mod.ts";
 import type { StoredSandbox } from "../../host/sandbox/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
-import { formatInstanceId, runDirectory } from "../../host/home/mod.ts";
+import { checkDataDisk, formatInstanceId, runDirectory } from "../../host/home/mod.ts";
 import { appendSystemLine, removeLogs } from "../../host/logs/mod.ts";
 import { ActivationWaiters, type Availability, endingError, isStopped, stoppedError } from "./activation_waiters.ts";
 import type { FoundWorker } from "./worker_adoption.ts";
@@ -273,6 +273,7 @@ export class Supervisor {
     try {
       if (code === undefined) throw new Error(`release ${release} is gone`);
       this.#memory.assertHeadroom();
+      checkDataDisk(id.service);
       const env = this.options.environmentOf?.(id.service, code.env) ?? code.env;
       pid = this.processes.spawn(id, { release, package: code.package, env, isHeld });
     } catch (error) {

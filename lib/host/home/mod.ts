@@ -4,6 +4,7 @@
  *     node.toml     who this node is: id, name, location, network settings   node_config/
  *     run/          a lock and a socket for each name that is served         service_names/
  *     keys/         the user's secret and the node's identity                local_secret.ts
+ *     mounts/       the disks that the folders of services lie on            data_disk.ts
  *     packages/ logs/ data/ cache/ state.db swaps.json scaling.json          home_paths.ts has the paths
  *
  * **A name is a lock.** A process that serves NAME holds a lock (flock) on `run/NAME.lock`. The kernel gives it to exactly
@@ -34,6 +35,7 @@
  * lay out one home agree. Nothing rewrites it later. A value that cannot be understood is an error that names the key.
  */
 export { claimInstance, claimName, inheritClaim, resumeClaim } from "./service_names/claim_name.ts";
+export { checkDataDisk } from "./data_disk.ts";
 export { restrictSecretFiles } from "./restrict_secret_files.ts";
 export {
   markDescendants,
