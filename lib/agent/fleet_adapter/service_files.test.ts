@@ -40,6 +40,15 @@ test("the search ends in a tree of very many folders, which counts as data", asy
   expect(folders).toBe(FOLDERS_MAX);
 });
 
+test("a service may have files on a disk that is missing", async () => {
+  await using _ = new TestHome();
+  const data = dataDirectory();
+  symlinkSync(join(data, "usb"), join(data, "linked"));
+  mkdirSync(join(data, "../mounts"));
+  writeFileSync(join(data, "../mounts/mounted"), "data");
+  expect(["linked", "mounted", "other"].map((service) => hasData(service))).toEqual([true, true, false]);
+});
+
 test("a tag that becomes a pipe after its folder was listed does not block the agent", async () => {
   await using _ = new TestHome();
   put("notes.db");

@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { errorCode, orElse } from "../../base/mod.ts";
-import { HERE_SUFFIX, home } from "../../host/home/mod.ts";
+import { HERE_SUFFIX, home, isDataDiskMissing } from "../../host/home/mod.ts";
 import { isLinkIntoPackage, packageManifest } from "../../project/package/mod.ts";
 
 /** See https://bford.info/cachedir/. */
@@ -28,8 +28,8 @@ const DRAFT_PATTERN = /^\.draft-\d+$/;
 export const FOLDERS_MAX = 2000;
 
 /**
- * Whether a service has files of its own. Empty folders, sockets and pipes hold nothing. A folder that cannot be read may have
- * some, and so may a tree that is too large to search. `onFolder` hears of each folder before it is read.
+ * Whether a service has files of its own. Empty folders, sockets and pipes hold nothing. A folder may have some if it cannot be
+ * read, is too large to search, or lies on a disk that is missing. `onFolder` hears of each folder before it is read.
  */
 export function hasData(service: string, onFolder: (path: string) => void = () => {}): boolean {
   const root = join(home(), "data", service);
@@ -53,7 +53,7 @@ export function hasData(service: string, onFolder: (path: string) => void = () =
       if (errorCode(error) !== "ENOENT" || folder.includes("\ufffd")) return true;
     }
   }
-  return false;
+  return isDataDiskMissing(service);
 }
 
 function isData(entry: Dirent, path: string): boolean {

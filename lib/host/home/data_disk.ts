@@ -3,9 +3,18 @@
  * The service would then write to the empty mount point, and the mount would hide these writes. So `mounts/SERVICE` of the home
  * names the mount point, and the service waits for it.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  rmSync,
+  statSync,
+} from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
-import { CellError, orElse } from "../../base/mod.ts";
+import { CellError, orElse, succeeds } from "../../base/mod.ts";
 import { replaceFile } from "../sys/mod.ts";
 import { home } from "./home_paths.ts";
 
@@ -17,8 +26,8 @@ export function checkDataDisk(service: string): void {
   const realHome = realpathSync(home());
   const folder = join(realHome, "data", service);
   const record = join(realHome, "mounts", service);
-  const recorded = orElse(() => resolve(realHome, readFileSync(record, "utf8")), undefined);
-  if (recorded !== undefined && mountPointOf(recorded) !== recorded && isEmpty(folder)) {
+  const recorded = recordedMountPoint(service);
+  if (isUnmounted(recorded, folder)) {
     throw new CellError(
       "UNAVAILABLE",
       `its files are on ${recorded}, which is not mounted. Mount it, or to start without them: rm ${record}`,
@@ -30,6 +39,21 @@ export function checkDataDisk(service: string): void {
   mkdirSync(dirname(record), { recursive: true, mode: 0o700 });
   // A mount point in the home moves with the home.
   replaceFile(record, mountPoint.startsWith(`${realHome}/`) ? relative(realHome, mountPoint) : mountPoint);
+}
+
+/** Whether a service's files are on a disk that is away: its mount is missing, or its folder is a link that leads nowhere. */
+export function isDataDiskMissing(service: string): boolean {
+  const folder = join(home(), "data", service);
+  if (!existsSync(folder) && succeeds(() => readlinkSync(folder))) return true;
+  return isUnmounted(recordedMountPoint(service), folder);
+}
+
+function recordedMountPoint(service: string): string | undefined {
+  return orElse(() => resolve(realpathSync(home()), readFileSync(join(home(), "mounts", service), "utf8")), undefined);
+}
+
+function isUnmounted(recorded: string | undefined, folder: string): boolean {
+  return recorded !== undefined && mountPointOf(recorded) !== recorded && isEmpty(folder);
 }
 
 /** The top folder of the file system that has `path`, or the nearest existing folder above it. */

@@ -35,7 +35,7 @@
  * lay out one home agree. Nothing rewrites it later. A value that cannot be understood is an error that names the key.
  */
 export { claimInstance, claimName, inheritClaim, resumeClaim } from "./service_names/claim_name.ts";
-export { checkDataDisk } from "./data_disk.ts";
+export { checkDataDisk, isDataDiskMissing } from "./data_disk.ts";
 export { restrictSecretFiles } from "./restrict_secret_files.ts";
 export {
   markDescendants,
