@@ -37,10 +37,11 @@ export async function listenAtOnePort(
 
 /**
  * The numbers to listen at, best first: the one of the settings alone; else, or where that is 0, the one that was listened at
- * last, because others remember it; then `usual`, then any.
+ * last, because others remember it; then `usual`, then any. With `isPinned`, only the last one.
  */
-export function portsToTry(configured: number | undefined, last: number, usual: number): number[] {
+export function portsToTry(configured: number | undefined, last: number, usual: number, isPinned = false): number[] {
   if (configured !== undefined && configured !== 0) return [configured];
+  if (isPinned && last !== 0) return [last];
   const numbers = [last, configured === undefined ? usual : 0].filter((port) => port !== 0);
   return [...new Set(numbers), 0];
 }

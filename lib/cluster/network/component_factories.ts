@@ -101,6 +101,7 @@ export function joinGossip(
     authorities,
     addresses: context.addresses,
     nodePort: context.nodePort,
+    isPortPinned: context.known.hasNodeBehindRouter,
     settings,
     version,
     revocations: context.revocations,

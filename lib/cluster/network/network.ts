@@ -240,7 +240,7 @@ export class Network implements CredentialsIssuer {
     context.credentials = await AgentCredentials.make(() => this.identity, log);
     context.listener = await AgentListener.open({
       host: this.host,
-      ports: portsToTry(network.port, file.memory.nodePort, NODE_PORT),
+      ports: portsToTry(network.port, file.memory.nodePort, NODE_PORT, context.known.hasNodeBehindRouter),
       credentials: context.credentials.current,
       trust: context.trust,
       peers: makePeerService(context, this.authorities, this.#admission, this.schemas),

@@ -24,6 +24,8 @@ export interface AgentGossipOptions {
   readonly addresses: readonly string[];
   /** UDP and TCP. */
   readonly nodePort: number;
+  /** Whether only the gossip port of last time will do. */
+  readonly isPortPinned: boolean;
   readonly settings: NodeSettings;
   readonly version: string;
   readonly revocations: RevocationSet;
@@ -52,8 +54,8 @@ export interface AgentGossipOptions {
  * when it cannot listen, INVALID_ARGUMENT for what others cannot be told of this node.
  */
 export async function startGossip(options: AgentGossipOptions): Promise<GossipNode> {
-  const { settings: { network }, file } = options;
-  const [first = 0, ...others] = portsToTry(network.gossipPort, file.memory.gossipPort, GOSSIP_PORT);
+  const { settings: { network }, file, isPortPinned } = options;
+  const [first = 0, ...others] = portsToTry(network.gossipPort, file.memory.gossipPort, GOSSIP_PORT, isPortPinned);
   try {
     return await gossipAt(first, options);
   } catch (error) {

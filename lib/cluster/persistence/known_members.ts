@@ -93,6 +93,11 @@ export class KnownMembers {
     return [...this.#members.values(), ...this.#recentlyDeparted()];
   }
 
+  /** Whether a node that may come back is behind a router. It could not be told if this node listened at other ports. */
+  get hasNodeBehindRouter(): boolean {
+    return [...this.#members.values(), ...this.#recentlyDeparted()].some(({ listensAt }) => listensAt === null);
+  }
+
   knowsRoots(id: string): boolean {
     return this.#members.get(id)?.knowsRoots === true;
   }
