@@ -1,0 +1,70 @@
+/**
+ * A service's folder may lie on another disk than the home, by a mount or by a link. After a boot that disk can be late or absent.
+ * The service would then write to the empty mount point, and the mount would hide these writes. So `mounts/SERVICE` of the home
+ * names the mount point, and the service waits for it.
+ */
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  realpathSync,
+  rmSync,
+  statSync,
+} from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { CellError, orElse, succeeds } from "../../base/mod.ts";
+import { replaceFile } from "../sys/mod.ts";
+import { home } from "./home_paths.ts";
+
+/**
+ * Records on which disk a service's folder lies, before an instance starts. Throws UNAVAILABLE if the disk of the last start is not
+ * mounted and the folder is empty. A folder with files was moved on purpose.
+ */
+export function checkDataDisk(service: string): void {
+  const realHome = realpathSync(home());
+  const folder = join(realHome, "data", service);
+  const record = join(realHome, "mounts", service);
+  const recorded = recordedMountPoint(service);
+  if (isUnmounted(recorded, folder)) {
+    throw new CellError(
+      "UNAVAILABLE",
+      `its files are on ${recorded}, which is not mounted. Mount it, or to start without them: rm ${record}`,
+    );
+  }
+  const mountPoint = mountPointOf(folder);
+  if (mountPoint === mountPointOf(realHome)) return rmSync(record, { force: true });
+  if (mountPoint === recorded) return;
+  mkdirSync(dirname(record), { recursive: true, mode: 0o700 });
+  // A mount point in the home moves with the home.
+  replaceFile(record, mountPoint.startsWith(`${realHome}/`) ? relative(realHome, mountPoint) : mountPoint);
+}
+
+/** Whether a service's files are on a disk that is away: its mount is missing, or its folder is a link that leads nowhere. */
+export function isDataDiskMissing(service: string): boolean {
+  const folder = join(home(), "data", service);
+  if (!existsSync(folder) && succeeds(() => readlinkSync(folder))) return true;
+  return isUnmounted(recordedMountPoint(service), folder);
+}
+
+function recordedMountPoint(service: string): string | undefined {
+  return orElse(() => resolve(realpathSync(home()), readFileSync(join(home(), "mounts", service), "utf8")), undefined);
+}
+
+function isUnmounted(recorded: string | undefined, folder: string): boolean {
+  return recorded !== undefined && mountPointOf(recorded) !== recorded && isEmpty(folder);
+}
+
+/** The top folder of the file system that has `path`, or the nearest existing folder above it. */
+function mountPointOf(path: string): string {
+  if (!existsSync(path)) return mountPointOf(dirname(path));
+  let top = realpathSync(path);
+  const { dev } = statSync(top);
+  while (top !== dirname(top) && statSync(dirname(top)).dev === dev) top = dirname(top);
+  return top;
+}
+
+function isEmpty(folder: string): boolean {
+  return orElse(() => readdirSync(folder).length === 0, true);
+}
