@@ -3,6 +3,7 @@
  * another node.
  *
  *     sys/         the system calls that the runtime lacks: locks, shared memory, sockets, processes, confinement
+ *     toml/        reads `cell.toml` and `node.toml` by a table of their keys
  *     file_trust/  whether a file around a source, such as its tsconfig.json, could be another user's
  *     home/        `$CELL_HOME`: its paths, `node.toml`, and the locks by which processes own the names of services
  *     logs/        the log files of instances: writing, rotating, reading and following
@@ -15,6 +16,6 @@
  * cannot pass for another by what it says of itself.
  *
  * **This file exports nothing.** Import the `mod.ts` of a part. A worker keeps all code that it has loaded, and one entry for all
- * five parts would load code into each worker that only the agent needs.
+ * six parts would load code into each worker that only the agent needs.
  */
 export {};

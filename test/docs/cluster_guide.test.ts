@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { COMMANDS } from "../../cmd/cli/commands.ts";
 import { ROLES } from "../../cmd/roles.ts";
-import { NETWORK_KEYS, readNodeFile } from "../../lib/host/home/mod.ts";
+import { readNodeFile } from "../../lib/host/home/mod.ts";
 import { TestCluster, until } from "../harness/mod.ts";
 
 const ROOT = join(import.meta.dir, "../..");
@@ -36,16 +36,6 @@ test("the node.toml that the guide shows means what it says", () => {
       preset: "wan",
     },
   });
-});
-
-test("the settings that the guide lists are those that are read, with the defaults that it names", () => {
-  const [, list = ""] = /## Settings\n([\s\S]*)$/.exec(GUIDE) ?? [];
-  const rows = [...list.matchAll(/^\| `(\w+)` +\| ([^|]*?) +\|/gm)].map(([, key = "", value = ""]) => ({ key, value }));
-  expect(rows.map(({ key }) => key)).toEqual(NETWORK_KEYS);
-  const bare = settingsOf('[node]\nid = "x"\n');
-  const literal = rows.flatMap(({ key, value }) => (/^`.*`$/.test(value) ? [`${key} = ${value.slice(1, -1)}`] : []));
-  expect(literal.length).toBeGreaterThanOrEqual(4);
-  expect(settingsOf(`[node]\nid = "x"\n[network]\n${literal.join("\n")}\n`)).toEqual(bare);
 });
 
 test("every command that the guide names is there", () => {

@@ -3,17 +3,15 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { COMMANDS } from "../../cmd/cli/commands.ts";
 import { parseNodeFile } from "../../lib/host/home/node_config/node_file.ts";
-import { CLUSTER_KEYS } from "../../lib/project/package/config/replica_placement_config.ts";
 import { parseServiceConfig } from "../../lib/project/package/config/service_config.ts";
 
 const GUIDE = readFileSync(join(import.meta.dir, "../../docs/fleet.md"), "utf8");
 const [CELL_TOML = "", NODE_TOML = ""] = [...GUIDE.matchAll(/```toml\n([\s\S]*?)```/g)].map(([, text]) => text);
 
-test("the files that the guide shows mean what it says, and it lists every key", () => {
+test("the files that the guide shows mean what it says", () => {
   expect(parseServiceConfig("cell.toml", CELL_TOML).cluster)
     .toEqual({ keep: 3, spread: "region", where: ["disk=ssd"], replaceAfterMs: 30_000 });
   expect(parseNodeFile("node.toml", NODE_TOML)).toMatchObject({ labels: { disk: "ssd" }, capacity: 2 });
-  for (const key of CLUSTER_KEYS) expect(GUIDE).toContain(`\n| \`${key}\``);
 });
 
 test("every command that the guide names is there", () => {

@@ -33,8 +33,8 @@ afterEach(async () => {
 function agent(name: string, managers = ["*"], keys = join(folder, name)) {
   mkdirSync(keys, { recursive: true, mode: 0o700 });
   const lines: string[] = [];
-  const ports = { port: 0, gossipPort: 0, instancePorts: undefined, multicastPort: 9042 };
-  const network = { host: "127.0.0.1", addresses: undefined, seeds: [], isMulticast: false, managers, ...ports };
+  const ports = { port: 0, gossipPort: 0, multicastPort: 9042 };
+  const network = { host: "127.0.0.1", seeds: [], isMulticast: false, managers, ...ports };
   const place = { id: name, region: "r", zone: "z", weight: 1, labels: {}, capacity: 1, heartbeatMs: 1000 };
   const cluster = new Cluster({
     keys,

@@ -22,7 +22,7 @@ export interface InterfaceAddress {
  * a zone) are left out. Of a machine without a network only loopback is left.
  */
 export function ownAddresses(
-  settings: { readonly host: string; readonly addresses: readonly string[] | undefined },
+  settings: { readonly host: string; readonly addresses?: readonly string[] | undefined },
 ): string[] {
   if (settings.addresses !== undefined) return settings.addresses.slice(0, ADDRESSES_MAX);
   if (!ANY_HOSTS.has(settings.host)) return [settings.host];

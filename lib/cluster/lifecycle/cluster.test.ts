@@ -16,10 +16,8 @@ import type { LocalNode } from "../peer_api/local_node_interface.ts";
 
 const NETWORK: NetworkSettings = {
   host: "127.0.0.1",
-  addresses: undefined,
   port: 0,
   gossipPort: 0,
-  instancePorts: undefined,
   seeds: [],
   isMulticast: false,
   multicastPort: 9042,

@@ -18,7 +18,7 @@ function world() {
     lines: [] as string[],
   };
   const periodicRefresh = new PeriodicRefresh({
-    network: { host: "0.0.0.0", addresses: undefined },
+    network: { host: "0.0.0.0" },
     addresses: () => state.known,
     onAddresses(addresses) {
       state.known = addresses;

@@ -42,7 +42,7 @@ test("the gateway is off without its table, and options win over the table", asy
 
 test("a wrong setting is refused with its name and what is expected", async () => {
   await expect(tableOf('[gateway]\nhttp = "example.com:80"')).rejects.toThrow(
-    "node.toml:4: gateway.http: expected an IP address",
+    "node.toml:4: [gateway] http: expected an IP address",
   );
   await expect(tableOf("[gateway]\norigin = []")).rejects.toThrow("Did you mean origins?");
   for (const origin of ["*", "https://*.example.com", "example.com", "https://example.com/app"]) {

@@ -1,5 +1,5 @@
-import { optionError, parseBoolean } from "../../base/mod.ts";
-import { GATEWAY_DEFAULTS, GATEWAY_KEYS, type GatewaySettings } from "../../host/home/mod.ts";
+import { optionError, orElse, parseBoolean } from "../../base/mod.ts";
+import { GATEWAY_DEFAULTS, type GatewaySettings, NODE_KEYS } from "../../host/home/mod.ts";
 import type { RoleHost } from "../../service/role/mod.ts";
 
 /** The settings of `node.toml`, overridden by the variables `GATEWAY_*` that options set. Throws INVALID_ARGUMENT. */
@@ -8,8 +8,8 @@ export function gatewaySettings(env: RoleHost["env"], inFile: GatewaySettings = 
     const variable = `GATEWAY_${key.toUpperCase()}`;
     const words = (env[variable] ?? "").split(/[\s,]+/).filter((word) => word !== "");
     if (words.length === 0) return inFile[key];
-    const { read, expected } = GATEWAY_KEYS[key];
-    const value = read(valueOf(words));
+    const { read, expected } = NODE_KEYS.gateway[key].type;
+    const value = orElse(() => read(valueOf(words)) as GatewaySettings[Key] | undefined, undefined);
     if (value !== undefined) return value;
     throw optionError(`--${key} (${variable})`, expected, JSON.stringify(words.join(",").slice(0, 80)));
   };

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { initHome, meaningsOf, parseHostPort, restrictSecretFiles } from "./mod.ts";
-import { NETWORK_DEFAULTS } from "./node_config/network_settings.ts";
+import { NETWORK_DEFAULTS } from "./node_config/node_keys.ts";
 import { eachInHome } from "../../base/testing/mod.ts";
 
 let folder: string;
@@ -113,7 +113,7 @@ test("more seeds or longer addresses than a node can have are refused", () => {
   initHome();
   const withNetwork = (line: string) => writeFileSync(nodeFile(), `[node]\nid = "x"\n[network]\n${line}\n`);
   withNetwork(`seeds = ${JSON.stringify(Array.from({ length: 17 }, () => "a:1"))}`);
-  expect(() => initHome()).toThrow("network.seeds: expected at most 16");
+  expect(() => initHome()).toThrow("[network] seeds: expected at most 16");
   withNetwork(`addresses = ["${"a".repeat(129)}", "${"b".repeat(128)}"]`);
   expect(() => initHome()).toThrow("256 characters together");
 });
@@ -190,34 +190,37 @@ test("HOST:PORT is read with names and addresses, IPv6 in brackets, and nothing 
 });
 
 const wrong: { [text: string]: string } = {
-  'id = "x"': "there is no table id",
+  'id = "x"': "id: there is no such key. Write it below [node].",
   "[node]\nid = 7": "id: expected",
-  '[node]\nid = "x"\nheartbeet = "5s"': "there is no key node.heartbeet. Did you mean heartbeat?",
-  '[node]\nid = "x"\nheartbeat = 5': 'node.toml:3: node.heartbeat: expected text from "100ms" to "5m", found 5',
+  '[node]\nid = "x"\nheartbeet = "5s"': "[node] heartbeet: there is no such key. Did you mean heartbeat?",
+  '[node]\nid = "x"\nheartbeat = 5':
+    'node.toml:3: [node] heartbeat: expected a duration in quotes from "100ms" to "5m", found 5',
   '[node]\nid = "x"\nheartbeat = "1ms"': 'found "1ms"',
   '[node]\nid = "x"\nheartbeat = "9m"': 'found "9m"',
-  '[node]\nid = "x"\n[network]\nprot = 1': "node.toml:4: there is no key network.prot. Did you mean port?",
+  '[node]\nid = "x"\n[network]\nprot = 1': "node.toml:4: [network] prot: there is no such key. Did you mean port?",
   '[node]\nid = "x"\n[network]\nhost = "example.org"':
-    'network.host: expected an IP address of this machine, such as "192.0.2.7", found "example.org"',
-  '[node]\nid = "x"\n[network]\naddresses = []': "network.addresses: expected 1 to 8 names",
+    '[network] host: expected an IP address of this machine, such as "192.0.2.7", found "example.org"',
+  '[node]\nid = "x"\n[network]\naddresses = []': "[network] addresses: expected 1 to 8 names",
   '[node]\nid = "x"\n[network]\naddresses = ["1","2","3","4","5","6","7","8","9"]':
-    "network.addresses: expected 1 to 8 names",
-  '[node]\nid = "x"\n[network]\naddresses = ["a b"]': 'found ["a b"]',
-  '[node]\nid = "x"\n[network]\nport = 65536': "network.port: expected a whole number from 0 to 65535",
-  '[node]\nid = "x"\n[network]\nport = "9043"': 'found "9043"',
-  '[node]\nid = "x"\n[network]\ngossip_port = -1': "network.gossip_port: expected",
+    "[network] addresses: expected 1 to 8 names",
+  '[node]\nid = "x"\n[network]\naddresses = ["a b"]': 'found "a b"',
+  '[node]\nid = "x"\n[network]\nport = 65536': "[network] port: expected a whole number from 0 to 65535",
+  '[node]\nid = "x"\n[network]\nport = "any"': 'found "any"',
+  '[node]\nid = "x"\n[network]\ngossip_port = -1': "[network] gossip_port: expected",
   '[node]\nid = "x"\n[network]\ninstance_ports = "200-100"':
-    "network.instance_ports: expected the first and the last port",
+    "[network] instance_ports: expected the first and the last port",
   '[node]\nid = "x"\n[network]\ninstance_ports = "0-1"': 'found "0-1"',
-  '[node]\nid = "x"\n[network]\nseeds = ["a"]': 'network.seeds: expected at most 16 of "HOST:PORT"',
-  '[node]\nid = "x"\n[network]\nmulticast = "no"': "network.multicast: expected true or false",
-  '[node]\nid = "x"\n[network]\nmulticast_port = 0': "network.multicast_port: expected a whole number from 1",
-  '[node]\nid = "x"\n[network]\npreset = "moon"': 'network.preset: expected "lan", "wan" or "local", found "moon"',
-  '[node]\nid = "x"\n[network]\nmanagers = ["a b"]': "network.managers: expected at most 64 names or ids of nodes",
-  '[node]\nid = "x"\nregion = 1': "node.region: expected 1 to 32 letters",
-  '[node]\nid = "x"\nzone = ""': "node.zone: expected 1 to 32 letters",
-  '[node]\nid = "x"\n[netwrok]': "there is no table netwrok. Did you mean network?",
+  '[node]\nid = "x"\n[network]\nseeds = ["a"]': '[network] seeds: expected at most 16 of "HOST:PORT"',
+  '[node]\nid = "x"\n[network]\nmulticast = "no"': "[network] multicast: expected true or false",
+  '[node]\nid = "x"\n[network]\nmulticast_port = 0': "[network] multicast_port: expected a whole number from 1",
+  '[node]\nid = "x"\n[network]\npreset = "moon"': '[network] preset: expected "lan", "wan" or "local", found "moon"',
+  '[node]\nid = "x"\n[network]\nmanagers = ["a b"]': "[network] managers: expected at most 64 names or ids of nodes",
+  '[node]\nid = "x"\nregion = 1': "[node] region: expected 1 to 32 letters",
+  '[node]\nid = "x"\nzone = ""': "[node] zone: expected 1 to 32 letters",
+  '[node]\nid = "x"\n[netwrok]': "netwrok: there is no such key. Did you mean network?",
   'network = 7\n[node]\nid = "x"': "expected a table [network], found 7",
+  '[node]\nid = "x"\n[node.labels]\nport = "a"\n[network]\nport = -1': "node.toml:6: [network] port: expected",
+  '[node]\nid = "x"\nheartbeat = 5s': 'Write it in quotes: heartbeat = "5s"',
   "[node": "node.toml:1: it is not TOML",
   '[node]\nid = "x"\n\n[network]\n[network]': "node.toml:5: it is not TOML: Cannot redefine table 'network'",
   "": "expected a table [node]",

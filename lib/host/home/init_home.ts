@@ -5,15 +5,14 @@ import { CellError, decodeText } from "../../base/mod.ts";
 import { createFile, isReadOnly, replaceFile } from "../sys/mod.ts";
 import { cacheDirectory, dataDirectory, home, logsDirectory, packagesDirectory, runDirectory } from "./home_paths.ts";
 import {
-  assertLocation,
-  assertNodeId,
+  assertNodeName,
   nodeFileText,
   type NodeSettings,
   nodeTextOf,
   parseNodeFile,
   readNodeFile,
 } from "./node_config/node_file.ts";
-import { parseToml } from "./node_config/parse_toml.ts";
+import { parseToml } from "../toml/mod.ts";
 import { type LocationKey, withLocation } from "./node_config/insert_region_and_zone.ts";
 
 const DIRECTORIES = [
@@ -50,9 +49,9 @@ export interface InitResult extends NodeSettings {
  * FAILED_PRECONDITION when the node has another id, region or zone already, or when `node.toml` cannot be used.
  */
 export function initHome({ nodeId, region, zone }: InitOptions = {}): InitResult {
-  if (nodeId !== undefined) assertNodeId(nodeId);
-  if (region !== undefined) assertLocation("region", region);
-  if (zone !== undefined) assertLocation("zone", zone);
+  if (nodeId !== undefined) assertNodeName("id", nodeId);
+  if (region !== undefined) assertNodeName("region", region);
+  if (zone !== undefined) assertNodeName("zone", zone);
   for (const directory of DIRECTORIES) directory();
   const path = join(home(), "node.toml");
   const isNew = !existsSync(path) && createFile(path, nodeFileText({ id: nodeId ?? nodeIdOfHost(), region, zone }));

@@ -74,11 +74,18 @@ export {
   takeoversFile,
 } from "./home_paths.ts";
 export {
+  EVERY_NODE,
   GATEWAY_DEFAULTS,
-  GATEWAY_KEYS,
   type GatewaySettings,
-  type ListenAddress,
-} from "./node_config/gateway_settings.ts";
+  GOSSIP_PORT,
+  NETWORK_DEFAULTS,
+  type NetworkSettings,
+  NODE_KEYS,
+  NODE_PORT,
+  REGISTRY_DEFAULTS,
+  type RegistrySettings,
+} from "./node_config/node_keys.ts";
+export type { ListenAddress } from "./node_config/node_value_types.ts";
 export { isHost, meaningsOf, parseHostPort } from "./node_config/host_port.ts";
 export { initHome, type InitResult, isHomeReadOnly, nodeIdOfHost } from "./init_home.ts";
 export {
@@ -98,21 +105,11 @@ export {
   NUCLEUS,
   serviceNameOf,
 } from "./service_names/name_validation.ts";
-export {
-  EVERY_NODE,
-  GOSSIP_PORT,
-  NETWORK_DEFAULTS,
-  NETWORK_KEYS,
-  type NetworkSettings,
-  NODE_PORT,
-} from "./node_config/network_settings.ts";
 export { openLocked } from "./service_names/name_lock.ts";
 export { type NodeSettings, readNodeFile } from "./node_config/node_file.ts";
 export { type Permit, PermitFile } from "./singleton_permit_file.ts";
 export { markProcess } from "./service_names/process_instance_marker.ts";
-export { REGISTRY_DEFAULTS, type RegistrySettings } from "./node_config/registry_settings.ts";
 export { systemHomes } from "./system_agent_homes.ts";
-export { isTable, TomlFile, type TomlTable } from "./node_config/toml_file.ts";
 export { LocklessOwners } from "./service_names/lockless_owner_lookup.ts";
 export {
   hideSocket,

@@ -38,7 +38,7 @@
  * than its peers wait for a sign of life. So this work is done in steps, and the agent answers between them
  * (`store/disk_steps.ts`).
  *
- * `cell.toml` (`config/service_config.ts`), `--env` and `--env-file` (`environment/parse_environment.ts`) are read
+ * `cell.toml` (`config/cell_keys.ts`), `--env` and `--env-file` (`environment/parse_environment.ts`) are read
  * here, because every value in them can be wrong, and the answer has to say where.
  *
  * **Folders.** `config/` reads `cell.toml`, and `environment/` the variables. `bundler/` and `bun_macros/` make a
@@ -48,8 +48,6 @@
 export { readArchive, storeArchive } from "./store/archive.ts";
 export { ArchiveReader, PREFIX_BYTES } from "./store/archive_reader.ts";
 export { buildPackage, type BuiltPackage } from "./build_package.ts";
-export { type ClusterConfig, parseKeep, parseReplaceAfter } from "./config/replica_placement_config.ts";
-export type { DependencyConfig } from "./config/dependency_config.ts";
 export { checkEnvironment, parseEnvironment } from "./environment/parse_environment.ts";
 export { macroFailuresOfTests, throwMacroFailure } from "./bun_macros/explain_failure.ts";
 export { serveMacroRun } from "./bun_macros/bundler_child.ts";
@@ -76,7 +74,16 @@ export { MANIFEST_BYTES_MAX } from "./format/package_limits.ts";
 export { isStoredWhole } from "./store/package_draft.ts";
 export { packageFiles, storeFiles } from "./store/package_file_contents.ts";
 export { prunePackages } from "./store/prune_packages.ts";
-export { assertCapsidPaths, CONFIG_FILE, readServiceConfig, type ServiceConfig } from "./config/service_config.ts";
+export {
+  assertCapsidPaths,
+  type ClusterConfig,
+  CONFIG_FILE,
+  type DependencyConfig,
+  parseKeep,
+  parseReplaceAfter,
+  readServiceConfig,
+  type ServiceConfig,
+} from "./config/service_config.ts";
 export { packRole, roleOf } from "./built_in_role_package.ts";
 export { configIn, configOf, type SourceEntry, sourceEntry } from "./find_source_entry.ts";
 export { isLinkIntoPackage, linkFiles } from "./store/working_directory_links.ts";

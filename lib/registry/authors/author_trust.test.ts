@@ -118,7 +118,7 @@ test("[registry] is read in the usual spellings, and a wrong value names its lin
   configure('max_age = false\nmin_age = "0d"\nkeep = 0');
   expect(registrySettings()).toEqual({ maxAgeMs: Infinity, minAgeMs: 0, keepBytes: 0 });
   configure("max_age = 30");
-  expect(registrySettings).toThrow('node.toml:4: registry.max_age: expected a duration such as "30d"');
+  expect(registrySettings).toThrow('node.toml:4: [registry] max_age: expected a duration such as "30d"');
   configure('maxage = "30d"');
   expect(registrySettings).toThrow("Did you mean max_age");
 });

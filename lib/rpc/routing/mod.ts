@@ -37,6 +37,12 @@ export {
   type TransportInUse,
 } from "./remote_service_interface.ts";
 export type { InstanceRoute, RouteView } from "./routing_state_view.ts";
-export { checkedRouting, type RoutingOptions, routingProblem, usableRouting } from "./routing_options.ts";
+export {
+  checkedRouting,
+  ROUTING_RULES,
+  type RoutingOptions,
+  routingProblem,
+  usableRouting,
+} from "./routing_options.ts";
 export { ServiceClient } from "./service_client.ts";
 export { chooseTransport, parseTransport, TRANSPORT_VARIABLE, type TransportChoice } from "./transport_choice.ts";

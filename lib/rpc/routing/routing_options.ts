@@ -52,7 +52,8 @@ interface Rule {
 }
 
 const SHARE = between(0, 1, "a share from 0 to 1");
-const RULES: { readonly [Name in keyof Required<RoutingOptions>]: Rule } = {
+/** The values that each option takes. */
+export const ROUTING_RULES: { readonly [Name in keyof Required<RoutingOptions>]: Rule } = {
   strategy: oneOf(Object.keys(STRATEGIES)),
   key: {
     expected: 'the name of a parameter or a field, such as "user.id"',
@@ -71,7 +72,7 @@ const RULES: { readonly [Name in keyof Required<RoutingOptions>]: Rule } = {
 
 /** What is wrong with the value of an option, as "expected ..., found ..."; undefined for one that can be. */
 export function routingProblem(name: keyof RoutingOptions, value: unknown): string | undefined {
-  const { expected, names = [], holds } = RULES[name];
+  const { expected, names = [], holds } = ROUTING_RULES[name];
   if (value === undefined || holds(value)) return undefined;
   if (typeof value !== "string") {
     return `expected ${expected}, found ${typeof value === "object" ? "an object" : String(value)}`;
@@ -90,7 +91,7 @@ export function checkedRouting(given: RoutingOptions): RoutingOptions {
   for (const [name, value] of Object.entries(given)) {
     const problem = isOption(name)
       ? routingProblem(name, value)
-      : `there is no such option.${didYouMean(name, Object.keys(RULES))}`;
+      : `there is no such option.${didYouMean(name, Object.keys(ROUTING_RULES))}`;
     if (problem !== undefined) throw new CellError("INVALID_ARGUMENT", `the option routing.${name}: ${problem}`);
   }
   return usableRouting(given);
@@ -100,12 +101,12 @@ export function checkedRouting(given: RoutingOptions): RoutingOptions {
 export function usableRouting(sent: unknown): RoutingOptions {
   if (typeof sent !== "object" || sent === null) return {};
   return Object.fromEntries(
-    Object.entries(sent).filter(([name, value]) => isOption(name) && RULES[name].holds(value)),
+    Object.entries(sent).filter(([name, value]) => isOption(name) && ROUTING_RULES[name].holds(value)),
   );
 }
 
 function isOption(name: string): name is keyof RoutingOptions {
-  return Object.hasOwn(RULES, name);
+  return Object.hasOwn(ROUTING_RULES, name);
 }
 
 function oneOf(names: readonly string[]): Rule {

@@ -14,16 +14,16 @@ test("labels are read from an inline table, a table of their own or a list, in l
 test("wrong labels are refused with their line", () => {
   const many = Array.from({ length: 17 }, (_, index) => `k${index} = "v"`).join(", ");
   const cases: [string, string][] = [
-    ['"ssd"', 'expected a table such as { disk = "ssd" }, found "ssd"'],
-    ['["ssd"]', "expected a table such as"],
-    ['{ "a b" = "c" }', "expected keys of 1 to 63"],
-    ['{ disk = "" }', "disk: expected 1 to 63"],
-    ['{ disk = ["ssd"] }', "disk: expected 1 to 63"],
-    ['{ disk = "ssd", DISK = "hdd" }', "disk is given twice"],
-    ['{ region = "eu" }', "every node has the label region already. Set region below [node]"],
-    [`{ ${many} }`, "expected at most 16 labels"],
+    ['"ssd"', '[node] labels: expected a table such as { disk = "ssd" }, found "ssd"'],
+    ['["ssd"]', "[node] labels: expected a table such as"],
+    ['{ "a b" = "c" }', "[node.labels] a b: expected keys of 1 to 63"],
+    ['{ disk = "" }', "[node.labels] disk: expected 1 to 63"],
+    ['{ disk = ["ssd"] }', "[node.labels] disk: expected 1 to 63"],
+    ['{ disk = "ssd", DISK = "hdd" }', "[node.labels] DISK: disk is given twice"],
+    ['{ region = "eu" }', "[node.labels] region: every node has this label already. Set region below [node]"],
+    [`{ ${many} }`, "[node] labels: expected at most 16 labels"],
   ];
-  for (const [value, why] of cases) expect(() => read(`labels = ${value}`)).toThrow(`node.toml:3: node.labels: ${why}`);
+  for (const [value, why] of cases) expect(() => read(`labels = ${value}`)).toThrow(`node.toml:3: ${why}`);
 });
 
 test("the capacity is any number from 0, and by default at most the machine's cores", () => {
@@ -31,6 +31,8 @@ test("the capacity is any number from 0, and by default at most the machine's co
   expect(read("").capacity).toBeGreaterThan(0);
   expect(read("").capacity).toBeLessThanOrEqual(availableParallelism());
   for (const value of ["-1", "nan", "inf", '"many"', '""', "true"]) {
-    expect(() => read(`capacity = ${value}`)).toThrow("node.toml:3: node.capacity: expected a number from 0 to 10000");
+    expect(() => read(`capacity = ${value}`)).toThrow(
+      "node.toml:3: [node] capacity: expected a number from 0 to 10000",
+    );
   }
 });

@@ -1,33 +1,17 @@
 import { readFileSync } from "node:fs";
+import { availableParallelism, totalmem } from "node:os";
+import { CellError, errorCode, GIB, textEncodingOf } from "../../../base/mod.ts";
+import { KeyReader, type Values } from "../../toml/mod.ts";
 import {
-  CellError,
-  errorCode,
-  MINUTE,
-  MS,
-  NODE_NAME,
-  parseDurationMs,
-  SECOND,
-  textEncodingOf,
-} from "../../../base/mod.ts";
-import { type GatewaySettings, readGateway } from "./gateway_settings.ts";
-import { NETWORK_DEFAULTS, type NetworkSettings, readNetwork } from "./network_settings.ts";
-import { type NodeSpec, readNodeSpec } from "./labels_and_capacity.ts";
-import { NodeTableReader } from "./node_table_reader.ts";
-import { readRegistry, type RegistrySettings } from "./registry_settings.ts";
-import { TomlFile } from "./toml_file.ts";
+  type GatewaySettings,
+  NETWORK_DEFAULTS,
+  type NetworkSettings,
+  NODE_KEYS,
+  type RegistrySettings,
+} from "./node_keys.ts";
 
-/** The settings in `node.toml`. */
-export interface NodeSettings extends NodeSpec {
-  /** The node's name among others. */
-  readonly id: string;
-  /** Where the node is, for callers that prefer what is near. @default "default" */
-  readonly region: string;
-  /** A part of the region that fails as one. @default "default" */
-  readonly zone: string;
-  /** How many calls its instances get beside those of other nodes. @default 1 */
-  readonly weight: number;
-  /** How often instances report. @default 5_000 */
-  readonly heartbeatMs: number;
+/** The settings in `node.toml`. `NODE_KEYS` describes the fields. */
+export interface NodeSettings extends Readonly<Required<Values<typeof NODE_KEYS.node>>> {
   readonly network: NetworkSettings;
   /** Present if the agent shall keep a gateway running. */
   readonly gateway?: GatewaySettings | undefined;
@@ -44,39 +28,18 @@ export interface NodeNames {
   readonly zone?: string | undefined;
 }
 
-/** Region and zone of a node that was told none. */
-export const LOCATION_DEFAULT = "default";
-
-const HEARTBEAT_MS_DEFAULT = 5 * SECOND;
-/** More often, 200 workers would keep the agent busy. */
-const HEARTBEAT_MS_MIN = 100 * MS;
-/** Less often, a hanging instance would be noticed after more than a quarter of an hour. */
-const HEARTBEAT_MS_MAX = 5 * MINUTE;
-
-const WEIGHT_MAX = 1000;
-
-const ID_RULE = "1 to 63 letters, digits, dots, hyphens and underscores, the first and the last a letter or digit";
-/** Both are in every entry of the catalog. */
-const LOCATION_PATTERN = /^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,30}[A-Za-z0-9])?$/;
-const LOCATION_RULE = ID_RULE.replace("63", "32");
-const KEYS = ["id", "region", "zone", "weight", "heartbeat", "labels", "capacity"];
-
-/** Throws INVALID_ARGUMENT unless `id` may be a node's id. */
-export function assertNodeId(id: string): void {
-  if (NODE_NAME.test(id)) return;
-  throw new CellError("INVALID_ARGUMENT", `"${id.slice(0, 64)}" is not a valid node id: expected ${ID_RULE}`);
-}
-
-/** Throws INVALID_ARGUMENT unless `name` may be the name of a region or a zone: `what` it is of. */
-export function assertLocation(what: "region" | "zone", name: string): void {
-  if (LOCATION_PATTERN.test(name)) return;
-  throw new CellError("INVALID_ARGUMENT", `"${name.slice(0, 64)}" is not a valid ${what}: expected ${LOCATION_RULE}`);
+/** Throws INVALID_ARGUMENT unless a node may have `name` as its id, region or zone. */
+export function assertNodeName(what: keyof NodeNames, name: string): void {
+  const { read, expected } = NODE_KEYS.node[what].type;
+  if (read(name) !== undefined) return;
+  const kind = what === "id" ? "node id" : what;
+  throw new CellError("INVALID_ARGUMENT", `"${name.slice(0, 64)}" is not a valid ${kind}: expected ${expected}`);
 }
 
 /** The text of a new `node.toml`. */
 export function nodeFileText({ id, region, zone }: NodeNames): string {
-  const place = (key: string, value: string | undefined): string =>
-    value === undefined ? `# ${key} = "${LOCATION_DEFAULT}"` : `${key} = "${value}"`;
+  const place = (key: "region" | "zone", value: string | undefined): string =>
+    value === undefined ? `# ${key} = "${NODE_KEYS.node[key].default}"` : `${key} = "${value}"`;
   return `# This machine as a node. cell init wrote this file; edit it and run: cell restart nucleus
 [node]
 id = "${id}" # its name among others; as a member of a cluster it keeps the one that it joined with
@@ -135,49 +98,22 @@ export function nodeTextOf(path: string): string {
 
 /** Reads the text of the `node.toml` at `path`. Throws as `readNodeFile`. */
 export function parseNodeFile(path: string, text: string): NodeSettings {
-  const file = new TomlFile(path, text);
-  let document: NodeTableReader;
-  try {
-    document = new NodeTableReader(file, "", file.parse());
-  } catch (error) {
-    throw new CellError("FAILED_PRECONDITION", `reading ${(error as Error).message}`, { cause: error });
+  const reader = new KeyReader({ keys: NODE_KEYS, code: "FAILED_PRECONDITION" }, `reading ${path}`, text);
+  reader.refuseUnknown();
+  if (reader.table("node") === undefined) {
+    throw reader.errorAt([], 'expected a table [node]. Begin the file with the two lines [node] and id = "NAME".');
   }
-  document.refuseOthers("table", ["node", "network", "gateway", "registry"]);
-  const node = document.table("node");
-  if (node === undefined) {
-    throw document.unusable('expected a table [node]. Begin the file with the two lines [node] and id = "NAME".');
-  }
-  node.refuseOthers("key", KEYS);
-  const place = `${LOCATION_RULE}, in quotes`;
+  const node = reader.read(NODE_KEYS.node);
   return {
-    id: readId(node),
-    region: node.value("region", place, matching(LOCATION_PATTERN), LOCATION_DEFAULT),
-    zone: node.value("zone", place, matching(LOCATION_PATTERN), LOCATION_DEFAULT),
-    weight: node.value("weight", `a number from 0 to ${WEIGHT_MAX}`, readWeight, 1),
-    heartbeatMs: node.value("heartbeat", 'text from "100ms" to "5m"', readHeartbeat, HEARTBEAT_MS_DEFAULT),
-    ...readNodeSpec(node),
-    network: readNetwork(document.table("network")),
-    gateway: readGateway(document.table("gateway")),
-    registry: readRegistry(document.table("registry")),
+    ...node,
+    capacity: node.capacity ?? machineCapacity(),
+    network: reader.read(NODE_KEYS.network),
+    gateway: reader.table("gateway") && reader.read(NODE_KEYS.gateway),
+    registry: reader.table("registry") && reader.read(NODE_KEYS.registry),
   };
 }
 
-function readId(node: NodeTableReader): string {
-  const id = node.value("id", ID_RULE, matching(NODE_NAME), undefined);
-  if (id === undefined) throw node.unusable(`node.id: expected ${ID_RULE}, found nothing`);
-  return id;
-}
-
-function matching(pattern: RegExp): (value: unknown) => string | undefined {
-  return (value) => (typeof value === "string" && pattern.test(value) ? value : undefined);
-}
-
-function readWeight(value: unknown): number | undefined {
-  const weight = typeof value === "string" && value.trim() !== "" ? Number(value) : value;
-  return typeof weight === "number" && weight >= 0 && weight <= WEIGHT_MAX ? weight : undefined;
-}
-
-function readHeartbeat(value: unknown): number | undefined {
-  const heartbeatMs = typeof value === "string" ? parseDurationMs(value) ?? 0 : 0;
-  return heartbeatMs >= HEARTBEAT_MS_MIN && heartbeatMs <= HEARTBEAT_MS_MAX ? heartbeatMs : undefined;
+/** A board with 512 MiB counts as a half. A container counts with its own limit. */
+function machineCapacity(): number {
+  return Math.min(availableParallelism(), Math.min(totalmem(), process.constrainedMemory() || Infinity) / GIB);
 }

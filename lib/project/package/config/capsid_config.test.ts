@@ -52,7 +52,6 @@ test.each([
   ['network = "lan"', '"cluster"'],
   ['network = "none"\nsandbox = "landlock"', "cannot be kept"],
   ['network = "cluster"\nsandbox = "off"', "cannot be kept"],
-  ["colour = 1", "there is no such key"],
   ['netwrok = "none"', 'Did you mean network? Write for example network = "all"'],
 ])("%s is refused with its line and an example", (line, why) => {
   const read = () => capsidOf(line);
@@ -62,6 +61,7 @@ test.each([
 
 test("a misspelt or misplaced key is shown its place", () => {
   expect(() => capsidOf('memroy = "64MB"')).toThrow("memory");
+  expect(() => capsidOf("colour = 1")).toThrow("there is no such key. The keys are sandbox, network, read,");
   expect(() => parseServiceConfig("cell.toml", '[cell]\nsandbox = "off"')).toThrow("below [cell.capsid]");
 });
 

@@ -49,14 +49,19 @@ test("values are read in other spellings and in quotes", () => {
   });
 });
 
+test("an error names the line of the key in its own table", () => {
+  expect(() => routingIn("[cell.routing]\nattempts = 2\n\n[cell.routing.shop]\nhedge = true\nattempts = 99\n"))
+    .toThrow("cell.toml:6: [cell.routing.shop] attempts: expected");
+});
+
 test.each([
   [
     'strategy = "fastets"',
     /cell.toml:2: \[cell.routing\] strategy: expected one of adaptive, .*Did you mean fastest\?/,
   ],
   ["attempts = 4", /attempts: expected a whole number from 1 to 3, found 4/],
-  ["inject_delay = 200", /inject_delay: expected a duration .*found "200"/],
-  ['inject_error_share = "150%"', /expected a share from 0 to 1, found 1.5/],
+  ["inject_delay = 200", /inject_delay: expected a duration .*found 200/],
+  ['inject_error_share = "150%"', /expected a share from 0 to 1, found "150%"/],
   ["inject_error_share = 5%", /Write a share in quotes: inject_error_share = "5%"/],
   ["stratgy = 1", /there is no such key. Did you mean strategy\?/],
   ["weight = 2", /write it below \[node\] in its node.toml/],

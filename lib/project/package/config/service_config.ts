@@ -1,63 +1,63 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
-import type { ScalingRules } from "../../../service/scaling_rules/mod.ts";
-import { CellError, decodeText, didYouMean, publicKeyIn } from "../../../base/mod.ts";
-import type { CapsidSettings } from "../../../host/sandbox/mod.ts";
+import { ruleFlaw, RULES, type ScalingRules } from "../../../service/scaling_rules/mod.ts";
+import { CellError, decodeText, publicKeyIn, toCellError } from "../../../base/mod.ts";
+import { assertUserServiceName, isServiceName } from "../../../host/home/mod.ts";
+import { type CapsidSettings, localPathProblem, writtenPathProblem } from "../../../host/sandbox/mod.ts";
+import { isTable, KeyReader, parseValue, rowsOf, showValue, type Values } from "../../../host/toml/mod.ts";
 import type { ServiceRouting } from "../../../service/mod.ts";
-import { assertPathsHere, CAPSID_KEYS, readCapsid } from "./capsid_config.ts";
-import { CLUSTER_KEYS, type ClusterConfig, readCluster } from "./replica_placement_config.ts";
-import { type DependencyConfig, dependencyKeys, readDependencies, refuseShadowed } from "./dependency_config.ts";
-import { checkEnvironment } from "../environment/parse_environment.ts";
-import { ConfigReader } from "./config_reader.ts";
 import { CONFIG_BYTES_MAX } from "../format/package_limits.ts";
-import { readRouting, ROUTING_KEYS } from "./routing_config.ts";
-import { readScaling, SCALING_KEYS } from "./scaling_config.ts";
+import { CELL_KEYS } from "./cell_keys.ts";
 
 /** The file beside a service's source that says how it is deployed. */
 export const CONFIG_FILE = "cell.toml";
+/** Dependencies of one service. */
+const DEPENDENCIES_MAX = 256;
 
-/** What `cell.toml` says; the command line wins over it. */
-export interface ServiceConfig {
-  /** `[cell] name` */
-  name?: string;
-  /** `[cell] entry`: the source file, relative to the folder. */
-  entry?: string;
-  /** `[cell] swap`: whether a release starts beside the one before, or after its end. */
-  swap?: "beside" | "after";
-  /** `[cell] external`: npm packages that are taken along whole. */
-  external?: string[];
-  /** `[cell] files`: patterns of files that are taken along, relative to the folder. */
-  files?: string[];
-  /** `[cell.biology] min_replicas` */
-  minReplicas?: number;
-  /** `[cell.biology] max_replicas` */
-  maxReplicas?: number;
-  /** `[cell.biology] cpu_target`: share of one core, 0.6 for "60%". */
-  cpuTarget?: number;
-  /** The other keys of `[cell.biology]` that scale by load. */
-  scaling?: ScalingRules;
-  /** `[cell.biology] idle_after` */
-  idleMs?: number;
-  /** `[cell.env]` */
-  env?: Record<string, string>;
-  /** `[cell.access] allow`: which services may call; without it all may. */
-  allow?: string[];
-  /** `[cell] public`: other clusters can find it. */
+/** The settings of `[cell.cluster]`: how the cluster keeps a service. */
+export type ClusterConfig = Values<typeof CELL_KEYS.cluster>;
+
+/** A service of the registry that another one calls. */
+export type DependencyConfig = Required<Values<typeof CELL_KEYS.dependency>>;
+
+/** What `cell.toml` says; the command line wins over it. `CELL_KEYS` describes the fields. */
+export interface ServiceConfig extends Omit<Values<typeof CELL_KEYS.service>, "isPublic"> {
   isPublic?: true;
+  cpuTarget?: number;
+  /** The other rules that scale by load. */
+  scaling?: ScalingRules;
+  /** Without it all services may call. */
+  allow?: string[];
   /** The tables with an `authority` below `[cell]`, and `[cell.dependencies]`, by the name that the code imports. */
   dependencies?: Record<string, DependencyConfig>;
-  /** `[cell.routing]` */
   routing?: ServiceRouting;
-  /** `[cell.cluster]` */
   cluster?: ClusterConfig;
-  /** `[cell.capsid]` */
   capsid?: CapsidSettings;
 }
 
-const TABLES = ["dependencies", "biology", "env", "access", "routing", "capsid", "cluster"];
-const CELL_KEYS = ["name", "entry", "swap", "public", "external", "files", ...TABLES];
-const BIOLOGY_KEYS = ["min_replicas", "max_replicas", "idle_after", ...SCALING_KEYS];
-const ACCESS_KEYS = ["allow"];
+/** Unknown keys whose purpose is known. */
+const ADVICE: readonly (readonly [path: RegExp, advice: string])[] = [
+  [/^cell\.cluster\.(?:replicas|instances|count)$/, "The number of replicas is keep."],
+  [/^cell\.cluster\.constraints$/, "Conditions are written as where."],
+  [
+    /^cell\.(?:cluster|routing).*\.(?:labels|capacity|weight)$/,
+    "It belongs to a machine: write it below [node] in its node.toml.",
+  ],
+  [/^cell\.routing\..+\.shed$/, "It belongs to the service that is called."],
+  // The role `autoscaler` says target_cpu for cpu_target.
+  [/^cell\.biology\.target_(cpu|in_flight|rps|p99|memory|metric).*/, "Write $1_target."],
+  [/^cell\.(?!(?:biology|access|routing|capsid|cluster)\.).+\.version$/, "cell.lock holds the release."],
+];
+
+/** Reads the value of `--keep`. Throws RangeError, which says what was expected. */
+export function parseKeep(text: string): NonNullable<ClusterConfig["keep"]> {
+  return parseValue(CELL_KEYS.cluster.keep.type, text);
+}
+
+/** Reads the value of `--replace-after`: milliseconds, Infinity for "never". Throws RangeError. */
+export function parseReplaceAfter(text: string): number {
+  return parseValue(CELL_KEYS.cluster.replaceAfterMs.type, text);
+}
 
 /**
  * Reads the `cell.toml` of a folder; empty when there is none. Throws INVALID_ARGUMENT, which names the file, the line,
@@ -71,110 +71,127 @@ export function readServiceConfig(folder: string): ServiceConfig {
 
 /** Throws like `readServiceConfig` when a path of `[cell.capsid]` is missing on this machine, or would open its cell home. */
 export function assertCapsidPaths(folder: string, capsid: CapsidSettings): void {
+  const problem = localPathProblem(capsid);
+  if (problem === undefined) return;
   const path = join(folder, CONFIG_FILE);
-  assertPathsHere(new ConfigReader(path, readConfigText(path) ?? ""), capsid);
+  throw readerOf(path, readConfigText(path) ?? "").errorAt(["cell", "capsid", problem.key], problem.message);
 }
 
 /** What the text of a `cell.toml` says. `path` is for errors. */
 export function parseServiceConfig(path: string, text: string): ServiceConfig {
-  const reader = new ConfigReader(path, text);
-  const document = reader.document();
-  reader.refuseUnknown(
-    "",
-    document,
-    ["cell"],
-    (key) =>
-      TABLES.includes(key)
-        ? ` Write [cell.${key}].`
-        : CELL_KEYS.includes(key)
-        ? " Write it below [cell]."
-        : placeOf(key),
-  );
-  const cell = reader.table("cell", document["cell"]);
-  reader.refuseUnknown(
-    "cell",
-    cell,
-    [...CELL_KEYS, ...dependencyKeys(cell, CELL_KEYS)],
-    (key) => dependencyAdvice(key, cell[key]) || placeOf(key),
-  );
-  refuseShadowed(reader, cell, CELL_KEYS);
-  const dependencies = readDependencies(reader, cell, CELL_KEYS);
-  const biology = reader.table("cell.biology", cell["biology"]);
-  reader.refuseUnknown(
-    "cell.biology",
-    biology,
-    BIOLOGY_KEYS,
-    (key) => CELL_KEYS.includes(key) ? " Write it below [cell]." : biologyAdvice(key),
-  );
-  const access = reader.table("cell.access", cell["access"]);
-  reader.refuseUnknown(
-    "cell.access",
-    access,
-    ACCESS_KEYS,
-    (key) => CELL_KEYS.includes(key) ? " Write it below [cell]." : didYouMean(key, ACCESS_KEYS),
-  );
-  const name = reader.name(cell["name"]);
-  const entry = reader.text("cell", "entry", cell["entry"]);
-  const swap = reader.swap(cell["swap"]);
-  const external = reader.texts("external", cell["external"], '["sharp"]');
-  const files = reader.texts("files", cell["files"], '["templates/**"]');
-  const minReplicas = reader.count("min_replicas", biology["min_replicas"], 0);
-  const maxReplicas = reader.count("max_replicas", biology["max_replicas"], 1);
-  const { cpuTarget, ...scaling } = readScaling(reader, biology, maxReplicas);
-  const idleMs = reader.idleTime("idle_after", biology["idle_after"]);
-  const env = cell["env"] === undefined ? undefined : reader.environment(cell["env"]);
-  // A table without the key, or a misspelt one, must not pass for a service that answers everybody.
-  const allow = cell["access"] === undefined ? undefined : reader.access(access["allow"]);
-  if (minReplicas !== undefined && maxReplicas !== undefined && minReplicas > maxReplicas) {
-    throw reader.refused(
-      "min_replicas",
-      `[cell.biology] min_replicas: expected at most max_replicas, which is ${maxReplicas}, found ${minReplicas}. ` +
-        `Write for example min_replicas = ${maxReplicas}`,
-    );
-  }
-  if (env !== undefined) checkEnvironment(env, `${path}: [cell.env]`);
+  const reader = readerOf(path, text);
+  const dependencies = takeDependencies(reader);
+  const of = takeRoutingOfOthers(reader);
+  reader.refuseUnknown();
+  const { isPublic, ...service } = reader.read(CELL_KEYS.service);
+  const { cpuTarget, ...scaling } = readScaling(reader, service);
   return {
-    ...(name === undefined ? {} : { name }),
-    ...(entry === undefined ? {} : { entry }),
-    ...(swap === undefined ? {} : { swap }),
-    ...(external === undefined ? {} : { external }),
-    ...(files === undefined ? {} : { files }),
-    ...(minReplicas === undefined ? {} : { minReplicas }),
-    ...(maxReplicas === undefined ? {} : { maxReplicas }),
-    ...(cpuTarget === undefined ? {} : { cpuTarget }),
-    ...(Object.keys(scaling).length > 0 && { scaling }),
-    ...(idleMs === undefined ? {} : { idleMs }),
-    ...(env === undefined ? {} : { env }),
-    ...(Object.keys(dependencies).length > 0 && { dependencies }),
-    ...(allow === undefined ? {} : { allow }),
-    ...(reader.isPublic(cell["public"]) && { isPublic: true }),
-    ...(cell["routing"] === undefined ? {} : { routing: readRouting(reader, cell["routing"]) }),
-    ...(cell["capsid"] === undefined ? {} : { capsid: readCapsid(reader, cell["capsid"]) }),
-    ...(cell["cluster"] === undefined ? {} : { cluster: readCluster(reader, cell["cluster"]) }),
+    ...service,
+    ...isPublic && { isPublic },
+    ...cpuTarget !== undefined && { cpuTarget },
+    ...Object.keys(scaling).length > 0 && { scaling },
+    ...Object.keys(dependencies).length > 0 && { dependencies },
+    ...reader.table("cell", "access") && reader.read(CELL_KEYS.access),
+    ...reader.table("cell", "routing") &&
+      { routing: { own: reader.read(CELL_KEYS.routing), of, ...reader.read(CELL_KEYS.overload) } },
+    ...reader.table("cell", "capsid") && { capsid: readCapsid(reader) },
+    ...reader.table("cell", "cluster") && { cluster: reader.read(CELL_KEYS.cluster) },
   };
 }
 
-/** How to write a dependency that was given as an author's key alone; empty for any other value. */
-function dependencyAdvice(key: string, value: unknown): string {
-  const isKey = typeof value === "string" && (/^ed25519:/i.test(value) || publicKeyIn(value) !== undefined);
-  return isKey ? ` A dependency is a table: ${key} = { authority = "ed25519:..." }` : "";
+function readerOf(path: string, text: string): KeyReader {
+  return new KeyReader({ keys: CELL_KEYS, code: "INVALID_ARGUMENT", advice }, path, text);
 }
 
-/** The role `autoscaler` says target_cpu for cpu_target. */
-function biologyAdvice(key: string): string {
-  const turned = BIOLOGY_KEYS.find((known) =>
-    key.startsWith(`target_${known.replace(/_target$/, "")}`) && known.endsWith("_target")
+function advice(path: string, value: unknown): string | undefined {
+  const isAuthor = typeof value === "string" && (/^ed25519:/i.test(value) || publicKeyIn(value) !== undefined);
+  const [, name] = /^cell\.([^.]+)$/.exec(path) ?? [];
+  if (isAuthor && name) return `A dependency is a table: ${name} = { authority = "ed25519:..." }`;
+  const found = ADVICE.find(([pattern]) => pattern.test(path));
+  return found && path.replace(...found);
+}
+
+/** Reads the dependencies below `[cell]` and in `[cell.dependencies]`. */
+function takeDependencies(reader: KeyReader): Record<string, DependencyConfig> {
+  const dependencies = new Map<string, DependencyConfig>();
+  const take = (...keys: string[]): void => {
+    const name = keys.at(-1)!;
+    if (dependencies.has(name)) throw reader.refused(keys, "it also stands below [cell]. Remove one of them.");
+    if (dependencies.size === DEPENDENCIES_MAX) {
+      throw reader.refused(keys, `expected at most ${DEPENDENCIES_MAX} dependencies, found more`);
+    }
+    if (!isTable(reader.table(...keys.slice(0, -1))![name])) {
+      throw reader.refused(keys, 'expected a table such as { authority = "ed25519:...", mirrors = ["URL"] }');
+    }
+    try {
+      assertUserServiceName(name);
+    } catch (error) {
+      throw reader.refused(keys, toCellError(error).message);
+    }
+    const { service = name, ...author } = reader.take(CELL_KEYS.dependency, ...keys);
+    dependencies.set(name, { ...author, service });
+  };
+  for (const [name, value] of Object.entries(reader.table("cell") ?? {})) {
+    if (isDependency(name, value)) take("cell", name);
+  }
+  for (const name of Object.keys(reader.table("cell", "dependencies") ?? {})) take("cell", "dependencies", name);
+  return Object.fromEntries(dependencies);
+}
+
+/**
+ * A table with an `authority` is a dependency even under the name of a key, so that a new key breaks no file. A variable may be
+ * called authority. Under any other name, a table with a misspelt `authority` is refused as a dependency.
+ */
+function isDependency(name: string, value: unknown): boolean {
+  if (!isTable(value) || name === "env") return false;
+  const isKey = rowsOf(CELL_KEYS).some(({ path }) => path.split(".")[1] === name);
+  return isKey
+    ? typeof value["authority"] === "string"
+    : Object.keys(value).some((key) => /^(?:author(?:ity)?|mirrors?)$/i.test(key));
+}
+
+/** Reads the tables `[cell.routing.NAME]`. */
+function takeRoutingOfOthers(reader: KeyReader): ServiceRouting["of"] {
+  const tables = Object.entries(reader.table("cell", "routing") ?? {}).filter(([, value]) => isTable(value));
+  return Object.fromEntries(tables.map(([name]) => {
+    if (!isServiceName(name)) throw reader.refused(["cell", "routing", name], "expected the name of a service");
+    return [name, reader.take(CELL_KEYS.routing, "cell", "routing", name)];
+  }));
+}
+
+/** Refuses rules that contradict each other or the maximum. */
+function readScaling(reader: KeyReader, { minReplicas = 0, maxReplicas = Infinity }): ScalingRules {
+  if (minReplicas > maxReplicas) {
+    throw reader.refused(
+      ["cell", "biology", "min_replicas"],
+      `expected at most max_replicas, which is ${maxReplicas}, found ${minReplicas}. ` +
+        `Write for example min_replicas = ${maxReplicas}`,
+    );
+  }
+  const rules = reader.read(CELL_KEYS.scaling);
+  const flaw = ruleFlaw(rules, maxReplicas);
+  if (flaw === undefined) return rules;
+  const value = rules[flaw.name];
+  const found = isTable(value)
+    ? Object.entries(value).map((entry) => entry.map(showValue).join(" = "))
+    : [showValue(value)];
+  throw reader.refused(
+    ["cell", "biology", RULES[flaw.name].key],
+    `expected ${flaw.expected}, found ${found.join(", ")}`,
   );
-  return turned === undefined ? didYouMean(key, BIOLOGY_KEYS) : ` Write ${turned}.`;
 }
 
-/** Where a key belongs that stands in the wrong table; empty for one that nobody knows. */
-function placeOf(key: string): string {
-  if (ACCESS_KEYS.includes(key)) return " Write it below [cell.access].";
-  if (CLUSTER_KEYS.includes(key)) return " Write it below [cell.cluster].";
-  if (CAPSID_KEYS.includes(key)) return " Write it below [cell.capsid].";
-  if (ROUTING_KEYS.includes(key)) return " Write it below [cell.routing].";
-  return BIOLOGY_KEYS.includes(key) ? " Write it below [cell.biology]." : "";
+/** The paths need not exist: another machine may run the service. */
+function readCapsid(reader: KeyReader): CapsidSettings {
+  const settings = { ...reader.read(CELL_KEYS.capsid), limits: reader.read(CELL_KEYS.limits) };
+  const problem = writtenPathProblem(settings);
+  if (problem !== undefined) throw reader.errorAt(["cell", "capsid", problem.key], problem.message);
+  const { sandbox, network } = settings;
+  if (network === "all" || (sandbox !== "off" && (sandbox !== "landlock" || network === "cluster"))) return settings;
+  throw reader.refused(
+    ["cell", "capsid", "network"],
+    `"${network}" cannot be kept with sandbox = "${sandbox}". Write for example sandbox = "bubblewrap"`,
+  );
 }
 
 /** Undefined when there is no such file. Never reads more than it may have, whatever is there. */

@@ -1,0 +1,189 @@
+import {
+  GIB,
+  LABELS_BYTES_MAX,
+  LABELS_MAX,
+  NODE_NAME,
+  parseDurationMs,
+  parseSizeBytes,
+  PORT_MAX,
+  SECOND,
+} from "../../../base/mod.ts";
+import {
+  between,
+  BOOLEAN,
+  duration,
+  key,
+  listOf,
+  oneOf,
+  refined,
+  text,
+  type Values,
+  valuesOrDefaults,
+  wholeNumber,
+} from "../../toml/mod.ts";
+import { isHost, parseHostPort } from "./host_port.ts";
+import { ipVersion } from "./ip_version.ts";
+import { amountOrOff, HOST_NAME, LABELS, listenAddress, LOOPBACK, ORIGIN, PORT_RANGE } from "./node_value_types.ts";
+
+/** Where an agent listens unless it is told otherwise, if the port is free: UDP for QUIC, and TCP for TLS. */
+export const NODE_PORT = 9043;
+/** The same for its gossip: UDP. */
+export const GOSSIP_PORT = 9044;
+/** Stands for all nodes of the cluster among `managers`. */
+export const EVERY_NODE = "*";
+
+const NAME_RULE = "letters, digits, dots, hyphens and underscores, the first and the last a letter or digit";
+/** Region and zone are short, because both are in every entry of the catalog. */
+const LOCATION = text(`1 to 32 ${NAME_RULE}`, (name) => /^[a-z0-9](?:[a-z0-9._-]{0,30}[a-z0-9])?$/i.test(name));
+/** A node's record, which has its addresses, travels in one packet. */
+const ADDRESSES = refined(
+  listOf(text('1 to 8 names or IP addresses such as "203.0.113.7", 256 characters together', isHost), 8),
+  (hosts): readonly string[] | undefined => hosts.length > 0 && hosts.join("").length <= 256 ? hosts : undefined,
+);
+/** A node asks all of its seeds again and again. */
+const SEEDS = listOf(
+  text('at most 16 of "HOST:PORT", an IPv6 address in brackets', (seed) => !!parseHostPort(seed)),
+  16,
+);
+const MANAGERS = listOf(
+  text(`at most 64 names or ids of nodes, or "${EVERY_NODE}"`, (name) => name === EVERY_NODE || NODE_NAME.test(name)),
+  64,
+);
+
+/** The keys of `node.toml`. `make reference` writes `docs/reference/node-toml.md` from them. */
+export const NODE_KEYS = {
+  node: {
+    id: key("node.id", text(`1 to 63 ${NAME_RULE}`, (id) => NODE_NAME.test(id)), {
+      isRequired: true,
+      option: "init --node-id",
+      doc: "The node's name. A member of a cluster keeps the name that it joined with.",
+    }),
+    region: key("node.region", LOCATION, {
+      default: "default",
+      option: "init --region",
+      doc: "Where the node is. Callers prefer instances in their own zone, then in their own region.",
+    }),
+    zone: key("node.zone", LOCATION, {
+      default: "default",
+      option: "init --zone",
+      doc: "A part of the region that fails as one.",
+    }),
+    weight: key("node.weight", between(0, 1000, "a number from 0 to 1000"), {
+      default: 1,
+      doc: "With 2, its instances get twice the calls of those on other nodes; with 0 they stand by. Needs no restart.",
+    }),
+    // More often, 200 workers would keep the agent busy. Less often, a hang would go unnoticed for a quarter of an hour.
+    heartbeatMs: key("node.heartbeat", duration("100ms", "5m"), {
+      default: 5 * SECOND,
+      doc: "How often instances report. The agent notices a hanging instance after three times this.",
+    }),
+    labels: key("node.labels", LABELS, {
+      default: {},
+      doc:
+        `For \`where\` of kept services: up to ${LABELS_MAX}, of ${LABELS_BYTES_MAX} characters together, in any letter case.`,
+    }),
+    capacity: key("node.capacity", between(0, 10_000, "a number from 0 to 10000"), {
+      unset: "min(cores, GiB), not rounded",
+      doc: "The node's size beside the others, for kept services: a weight and no limit. 0 takes no replica.",
+    }),
+  },
+  network: {
+    host: key(
+      "network.host",
+      text('an IP address of this machine, such as "192.0.2.7"', (host) => ipVersion(host) !== 0),
+      {
+        default: "::",
+        doc: 'The interface to listen at. `"::"` is all of them, of IPv4 too.',
+      },
+    ),
+    addresses: key("network.addresses", ADDRESSES, {
+      unset: "this machine's own",
+      doc: "Where others reach this node.",
+    }),
+    port: key("network.port", wholeNumber(0, PORT_MAX), {
+      unset: `${NODE_PORT}, any if taken`,
+      doc: "The agent's port, UDP and TCP. 0 is any free port.",
+    }),
+    gossipPort: key("network.gossip_port", wholeNumber(0, PORT_MAX), {
+      unset: `${GOSSIP_PORT}, any if taken`,
+      doc: "The port of its gossip, UDP. 0 is any free port.",
+    }),
+    instancePorts: key("network.instance_ports", PORT_RANGE, {
+      unset: "any",
+      doc: "The ports that instances listen at, UDP and TCP.",
+    }),
+    seeds: key("network.seeds", SEEDS, {
+      default: [],
+      doc: "The gossip ports of nodes that this one asks first. It looks their names up again each time.",
+    }),
+    isMulticast: key("network.multicast", BOOLEAN, { default: true, doc: "Whether to look for nodes on the LAN." }),
+    multicastPort: key("network.multicast_port", wholeNumber(1, PORT_MAX), {
+      default: 9042,
+      doc: "The UDP port for that.",
+    }),
+    preset: key("network.preset", oneOf(["lan", "wan", "local"]), {
+      default: "lan",
+      doc: 'Timings for the distance between nodes. `"local"` is for one machine.',
+    }),
+    managers: key("network.managers", MANAGERS, {
+      default: [EVERY_NODE],
+      doc: "The nodes that may look into this one and manage it.",
+    }),
+  },
+  gateway: {
+    http: listener("http", 8080, "Calls, the dashboard and metrics."),
+    consul: listener("consul", 8500, "The catalog in Consul's API."),
+    dns: listener("dns", 8600, "The catalog in DNS, over UDP and TCP."),
+    hosts: key("gateway.hosts", listOf(HOST_NAME, 256), {
+      default: [],
+      option: "gateway --hosts",
+      doc: "Names under which clients reach the gateway. Addresses and `localhost` need no entry.",
+    }),
+    origins: key("gateway.origins", listOf(ORIGIN, 256), {
+      default: [],
+      option: "gateway --origins",
+      doc: "The web pages that may call.",
+    }),
+    tokens: key("gateway.tokens", BOOLEAN, {
+      default: false,
+      option: "gateway --tokens",
+      doc: "Whether requests to a loopback address need a token, too.",
+    }),
+  },
+  registry: {
+    maxAgeMs: key("registry.max_age", amountOrOff('a duration such as "30d"', parseDurationMs, Infinity), {
+      default: Infinity,
+      doc: "The node refuses a history whose last record is older. Authors sign a record weekly.",
+    }),
+    minAgeMs: key("registry.min_age", amountOrOff('a duration such as "3d"', parseDurationMs, 0), {
+      default: 0,
+      doc: "The node skips younger releases, which gives their authors time to notice a stolen key.",
+    }),
+    keepBytes: key("registry.keep", amountOrOff('a size such as "2GiB"', parseSizeBytes, 0), {
+      default: 2 * GIB,
+      doc: "Unused packages from the registry stay for other nodes, up to this size together.",
+    }),
+  },
+};
+
+/** `[network]`: how this node listens to the others and finds them. */
+export type NetworkSettings = Readonly<Values<typeof NODE_KEYS.network>>;
+/** `[gateway]`. An address is false for a listener that is off. */
+export type GatewaySettings = Readonly<Values<typeof NODE_KEYS.gateway>>;
+/** `[registry]` */
+export type RegistrySettings = Readonly<Values<typeof NODE_KEYS.registry>>;
+
+/** The settings of a node without `[network]`. */
+export const NETWORK_DEFAULTS: NetworkSettings = valuesOrDefaults(NODE_KEYS.network);
+/** The settings of an empty `[gateway]`. */
+export const GATEWAY_DEFAULTS: GatewaySettings = valuesOrDefaults(NODE_KEYS.gateway);
+/** The settings of a node without `[registry]`. */
+export const REGISTRY_DEFAULTS: RegistrySettings = valuesOrDefaults(NODE_KEYS.registry);
+
+function listener(name: string, port: number, doc: string) {
+  return key(`gateway.${name}`, listenAddress(port), {
+    default: { host: LOOPBACK, port },
+    option: `gateway --${name}`,
+    doc,
+  });
+}

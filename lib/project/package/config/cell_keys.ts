@@ -1,0 +1,286 @@
+import {
+  MIB,
+  parseConditions,
+  parseDurationMs,
+  parsePercentage,
+  parseSizeBytes,
+  TIMER_MS_MAX,
+} from "../../../base/mod.ts";
+import { INSTANCES_MAX } from "../../../host/home/mod.ts";
+import { CAPSID_DEFAULTS, NETWORK_CHOICES, SANDBOX_CHOICES } from "../../../host/sandbox/mod.ts";
+import {
+  between,
+  BOOLEAN,
+  fromText,
+  isTable,
+  key,
+  listOf,
+  numberIn,
+  oneOf,
+  refined,
+  text,
+  wholeNumber,
+} from "../../../host/toml/mod.ts";
+import { ROUTING_RULES, strategyNamed } from "../../../rpc/routing/mod.ts";
+import { IDLE_MS_MIN } from "../../../service/agent_api/mod.ts";
+import {
+  ACCESS_LIST,
+  AUTHOR_KEY,
+  durationOrZero,
+  ENVIRONMENT,
+  KEEP,
+  REPLACE_AFTER,
+  routingOption,
+  scalingRule,
+  SERVICE_NAME,
+} from "./cell_value_types.ts";
+
+const IDLE_TIME = between(
+  IDLE_MS_MIN,
+  TIMER_MS_MAX,
+  'a duration in quotes such as "30s", "5m" or "1h", from 100 ms to 24 days',
+  fromText(parseDurationMs),
+);
+/** More than one core needs the percent sign: a bare 60 is meant as 60 %. */
+const CPU_TARGET = scalingRule("cpuTarget", (value) => {
+  const share = typeof value === "string" ? parsePercentage(value) : numberIn(value);
+  return share !== undefined && (share <= 1 || String(value).includes("%")) ? share : undefined;
+});
+const MINIMUMS = scalingRule(
+  "minReplicasAt",
+  (value) =>
+    isTable(value)
+      ? Object.fromEntries(Object.entries(value).map(([hours, count]) => [hours, numberIn(count) ?? NaN]))
+      : undefined,
+);
+const INJECTED_DELAY = refined(
+  { expected: 'a duration in quotes such as "200ms", of at most 10 minutes', read: durationOrZero },
+  (delayMs) => [delayMs].find(ROUTING_RULES.injectDelayMs.holds),
+);
+/** Each path is a mount, which costs every start some time. */
+const PATHS = listOf(text("a list of at most 100 paths in quotes", () => true), 100);
+const MEMORY = between(
+  32 * MIB,
+  Number.MAX_SAFE_INTEGER,
+  "a size in quotes of at least 32MB, which an idle worker needs",
+  fromText(parseSizeBytes),
+);
+/** The kernel grants no less than 1 ms in each 100 ms. A bare 50 is refused: it could mean half a core or fifty. */
+const CPU = between(
+  0.01,
+  1024,
+  'a share of one core in quotes, at least "1%"',
+  fromText((share) => share.includes("%") ? parsePercentage(share) : undefined),
+);
+const trimmed = fromText((text) => text.trim());
+
+/**
+ * The keys of `cell.toml`. `make reference` writes `docs/reference/cell-toml.md` from them. The order of the rows of `routing`,
+ * `capsid` and `limits` is that of their fields in a manifest, so the hashes of packages depend on it.
+ */
+export const CELL_KEYS = {
+  service: {
+    name: key("cell.name", SERVICE_NAME, {
+      unset: "the file's or the folder's",
+      option: "deploy --name",
+      doc: "The service's name.",
+    }),
+    entry: key("cell.entry", text("text in quotes"), {
+      unset: "index, main or mod",
+      doc: "The source file, relative to the folder. The settings then count for no other file.",
+    }),
+    swap: key("cell.swap", oneOf(["beside", "after"]), {
+      unset: "beside, where that works",
+      doc: "Whether a [new release](../releases.md) starts beside the one before, or after its end.",
+    }),
+    isPublic: key("cell.public", BOOLEAN, {
+      unset: "`false`",
+      doc: "Whether [other clusters](../federation.md) can find the service.",
+    }),
+    external: key("cell.external", listOf(text('a list such as ["sharp"]')), {
+      doc: "npm packages that a deploy [takes along](../packing.md) whole.",
+    }),
+    files: key("cell.files", listOf(text('a list such as ["templates/**"]')), {
+      doc: "Patterns of files that a deploy takes along, relative to the folder.",
+    }),
+    env: key("cell.env", ENVIRONMENT, {
+      option: "deploy --env",
+      doc: "Variables, also as the table `[cell.env]`. No package holds them.",
+    }),
+    minReplicas: key("cell.biology.min_replicas", wholeNumber(0, INSTANCES_MAX), {
+      unset: "`--instances`, or 1",
+      option: "deploy --min",
+      doc: "So many instances stay when nobody calls. 0 lets the service sleep.",
+    }),
+    maxReplicas: key("cell.biology.max_replicas", wholeNumber(1, INSTANCES_MAX), {
+      unset: "with a target 10, or the minimum if greater",
+      option: "deploy --max",
+      doc: "The most instances: in the cluster for a kept service, else on each node.",
+    }),
+    idleMs: key("cell.biology.idle_after", IDLE_TIME, {
+      unset: '`"5m"`',
+      option: "deploy --idle",
+      doc: "An instance above the minimum ends after so long without a call.",
+    }),
+  },
+  scaling: {
+    cpuTarget: key("cell.biology.cpu_target", CPU_TARGET, {
+      doc: "Up to 100 % times the node's cores, for a service with threads.",
+    }),
+    inFlightTarget: key("cell.biology.in_flight_target", scalingRule("inFlightTarget", numberIn), {
+      doc: "Calls at once, waiting ones included.",
+    }),
+    rpsTarget: key("cell.biology.rps_target", scalingRule("rpsTarget", numberIn), { doc: "Calls a second." }),
+    p99TargetMs: key("cell.biology.p99_target", scalingRule("p99TargetMs", durationOrZero), {
+      doc: "The 99th percentile of the latency of all calls but streams.",
+    }),
+    memoryTargetBytes: key("cell.biology.memory_target", scalingRule("memoryTargetBytes", fromText(parseSizeBytes)), {
+      doc: "Private memory. `MB` and `MiB` both mean 1024 × 1024 bytes.",
+    }),
+    metric: key("cell.biology.metric", scalingRule("metric", trimmed), {
+      doc: "The service's own measure of its load.",
+    }),
+    metricTarget: key("cell.biology.metric_target", scalingRule("metricTarget", numberIn), {
+      doc: "The target of `metric`.",
+    }),
+    cooldownMs: key("cell.biology.cooldown", scalingRule("cooldownMs", durationOrZero), {
+      unset: '`"60s"`',
+      doc: "Demand has to stay low for this long before instances end.",
+    }),
+    minReplicasAt: key("cell.biology.min_replicas_at", MINIMUMS, {
+      doc: "Higher minimums for spans of the week: days, times or both.",
+    }),
+    timeZone: key("cell.biology.time_zone", scalingRule("timeZone", trimmed), {
+      unset: '`"UTC"`',
+      doc: "The time zone of those spans.",
+    }),
+  },
+  access: {
+    // A table without the key, or a misspelt one, must not pass for a service that answers everybody.
+    allow: key("cell.access.allow", ACCESS_LIST, {
+      isRequired: true,
+      doc: 'The services that may call. Add `"cell"` for `cell call`.',
+    }),
+  },
+  routing: {
+    strategy: key("cell.routing.strategy", routingOption("strategy", strategyNamed), {
+      unset: '`"adaptive"`',
+      doc: "How callers [choose an instance](../routing.md#strategies).",
+    }),
+    key: key("cell.routing.key", routingOption("key", String), {
+      unset: "the first argument",
+      doc: "What `consistent-hash` hashes.",
+    }),
+    attempts: key("cell.routing.attempts", routingOption("attempts", Number), {
+      unset: "`3`",
+      doc: "1 turns retries and hedges off.",
+    }),
+    hedge: key("cell.routing.hedge", BOOLEAN, {
+      unset: "`true`",
+      doc: "Whether a slow idempotent call also goes to a second instance.",
+    }),
+    priority: key("cell.routing.priority", routingOption("priority", (word) => word.toLowerCase()), {
+      unset: '`"medium"`',
+      doc: "The priority of calls that inherit none.",
+    }),
+    subset: key("cell.routing.subset", routingOption("subset", Number), {
+      unset: "16; 256 for round-robin, random and weighted",
+      doc: "How many instances one caller connects to.",
+    }),
+    injectDelayMs: key("cell.routing.inject_delay", INJECTED_DELAY, {
+      doc: "For tests: calls wait so long before they are sent.",
+    }),
+    injectDelayShare: key("cell.routing.inject_delay_share", routingOption("injectDelayShare", parsePercentage), {
+      unset: '`"100%"`',
+      doc: "The share of calls that wait.",
+    }),
+    injectError: key(
+      "cell.routing.inject_error",
+      routingOption("injectError", (code) => code.toUpperCase().replace(/[- ]/g, "_")),
+      {
+        doc: "For tests: calls fail with this code and are not sent.",
+      },
+    ),
+    injectErrorShare: key("cell.routing.inject_error_share", routingOption("injectErrorShare", parsePercentage), {
+      unset: '`"100%"`',
+      doc: "The share of calls that fail.",
+    }),
+  },
+  overload: {
+    shed: key("cell.routing.shed", BOOLEAN, {
+      default: true,
+      doc: "Whether the service refuses calls under [overload](../routing.md#overload). Not in `[cell.routing.NAME]`.",
+    }),
+  },
+  capsid: {
+    sandbox: key("cell.capsid.sandbox", oneOf(SANDBOX_CHOICES), {
+      default: CAPSID_DEFAULTS.sandbox,
+      example: '"auto"',
+      doc:
+        'The kind of sandbox. `"auto"` takes the best that the machine has; `"required"` also refuses to run without one.',
+    }),
+    network: key("cell.capsid.network", oneOf(NETWORK_CHOICES), {
+      default: CAPSID_DEFAULTS.network,
+      example: '"all"',
+      doc: "What the service reaches: every address, the services of the cluster, or those of its own node.",
+    }),
+    read: key("cell.capsid.read", PATHS, {
+      default: [],
+      example: '["/srv/photos"]',
+      doc: "Absolute paths that it may read.",
+    }),
+    write: key("cell.capsid.write", PATHS, {
+      default: [],
+      example: '["/srv/photos"]',
+      doc: "Absolute paths that it may read and write.",
+    }),
+  },
+  limits: {
+    memoryBytes: key("cell.capsid.memory", MEMORY, {
+      example: '"256MB"',
+      doc: "The memory of one instance with its children.",
+    }),
+    cpuShare: key("cell.capsid.cpu", CPU, { example: '"50%"', doc: "The CPU time of one instance with its children." }),
+    // Linux has no more pids.
+    processes: key("cell.capsid.processes", wholeNumber(1, 2 ** 22), {
+      example: "64",
+      doc: "The processes of one instance.",
+    }),
+  },
+  cluster: {
+    keep: key("cell.cluster.keep", KEEP, {
+      option: "deploy --keep",
+      doc: "How many replicas the cluster keeps running.",
+    }),
+    spread: key("cell.cluster.spread", oneOf(["region", "zone", "node"]), {
+      unset: '`"node"`',
+      option: "deploy --spread",
+      doc: "Each region, zone or node gets a replica before any gets a second.",
+    }),
+    where: key(
+      "cell.cluster.where",
+      refined(listOf(text('a list such as ["disk=ssd"]', () => true)), parseConditions),
+      {
+        option: "deploy --where",
+        doc: "Up to 8 conditions, `key=value` or `key!=value`. A node has to meet all. `--where any` clears them.",
+      },
+    ),
+    replaceAfterMs: key("cell.cluster.replace_after", REPLACE_AFTER, {
+      unset: '`"30s"`',
+      option: "deploy --replace-after",
+      doc:
+        "How long the cluster waits for a missing node. Without it, a single replica waits for its [files](../fleet.md#files).",
+    }),
+  },
+  dependency: {
+    authority: key("cell.dependencies.NAME.authority", AUTHOR_KEY, { isRequired: true, doc: "Whose service it is." }),
+    mirrors: key("cell.dependencies.NAME.mirrors", listOf(text('a list such as ["github.com/acme/exchange"]')), {
+      default: [],
+      doc: "Places that may have the author's records.",
+    }),
+    service: key("cell.dependencies.NAME.service", SERVICE_NAME, {
+      unset: "NAME",
+      doc: "The author's name for the service.",
+    }),
+  },
+};

@@ -1,0 +1,118 @@
+import { formatPublicKey, parseDurationMs, publicKeyIn, SECOND, TIMER_MS_MAX, toCellError } from "../../../base/mod.ts";
+import { assertUserServiceName, INSTANCES_MAX } from "../../../host/home/mod.ts";
+import {
+  between,
+  EntryError,
+  fromText,
+  isTable,
+  isZero,
+  numberIn,
+  refined,
+  showValue,
+  text,
+  type ValueType,
+  wholeNumber,
+} from "../../../host/toml/mod.ts";
+import { ROUTING_RULES, type RoutingOptions } from "../../../rpc/routing/mod.ts";
+import { parseAccessList } from "../../../service/mod.ts";
+import { RULES, type ScalingRules } from "../../../service/scaling_rules/mod.ts";
+import { checkEnvironment } from "../environment/parse_environment.ts";
+
+const KEEP_MODES = ["every-node", "exactly-one"] as const;
+
+/** A name that a user's service may have. */
+export const SERVICE_NAME: ValueType<string> = refined(
+  text("text in quotes"),
+  (name) => (assertUserServiceName(name), name),
+);
+
+/** An author's key as "ed25519:" and 64 hexadecimal digits in lower case. */
+export const AUTHOR_KEY: ValueType<string> = {
+  expected: 'the author\'s key, "ed25519:" and 64 hexadecimal digits',
+  read: fromText((written) => {
+    const key = publicKeyIn(written);
+    return key && formatPublicKey(key);
+  }),
+};
+
+/** Names of services, and beginnings of names. */
+export const ACCESS_LIST: ValueType<string[]> = {
+  expected: 'a list of names in quotes such as ["trader", "ops-*"]',
+  read(value) {
+    if (!Array.isArray(value) || value.some((name) => typeof name !== "string")) return undefined;
+    parseAccessList(value);
+    return value;
+  },
+};
+
+/** Variables by name. */
+export const ENVIRONMENT: ValueType<Record<string, string>> = {
+  expected: 'a table such as { CURRENCY = "EUR" }',
+  read(value) {
+    if (!isTable(value)) return undefined;
+    for (const [name, found] of Object.entries(value)) {
+      if (typeof found !== "string") {
+        const advice = isTable(found) ? "" : ` Write it in quotes: ${name} = "${String(found)}"`;
+        throw new EntryError(name, `expected text, found ${showValue(found)}.${advice}`);
+      }
+      try {
+        checkEnvironment({ [name]: found }, "setting it");
+      } catch (error) {
+        throw new EntryError(name, toCellError(error).message);
+      }
+    }
+    checkEnvironment(value as Record<string, string>, "setting them");
+    return value as Record<string, string>;
+  },
+};
+
+/** A number of replicas, or a mode. */
+export const KEEP: ValueType<number | (typeof KEEP_MODES)[number]> = {
+  expected: `a number from 1 to ${INSTANCES_MAX}, ${KEEP_MODES.join(" or ")}`,
+  names: KEEP_MODES,
+  read(value) {
+    if (numberIn(value) === 0) {
+      throw new RangeError(`expected ${this.expected}, found 0. To run none for now: cell stop SERVICE`);
+    }
+    const word = fromText((word) => word.trim().toLowerCase().replace(/[-_ ]/, ""))(value);
+    return KEEP_MODES.find((mode) => mode.replace("-", "") === word) ?? wholeNumber(1, INSTANCES_MAX).read(value);
+  },
+};
+
+/** Milliseconds, Infinity for "never". Less than a second would replace a node that only restarts its agent. */
+export const REPLACE_AFTER: ValueType<number> = {
+  expected: 'a duration from "1s" to "24d" such as "30s", or "never"',
+  read: fromText((text) => {
+    const waitMs = text.trim().toLowerCase() === "never"
+      ? Infinity
+      : between(SECOND, TIMER_MS_MAX, "", fromText(parseDurationMs)).read(text);
+    return waitMs && Math.round(waitMs);
+  }),
+};
+
+/** A duration as milliseconds. Only 0 needs no unit. */
+export function durationOrZero(value: unknown): number | undefined {
+  return isZero(value) ? 0 : parseDurationMs(String(value));
+}
+
+/** The type of a scaling rule: what `read` finds, within the bounds that the agent checks too. */
+export function scalingRule<Name extends keyof ScalingRules>(
+  name: Name,
+  read: (value: unknown) => ScalingRules[Name],
+): ValueType<NonNullable<ScalingRules[Name]>> {
+  const { expected, isValid } = RULES[name];
+  return refined({ expected, read }, (value) => isValid(value as never) ? value! : undefined);
+}
+
+/** The type of a routing option: what `readText` makes of a text, or any other value, within the bounds of a caller's options. */
+export function routingOption<Name extends keyof RoutingOptions>(
+  name: Name,
+  readText: (text: string) => unknown,
+): ValueType<NonNullable<RoutingOptions[Name]>> {
+  const { expected, names = [], holds } = ROUTING_RULES[name];
+  return {
+    expected,
+    names,
+    read: (value) => [typeof value === "string" ? readText(value) : value].find(holds) as never,
+  };
+}
