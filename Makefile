@@ -19,7 +19,7 @@ SOURCES += $(wildcard lib/gateway/dashboard/page/*.css lib/gateway/dashboard/pag
 # The binary names its commit, and git appends to this log whenever HEAD moves.
 SOURCES += $(wildcard $(shell git rev-parse --git-path logs/HEAD 2>/dev/null))
 
-.PHONY: demo test test-long test-all build check fmt lint bench soak release install clean vectors routing-figures vivaldi-figures dashboard-picture bytecode-order
+.PHONY: demo test test-long test-all build check fmt lint bench soak release install clean vectors reference routing-figures vivaldi-figures dashboard-picture bytecode-order
 
 demo: build
 	@$(BUN) scripts/demo.ts $(OUT)
@@ -62,6 +62,11 @@ soak: build
 # Rewrites the golden vectors in docs/vectors from the code. A test fails when they differ from it.
 vectors: node_modules/.installed
 	@for script in scripts/vectors/*.ts; do $(BUN) $$script; done
+
+# Rewrites docs/reference from the tables of keys. A test fails when the pages differ from them.
+reference: node_modules/.installed
+	@$(BUN) scripts/reference.ts
+	@scripts/deno.sh fmt --quiet docs/reference
 
 # Rewrites the tables and the plot of docs/routing from the simulation; takes some minutes.
 routing-figures: node_modules/.installed

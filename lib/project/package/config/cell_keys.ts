@@ -115,7 +115,7 @@ export const CELL_KEYS = {
     maxReplicas: key("cell.biology.max_replicas", wholeNumber(1, INSTANCES_MAX), {
       unset: "with a target 10, or the minimum if greater",
       option: "deploy --max",
-      doc: "The most instances: in the cluster for a kept service, else on each node.",
+      doc: "The maximum number of instances: in the cluster for a kept service, else on each node.",
     }),
     idleMs: key("cell.biology.idle_after", IDLE_TIME, {
       unset: '`"5m"`',
@@ -217,7 +217,7 @@ export const CELL_KEYS = {
       default: CAPSID_DEFAULTS.sandbox,
       example: '"auto"',
       doc:
-        'The kind of sandbox. `"auto"` takes the best that the machine has; `"required"` also refuses to run without one.',
+        'The kind of sandbox. `"auto"` takes the best that the machine has. `"required"` is bubblewrap with every limit kept.',
     }),
     network: key("cell.capsid.network", oneOf(NETWORK_CHOICES), {
       default: CAPSID_DEFAULTS.network,
