@@ -20,7 +20,8 @@ export const PAGES: { readonly [path: string]: Page } = {
   "docs/reference/cell-toml.md": {
     file: "cell.toml",
     keys: CELL_KEYS,
-    introduction: "`cell.toml` stands beside a service's source. An option of the command line wins over its key. " +
+    introduction:
+      "`cell.toml` stands beside a service's source, in any letter case. An option of the command line wins over its key. " +
       "[deploying.md](../deploying.md#celltoml) has an example, and says which settings a later deploy keeps.",
     tables: {
       "cell.biology": "The number of instances. Each target is per instance: [scaling.md](../scaling.md).",
@@ -38,7 +39,7 @@ export const PAGES: { readonly [path: string]: Page } = {
     file: "node.toml",
     keys: NODE_KEYS,
     introduction:
-      "`node.toml` stands in the [home](../home.md) of a node. `cell init` or the first `cell up` writes it, " +
+      "`node.toml` stands in the [home](../home.md) of a node, in any letter case. `cell init` or the first `cell up` writes it, " +
       "and `cell restart nucleus` reads it again.",
     tables: {
       network: "How the node listens to the others and finds them: [network.md](../network.md).",

@@ -1,8 +1,7 @@
-import { join as joinPath } from "node:path";
 import { type ClusterStatus, type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { decodeText, KIB, MS, SECOND } from "../../lib/base/mod.ts";
-import { home, NETWORK_DEFAULTS, readNodeFile } from "../../lib/host/home/mod.ts";
+import { NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../../lib/host/home/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import type { JoinArguments } from "./join_arguments.ts";
@@ -93,7 +92,7 @@ function planOf(joinArguments: JoinArguments | undefined): string {
   if (joinArguments === undefined) return "coming back to the cluster";
   const { address, addresses } = joinArguments;
   if (address !== undefined) return `asking ${address} to be let in`;
-  const { isMulticast } = readNodeFile(joinPath(home(), "node.toml"))?.network ?? NETWORK_DEFAULTS;
+  const { isMulticast } = readNodeFile(nodeFile())?.network ?? NETWORK_DEFAULTS;
   if (addresses.length === 0) return `looking for the cluster${isMulticast ? " on the LAN" : ""}`;
   return `asking ${addresses.join(", ")} to be let in${isMulticast ? ", and the LAN" : ""}`;
 }

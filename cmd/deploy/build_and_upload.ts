@@ -7,7 +7,7 @@ import { verifyPins } from "../../lib/project/macros/mod.ts";
 import {
   buildPackage,
   type BuiltPackage,
-  CONFIG_FILE,
+  configFile,
   packRole,
   parseEnvironment,
   readArchive,
@@ -78,7 +78,7 @@ export function requestOf(
     maxReplicas: options.max ?? config.maxReplicas,
     idleMs: options.idle ?? config.idleMs,
     cpuTarget: config.cpuTarget,
-    scaling: config.scaling ?? (folder !== undefined && existsSync(join(folder, CONFIG_FILE)) ? {} : undefined),
+    scaling: config.scaling ?? (folder !== undefined && existsSync(configFile(folder)) ? {} : undefined),
     env: env === undefined ? config.env : { ...config.env, ...env },
     parallel: options.parallel,
     force: options.force,

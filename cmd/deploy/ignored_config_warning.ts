@@ -1,16 +1,17 @@
 import { existsSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+import { dirname, relative, resolve } from "node:path";
 import { CellError } from "../../lib/base/mod.ts";
-import { CONFIG_FILE, readServiceConfig } from "../../lib/project/package/mod.ts";
-import { findAbove } from "../../lib/host/file_trust/mod.ts";
+import { configFile, readServiceConfig } from "../../lib/project/package/mod.ts";
+import { foldersAbove, inspectPath, usersThatCount } from "../../lib/host/file_trust/mod.ts";
 
 /**
  * A warning for a `cell.toml` above the `folder` of a source that has none, if it would confine or close the service.
  * `source` is the file or folder that is deployed.
  */
 export function ignoredConfigWarning(source: string, folder: string): string[] {
-  if (existsSync(join(folder, CONFIG_FILE))) return [];
-  const { path } = findAbove(folder, CONFIG_FILE);
+  if (existsSync(configFile(folder))) return [];
+  const path = foldersAbove(folder).map(configFile)
+    .find((path) => existsSync(path) && inspectPath(path, usersThatCount(folder))?.objection === undefined);
   if (path === undefined) return [];
   const root = dirname(path);
   const unread = `${relative(process.cwd(), path)} is not read, because it does not stand beside the source`;

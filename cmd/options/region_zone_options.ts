@@ -1,5 +1,7 @@
 import type { InitResult } from "../../lib/host/home/mod.ts";
+import { unreadTomlFiles } from "../../lib/host/toml/mod.ts";
 import { say } from "../terminal/stderr.ts";
+import { warn } from "../terminal/warn.ts";
 
 /** What `--region` and `--zone` say in a command that may be a node's first. */
 export const REGION = 'where this node is (default: "default")';
@@ -16,7 +18,8 @@ export function locationOf({ region, zone }: { region?: string | undefined; zone
   return { ...(region === undefined ? {} : { region }), ...(zone === undefined ? {} : { zone }) };
 }
 
-/** Says what an agent that was running when its node was put somewhere does not know. */
-export function sayUnread({ isMoved }: Pick<InitResult, "isMoved">, isRunning: boolean): void {
+/** Says which settings of the node are not read: a misnamed file, and a location that is newer than the running agent. */
+export function sayUnread({ home, isMoved }: Pick<InitResult, "home" | "isMoved">, isRunning: boolean): void {
+  warn(unreadTomlFiles(home, "node.toml"));
   if (isMoved && isRunning) say("the nucleus that runs has not read where this node is: cell restart nucleus");
 }

@@ -3,7 +3,7 @@ import { dirname, resolve } from "node:path";
 import { CellError, tolerating } from "../../lib/base/mod.ts";
 import { serviceNameOf } from "../../lib/host/home/mod.ts";
 import {
-  CONFIG_FILE,
+  configFile,
   configIn,
   configOf,
   readServiceConfig,
@@ -59,7 +59,7 @@ export async function installOfFolder(options: Omit<Options, "install">): Promis
   if (configIn(process.cwd()).dependencies === undefined) {
     const { emptyLock } = await import("../../lib/registry/mod.ts");
     // `configIn` also has none for a file that other users may write.
-    const hasNone = existsSync(CONFIG_FILE) && readServiceConfig(".").dependencies === undefined;
+    const hasNone = existsSync(configFile(".")) && readServiceConfig(".").dependencies === undefined;
     if (hasNone && emptyLock(process.cwd())) return [];
     throw new UsageError("which service? No cell.toml with dependencies is here. Name one: cell registry install NAME");
   }

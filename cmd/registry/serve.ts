@@ -1,6 +1,5 @@
-import { join } from "node:path";
 import { PORT_MAX } from "../../lib/base/mod.ts";
-import { home, isHost, NETWORK_DEFAULTS, readNodeFile } from "../../lib/host/home/mod.ts";
+import { isHost, NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { say } from "../terminal/stderr.ts";
@@ -23,7 +22,7 @@ export function serveCommand(): AnyCommand {
   })
     .option("--host <address>", "listen here (default: as the node)", parseHost)
     .option("--port <number>", `TCP; 0 for any (default: ${PORT})`, (text) => parseCount(text, 0, PORT_MAX))
-    .action(async ({ host = (readNodeFile(join(home(), "node.toml"))?.network ?? NETWORK_DEFAULTS).host, port }) => {
+    .action(async ({ host = (readNodeFile(nodeFile())?.network ?? NETWORK_DEFAULTS).host, port }) => {
       const { announceToDht, startItemServer } = await import("../../lib/registry/mod.ts");
       const ending = new AbortController();
       for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => ending.abort());

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { serviceNameOf } from "../../lib/host/home/mod.ts";
+import { findTomlFile } from "../../lib/host/toml/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { reportError } from "../cli/report_error.ts";
 import { selfCommand } from "../cli/self_exec_argv.ts";
@@ -34,7 +35,7 @@ export function command(): AnyCommand {
         return await serveFile(file, { args, ...(name === undefined ? {} : { name }) });
       }
       // Their types are needed before the file is read.
-      if (existsSync(file) && existsSync(join(dirname(file), "cell.toml"))) {
+      if (existsSync(file) && existsSync(findTomlFile(dirname(file), "cell.toml"))) {
         await (await import("../registry/install_dependencies.ts")).dependenciesToCheck(resolve(file), name);
       }
       const { superviseFile } = await import("../../lib/service/watch/mod.ts");

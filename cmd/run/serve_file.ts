@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { SECOND } from "../../lib/base/mod.ts";
 import type { Claim } from "../../lib/host/home/mod.ts";
 import type { ServiceConfig } from "../../lib/project/package/mod.ts";
@@ -14,6 +14,7 @@ import { selfCommand } from "../cli/self_exec_argv.ts";
 import { announce, endWith } from "./banner_and_exit.ts";
 import { say } from "../terminal/stderr.ts";
 import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
+import { findTomlFile } from "../../lib/host/toml/mod.ts";
 
 /** The start is over by then. It leaves half a megabyte of garbage, which an idle service would keep for hours. */
 const COLLECT_AFTER_MS = 2 * SECOND;
@@ -73,7 +74,7 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
 
 /** What the cell.toml beside the file says; reading one is not loaded for the many files that have none. */
 async function configBeside(file: string): Promise<ServiceConfig> {
-  if (!existsSync(join(dirname(file), "cell.toml"))) return {};
+  if (!existsSync(findTomlFile(dirname(file), "cell.toml"))) return {};
   const { configOf } = await import("./lazy_config_reader.ts");
   return configOf(file);
 }

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { CellError, MINUTE, Notifier, toCellError } from "../base/mod.ts";
-import { dataDirectory, HERE_SUFFIX, home, NETWORK_DEFAULTS, readNodeFile } from "../host/home/mod.ts";
+import { dataDirectory, HERE_SUFFIX, NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../host/home/mod.ts";
 import type { Role, RoleHost } from "../service/role/mod.ts";
 import { currentCall } from "../rpc/mod.ts";
 import { clusterBootstrapNodes, type DhtSettings, MultihomedDht, openKeyFile, readDhtSettings } from "./network/mod.ts";
@@ -136,5 +136,5 @@ export async function openTemporaryNode(env: RoleHost["env"], log: RoleHost["log
 }
 
 function settingsOf(env: RoleHost["env"]): DhtSettings {
-  return readDhtSettings(env, (readNodeFile(join(home(), "node.toml"))?.network ?? NETWORK_DEFAULTS).host);
+  return readDhtSettings(env, (readNodeFile(nodeFile())?.network ?? NETWORK_DEFAULTS).host);
 }

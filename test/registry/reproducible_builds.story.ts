@@ -80,6 +80,18 @@ test("the source holds exactly the files that were read, and gives the same byte
   expect(readFileSync(join(bob.folder, "review/cell.toml"), "utf8")).not.toContain("secret");
 });
 
+test("a Cell.toml is published as cell.toml, without its variables", async () => {
+  await using alice = machineWith({
+    "shop/Cell.toml": '[cell.access]\nallow = ["teller"]\n[cell.env]\nPASSWORD = "secret"\n',
+    "shop/shop.ts": PRICE,
+  });
+  const { path, url } = server.create("capitals.git");
+  const { package: sha256 } = await alice.publish("shop", [url]);
+  expect(sourceFiles(path, sha256)).toEqual(["cell.toml", "shop.ts"]);
+  const published = git(path, "show", `refs/cell/source/${sha256}:files/cell.toml`);
+  expect([published.includes("teller"), published.includes("secret")]).toEqual([true, false]);
+});
+
 test("a service that is packed as its files is verified, too, without loading its npm packages", async () => {
   await using alice = machineWith({
     "tool/cell.toml": '[cell]\nfiles = ["bin/*"]\n',

@@ -1,7 +1,7 @@
 import { existsSync, renameSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { home, readNodeFile } from "../../host/home/mod.ts";
+import { home, nodeFile, readNodeFile } from "../../host/home/mod.ts";
 import { syncPath } from "../../host/sys/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
 import { FIRST_LINE_PATTERN } from "./backup_format.ts";
@@ -84,7 +84,7 @@ export async function writeBackup(
 }
 
 function nodeName(): string {
-  return readNodeFile(join(home(), "node.toml"))?.id ?? "";
+  return readNodeFile(nodeFile())?.id ?? "";
 }
 
 /** A typing error must not cost a file that is something else. */

@@ -2,6 +2,7 @@ import { realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { orElse } from "../../base/mod.ts";
 import { describeRefusal, inspectPath, usersThatCount } from "./ownership.ts";
+import { findTomlFile, unreadTomlFiles } from "../toml/mod.ts";
 
 /** What a walk upwards from a source file found. */
 export interface FoundAbove {
@@ -43,15 +44,20 @@ export function findAbove(source: string, name: string): FoundAbove {
 export function passedOver(source: string): string[] {
   const users = usersThatCount(source);
   const folders = foldersAbove(source);
+  const beside = folderOf(resolve(source));
   const paths = [
-    join(folderOf(resolve(source)), BESIDE_ONLY),
+    findTomlFile(beside, BESIDE_ONLY),
     ...EACH_ADDS.flatMap((name) => folders.map((folder) => join(folder, name))),
   ];
   const refusals = paths.flatMap((path) => {
     const objection = inspectPath(path, users)?.objection;
     return objection === undefined ? [] : [describeRefusal(path, objection)];
   });
-  return [...NEAREST_DECIDES.flatMap((name) => findAbove(source, name).passedOver), ...refusals];
+  return [
+    ...NEAREST_DECIDES.flatMap((name) => findAbove(source, name).passedOver),
+    ...refusals,
+    ...unreadTomlFiles(beside, BESIDE_ONLY),
+  ];
 }
 
 function folderOf(source: string): string {

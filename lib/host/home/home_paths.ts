@@ -5,6 +5,7 @@ import { CellError, errorCode } from "../../base/mod.ts";
 import { effectiveUserId, restrictToOwner } from "../sys/mod.ts";
 import { describeUser } from "../file_trust/mod.ts";
 import { sudoCommand } from "./sudo_command.ts";
+import { findTomlFile } from "../toml/mod.ts";
 
 /** Ours alone: what is created has this mode. */
 const DIRECTORY_MODE = 0o700;
@@ -255,4 +256,9 @@ function runAs(uid: number): string {
 
 function octal(mode: number): string {
   return `0${(mode & 0o777).toString(8)}`;
+}
+
+/** The node's settings: `node.toml`, in any letter case. */
+export function nodeFile(): string {
+  return findTomlFile(home(), "node.toml");
 }

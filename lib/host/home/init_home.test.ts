@@ -109,6 +109,13 @@ test("settings are read from node.toml, and comments and layout of it stay", () 
   expect(readFileSync(nodeFile(), "utf8")).toBe(text);
 });
 
+test("a Node.toml counts, and no node.toml is written beside it", () => {
+  mkdirSync(join(folder, "home"), { recursive: true, mode: 0o700 });
+  writeFileSync(join(folder, "home/Node.toml"), '[node]\nid = "x"\n[network]\nmanagers = []\n');
+  expect(initHome()).toMatchObject({ id: "x", isNew: false, network: { managers: [] } });
+  expect(readdirSync(join(folder, "home"))).not.toContain("node.toml");
+});
+
 test("more seeds or longer addresses than a node can have are refused", () => {
   initHome();
   const withNetwork = (line: string) => writeFileSync(nodeFile(), `[node]\nid = "x"\n[network]\n${line}\n`);

@@ -1,9 +1,16 @@
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { hostname } from "node:os";
-import { join } from "node:path";
 import { CellError, decodeText } from "../../base/mod.ts";
 import { createFile, isReadOnly, replaceFile } from "../sys/mod.ts";
-import { cacheDirectory, dataDirectory, home, logsDirectory, packagesDirectory, runDirectory } from "./home_paths.ts";
+import {
+  cacheDirectory,
+  dataDirectory,
+  home,
+  logsDirectory,
+  nodeFile,
+  packagesDirectory,
+  runDirectory,
+} from "./home_paths.ts";
 import {
   assertNodeName,
   nodeFileText,
@@ -53,7 +60,7 @@ export function initHome({ nodeId, region, zone }: InitOptions = {}): InitResult
   if (region !== undefined) assertNodeName("region", region);
   if (zone !== undefined) assertNodeName("zone", zone);
   for (const directory of DIRECTORIES) directory();
-  const path = join(home(), "node.toml");
+  const path = nodeFile();
   const isNew = !existsSync(path) && createFile(path, nodeFileText({ id: nodeId ?? nodeIdOfHost(), region, zone }));
   const found = read(path);
   refuseOther(path, "id", nodeId, found.id);

@@ -62,6 +62,7 @@ export {
   home,
   keysDirectory,
   logsDirectory,
+  nodeFile,
   ownAuthorFile,
   packagesDirectory,
   recordsFile,

@@ -16,6 +16,6 @@ export function restrictSecretFiles(): string[] {
     const found = lstatSync(path, { throwIfNoEntry: false });
     // What a link leads to may be meant for others, and another user's file is refused by whoever opens it.
     const isOurs = found?.isFile() === true && found.uid === effectiveUserId();
-    return isOurs && basename(path) !== NODE_FILE && restrictToOwner(path);
+    return isOurs && basename(path).toLowerCase() !== NODE_FILE && restrictToOwner(path);
   });
 }

@@ -4,7 +4,7 @@ import { CellError, orElse } from "../../base/mod.ts";
 import { serviceNameOf } from "../../host/home/mod.ts";
 import { resolveSourceFile } from "../../service/mod.ts";
 import { inspectPath, usersThatCount } from "../../host/file_trust/mod.ts";
-import { CONFIG_FILE, readServiceConfig, type ServiceConfig } from "./config/service_config.ts";
+import { CONFIG_FILE, configFile, readServiceConfig, type ServiceConfig } from "./config/service_config.ts";
 
 /** Which file is built, as what. */
 export interface SourceEntry {
@@ -58,7 +58,7 @@ export function configIn(folder: string): ServiceConfig {
  * call: without it the service would be open to everybody. `source` is the file or folder that somebody named.
  */
 function countedConfig(folder: string, source: string): ServiceConfig {
-  const path = join(folder, CONFIG_FILE);
+  const path = configFile(folder);
   const { objection, isOwn = true } = inspectPath(path, usersThatCount(source)) ?? {};
   if (objection === undefined) return readServiceConfig(folder);
   if (isOwn && readServiceConfig(folder).allow !== undefined) {
@@ -79,7 +79,7 @@ function configuredEntry(folder: string, entry: string): string {
   if (inside.startsWith("..") || isAbsolute(inside)) {
     throw new CellError(
       "INVALID_ARGUMENT",
-      `reading ${join(folder, CONFIG_FILE)}: entry: expected a file in this folder, and ${entry} leads out of it`,
+      `reading ${configFile(folder)}: entry: expected a file in this folder, and ${entry} leads out of it`,
     );
   }
   return path;

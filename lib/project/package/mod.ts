@@ -78,6 +78,7 @@ export {
   assertCapsidPaths,
   type ClusterConfig,
   CONFIG_FILE,
+  configFile,
   type DependencyConfig,
   parseKeep,
   parseReplaceAfter,

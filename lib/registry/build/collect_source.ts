@@ -2,7 +2,7 @@ import { readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { CellError, decodeText, MIB } from "../../base/mod.ts";
 import { isGitPath } from "../git/mod.ts";
-import { CONFIG_FILE, listBuildInputs, type SourceEntry, sourceEntry } from "../../project/package/mod.ts";
+import { CONFIG_FILE, configFile, listBuildInputs, type SourceEntry, sourceEntry } from "../../project/package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { findPinnedSchema } from "../../service/mod.ts";
 import { reproducibleFiles } from "./reproducible_input_files.ts";
@@ -30,7 +30,9 @@ export async function collectSource(working: WorkingSource): Promise<{ source: P
   const paths = reproducibleFiles(entry, inputs);
   assertFits(entry, paths);
   const files = new Map<string, Uint8Array>(paths.map((path) => [path, readFileSync(join(folder, path))]));
-  if (Object.keys(config).length > 0) files.set(CONFIG_FILE, publicConfig(entry));
+  // A pattern of `files` may match the file under its own spelling, and that copy must lose its variables too.
+  const configName = [basename(configFile(folder))].find((name) => files.has(name)) ?? CONFIG_FILE;
+  if (Object.keys(config).length > 0) files.set(configName, publicConfig(entry));
   for (const service of inputs.services.filter((service) => service !== name)) {
     const schema = schemas.get(service);
     assertNotRecordedElsewhere(entry, service, schema);
@@ -67,7 +69,7 @@ function assertFits({ folder, name }: SourceEntry, paths: readonly string[]): vo
 
 /** The cell.toml without `[cell.env]`: no package holds its variables, and they may be passwords. */
 function publicConfig({ folder, config }: SourceEntry): Uint8Array {
-  const bytes = readFileSync(join(folder, CONFIG_FILE));
+  const bytes = readFileSync(configFile(folder));
   if (config.env === undefined) return bytes;
   const { cell: { env: _, ...cell } } = Bun.TOML.parse(decodeText(bytes, CONFIG_FILE)) as { cell: { env: unknown } };
   return Buffer.from(Bun.TOML.stringify({ cell })!);

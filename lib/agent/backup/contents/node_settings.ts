@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { home, readNodeFile } from "../../../host/home/mod.ts";
+import { nodeFile, readNodeFile } from "../../../host/home/mod.ts";
 import type { BackupStore } from "./store_interface.ts";
 
 const FILE = "node.toml";
@@ -10,7 +10,7 @@ export const NODE: BackupStore = {
   names: [FILE],
 
   entries() {
-    const source = join(home(), FILE);
+    const source = nodeFile();
     return existsSync(source) ? [{ path: FILE, source }] : [];
   },
 

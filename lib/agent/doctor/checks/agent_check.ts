@@ -1,12 +1,13 @@
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { SECOND } from "../../../base/mod.ts";
-import { home, readNodeFile } from "../../../host/home/mod.ts";
+import { home, nodeFile, readNodeFile } from "../../../host/home/mod.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
 import { takeSnapshot } from "../../../service/inspect/mod.ts";
+import { unreadTomlFiles } from "../../../host/toml/mod.ts";
 
 /** Whether the settings of the node can be read. */
-export const NODE_FILE: Check = { name: "node.toml", run: () => examineNodeFile(join(home(), "node.toml")) };
+export const NODE_FILE: Check = { name: "node.toml", run: () => examineNodeFile(nodeFile()) };
 
 /** Whether what was deployed can be read. */
 export const STATE: Check = { name: "state.db", run: () => examineState(join(home(), "state.db")) };
@@ -31,6 +32,8 @@ export const AGENT: Check = {
 export function examineNodeFile(path: string): Finding {
   try {
     const settings = readNodeFile(path);
+    const unread = unreadTomlFiles(dirname(path), "node.toml");
+    if (unread.length > 0) return warn(unread.join("; "), `move its settings into ${path}, and remove it`);
     if (settings === undefined) return ok(`${path} (will be created)`);
     return ok(`node ${settings.id}, heartbeat every ${settings.heartbeatMs / SECOND} s`);
   } catch (error) {

@@ -1,10 +1,9 @@
 import { createSocket, type Socket } from "node:dgram";
-import { join } from "node:path";
 import type { ClusterStatus, Member, NetworkCondition } from "../../../service/agent_api/mod.ts";
 import { connectToAgent } from "../../../service/agent_client/mod.ts";
 import { answerWithin, MINUTE, MS, SECOND } from "../../../base/mod.ts";
 import { DEFAULT_MULTICAST, ownInterfaces } from "../../../cluster/gossip/lan_discovery/mod.ts";
-import { home, readNodeFile } from "../../../host/home/mod.ts";
+import { nodeFile, readNodeFile } from "../../../host/home/mod.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
 
 /** An agent that takes longer is silent; the check of the agent says so. */
@@ -41,7 +40,7 @@ export const ADDRESSES: Check = {
 export const MULTICAST: Check = {
   name: "multicast",
   run: async () => {
-    const isWanted = readNodeFile(join(home(), "node.toml"))?.network.isMulticast ?? true;
+    const isWanted = readNodeFile(nodeFile())?.network.isMulticast ?? true;
     if (!isWanted) return ok("off in node.toml");
     const interfaces = ownInterfaces();
     return examineMulticast(interfaces, await echoes(interfaces));

@@ -1,10 +1,17 @@
 import { closeSync, openSync, readSync } from "node:fs";
-import { join } from "node:path";
 import { ruleFlaw, RULES, type ScalingRules } from "../../../service/scaling_rules/mod.ts";
 import { CellError, decodeText, publicKeyIn, toCellError } from "../../../base/mod.ts";
 import { assertUserServiceName, isServiceName } from "../../../host/home/mod.ts";
 import { type CapsidSettings, localPathProblem, writtenPathProblem } from "../../../host/sandbox/mod.ts";
-import { isTable, KeyReader, parseValue, rowsOf, showValue, type Values } from "../../../host/toml/mod.ts";
+import {
+  findTomlFile,
+  isTable,
+  KeyReader,
+  parseValue,
+  rowsOf,
+  showValue,
+  type Values,
+} from "../../../host/toml/mod.ts";
 import type { ServiceRouting } from "../../../service/mod.ts";
 import { CONFIG_BYTES_MAX } from "../format/package_limits.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
@@ -49,6 +56,11 @@ const ADVICE: readonly (readonly [path: RegExp, advice: string])[] = [
   [/^cell\.(?!(?:biology|access|routing|capsid|cluster)\.).+\.version$/, "cell.lock holds the release."],
 ];
 
+/** The path of a folder's `cell.toml`, in any letter case. The file need not exist. */
+export function configFile(folder: string): string {
+  return findTomlFile(folder, CONFIG_FILE);
+}
+
 /** Reads the value of `--keep`. Throws RangeError, which says what was expected. */
 export function parseKeep(text: string): NonNullable<ClusterConfig["keep"]> {
   return parseValue(CELL_KEYS.cluster.keep.type, text);
@@ -64,7 +76,7 @@ export function parseReplaceAfter(text: string): number {
  * the key, what was expected and what was found, when it cannot be used.
  */
 export function readServiceConfig(folder: string): ServiceConfig {
-  const path = join(folder, CONFIG_FILE);
+  const path = configFile(folder);
   const text = readConfigText(path);
   return text === undefined ? {} : parseServiceConfig(path, text);
 }
@@ -73,7 +85,7 @@ export function readServiceConfig(folder: string): ServiceConfig {
 export function assertCapsidPaths(folder: string, capsid: CapsidSettings): void {
   const problem = localPathProblem(capsid);
   if (problem === undefined) return;
-  const path = join(folder, CONFIG_FILE);
+  const path = configFile(folder);
   throw readerOf(path, readConfigText(path) ?? "").errorAt(["cell", "capsid", problem.key], problem.message);
 }
 

@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { tolerating } from "../../../base/mod.ts";
-import { home, readNodeFile, REGISTRY_DEFAULTS } from "../../../host/home/mod.ts";
+import { home, nodeFile, readNodeFile, REGISTRY_DEFAULTS } from "../../../host/home/mod.ts";
 import { replaceFile } from "../../../host/sys/mod.ts";
 import { type DiskSteps, inTurns } from "./disk_steps.ts";
 import { packagePath } from "./open_package.ts";
@@ -50,7 +50,7 @@ export async function trimOffered(needed: ReadonlySet<string>): Promise<string[]
   const offered = offeredPackages();
   const staying = offered.filter((sha256) => needed.has(sha256) || isPinnedPackage(sha256));
   if (staying.length === offered.length) return staying;
-  const { keepBytes } = readNodeFile(join(home(), "node.toml"))?.registry ?? REGISTRY_DEFAULTS;
+  const { keepBytes } = readNodeFile(nodeFile())?.registry ?? REGISTRY_DEFAULTS;
   let totalBytes = 0;
   for (const sha256 of new Set(offered).difference(new Set(staying))) {
     for (const path of [packagePath(sha256), storedSourceFile(sha256)]) totalBytes += await inTurns(bytesOf(path));

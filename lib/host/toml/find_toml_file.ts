@@ -1,0 +1,22 @@
+import { existsSync, readdirSync } from "node:fs";
+import { basename, join } from "node:path";
+import { orElse } from "../../base/mod.ts";
+
+/** The path of the file `name` in a folder, in any letter case. `name` itself wins, and is the answer where there is none. */
+export function findTomlFile(folder: string, name: string): string {
+  const path = join(folder, name);
+  return existsSync(path) ? path : spellingsOf(folder, name)[0] ?? path;
+}
+
+/** A warning for each file that is named almost like the one that counts: in another letter case, or with an editor's `.txt`. */
+export function unreadTomlFiles(folder: string, name: string): string[] {
+  const paths = spellingsOf(folder, name, `${name}.txt`);
+  const read = paths.find((path) => basename(path) === name) ?? paths.find((path) => !/txt$/i.test(path));
+  const why = read === undefined ? `. Rename it to ${name}` : `, because ${read} is`;
+  return paths.filter((path) => path !== read).map((path) => `${path} is not read${why}`);
+}
+
+function spellingsOf(folder: string, ...names: string[]): string[] {
+  const found = orElse(() => readdirSync(folder), []).filter((name) => names.includes(name.toLowerCase()));
+  return found.sort().map((name) => join(folder, name));
+}
