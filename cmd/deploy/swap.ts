@@ -6,7 +6,7 @@ import { parseDeployedName } from "../options/service_name.ts";
 export function command(): AnyCommand {
   const swap = createCommand("swap", {
     description: "Replace a deployed service by a new version: it starts beside the old one, takes " +
-      "over when it is healthy, and is rolled back when it fails. No call is lost that ends within 8 s.",
+      "over when it is healthy, and is rolled back when it fails. No call is lost that ends within drain_timeout (8 s).",
     examples: [
       ["cell swap hello hello.ts", "the new hello.ts"],
       ["cell swap hello new.ts --observe 30s", "watch its errors for longer"],

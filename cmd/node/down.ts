@@ -1,13 +1,13 @@
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, counted, MS, SECOND } from "../../lib/base/mod.ts";
 import { type NameOwner, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts";
-import { isRunning, processEntry } from "../../lib/agent/process/mod.ts";
+import { extraDrainMs, isRunning, processEntry } from "../../lib/agent/process/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { isAbsent } from "./agent_status_probe.ts";
 import { say } from "../terminal/stderr.ts";
 
-/** The agent gives its workers 12 s before it kills them; this is how long all of it may take. */
+/** How long all of it may take, unless a service has a longer `drain_timeout` than the default. */
 const DOWN_MS_MAX = 30 * SECOND;
 const POLL_MS = 20 * MS;
 /** More names than this do not help. */
@@ -25,23 +25,24 @@ export function command(): AnyCommand {
     notes: "What `cell run` started goes on. Nothing to stop is no error.",
   })
     .action(async () => {
-      const agent = await connectOrAbsent();
+      const limitMs = DOWN_MS_MAX + extraDrainMs();
+      const agent = await connectOrAbsent(limitMs);
       const deployed = deployedOwners();
-      if (agent === undefined) return await endOrphans(deployed);
+      if (agent === undefined) return await endOrphans(deployed, limitMs);
       if (deployed.length > 0) say(`draining ${listed(deployed)}`);
       await using _ = agent;
       const hold = (): NameOwner[] =>
         nameOwners().filter(({ service, number }) => number !== undefined || service === NUCLEUS);
       const ending = processesOf(hold());
       await shutDown(agent);
-      await untilGone(ending, hold);
+      await untilGone(ending, hold, limitMs);
       say(`nucleus is down${deployed.length === 0 ? "" : `, ${counted(deployed.length, "instance")} drained`}`);
     });
 }
 
-async function connectOrAbsent(): Promise<AgentClient | undefined> {
+async function connectOrAbsent(timeoutMs: number): Promise<AgentClient | undefined> {
   try {
-    return await connectToAgent({ timeoutMs: DOWN_MS_MAX });
+    return await connectToAgent({ timeoutMs });
   } catch (error) {
     if (isAbsent(error)) return undefined;
     throw error;
@@ -58,12 +59,12 @@ async function shutDown(agent: AgentClient): Promise<void> {
 }
 
 /** Instances whose agent has died end as they would with one: they drain on SIGTERM. */
-async function endOrphans(instances: readonly NameOwner[]): Promise<void> {
+async function endOrphans(instances: readonly NameOwner[], limitMs: number): Promise<void> {
   if (instances.length === 0) return say("nucleus is not running, and nothing that it deployed");
   say(`nucleus is not running; draining what it left: ${listed(instances)}`);
   const ending = processesOf(instances);
   for (const { pid } of instances) if (pid !== undefined) signalEnd(pid);
-  await untilGone(ending, deployedOwners);
+  await untilGone(ending, deployedOwners, limitMs);
   say(`${counted(instances.length, "instance")} drained`);
 }
 
@@ -93,7 +94,7 @@ function processesOf(named: readonly NameOwner[]): Ending[] {
  * Waits until no name is held and no process is left, and shows how many there are still. A process gives its name up
  * first and ends when it has answered its calls.
  */
-async function untilGone(ending: readonly Ending[], hold: () => NameOwner[]): Promise<void> {
+async function untilGone(ending: readonly Ending[], hold: () => NameOwner[], limitMs: number): Promise<void> {
   const line = new ProgressLine();
   const startedAt = performance.now();
   const left = (): NameOwner[] => {
@@ -103,12 +104,12 @@ async function untilGone(ending: readonly Ending[], hold: () => NameOwner[]): Pr
     return [...held, ...nameless];
   };
   for (let remaining = left(); remaining.length > 0; remaining = left()) {
-    if (performance.now() - startedAt > DOWN_MS_MAX) {
+    if (performance.now() - startedAt > limitMs) {
       line.clear();
       const pids = remaining.map(({ instance, pid }) => `${instance} (pid ${pid ?? "unknown"})`).slice(0, LISTED_MAX);
       throw new CellError(
         "DEADLINE_EXCEEDED",
-        `stopping: ${pids.join(", ")} did not end within ${DOWN_MS_MAX / SECOND} s; \`kill -9 PID\` ends what hangs`,
+        `stopping: ${pids.join(", ")} did not end within ${limitMs / SECOND} s; \`kill -9 PID\` ends what hangs`,
       );
     }
     const instances = remaining.filter(({ service }) => service !== NUCLEUS).length;

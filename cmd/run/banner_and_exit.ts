@@ -1,6 +1,6 @@
 import { counted } from "../../lib/base/mod.ts";
 import { describeMethod } from "../../lib/schema/mod.ts";
-import { DRAIN_GRACE_MS, endProcess, type RunningService } from "../../lib/service/mod.ts";
+import { endProcess, type RunningService } from "../../lib/service/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { type ExampleFacts, firstExample } from "../call/example_call.ts";
 import { EXIT } from "../cli/exit_code.ts";
@@ -30,5 +30,5 @@ export function announce({ name, schema }: RunningService, facts: ExampleFacts):
 export async function endWith(service: RunningService, log: (line: string) => void): Promise<void> {
   await service.stopped;
   if (service.lost !== undefined) process.exit(EXIT.failed);
-  await endProcess(DRAIN_GRACE_MS, log);
+  await endProcess(service.drainTimeoutMs, log);
 }

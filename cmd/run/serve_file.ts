@@ -40,7 +40,7 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
   process.argv.splice(1, Infinity, resolve(file), ...args);
   const log = (line: string): void => say(line);
   warnUntrustedFiles([file]);
-  const { allow, isPublic, routing, env = {}, dependencies } = await configBeside(resolve(file));
+  const { allow, isPublic, routing, drainTimeoutMs, env = {}, dependencies } = await configBeside(resolve(file));
   if (dependencies !== undefined) {
     await (await import("../registry/install_dependencies.ts")).dependenciesOfFile(file, name, { install: "yes" });
   }
@@ -52,6 +52,7 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
     allow,
     isPublic,
     routing,
+    drainTimeoutMs,
     sdk: await import("../../sdk/mod.ts"),
     threadPreload: (await import("./service_thread_preload.ts")).url,
     schemaCommand: selfCommand("__schema"),
@@ -73,10 +74,11 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
 }
 
 /** What the cell.toml beside the file says; reading one is not loaded for the many files that have none. */
-async function configBeside(file: string): Promise<ServiceConfig> {
+async function configBeside(file: string): Promise<ServiceConfig & { drainTimeoutMs?: number }> {
   if (!existsSync(findTomlFile(dirname(file), "cell.toml"))) return {};
-  const { configOf } = await import("./lazy_config_reader.ts");
-  return configOf(file);
+  const { configOf, releaseSettings } = await import("./lazy_config_reader.ts");
+  const config = configOf(file);
+  return { ...config, ...releaseSettings(config) };
 }
 
 /** The parent says when to stop, with SIGTERM or by its end. Ctrl-C reaches both, and the parent decides what it means. */

@@ -1,10 +1,18 @@
 import { MS, SECOND } from "../../base/mod.ts";
 
+/** The time limits that a release sets for its processes. */
+export interface ReleaseTimeouts {
+  /** How long a process may take until it registers. */
+  readonly startTimeoutMs: number;
+  /** How long a draining process gives its calls. */
+  readonly drainTimeoutMs: number;
+}
+
 /**
- * How long a process may take until it registers. A small board loads a large bundle in a few seconds; what has not
- * come by then waits for something that will not come, such as a database at the top of a module.
+ * The limits of a release that sets none. A small board loads a large bundle in a few seconds; a process that has not
+ * registered after 30 usually waits for something that will not come, such as a database at the top of a module.
  */
-export const START_TIMEOUT_MS = 30 * SECOND;
+export const DEFAULT_TIMEOUTS: ReleaseTimeouts = { startTimeoutMs: 30 * SECOND, drainTimeoutMs: 8 * SECOND };
 /**
  * How long an instance has to be up before others go for it. An error that its code causes a moment after its start,
  * such as a port that is taken, comes within this time; every restart takes longer by it.
@@ -15,11 +23,8 @@ export const SETTLE_MS = 100 * MS;
  * for longer serves nobody.
  */
 export const PING_TIMEOUT_MS = 5 * SECOND;
-/**
- * How long a draining process may take. Workers give their calls 8 seconds and then end by themselves: longer than
- * that, and something in the process holds it.
- */
-export const DRAIN_TIMEOUT_MS = 12 * SECOND;
+/** A worker ends by itself after its `drainTimeoutMs`. One that runs for this much longer hangs, and is killed. */
+export const EXIT_MS_MAX = 4 * SECOND;
 /** How long the event loop of an instance may be blocked before it counts as degraded. */
 export const EVENT_LOOP_LAG_MS_MAX = 1 * SECOND;
 

@@ -65,7 +65,7 @@
  * `promote` and `abort` durably before it gives the new spec, and when it could not, it tries that again itself.
  */
 export type { Effect, ExitStatus, InstanceId, ResourceConflict } from "./effect.ts";
-export { START_TIMEOUT_MS } from "./core_options.ts";
+export { DEFAULT_TIMEOUTS, EXIT_MS_MAX, type ReleaseTimeouts } from "./core_options.ts";
 export type { FoundInstance } from "./slot_table.ts";
 export type { ScalingAdvice, ServiceSpec, SwapMode } from "./service_spec.ts";
 export { SupervisorCore } from "./supervisor_core.ts";

@@ -220,7 +220,7 @@ export class ServiceReconciler {
     this.trial.step(context);
     for (const release of this.desired.spec?.releases ?? []) {
       const { create, leave } = planReplacement(this.slots.of(release.number), this.trial.wantedOf(release));
-      for (let count = 0; count < create; count++) this.slots.add(release.number, context.now);
+      for (let count = 0; count < create; count++) this.slots.add(release.number, context.now, release.timeouts);
       for (const slot of leave) this.#leave(slot, context);
     }
     for (const slot of this.#retired()) this.#leave(slot, context);

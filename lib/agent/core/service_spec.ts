@@ -1,3 +1,5 @@
+import type { ReleaseTimeouts } from "./core_options.ts";
+
 /**
  * How new instances take the place of old ones: "beside" them, or "after" their end, for what only one process can have.
  * "auto" is beside them until that proves impossible.
@@ -40,4 +42,6 @@ export interface ReleaseSpec {
   readonly beside: readonly number[];
   /** Of a candidate that replaces others: how long both run side by side before the old ones go. */
   readonly observeMs: number;
+  /** @default DEFAULT_TIMEOUTS */
+  readonly timeouts?: ReleaseTimeouts;
 }

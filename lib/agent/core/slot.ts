@@ -3,13 +3,7 @@ import { backoffMs } from "./backoff.ts";
 import { failuresAfter, isCrashLoop } from "./crash_loop.ts";
 import type { InstanceId } from "./effect.ts";
 import type { CallCounts } from "./error_rate.ts";
-import {
-  type CoreOptions,
-  DRAIN_TIMEOUT_MS,
-  EVENT_LOOP_LAG_MS_MAX,
-  SETTLE_MS,
-  START_TIMEOUT_MS,
-} from "./core_options.ts";
+import { type CoreOptions, DEFAULT_TIMEOUTS, EVENT_LOOP_LAG_MS_MAX, EXIT_MS_MAX, SETTLE_MS } from "./core_options.ts";
 import { Liveness } from "./liveness.ts";
 import type { SlotPhase } from "./slot_phase.ts";
 import type { StepContext } from "./step_context.ts";
@@ -81,7 +75,7 @@ export class Slot {
   #liveness: Liveness;
   #observedFrom: CallCounts = NONE;
 
-  constructor(readonly id: InstanceId, readonly release: number, now: number) {
+  constructor(readonly id: InstanceId, readonly release: number, now: number, readonly timeouts = DEFAULT_TIMEOUTS) {
     this.since = now;
     this.startAt = now;
     this.idleSince = now;
@@ -189,7 +183,10 @@ export class Slot {
   /** Its process is gone against its will: says when the next one may start. */
   fail(reason: string, { now, random }: StepContext): void {
     this.reason = reason;
-    this.failures = failuresAfter(this.failures, now - this.#startedAt);
+    // A start that times out is a quick failure, however long the release allows it to take.
+    const extraStartMs = Math.max(0, this.timeouts.startTimeoutMs - DEFAULT_TIMEOUTS.startTimeoutMs);
+    const startMs = (this.upSince ?? now) - this.#startedAt;
+    this.failures = failuresAfter(this.failures, now - this.#startedAt - Math.min(startMs, extraStartMs));
     this.#wait(backoffMs(Math.max(1, this.failures), random()), now);
     if (isCrashLoop(this.failures)) this.#enter("crash-looping", now);
   }
@@ -285,11 +282,11 @@ export class Slot {
       case "crash-looping":
         return this.startAt;
       case "starting":
-        return this.#finalCheckAt ?? this.since + START_TIMEOUT_MS;
+        return this.#finalCheckAt ?? this.since + this.timeouts.startTimeoutMs;
       case "up":
         return Math.min(this.hasSettled ? Infinity : this.since + SETTLE_MS, this.#liveness.nextAt(options));
       case "draining":
-        return Math.max(this.since, this.prolongedAt) + DRAIN_TIMEOUT_MS;
+        return Math.max(this.since, this.prolongedAt) + this.timeouts.drainTimeoutMs + EXIT_MS_MAX;
       case "killing":
         return this.since + KILL_RETRY_MS;
       case "spawning":

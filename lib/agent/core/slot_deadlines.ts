@@ -1,5 +1,5 @@
 import { SECOND } from "../../base/mod.ts";
-import { type CoreOptions, DRAIN_TIMEOUT_MS, START_TIMEOUT_MS } from "./core_options.ts";
+import { type CoreOptions, EXIT_MS_MAX } from "./core_options.ts";
 import type { Slot } from "./slot.ts";
 import type { StepContext } from "./step_context.ts";
 
@@ -18,11 +18,12 @@ const NOTHING: Due = { kind: "nothing" };
 export function dueOf(slot: Slot, context: StepContext): Due {
   const { now, options } = context;
   if (now < slot.deadlineAt(options)) return NOTHING;
+  const { startTimeoutMs, drainTimeoutMs } = slot.timeouts;
   switch (slot.phase) {
     case "starting":
-      return slot.hasMissedStart(now) ? kill(`failed to start: not ready after ${seconds(START_TIMEOUT_MS)}`) : NOTHING;
+      return slot.hasMissedStart(now) ? kill(`failed to start: not ready after ${seconds(startTimeoutMs)}`) : NOTHING;
     case "draining":
-      return kill(`did not end within ${seconds(DRAIN_TIMEOUT_MS)}`);
+      return kill(`did not end within ${seconds(drainTimeoutMs + EXIT_MS_MAX)}`);
     case "killing":
       return kill(slot.reason ?? "");
     case "crash-looping":

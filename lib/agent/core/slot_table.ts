@@ -1,3 +1,4 @@
+import type { ReleaseTimeouts } from "./core_options.ts";
 import { Slot } from "./slot.ts";
 
 /** A live process that was found. */
@@ -6,6 +7,8 @@ export interface FoundInstance {
   /** Undefined until it has said it. */
   readonly species: string | undefined;
   readonly pid: number;
+  /** @default DEFAULT_TIMEOUTS */
+  readonly timeouts?: ReleaseTimeouts;
 }
 
 /** The numbered slots of one service. Numbers are the smallest that are free. */
@@ -38,10 +41,10 @@ export class SlotTable {
     return this.all().filter((slot) => slot.release === release && !slot.isLeaving);
   }
 
-  add(release: number, now: number): void {
+  add(release: number, now: number, timeouts?: ReleaseTimeouts): void {
     let number = 1;
     while (this.#slots.has(number)) number++;
-    const slot = new Slot({ service: this.service, number }, release, now);
+    const slot = new Slot({ service: this.service, number }, release, now, timeouts);
     slot.restarts = this.#restartsBefore.get(number) ?? 0;
     this.#restartsBefore.delete(number);
     this.#slots.set(number, slot);
@@ -50,10 +53,10 @@ export class SlotTable {
   /**
    * Puts a process that somebody else started into its slot. "known": it is there already; "taken": another process is.
    */
-  adopt(number: number, { release, species, pid }: FoundInstance, now: number): Slot | "known" | "taken" {
+  adopt(number: number, { release, species, pid, timeouts }: FoundInstance, now: number): Slot | "known" | "taken" {
     const present = this.#slots.get(number);
     if (present?.pid !== undefined) return present.pid === pid ? "known" : "taken";
-    const slot = new Slot({ service: this.service, number }, release, now);
+    const slot = new Slot({ service: this.service, number }, release, now, timeouts);
     slot.restarts = present?.restarts ?? this.#restartsBefore.get(number) ?? 0;
     slot.adopt(pid, species ?? "", now);
     this.#slots.set(number, slot);

@@ -11,7 +11,7 @@ export interface Candidate {
 
 /**
  * Who may start now: those that somebody waits for first, then whoever could have started earliest. Nobody is passed
- * over for ever: a start ends after `START_TIMEOUT_MS`, and what came later waits behind what came before.
+ * over for ever: a start ends after its `startTimeoutMs`, and what came later waits behind what came before.
  *
  * One of every service that is urgent starts in any case: whoever waits for it may be the very ones that hold the places,
  * services that call another one while they start.

@@ -18,18 +18,23 @@ import { EventHubAdapter } from "./event_hub_adapter.ts";
 import { FleetWiring, heldBackOf } from "../fleet_adapter/mod.ts";
 import { PeerAgentAdapter } from "./peer_agent_adapter.ts";
 import { assertRestoreFinished, recoverRestore } from "../backup/mod.ts";
-import { START_TIMEOUT_MS } from "../core/mod.ts";
 import { AgentService, RegistryInstallService } from "../api/mod.ts";
 import { autodeployGateway } from "./gateway_autodeploy.ts";
 import { LocalRoles, LocalServices } from "../services/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
-import { evictStaleAgents, reapInheritedChildren, ReleaseSandboxes, sweepSandboxes } from "../process/mod.ts";
+import {
+  evictStaleAgents,
+  extraDrainMs,
+  reapInheritedChildren,
+  ReleaseSandboxes,
+  sweepSandboxes,
+} from "../process/mod.ts";
 import { RuleStore } from "../autoscaler/mod.ts";
 import { StateStore } from "../state/mod.ts";
 import { SwapModeStore } from "../deployed/mod.ts";
 import { assertAtHome, checkBinary, executeAgain, isResumed } from "./binary_upgrade.ts";
 
-/** Container runtimes and service managers lose patience at some time; a drain of 12 s fits in. */
+/** Container runtimes and service managers lose patience at some time; the default drain of 12 s fits in. */
 const SHUTDOWN_MS_MAX = 15 * SECOND;
 /** The answer to whoever asked for it leaves before the program that sends it is replaced. */
 const EXECUTE_DELAY_MS = 50;
@@ -84,7 +89,7 @@ export class Agent implements Role {
     const { heartbeatMs } = this;
     const roles = new LocalRoles(this.options);
     const sandboxes = sweepSandboxes();
-    const { workers, leaving } = findWorkers(home(), START_TIMEOUT_MS);
+    const { workers, leaving } = findWorkers(home());
     const heldBack = heldBackOf(store.services(), workers.map(({ id }) => id.service));
     const supervisor = new Supervisor({
       store,
@@ -165,11 +170,13 @@ export class Agent implements Role {
     if (!this.#isServing) return store.close();
     if (lost?.code === "ALREADY_EXISTS") return await this.#giveWay(lost);
     this.options.log(`${lost === undefined ? "" : `error: ${lost.message}. `}nucleus is going down: services drain`);
+    const packages = supervisor.deployed.all().flatMap(({ releases }) => releases.map((release) => release.package));
+    const limitMs = SHUTDOWN_MS_MAX + extraDrainMs(packages);
     try {
       await Promise.all([
         this.#kept!.end(),
-        this.#kept!.leases.end((service) => supervisor.endEarly(service), () => supervisor.end(SHUTDOWN_MS_MAX)),
-        answerWithin(Promise.all(this.#leaving), SHUTDOWN_MS_MAX),
+        this.#kept!.leases.end((service) => supervisor.endEarly(service), () => supervisor.end(limitMs)),
+        answerWithin(Promise.all(this.#leaving), limitMs),
       ]);
       if (this.#leaving.length > 0) sweepSandboxes();
       await this.#kept!.fleet.handOver();

@@ -32,4 +32,5 @@ export { ProcessManager } from "./process_manager.ts";
 export { isRunning, mayBeWorkerOf } from "./process_scan.ts";
 export { processEntry } from "../../host/sys/mod.ts";
 export { ReleaseSandboxes } from "./release_sandboxes.ts";
+export { extraDrainMs, timeoutsOf } from "./release_timeouts.ts";
 export { sweepSandboxes } from "./worker_processes.ts";

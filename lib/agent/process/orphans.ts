@@ -1,10 +1,10 @@
-import { MS, SECOND } from "../../base/mod.ts";
-import { reapChild } from "../../host/sys/mod.ts";
+import { MS } from "../../base/mod.ts";
+import { commandOf, reapChild } from "../../host/sys/mod.ts";
+import { EXIT_MS_MAX } from "../core/mod.ts";
+import { timeoutsOf } from "./release_timeouts.ts";
 import { holdsLostLock, type InstanceProcess, instanceProcesses, isRunning } from "./process_scan.ts";
 import { askToEnd, isPidReused, killGroup } from "./signal.ts";
 
-/** A worker that has given its name up finishes its calls within this time; see `DRAIN_GRACE_MS` of the workers. */
-const DRAIN_MS_MAX = 12 * SECOND;
 const POLL_MS = 100 * MS;
 
 /** What an agent that is gone left behind, apart from the workers that hold a name. */
@@ -59,9 +59,9 @@ export function killOrphans(orphans: readonly InstanceProcess[]): void {
 export async function awaitDrain(worker: Pick<WorkerProcess, "pid" | "startTicks" | "hasLostName">): Promise<void> {
   // The others have given their names up because they were asked to end.
   if (worker.hasLostName) askToEnd(worker);
-  const startedAt = performance.now();
+  const killAtMs = performance.now() + timeoutsOf(commandOf(worker.pid).at(-1)).drainTimeoutMs + EXIT_MS_MAX;
   while (!isPidReused(worker) && (reapChild(worker.pid) === "running" || isRunning(worker.pid, worker.startTicks))) {
-    if (performance.now() - startedAt > DRAIN_MS_MAX) killGroup(worker);
+    if (performance.now() > killAtMs) killGroup(worker);
     await Bun.sleep(POLL_MS);
   }
   killGroup(worker);

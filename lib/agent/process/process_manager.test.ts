@@ -240,10 +240,10 @@ test.skipIf(!HAS_PROC)(
   async () => {
     const { findWorkers } = await import("../supervisor/worker_adoption.ts");
     const claim = await claimInstance("hello", 1, { species: "0123456789abcdef", release: 3 });
-    expect(findWorkers(home, 1000)).toEqual({ workers: [], leaving: [] });
+    expect(findWorkers(home)).toEqual({ workers: [], leaving: [] });
     const pid = await foreign("sleep 1000 & wait");
     writeFileSync(claim.lockFd, `${JSON.stringify({ pid, species: "0123456789abcdef", release: 3 })}\n`);
-    expect(findWorkers(home, 1000)).toEqual({
+    expect(findWorkers(home)).toEqual({
       workers: [{ id: HELLO, release: 3, species: "0123456789abcdef", pid }],
       leaving: [],
     });

@@ -5,6 +5,7 @@ import type { StoredSandbox } from "../../host/sandbox/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import { formatInstanceId, runDirectory } from "../../host/home/mod.ts";
 import { appendSystemLine, removeLogs } from "../../host/logs/mod.ts";
+import { commandOf } from "../../host/sys/mod.ts";
 import { ActivationWaiters, type Availability, endingError, isStopped, stoppedError } from "./activation_waiters.ts";
 import type { FoundWorker } from "./worker_adoption.ts";
 import { DeployedServices, type SwapModeStore } from "../deployed/mod.ts";
@@ -15,7 +16,7 @@ import { ProgressFollowers } from "./progress_followers.ts";
 import { HeartbeatPages } from "./heartbeat_pages.ts";
 import { LostPortDetector } from "./lost_port_detector.ts";
 import { OomGuard } from "./oom_guard.ts";
-import { ping, type Pong, ProcessManager, type ReleaseSandboxes } from "../process/mod.ts";
+import { ping, type Pong, ProcessManager, type ReleaseSandboxes, timeoutsOf } from "../process/mod.ts";
 import { RestartCounts } from "./restart_counts.ts";
 import { type RuleStore, ScaledServices } from "../autoscaler/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
@@ -109,7 +110,9 @@ export class Supervisor {
   adopt({ id, release, species, pid }: FoundWorker, stored?: readonly StoredSandbox[]): void {
     this.workers.adopted(id, pid, this.now());
     this.processes.adopt(id, pid, stored);
-    this.apply(this.core.adopt({ id, release, species, pid }, this.now()));
+    const known = this.deployed.get(id.service)?.releases.find(({ number }) => number === release);
+    const timeouts = timeoutsOf(known?.package ?? commandOf(pid).at(-1));
+    this.apply(this.core.adopt({ id, release, species, pid, timeouts }, this.now()));
   }
 
   /** Begins: what is wanted and does not run is started. */
@@ -360,7 +363,7 @@ export class Supervisor {
       const beside = release.role === "active"
         ? []
         : survivingReleases(service.releases, release).map(({ number }) => number);
-      return { ...release, beside };
+      return { ...release, beside, timeouts: timeoutsOf(release.package) };
     });
     const mode = this.scaled.rules.modeOf(service);
     const minReplicas = Math.min(mode === "fixed" ? Infinity : service.minReplicas, service.replicas);

@@ -1,5 +1,5 @@
 import { formatInstanceId, type NameOwner, nameOwners, parseInstanceId } from "../../host/home/mod.ts";
-import type { FoundInstance, InstanceId } from "../core/mod.ts";
+import { DEFAULT_TIMEOUTS, type FoundInstance, type InstanceId } from "../core/mod.ts";
 import { awaitDrain, findOrphans, killOrphans, mayBeWorkerOf } from "../process/mod.ts";
 
 /** A worker that runs and that nobody looks after. */
@@ -20,7 +20,7 @@ export interface FoundWorkers {
  * are on their way to it. What has lost its worker is ended; workers that have given their name up and finish their calls
  * are left alone until they have had their time.
  */
-export function findWorkers(home: string, startingMsMax: number): FoundWorkers {
+export function findWorkers(home: string): FoundWorkers {
   const named = nameOwners().flatMap(workerOf);
   const { workers, orphans } = findOrphans(home, new Set(named.map(({ pid }) => pid)));
   killOrphans(orphans);
@@ -30,7 +30,9 @@ export function findWorkers(home: string, startingMsMax: number): FoundWorkers {
     const id = parseInstanceId(worker.instance);
     if (id?.number === undefined) continue;
     // A worker without a name is young when it has yet to take it. An older one has given it up.
-    const isStarting = worker.ageMs < startingMsMax && !worker.hasLostName && !found.has(worker.instance);
+    // It takes the name before it loads the service's code, so a longer start of its release does not count here.
+    const isStarting = worker.ageMs < DEFAULT_TIMEOUTS.startTimeoutMs && !worker.hasLostName &&
+      !found.has(worker.instance);
     if (!isStarting) leaving.push(awaitDrain(worker));
     else found.set(worker.instance, { id: { ...id, number: id.number }, species: undefined, ...worker });
   }

@@ -3,7 +3,15 @@ import { CANARY_VARIABLE, DELAYED_START_VARIABLE, FENCE_VARIABLE, originIn } fro
 import { answerWithin } from "../../base/mod.ts";
 import { claimInstance, markDescendants, markSandboxed, ownFolder, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
 import { LogFile } from "../../host/logs/mod.ts";
-import { assertRunsHere, linkFiles, openPackage, type Package, roleOf, withPaths } from "../../project/package/mod.ts";
+import {
+  assertRunsHere,
+  linkFiles,
+  openPackage,
+  type Package,
+  releaseSettings,
+  roleOf,
+  withPaths,
+} from "../../project/package/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import {
@@ -29,7 +37,7 @@ import { captureOutput } from "./capture_output.ts";
 import { startHeartbeat } from "./heartbeat.ts";
 import { withSandboxAdvice } from "./sandbox_error_advice.ts";
 import { claimThroughAgent } from "./sandboxed_name_claim.ts";
-import { DRAIN_MS_MAX, handleSignals } from "./worker_signals.ts";
+import { handleSignals } from "./worker_signals.ts";
 import { parseWorkerArguments, type WorkerArguments } from "./worker_arguments.ts";
 
 /** What a worker is started with. */
@@ -75,7 +83,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const heartbeat = startHeartbeat(service, worker, log, handlers);
   await service.stopped;
   heartbeat.stop();
-  await endProcess(DRAIN_MS_MAX, note);
+  await endProcess(service.drainTimeoutMs, note);
 }
 
 /** When the code of the service may run. */
@@ -136,6 +144,7 @@ async function start(
     allow: manifest.allow,
     isPublic: manifest.isPublic,
     routing: manifest.routing,
+    drainTimeoutMs: releaseSettings(manifest).drainTimeoutMs,
     shedsLoad: true,
     isTraced: true,
     canary,

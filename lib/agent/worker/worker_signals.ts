@@ -1,8 +1,6 @@
 import { counted, SECOND } from "../../base/mod.ts";
 import { callHandlersAfter, type RunningService } from "../../service/mod.ts";
 
-/** How long calls and handlers of signals may take to finish: the agent kills later, container runtimes at 10 s. */
-export const DRAIN_MS_MAX = 8 * SECOND;
 /** A shell's exit code for a process that SIGTERM ended. */
 const EXIT_TERMINATED = 143;
 
@@ -16,7 +14,7 @@ export interface Signals {
 
 /**
  * SIGTERM ends a worker that does not serve yet, and drains one that does; the second one ends it at once. SIGINT is
- * ignored. `mayGoOn` says whether calls may take longer than `DRAIN_MS_MAX`.
+ * ignored. `mayGoOn` says whether calls may take longer than its `drainTimeoutMs`.
  */
 export function handleSignals(note: (line: string) => void, mayGoOn: () => Promise<boolean>): Signals {
   let serving: RunningService | undefined;
@@ -32,16 +30,16 @@ export function handleSignals(note: (line: string) => void, mayGoOn: () => Promi
       process.exit(EXIT_TERMINATED);
     }
     isDraining = true;
-    const { inFlight } = serving;
+    const { inFlight, drainTimeoutMs } = serving;
     const calls = `${counted(inFlight, "call")} in flight`;
-    if (inFlight > 0) note(`draining, waiting up to ${DRAIN_MS_MAX / SECOND} s for ${calls}`);
+    if (inFlight > 0) note(`draining, waiting up to ${drainTimeoutMs / SECOND} s for ${calls}`);
     let isTold = false;
     const asking = async (): Promise<boolean> => {
       if (!await mayGoOn()) return false;
       if (!isTold) note("it is only one too many, so its calls get more time");
       return isTold = true;
     };
-    serving.drain(DRAIN_MS_MAX, asking).catch((error: unknown) => {
+    serving.drain(drainTimeoutMs, asking).catch((error: unknown) => {
       note(`draining failed: ${String(error)}`);
       process.exit(1);
     });

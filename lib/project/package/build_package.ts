@@ -77,6 +77,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     ...(config.capsid === undefined ? {} : { capsid: config.capsid }),
     ...(source.events === undefined ? {} : { events: source.events }),
     ...(config.swap === undefined ? {} : { swap: config.swap }),
+    ...(config.settings === undefined ? {} : { settings: config.settings }),
     ...(code.tree === undefined ? {} : { tree: code.tree }),
   }, files);
   await code.tryStored?.(stored.sha256);

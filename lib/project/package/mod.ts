@@ -41,6 +41,9 @@
  * `cell.toml` (`config/cell_keys.ts`), `--env` and `--env-file` (`environment/parse_environment.ts`) are read
  * here, because every value in them can be wrong, and the answer has to say where.
  *
+ * **A new key of `cell.toml`** is one row in `CELL_KEYS.settings`. The manifest's `settings` hold its value as it was written,
+ * and `releaseSettings` parses it where it is needed. An older node ignores the keys that it does not know.
+ *
  * **Folders.** `config/` reads `cell.toml`, and `environment/` the variables. `bundler/` and `bun_macros/` make a
  * bundle, `unbundled/` a tree. `format/` has the manifest and its limits. `store/` writes, opens, sends and prunes the
  * packages of the home.
@@ -48,6 +51,7 @@
 export { readArchive, storeArchive } from "./store/archive.ts";
 export { ArchiveReader, PREFIX_BYTES } from "./store/archive_reader.ts";
 export { buildPackage, type BuiltPackage } from "./build_package.ts";
+export { releaseSettings } from "./config/release_settings.ts";
 export { checkEnvironment, parseEnvironment } from "./environment/parse_environment.ts";
 export { macroFailuresOfTests, throwMacroFailure } from "./bun_macros/explain_failure.ts";
 export { serveMacroRun } from "./bun_macros/bundler_child.ts";

@@ -5,11 +5,14 @@ import {
   type AgentMethods,
   type NodeStatus,
 } from "../agent_api/mod.ts";
-import { CellError } from "../../base/mod.ts";
+import { CellError, MINUTE } from "../../base/mod.ts";
 import { home, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { connectService } from "../client/mod.ts";
 import { connectRemoteAgent } from "./connect_to_other_node.ts";
 import { waitForStartingAgent } from "./wait_for_starting_agent.ts";
+
+/** `remove` answers when the instances have drained, and the longest `drain_timeout` is an hour. */
+const REMOVE_MS_MAX = 61 * MINUTE;
 
 /** How the agent is called. */
 export interface ConnectToAgentOptions {
@@ -66,10 +69,12 @@ function clientOf(connection: AgentConnection, timeoutMs: number | undefined): A
   const close = () => connection.close();
   const calls = agentCalls<AgentMethods>(AGENT_SCHEMA, {
     call: (method, args) =>
-      connection.call(method, args, options).catch((error: unknown) => {
-        // An agent that was killed takes connections until the kernel has closed its socket, and then there is none.
-        throw ownerOf({ service: NUCLEUS, number: undefined }) === undefined ? toldAbsent(error) : error;
-      }),
+      connection.call(method, args, method === "remove" ? { timeoutMs: REMOVE_MS_MAX, ...options } : options).catch(
+        (error: unknown) => {
+          // An agent that was killed takes connections until the kernel has closed its socket, and then there is none.
+          throw ownerOf({ service: NUCLEUS, number: undefined }) === undefined ? toldAbsent(error) : error;
+        },
+      ),
     stream: (method, args) => connection.stream(method, args),
   });
   return { ...calls, close, [Symbol.asyncDispose]: close };

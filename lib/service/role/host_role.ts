@@ -99,6 +99,10 @@ class HostedRole implements RunningService {
     return this.service.totals();
   }
 
+  get drainTimeoutMs(): number {
+    return this.service.drainTimeoutMs;
+  }
+
   drain(graceMs = DRAIN_MS_MAX): Promise<void> {
     return this.#ending ??= this.#end(graceMs);
   }

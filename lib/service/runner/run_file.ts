@@ -36,6 +36,8 @@ export interface RunOptions {
   isPublic?: boolean | undefined;
   /** What `[cell.routing]` in `cell.toml` says. @default nothing */
   routing?: ServiceRouting | undefined;
+  /** `[cell] drain_timeout` in `cell.toml`. @default 8_000 */
+  drainTimeoutMs?: number | undefined;
   /** A name that is held already (`cell run --watch` keeps it across restarts). */
   claim?: Claim;
   /**
@@ -145,12 +147,13 @@ async function runService(
     watchSignalHandlers(options.log);
     const exports = await importFile(path, { log: options.log });
     const handlers = handlersOf(path, exports, source);
-    const { allow, isPublic, routing } = options;
+    const { allow, isPublic, routing, drainTimeoutMs } = options;
     let registration: { close(): void } | undefined = undefined;
     const service = await serve(source.schema, handlers, claim, options.log, {
       allow,
       isPublic,
       routing,
+      drainTimeoutMs,
       shedsLoad: true,
       isTraced: true,
       onDraining: () => registration?.close(),

@@ -28,6 +28,8 @@ export interface RunningService {
   readonly socket: string;
   /** How many calls are being answered. */
   readonly inFlight: number;
+  /** How long its calls may take to finish when it has to end. */
+  readonly drainTimeoutMs: number;
   /** What it has done so far. */
   stats(): ServerStats;
   /** The durations of the calls that have ended. */
@@ -36,7 +38,7 @@ export interface RunningService {
    * Gives the name up at once, so that a successor can start; refuses new calls in a way that callers make them again;
    * lets running ones finish for at most `graceMs`, then closes. See `RpcServer.drain` for `mayGoOn`.
    *
-   * @default graceMs 8_000
+   * @default graceMs `drainTimeoutMs`
    */
   drain(graceMs?: number, mayGoOn?: () => Promise<boolean>): Promise<void>;
   /** Resolves when the service has stopped. */
@@ -55,6 +57,8 @@ export interface ServeOptions {
   isPublic?: boolean | undefined;
   /** What its cell.toml says of routing. @default nothing */
   routing?: ServiceRouting | undefined;
+  /** `[cell] drain_timeout` in `cell.toml`. @default 8_000 */
+  drainTimeoutMs?: number | undefined;
   /** Whether it protects itself from overload, unless `routing` says no. Roles have limits of their own. @default false */
   shedsLoad?: boolean;
   /** Whether it sends traces where the environment names a collector. @default false */
@@ -210,7 +214,11 @@ class Served implements RunningService {
     return this.parts.server.totals();
   }
 
-  drain(graceMs = DRAIN_GRACE_MS, mayGoOn?: () => Promise<boolean>): Promise<void> {
+  get drainTimeoutMs(): number {
+    return this.parts.options.drainTimeoutMs ?? DRAIN_GRACE_MS;
+  }
+
+  drain(graceMs = this.drainTimeoutMs, mayGoOn?: () => Promise<boolean>): Promise<void> {
     this.#draining ??= this.#stop(graceMs, mayGoOn);
     return this.#draining;
   }

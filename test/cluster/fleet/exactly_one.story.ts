@@ -1,6 +1,6 @@
 /** An `exactly-one` service on three real agents with a store of three members. Each test goes on where the one before has ended. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { inSoak } from "../../../lib/base/testing/mod.ts";
 import { dialUnix } from "../../../lib/net/mod.ts";
@@ -10,7 +10,7 @@ import { failuresDuring, PATIENT, untilKept, untilNodeSpecsKnown } from "./hello
 
 /** Each instance notes its start in one file for all nodes, and which of the earlier ones live at that moment. */
 const sourceOf = (version: number) =>
-  `import { appendFileSync, readFileSync } from "node:fs";
+  `import { appendFileSync, existsSync, readFileSync } from "node:fs";
 const { STARTS, CELL_FENCE, CELL_HOME } = process.env;
 const earlier = readFileSync(STARTS!, "utf8").split("\\n").filter(Boolean).map((line) => JSON.parse(line).pid);
 const beside = earlier.filter((pid) => {
@@ -21,6 +21,7 @@ const beside = earlier.filter((pid) => {
   }
 });
 appendFileSync(STARTS!, JSON.stringify({ pid: process.pid, fence: Number(CELL_FENCE), home: CELL_HOME, beside }) + "\\n");
+process.on("SIGTERM", () => existsSync(STARTS + ".hang") ? new Promise(() => {}) : Promise.resolve());
 export function greet(): number {
   return ${version};
 }
@@ -43,6 +44,8 @@ beforeAll(async () => {
   ann = cluster.node("ann");
   ann.write("hello.ts", sourceOf(1));
   ann.write("v2.ts", sourceOf(2));
+  // No drain may outlast the permit.
+  ann.write("cell.toml", '[cell]\ndrain_timeout = "1h"\n');
   ann.write("starts", "");
   startsFile = join(ann.folder, "starts");
   await untilNodeSpecsKnown(cluster.nodes);
@@ -148,8 +151,10 @@ test("the kernel ends a stopped worker whose agent is dead, before another node 
 test("without a majority the instance ends, nothing takes over, and health --all says so", async () => {
   const [before, node] = [last(), holder()];
   await untilKept(node, ({ up }) => up === 1, "the instance");
+  const hang = ann.write("starts.hang", "");
   await cluster.nodes.find((other) => other !== node && other.pids().length > 0)!.kill();
   await until(() => !existsSync(`/proc/${before.pid}`), "the instance to end");
+  rmSync(hang);
   const kept = await untilKept(node, ({ problems }) => problems.join().includes("no majority"), "the missing majority");
   expect(kept.up).toBe(0);
   const health = await node.cell(["health", "--all"]);

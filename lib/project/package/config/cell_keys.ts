@@ -11,6 +11,7 @@ import { CAPSID_DEFAULTS, NETWORK_CHOICES, SANDBOX_CHOICES } from "../../../host
 import {
   between,
   BOOLEAN,
+  duration,
   fromText,
   isTable,
   key,
@@ -22,6 +23,7 @@ import {
   wholeNumber,
 } from "../../../host/toml/mod.ts";
 import { ROUTING_RULES, strategyNamed } from "../../../rpc/routing/mod.ts";
+import { DRAIN_GRACE_MS } from "../../../service/mod.ts";
 import { IDLE_MS_MIN } from "../../../service/agent_api/mod.ts";
 import {
   ACCESS_LIST,
@@ -121,6 +123,14 @@ export const CELL_KEYS = {
       unset: '`"5m"`',
       option: "deploy --idle",
       doc: "An instance above the minimum ends after so long without a call.",
+    }),
+  },
+  // New keys go here. The manifest holds them, so they reach every node and roll back with their release: see `releaseSettings`.
+  settings: {
+    drainTimeoutMs: key("cell.drain_timeout", duration("1s", "1h"), {
+      default: DRAIN_GRACE_MS,
+      doc:
+        "How long the calls and signal handlers of an instance may [take to finish](../releases.md#timeouts) when it has to end.",
     }),
   },
   scaling: {

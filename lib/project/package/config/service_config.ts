@@ -15,6 +15,7 @@ import {
 import type { ServiceRouting } from "../../../service/mod.ts";
 import { CONFIG_BYTES_MAX } from "../format/package_limits.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
+import type { WrittenSettings } from "./release_settings.ts";
 
 /** The file beside a service's source that says how it is deployed. */
 export const CONFIG_FILE = "cell.toml";
@@ -40,6 +41,8 @@ export interface ServiceConfig extends Omit<Values<typeof CELL_KEYS.service>, "i
   routing?: ServiceRouting;
   cluster?: ClusterConfig;
   capsid?: CapsidSettings;
+  /** For the manifest. `releaseSettings` reads them. */
+  settings?: WrittenSettings;
 }
 
 /** Unknown keys whose purpose is known. */
@@ -97,8 +100,10 @@ export function parseServiceConfig(path: string, text: string): ServiceConfig {
   reader.refuseUnknown();
   const { isPublic, ...service } = reader.read(CELL_KEYS.service);
   const { cpuTarget, ...scaling } = readScaling(reader, service);
+  const settings = reader.written(CELL_KEYS.settings);
   return {
     ...service,
+    ...Object.keys(settings).length > 0 && { settings },
     ...isPublic && { isPublic },
     ...cpuTarget !== undefined && { cpuTarget },
     ...Object.keys(scaling).length > 0 && { scaling },

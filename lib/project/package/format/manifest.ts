@@ -47,6 +47,8 @@ export interface PackageManifest {
   events?: ServiceEvents;
   /** Whether it starts beside the release before, or after its end; without it the agent decides. */
   swap?: "beside" | "after";
+  /** The other keys of its `cell.toml`, for `releaseSettings`; absent if there are none. */
+  settings?: { readonly [path: string]: unknown };
   /** Of a package that holds files as they were, and no bundle. */
   tree?: TreeManifest;
   /** The SHA-256 of every other file of the package, by name. */
@@ -71,6 +73,7 @@ export function manifestText(manifest: PackageManifest): string {
     ...(manifest.events === undefined ? {} : { events: manifest.events }),
     ...(swap === undefined ? {} : { swap }),
     ...(manifest.capsid === undefined ? {} : { capsid: manifest.capsid }),
+    ...(manifest.settings === undefined ? {} : { settings: sorted(manifest.settings) }),
     ...(tree === undefined
       ? {}
       : { tree: { ...tree, links: sorted(tree.links), native: sorted(tree.native), shown: sorted(tree.shown) } }),
@@ -137,6 +140,7 @@ function checked(value: unknown, path: string): PackageManifest {
     ...(fields["events"] === undefined ? {} : { events: parseServiceEvents(fields["events"]) }),
     // A value of a later version is for the agent to decide.
     ...(fields["swap"] === "beside" || fields["swap"] === "after" ? { swap: fields["swap"] } : {}),
+    ...(fields["settings"] === undefined ? {} : { settings: record(fields["settings"], "settings") }),
     ...(format === TREE_FORMAT ? { tree: parseTree(fields["tree"], Object.keys(files)) } : {}),
     files,
   };

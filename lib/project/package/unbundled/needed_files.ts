@@ -58,7 +58,7 @@ export class NeededFiles {
   /** Whether `[cell] files` leaves a path out with a `!`. */
   readonly #isExcluded: (path: string) => boolean;
 
-  constructor(private readonly request: CodeRequest) {
+  constructor(readonly request: CodeRequest) {
     this.entry = realpathSync(request.file);
     this.#hidden = new UntrustedPackageFilter(this.entry);
     this.#foreign = new UntrustedImports(this.entry);

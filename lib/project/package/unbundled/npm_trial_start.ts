@@ -2,11 +2,13 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../../base/mod.ts";
 import { makeTemporaryFolder } from "../../../host/sys/mod.ts";
+import { releaseSettings } from "../config/release_settings.ts";
+import type { ServiceConfig } from "../config/service_config.ts";
 import { killProcessGroup } from "../kill_process_group.ts";
 import type { TrialFailure, TrialReport, TrialRequest } from "../npm_trial_start_child.ts";
 
-/** A small board loads the largest packages in less. */
-const TRIAL_MS_MAX = 1 * MINUTE;
+/** A small board loads the largest packages in less. A service that may take longer to start gets that time. */
+const TRIAL_MS = 1 * MINUTE;
 /** Packages find their tools and libraries by these. Nothing else of the user's environment decides what is packed. */
 const INHERITED = ["PATH", "HOME", "LD_LIBRARY_PATH", "DYLD_LIBRARY_PATH"];
 /** A process that ends by one of these has run native code that does not work with this runtime. */
@@ -17,7 +19,11 @@ const LINKER_FAILURE = /symbol lookup error.*|undefined symbol.*/;
  * Loads npm packages in a child process, in an empty folder. When one of them ends the child, that is its failure, and the
  * report has no entry for the imports behind it.
  */
-export async function trialStart(command: readonly string[], request: TrialRequest): Promise<TrialReport> {
+export async function trialStart(
+  command: readonly string[],
+  request: TrialRequest,
+  config: ServiceConfig,
+): Promise<TrialReport> {
   const folder = makeTemporaryFolder("cell-trial-");
   try {
     const cwd = join(folder, "work");
@@ -28,7 +34,7 @@ export async function trialStart(command: readonly string[], request: TrialReque
       cwd,
       env: Object.fromEntries(INHERITED.map((name) => [name, process.env[name]])),
       stdio: ["ignore", "ignore", Bun.file(complaints)],
-      timeout: TRIAL_MS_MAX,
+      timeout: Math.max(TRIAL_MS, releaseSettings(config).startTimeoutMs),
       killSignal: "SIGKILL",
       // A process group of its own holds the processes that a package starts.
       detached: true,

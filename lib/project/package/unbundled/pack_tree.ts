@@ -56,7 +56,7 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
       const { path, entry } = await openPackage(sha256);
       const there = (file: string): string => join(path, nameOf(file));
       const imports = loaded.map((one) => ({ ...one, importer: there(one.importer), addons: one.addons.map(there) }));
-      const { failures } = await trialStart(trialCommand, { source: entry, imports });
+      const { failures } = await trialStart(trialCommand, { source: entry, imports }, request.config);
       assertUnchanged(contents, there);
       const index = failures.findIndex((failure) => failure !== null);
       if (index === -1) return;
@@ -98,7 +98,11 @@ async function tryInPlace(needed: NeededFiles, command: readonly string[]): Prom
     isRequired,
     addons: addonsOf(folders[index]!, needed),
   }));
-  const { failures, opened, libraries } = await trialStart(command, { source: needed.entry, imports });
+  const { failures, opened, libraries } = await trialStart(
+    command,
+    { source: needed.entry, imports },
+    needed.request.config,
+  );
   for (const [index, folder] of folders.entries()) {
     const failure = failures[index];
     if (failure?.isCertain) {

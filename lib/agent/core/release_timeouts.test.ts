@@ -1,0 +1,35 @@
+import { expect, test } from "bun:test";
+import { MINUTE, SECOND } from "../../base/mod.ts";
+import { EXIT_MS_MAX } from "./core_options.ts";
+import { CRASH_LOOP_FAILURES } from "./crash_loop.ts";
+import { FINAL_CHECK_MS } from "./slot.ts";
+import { active, CoreHarness } from "./testing/core_harness.ts";
+
+const timeouts = { startTimeoutMs: 2 * MINUTE, drainTimeoutMs: 5 * MINUTE };
+const releases = [{ ...active(1), timeouts }];
+
+test("a process has the start time of its release, and starts that time out are a crash loop", () => {
+  const harness = new CoreHarness();
+  harness.spec({ releases, minReplicas: 1 });
+  for (let failures = 0; failures < CRASH_LOOP_FAILURES; failures++) {
+    if (failures > 0) expect(harness.wait(5 * SECOND)).toEqual(["spawn 1"]);
+    harness.spawned(1);
+    expect(harness.wait(2 * MINUTE)).toEqual([]);
+    expect(harness.wait(FINAL_CHECK_MS)).toEqual(["kill 1"]);
+    harness.exit(1, { code: null, signal: "SIGKILL" });
+  }
+  expect(harness.core.service("hello")?.failure).toContain("crash-looping: failed to start: not ready after 120 s");
+});
+
+test.each(["started", "adopted"])("a process that was %s drains by its own release, also when that is gone", (how) => {
+  const harness = new CoreHarness();
+  if (how === "adopted") {
+    harness.core.adopt({ id: harness.id(1), release: 1, species: "species", pid: 101, timeouts }, 0);
+  }
+  harness.spec({ releases });
+  if (how === "started") harness.spawned(1);
+  harness.registered(1);
+  expect(harness.did(harness.core.removeService("hello", harness.now))).toEqual(["drain 1"]);
+  expect(harness.wait(5 * MINUTE + EXIT_MS_MAX - 1)).toEqual([]);
+  expect(harness.wait(1)).toEqual(["kill 1"]);
+});

@@ -1,0 +1,20 @@
+import { orElse } from "../../base/mod.ts";
+import { home } from "../../host/home/mod.ts";
+import { packageManifest, releaseSettings } from "../../project/package/mod.ts";
+import { DEFAULT_TIMEOUTS, type ReleaseTimeouts } from "../core/mod.ts";
+import { instanceProcesses } from "./process_scan.ts";
+
+/** The timeouts of a package. One that cannot be read has the defaults: its worker reports the damage. */
+export function timeoutsOf(sha256: string | undefined): ReleaseTimeouts {
+  return orElse(() => releaseSettings(packageManifest(sha256 ?? "")), DEFAULT_TIMEOUTS);
+}
+
+/**
+ * How much longer than by default the slowest worker of this home may drain. A worker's command line ends in its package.
+ * `packages` count too, because only Linux lists the processes.
+ */
+export function extraDrainMs(packages: readonly string[] = []): number {
+  const running = instanceProcesses(home()).map(({ command }) => command.at(-1));
+  const drainsMs = [...new Set([...packages, ...running])].map((sha256) => timeoutsOf(sha256).drainTimeoutMs);
+  return Math.max(0, ...drainsMs.map((drainMs) => drainMs - DEFAULT_TIMEOUTS.drainTimeoutMs));
+}

@@ -1,0 +1,56 @@
+import { afterAll, beforeAll, expect, test } from "bun:test";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { DEFAULT_TIMEOUTS } from "../../lib/agent/core/mod.ts";
+import { extraDrainMs, timeoutsOf } from "../../lib/agent/process/mod.ts";
+import { releaseSettings } from "../../lib/project/package/mod.ts";
+import { until } from "../harness/mod.ts";
+import { NodeMachine } from "./harness/mod.ts";
+
+const SLOW = `import { writeFileSync } from "node:fs";
+export async function wait(file: string): Promise<void> {
+  writeFileSync(file, "");
+  await new Promise(() => {});
+}`;
+
+let machine: NodeMachine;
+
+beforeAll(async () => void (machine = await NodeMachine.up()));
+afterAll(() => machine[Symbol.asyncDispose]());
+
+function service(name: string, line: string, source = SLOW): string {
+  machine.write(`${name}/cell.toml`, `[cell]\n${line}\n`);
+  return machine.write(`${name}/${name}.ts`, source);
+}
+
+/** Begins a call that goes on for ever. */
+async function beginCall(name: string) {
+  const file = join(machine.folder, `${name}.waiting`);
+  const finished = machine.cell(["call", name, "wait", `file=${file}`]);
+  await until(() => existsSync(file), "the call");
+  return { finished };
+}
+
+test("the agent's defaults are those of the keys", () => {
+  expect(releaseSettings({})).toMatchObject(DEFAULT_TIMEOUTS);
+  expect(timeoutsOf("0".repeat(64))).toEqual(DEFAULT_TIMEOUTS);
+});
+
+test("an instance drains by the drain_timeout of its own release", async () => {
+  await machine.ok(["deploy", service("brief", 'drain_timeout = "1s"')]);
+  const { finished } = await beginCall("brief");
+  await machine.ok(["deploy", service("brief", 'drain_timeout = "10m"'), "--observe", "0"]);
+  expect((await finished).stderr).toContain("UNAVAILABLE");
+  expect((await machine.ok(["logs", "brief"])).stdout).toContain("draining, waiting up to 1 s for 1 call");
+  if (process.platform === "linux") expect(extraDrainMs()).toBe(600_000 - 8_000);
+});
+
+test("cell run drains by drain_timeout", async () => {
+  const running = machine.start(["run", service("local", 'drain_timeout = "1s"')]);
+  await running.serving();
+  const { finished } = await beginCall("local");
+  running.signal("SIGTERM");
+  await finished;
+  await running.exited();
+  expect(running.stderr).toContain("waiting up to 1 s for 1 call");
+});
