@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { SECOND } from "../../lib/base/mod.ts";
 import type { Claim } from "../../lib/host/home/mod.ts";
 import type { ServiceConfig } from "../../lib/project/package/mod.ts";
@@ -14,6 +14,7 @@ import { selfCommand } from "../cli/self_exec_argv.ts";
 import { announce, endWith } from "./banner_and_exit.ts";
 import { say } from "../terminal/stderr.ts";
 import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
+import { findTomlFile } from "../../lib/host/toml/mod.ts";
 
 /** The start is over by then. It leaves half a megabyte of garbage, which an idle service would keep for hours. */
 const COLLECT_AFTER_MS = 2 * SECOND;
@@ -39,7 +40,7 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
   process.argv.splice(1, Infinity, resolve(file), ...args);
   const log = (line: string): void => say(line);
   warnUntrustedFiles([file]);
-  const { allow, isPublic, routing, env = {}, dependencies } = await configBeside(resolve(file));
+  const { allow, isPublic, routing, drainTimeoutMs, env = {}, dependencies } = await configBeside(resolve(file));
   if (dependencies !== undefined) {
     await (await import("../registry/install_dependencies.ts")).dependenciesOfFile(file, name, { install: "yes" });
   }
@@ -51,6 +52,7 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
     allow,
     isPublic,
     routing,
+    drainTimeoutMs,
     sdk: await import("../../sdk/mod.ts"),
     threadPreload: (await import("./service_thread_preload.ts")).url,
     schemaCommand: selfCommand("__schema"),
@@ -72,10 +74,11 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
 }
 
 /** What the cell.toml beside the file says; reading one is not loaded for the many files that have none. */
-async function configBeside(file: string): Promise<ServiceConfig> {
-  if (!existsSync(join(dirname(file), "cell.toml"))) return {};
-  const { configOf } = await import("./lazy_config_reader.ts");
-  return configOf(file);
+async function configBeside(file: string): Promise<ServiceConfig & { drainTimeoutMs?: number }> {
+  if (!existsSync(findTomlFile(dirname(file), "cell.toml"))) return {};
+  const { configOf, releaseSettings } = await import("./lazy_config_reader.ts");
+  const config = configOf(file);
+  return { ...config, ...releaseSettings(config) };
 }
 
 /** The parent says when to stop, with SIGTERM or by its end. Ctrl-C reaches both, and the parent decides what it means. */
