@@ -64,7 +64,7 @@ export class ReleaseSandboxes {
   choose({ package: sha256, marks }: SandboxedCode): ChosenSandbox | undefined {
     const isInstalled = marks.origin !== undefined;
     if (!isInstalled && roleOf(sha256) !== undefined) return undefined;
-    const wish = { settings: packageManifest(sha256).capsid, isInstalled };
+    const wish = { settings: packageManifest(sha256).capsid, isInstalled, predatesSandbox: marks.predatesSandbox };
     const chosen = chooseSandbox(wish, (level) => this.#confiner(level, viewOf(wish)).problem());
     const problem = chosen.level === "none" ? undefined : localPathProblem(chosen.settings);
     if (problem !== undefined) throw new CellError("FAILED_PRECONDITION", problem.message);

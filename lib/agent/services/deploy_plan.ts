@@ -11,6 +11,8 @@ export interface Code {
   readonly schema: Schema;
   /** How it takes the place of the release before, if its cell.toml says it. */
   readonly swap?: "beside" | "after" | undefined;
+  /** Whether its cell.toml has `[cell.capsid]`. */
+  readonly hasCapsid?: boolean;
 }
 
 /** What `deploy` and `deployCanary` ask for. */
@@ -60,7 +62,8 @@ export async function planDeploy(
   const origin = request.origin ?? existing?.releases.find((one) => one.package === code.sha256)?.marks.origin;
   const env = request.env ?? previous?.env ?? {};
   // A service that was kept goes on with its sealed settings.
-  const marks = { origin, sealed: request.env === undefined ? previous?.marks.sealed : undefined };
+  const sealed = request.env === undefined ? previous?.marks.sealed : undefined;
+  const marks = { origin, sealed, predatesSandbox: code.hasCapsid ? undefined : previous?.marks.predatesSandbox };
   const plan = { settings, env, marks, parallel, observeMs, release: undefined };
   if (existing === undefined) return { ...plan, action: "created" };
   if (previous?.package === code.sha256 && isSameRelease(previous, plan) && !isBeside) {

@@ -24,7 +24,7 @@ export async function codeOf({ service, package: sha256 }: DeployRequest): Promi
   if (why !== undefined) {
     throw new CellError("FAILED_PRECONDITION", `deploying ${service}: ${why}. Set CELL_HOME to another folder.`);
   }
-  return { sha256, species: schema.species, schema, swap: manifest.swap };
+  return { sha256, species: schema.species, schema, swap: manifest.swap, hasCapsid: manifest.capsid !== undefined };
 }
 
 /** Plans a deploy, stores what it comes to, and has it done. */

@@ -17,7 +17,14 @@ const BOUNDS = { replicas: 2, minReplicas: 0, idleMs: 500, stopped: false };
 function format1(): StateFolder {
   const folder = new StateFolder();
   using database = new Database(folder.path, { strict: true });
-  for (const sql of ["PRAGMA journal_mode = WAL", ...Object.values(TABLES_1), "INSERT INTO meta VALUES (1)"]) {
+  for (
+    const sql of [
+      "PRAGMA journal_mode = WAL",
+      "PRAGMA user_version = 7",
+      ...Object.values(TABLES_1),
+      "INSERT INTO meta VALUES (1)",
+    ]
+  ) {
     database.run(sql);
   }
   const insert = (table: string, row: Record<string, string | number | null>): void => {

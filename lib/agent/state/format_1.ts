@@ -3,14 +3,14 @@
  * fdf4ef19 keeps them in JSON files beside the database, and the marks of a release among its variables.
  */
 import type { Database } from "bun:sqlite";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { errorCode } from "../../base/mod.ts";
+import { errorCode, orElse } from "../../base/mod.ts";
 import type { Origin } from "../../service/agent_api/mod.ts";
 import { ruleFlaw, rulesAfter, type ScalingRules } from "../../service/scaling_rules/mod.ts";
 import type { SwapMode } from "../core/mod.ts";
 import { releaseOf } from "./row_mapping.ts";
-import type { Deployment, ReleaseCode, StoredService, StoredSettings } from "./stored_types.ts";
+import type { Deployment, ReleaseCode, ReleaseMarks, StoredService, StoredSettings } from "./stored_types.ts";
 import type { ReleaseRow } from "./tables.ts";
 
 /** The files beside a database of format 1. */
@@ -49,6 +49,7 @@ export function readFormat1(
   const scalings = read("scaling.json", checkedScaling);
   const takeovers = read("takeovers.json", deploymentOf);
   const releases = database.query<Omit<ReleaseRow, "marks">, []>("SELECT * FROM releases ORDER BY number").all();
+  const marks = JSON.stringify(predatesSandbox(database, folder) ? { predatesSandbox: true } : {});
   const releasesOf = Map.groupBy(releases, ({ service }) => service);
   return database.query<ServiceRow, []>("SELECT * FROM services ORDER BY name").all().map((row) => ({
     name: row.name,
@@ -62,9 +63,21 @@ export function readFormat1(
     createdAt: new Date(row.created_at),
     lastRelease: row.last_release,
     failure: row.failure ?? undefined,
-    releases: (releasesOf.get(row.name) ?? []).map((release) => withMarks(releaseOf({ ...release, marks: "{}" }))),
+    releases: (releasesOf.get(row.name) ?? []).map((release) => withMarks(releaseOf({ ...release, marks }))),
     earlier: { beforeTakeover: takeovers.get(row.name) },
   }));
+}
+
+/**
+ * Whether no agent after 5e40779 has run the services of a home. Each later one marks the database when it changes it, and
+ * makes an empty old log for a worker in a sandbox.
+ */
+function predatesSandbox(database: Database, folder: string): boolean {
+  if (database.query<{ user_version: number }, []>("PRAGMA user_version").get()!.user_version !== 0) return false;
+  const logs = join(folder, "logs");
+  const isEmptyOldLog = (name: string): boolean =>
+    name.endsWith(".log.1") && statSync(join(logs, name), { throwIfNoEntry: false })?.size === 0;
+  return !orElse(() => readdirSync(logs), []).some(isEmptyOldLog);
 }
 
 /** A CPU target without an entry was stored by 5e40779, which did not scale by load: the number that it ran stays fixed. */
@@ -89,11 +102,14 @@ function deploymentOf({ settings, releases, swap, rules, fixedAfter }: Takeover)
   };
 }
 
-function withMarks<Release extends Pick<ReleaseCode, "env">>(release: Release): Release & Pick<ReleaseCode, "marks"> {
+function withMarks<Release extends Pick<ReleaseCode, "env"> & { marks?: ReleaseMarks }>(
+  release: Release,
+): Release & Pick<ReleaseCode, "marks"> {
   const { CELL_KEPT, CELL_LEASED, CELL_SEALED, CELL_INSTALLED, CELL_CANARY, ...env } = release.env;
   const [number, id] = CELL_KEPT?.split(" ") ?? [];
   const [share, ...replaces] = CELL_CANARY?.split(" ").map(Number) ?? [];
   const marks = {
+    ...release.marks,
     kept: id === undefined ? undefined : { number: Number(number), id },
     isLeased: CELL_LEASED === undefined ? undefined : true as const,
     sealed: CELL_SEALED,

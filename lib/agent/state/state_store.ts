@@ -263,8 +263,8 @@ export class StateStore implements Disposable {
 
   /** One transaction: after a crash the database is whole in one of the two formats. */
   #migrate(log: (line: string) => void): void {
+    const services = readFormat1(this.#database, dirname(this.path), log);
     this.#write("migrating the state", () => {
-      const services = readFormat1(this.#database, dirname(this.path), log);
       const instances = this.#database.query<Checked<InstanceRow>, []>("SELECT * FROM instances").all();
       for (const table of ["releases", "services"]) this.#database.run(`DROP TABLE ${table}; ${TABLES[table]}`);
       for (const service of services) {

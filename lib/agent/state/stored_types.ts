@@ -66,6 +66,8 @@ export interface ReleaseMarks {
   readonly origin?: Origin | undefined;
   /** The share of calls that it gets as a canary, and the numbers of the releases that it replaces. */
   readonly canary?: { readonly share: number; readonly replaces: readonly number[] } | undefined;
+  /** Its service was deployed before Cell had a sandbox. It runs without one until its package has `[cell.capsid]`. */
+  readonly predatesSandbox?: true | undefined;
 }
 
 /** One version of a service's code. */

@@ -8,6 +8,8 @@ export interface SandboxRequest {
   readonly settings: CapsidSettings | undefined;
   /** The release was installed from elsewhere, so a third party wrote its settings. */
   readonly isInstalled: boolean;
+  /** The service was deployed before Cell had a sandbox, so it may rely on having none. */
+  readonly predatesSandbox?: boolean | undefined;
 }
 
 /** Says why a level does not work on this machine; undefined if it does. */
@@ -23,6 +25,10 @@ export interface ChosenSandbox {
   readonly warnings: readonly string[];
 }
 
+/** How a service that is older than the sandbox gets one. */
+export const SANDBOX_OPT_IN =
+  'To turn it on, add [cell.capsid] to its cell.toml and deploy it; sandbox = "off" there keeps it off';
+
 const DOCTOR = "cell doctor says what adds it";
 
 /** Only a service of the node's owner that says nothing of a sandbox sees the machine. */
@@ -33,6 +39,10 @@ export function viewOf({ settings, isInstalled }: SandboxRequest): SandboxView {
 /** Chooses level and view. Throws FAILED_PRECONDITION when the settings insist on something that the machine lacks. */
 export function chooseSandbox(request: SandboxRequest, problemOf: LevelProblem): ChosenSandbox {
   const view = viewOf(request);
+  if (request.predatesSandbox && view === "machine") {
+    const warning = `it runs without a sandbox, because it was deployed before Cell had one. ${SANDBOX_OPT_IN}`;
+    return { level: "none", view, settings: { ...CAPSID_DEFAULTS, sandbox: "off" }, warnings: [warning] };
+  }
   const written = request.settings ?? CAPSID_DEFAULTS;
   const settings = request.isInstalled ? withoutOpenings(written) : written;
   const level = levelOf(settings, problemOf);

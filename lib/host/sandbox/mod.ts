@@ -33,7 +33,7 @@ export { landlockConfiner, landlockGaps } from "./landlock_confiner.ts";
 export { launchConfined } from "./landlock_launcher.ts";
 export * from "./limits/mod.ts";
 export { bubblewrapConfiner, tryBubblewrap } from "./bubblewrap.ts";
-export { chooseSandbox, type ChosenSandbox, viewOf } from "./choose_sandbox.ts";
+export { chooseSandbox, type ChosenSandbox, SANDBOX_OPT_IN, viewOf } from "./choose_sandbox.ts";
 export { localPathProblem, writtenPathProblem } from "./allowed_path_checks.ts";
 export { linkPackageAliases } from "./package_path_symlinks.ts";
 export { planSandbox } from "./plan_sandbox.ts";

@@ -1,5 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
-import { landlockGaps, tryBubblewrap } from "../../../host/sandbox/mod.ts";
+import { orElse } from "../../../base/mod.ts";
+import { stateFile } from "../../../host/home/mod.ts";
+import { landlockGaps, SANDBOX_OPT_IN, tryBubblewrap } from "../../../host/sandbox/mod.ts";
 import { landlockAbi } from "../../../host/sys/mod.ts";
 import { type Check, type Finding, ok, warn } from "../finding.ts";
 
@@ -32,7 +34,16 @@ const THEN = "then `cell down` and `cell up`";
 const USER_NAMESPACE_SYSCTLS = ["kernel.unprivileged_userns_clone=1", "user.max_user_namespaces=10000"];
 
 /** The sandbox that deployed services get, and how to get a better one. */
-export const SANDBOX: Check = { name: "sandbox", run: () => examineSandbox(sandboxFacts()) };
+export const SANDBOX: Check = {
+  name: "sandbox",
+  run: async () => {
+    const finding = examineSandbox(sandboxFacts());
+    const older = await servicesOlderThanSandbox();
+    if (older.length === 0 || process.platform !== "linux") return finding;
+    const found = `${finding.found}; none for ${older.join(", ")}, deployed before Cell had one`;
+    return warn(found, [finding.advice ?? [], SANDBOX_OPT_IN].flat().join("\n"));
+  },
+};
 
 /** The things that this kernel's Landlock can restrict. */
 export const LANDLOCK: Check = { name: "Landlock", run: () => examineLandlock(sandboxFacts()) };
@@ -83,6 +94,19 @@ function appArmorAdvice(bwrap: string): string {
     "  }",
     `Load it by \`sudo apparmor_parser -r /etc/apparmor.d/bwrap\`, ${THEN}`,
   ].join("\n");
+}
+
+/** None if the state cannot be read: another check reports that. */
+async function servicesOlderThanSandbox(): Promise<string[]> {
+  if (!existsSync(stateFile())) return [];
+  const [{ StateStore }, { roleOf }] = await Promise.all([
+    import("../../state/mod.ts"),
+    import("../../../project/package/mod.ts"),
+  ]);
+  return orElse(() =>
+    StateStore.read(stateFile())
+      .filter(({ releases }) => releases.some((one) => one.marks.predatesSandbox && roleOf(one.package) === undefined))
+      .map(({ name }) => name), []);
 }
 
 function sandboxFacts(): SandboxFacts {
