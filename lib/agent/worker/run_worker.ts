@@ -3,15 +3,7 @@ import { CANARY_VARIABLE, DELAYED_START_VARIABLE, FENCE_VARIABLE, originIn } fro
 import { answerWithin } from "../../base/mod.ts";
 import { claimInstance, markDescendants, markSandboxed, ownFolder, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
 import { LogFile } from "../../host/logs/mod.ts";
-import {
-  assertRunsHere,
-  linkFiles,
-  openPackage,
-  type Package,
-  releaseSettings,
-  roleOf,
-  withPaths,
-} from "../../project/package/mod.ts";
+import { assertRunsHere, linkFiles, openPackage, type Package, roleOf, withPaths } from "../../project/package/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import {
@@ -137,6 +129,7 @@ async function start(
     aliases: installed?.aliases,
     publishes: manifest.events?.publishes,
   });
+  const settings = manifest.settings && (await import("./lazy_release_settings.ts")).releaseSettings(manifest);
   await untilAllowed(schema.species);
   prepareTree(opened, threadPreload);
   linkFiles(opened, release, note);
@@ -144,7 +137,7 @@ async function start(
     allow: manifest.allow,
     isPublic: manifest.isPublic,
     routing: manifest.routing,
-    drainTimeoutMs: releaseSettings(manifest).drainTimeoutMs,
+    drainTimeoutMs: settings?.drainTimeoutMs,
     shedsLoad: true,
     isTraced: true,
     canary,
