@@ -176,7 +176,7 @@ async function operandCandidates(
 
 /** What runs here, what is deployed here, and what runs on other nodes. */
 async function serviceCandidates(): Promise<Candidate[]> {
-  const { servedNames } = await import("../../lib/host/home/mod.ts");
+  const { servedNames } = await import("./lazy_served_names.ts");
   const [deployed, anywhere] = await Promise.all([deployedServices(), ask((agent) => agent.services())]);
   const running = servedNames().map((value): Candidate => ({ value }));
   const elsewhere = (anywhere ?? []).map((value): Candidate => ({ value, about: "on another node" }));

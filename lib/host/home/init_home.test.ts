@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { initHome, meaningsOf, parseHostPort, restrictSecretFiles } from "./mod.ts";
+import { initHome, meaningsOf, parseHostPort, readNodeWeight, restrictSecretFiles } from "./mod.ts";
 import { NETWORK_DEFAULTS } from "./node_config/node_keys.ts";
 import { eachInHome } from "../../base/testing/mod.ts";
 
@@ -114,6 +114,15 @@ test("a Node.toml counts, and no node.toml is written beside it", () => {
   writeFileSync(join(folder, "home/Node.toml"), '[node]\nid = "x"\n[network]\nmanagers = []\n');
   expect(initHome()).toMatchObject({ id: "x", isNew: false, network: { managers: [] } });
   expect(readdirSync(join(folder, "home"))).not.toContain("node.toml");
+});
+
+test("a worker reads the weight as the agent does", () => {
+  initHome();
+  expect(readNodeWeight(nodeFile())).toBe(initHome().weight);
+  writeFileSync(nodeFile(), '[node]\nid = "x"\nweight = "0"\n');
+  expect([readNodeWeight(nodeFile()), initHome().weight]).toEqual([0, 0]);
+  writeFileSync(nodeFile(), '[node]\nid = "x"\nweight = -1\n');
+  expect(() => readNodeWeight(nodeFile())).toThrow("expected a number from 0 to 1000");
 });
 
 test("more seeds or longer addresses than a node can have are refused", () => {

@@ -15,10 +15,10 @@ import {
   assertNodeName,
   nodeFileText,
   type NodeSettings,
-  nodeTextOf,
   parseNodeFile,
   readNodeFile,
 } from "./node_config/node_file.ts";
+import { nodeTextOf } from "./node_config/node_weight.ts";
 import { parseToml } from "../toml/mod.ts";
 import { type LocationKey, withLocation } from "./node_config/insert_region_and_zone.ts";
 

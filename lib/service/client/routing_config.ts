@@ -1,5 +1,5 @@
 import { SECOND } from "../../base/mod.ts";
-import { nodeFile, readNodeFile } from "../../host/home/mod.ts";
+import { nodeFile, readNodeWeight } from "../../host/home/mod.ts";
 import { type Canary, type InstanceAdvice, type RoutingOptions, usableRouting } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 
@@ -65,7 +65,7 @@ export function adviser(routing: ServiceRouting | undefined, canary: Canary | un
 
 function nodeWeight(): number | undefined {
   try {
-    return readNodeFile(nodeFile())?.weight;
+    return readNodeWeight(nodeFile());
   } catch {
     // The agent and `cell doctor` say what is wrong with the file; the service goes on with the weight of before.
     return undefined;

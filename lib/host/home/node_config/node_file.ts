@@ -1,6 +1,5 @@
-import { readFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
-import { CellError, errorCode, GIB, textEncodingOf } from "../../../base/mod.ts";
+import { CellError, errorCode, GIB } from "../../../base/mod.ts";
 import { KeyReader, type Values } from "../../toml/mod.ts";
 import {
   type GatewaySettings,
@@ -9,6 +8,7 @@ import {
   NODE_KEYS,
   type RegistrySettings,
 } from "./node_keys.ts";
+import { nodeTextOf } from "./node_weight.ts";
 
 /** The settings in `node.toml`. `NODE_KEYS` describes the fields. */
 export interface NodeSettings extends Readonly<Required<Values<typeof NODE_KEYS.node>>> {
@@ -85,15 +85,6 @@ export function readNodeFile(path: string): NodeSettings | undefined {
     throw new CellError("FAILED_PRECONDITION", `reading ${path}: ${error}`, { cause: error });
   }
   return parseNodeFile(path, text);
-}
-
-/**
- * The text of `node.toml`, in UTF-8 or UTF-16. Only its comments can have letters beyond ASCII. One in another encoding keeps no
- * agent from starting.
- */
-export function nodeTextOf(path: string): string {
-  const bytes = readFileSync(path);
-  return new TextDecoder(textEncodingOf(bytes)).decode(bytes);
 }
 
 /** Reads the text of the `node.toml` at `path`. Throws as `readNodeFile`. */

@@ -24,6 +24,7 @@ import {
 import { isHost, parseHostPort } from "./host_port.ts";
 import { ipVersion } from "./ip_version.ts";
 import { amountOrOff, HOST_NAME, LABELS, listenAddress, LOOPBACK, ORIGIN, PORT_RANGE } from "./node_value_types.ts";
+import { WEIGHT, WEIGHT_DEFAULT } from "./node_weight.ts";
 
 /** Where an agent listens unless it is told otherwise, if the port is free: UDP for QUIC, and TCP for TLS. */
 export const NODE_PORT = 9043;
@@ -68,8 +69,8 @@ export const NODE_KEYS = {
       option: "init --zone",
       doc: "A part of the region that fails as one.",
     }),
-    weight: key("node.weight", between(0, 1000, "a number from 0 to 1000"), {
-      default: 1,
+    weight: key("node.weight", WEIGHT, {
+      default: WEIGHT_DEFAULT,
       doc: "With 2, its instances get twice the calls of those on other nodes; with 0 they stand by. Needs no restart.",
     }),
     // More often, 200 workers would keep the agent busy. Less often, a hang would go unnoticed for a quarter of an hour.
