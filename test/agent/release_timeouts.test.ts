@@ -45,6 +45,14 @@ test("an instance drains by the drain_timeout of its own release", async () => {
   if (process.platform === "linux") expect(extraDrainMs()).toBe(600_000 - 8_000);
 });
 
+test("a release that misses its start_timeout is rolled back", async () => {
+  await machine.ok(["deploy", service("late", "")]);
+  const hanging = service("late", 'start_timeout = "1s"', `${SLOW}\nawait Bun.sleep(600_000);`);
+  expect(await machine.cell(["deploy", hanging]))
+    .toMatchObject({ exit: 1, stderr: expect.stringContaining("not ready after 1 s") });
+  await machine.untilUp("late", 1);
+});
+
 test("cell run drains by drain_timeout", async () => {
   const running = machine.start(["run", service("local", 'drain_timeout = "1s"')]);
   await running.serving();

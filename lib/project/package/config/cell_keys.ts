@@ -4,6 +4,7 @@ import {
   parseDurationMs,
   parsePercentage,
   parseSizeBytes,
+  SECOND,
   TIMER_MS_MAX,
 } from "../../../base/mod.ts";
 import { INSTANCES_MAX } from "../../../host/home/mod.ts";
@@ -127,6 +128,10 @@ export const CELL_KEYS = {
   },
   // New keys go here. The manifest holds them, so they reach every node and roll back with their release: see `releaseSettings`.
   settings: {
+    startTimeoutMs: key("cell.start_timeout", duration("1s", "1h"), {
+      default: 30 * SECOND,
+      doc: "How long an instance may [take to start](../releases.md#timeouts) before the agent kills it.",
+    }),
     drainTimeoutMs: key("cell.drain_timeout", duration("1s", "1h"), {
       default: DRAIN_GRACE_MS,
       doc:

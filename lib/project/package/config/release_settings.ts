@@ -1,4 +1,3 @@
-import { SECOND } from "../../../base/mod.ts";
 import { type Values, valuesOrDefaults } from "../../../host/toml/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 
@@ -6,9 +5,9 @@ import { CELL_KEYS } from "./cell_keys.ts";
 export type WrittenSettings = { readonly [path: string]: unknown };
 
 /** The settings that belong to a release. */
-export type ReleaseSettings = Values<typeof CELL_KEYS.settings> & { startTimeoutMs: number };
+export type ReleaseSettings = Values<typeof CELL_KEYS.settings>;
 
 /** The settings of a manifest or a configuration. Keys and values of a later version count as not written. */
 export function releaseSettings({ settings }: { readonly settings?: WrittenSettings }): ReleaseSettings {
-  return { startTimeoutMs: 30 * SECOND, ...valuesOrDefaults(CELL_KEYS.settings, settings) };
+  return valuesOrDefaults(CELL_KEYS.settings, settings);
 }
