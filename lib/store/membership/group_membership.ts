@@ -3,6 +3,7 @@ import { type Change, type Configuration, DEFAULTS, isVoter, membersOf, type Raf
 import { answerByMs, callerName, type StoreMember } from "../member/mod.ts";
 import { assertAbleToLead, assertMajorityWithout } from "./change_preconditions.ts";
 import { describeLogEnd, hasLeftCluster, locationOfMember, nodeOfMember, nodes } from "../identity/mod.ts";
+import { placementWarnings } from "./placement_warnings.ts";
 import type { Replica } from "../replica/mod.ts";
 import type * as Api from "../role_api.ts";
 
@@ -256,16 +257,7 @@ export class GroupMembership {
       const advice = `For a machine that is gone for good: cell consensus remove ${away[0]}`;
       warnings.push(`${away.join(", ")} ${UNREACHED}. ${advice}`);
     }
-    if (voters.length === 2) {
-      warnings.push(
-        "there are two members: when one is lost, the store stands still. Add a third: cell deploy consensus -i 3",
-      );
-    }
-    const nodes = new Set(voters.map(nodeOfMember));
-    if (voters.length > 2 && nodes.size === 1) {
-      warnings.push("all members are on one machine: the store is lost with its disk");
-    }
-    return warnings;
+    return [...warnings, ...placementWarnings(voters)];
   }
 }
 
