@@ -133,3 +133,9 @@ test("a node that has not heard of the founding node since its start makes no st
   expect(await two.cell(["consensus", "snapshot", "restore", snapshot]))
     .toMatchObject({ exit: 1, stderr: expect.stringContaining("founding the cluster's store") });
 });
+
+test("a call of a role that no node has names the command that starts it", async () => {
+  await using cluster = await TestCluster.start(2);
+  expect((await cluster.node("node-2").cell(["call", "consensus", "status"])).stderr)
+    .toContain("It is a role: `cell deploy consensus` starts it. No other node");
+});

@@ -34,7 +34,8 @@ export class LocalRoles {
 
   /** The advice for a caller of a role that is not deployed; empty for any other name. */
   adviceFor(name: string): string {
-    return this.#table?.some((role) => role.name === name) === true ? ` It is a role: cell deploy ${name}` : "";
+    const isRole = this.#table?.some((role) => role.name === name) === true;
+    return isRole ? ` It is a role: \`cell deploy ${name}\` starts it.` : "";
   }
 
   /** Whether a stored service is left alone because this agent plays no roles. */
