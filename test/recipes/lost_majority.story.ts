@@ -121,3 +121,23 @@ test.concurrent(
   },
   180_000,
 );
+
+test.concurrent("a snapshot takes the place of a store that ran only on the lost founder", async () => {
+  await using cluster = await TestCluster.start(2);
+  const [one, two] = cluster.nodes as [ClusterNode, ClusterNode];
+  await one.ok(["deploy", "consensus"]);
+  await one.ok(["kv", "put", "color", "blue"]);
+  await untilVoters(two, "node-1");
+  await type(two, recipe("consensus", "Backups").slice(0, 1));
+  const fence = await nextFence(one);
+  await one.ok(["down"]);
+  await cluster.untilSeen(two, "node-1", "left");
+  const missing = await two.cell(["kv", "get", "color"]);
+  expect(missing).toMatchObject({ exit: 3, stderr: expect.stringContaining("may be on a node that is off: node-1") });
+
+  await type(two, recipe("store-members", "When no member has a copy"));
+  expect(await valueOf(two, "color")).toBe("blue");
+  expect(await nextFence(two)).toBeGreaterThan(fence);
+  await one.up();
+  await untilVoters(two, "node-1", "node-2");
+}, 180_000);

@@ -37,6 +37,10 @@ async function recover(
       await assertNoneStopped();
       say(`waiting ${waitMs / SECOND} s for a majority, and for the leases to end. Ctrl-C changes nothing`);
     },
+    async startFirst() {
+      await assertAllAnswer({ answering: [] });
+      return await startReplacements(program, 1) > 0;
+    },
     async prepare(store) {
       await assertAllAnswer(store);
       wanted = store.members.length;

@@ -23,7 +23,7 @@ export async function assertNoneStopped(): Promise<void> {
 }
 
 /** Throws FAILED_PRECONDITION if a node answers and its member does not: that one may have the best copy. */
-export async function assertAllAnswer({ answering }: StrandedStore): Promise<void> {
+export async function assertAllAnswer({ answering }: Pick<StrandedStore, "answering">): Promise<void> {
   const found = (await liveNodes()).find(({ node, store }) =>
     store !== undefined && !answering.includes(node.isSelf ? undefined : node.id)
   );

@@ -4,6 +4,7 @@ import { STORE_TIMEOUT_MS, StoreClient } from "../../../lib/store/client/mod.ts"
 import type { Program } from "../../cli/command.ts";
 import { markAnswered } from "../../cli/exit_code.ts";
 import { runningAgent } from "../../node/agent_status_probe.ts";
+import { knownNodes } from "../consensus/resolve_member.ts";
 
 /** The store's service. */
 export const STORE = "consensus";
@@ -22,14 +23,20 @@ export async function openStore({ roles }: Pick<Program, "roles">, timeoutMs = S
       return await StoreClient.connect({ schema, timeoutMs });
     } catch (error) {
       if (!(error instanceof CellError) || error.code !== "NOT_FOUND") throw error;
-      if (!await isDeployedHere()) {
-        const advice = "`cell deploy consensus` makes one, with --instances 3 one of three members";
-        throw new CellError("NOT_FOUND", `there is no store for keys: ${advice}`, { cause: error });
-      }
+      if (!await isDeployedHere()) throw new CellError("NOT_FOUND", await describeNoStore(), { cause: error });
       if (performance.now() > untilMs) throw error;
     }
     await Bun.sleep(POLL_MS);
   }
+}
+
+/** A node that was shut down in order may have the store: the other nodes do not know its roles. */
+async function describeNoStore(): Promise<string> {
+  const advice = "`cell deploy consensus` makes one, with --instances 3 one of three members";
+  const off = (await knownNodes()).filter(({ state }) => state === "left").map(({ name }) => name);
+  if (off.length === 0) return `there is no store for keys: ${advice}`;
+  return `no store for keys answers. It may be on a node that is off: ${off.join(", ")}. ` +
+    `If the cluster has no store yet, ${advice}`;
 }
 
 async function isDeployedHere(): Promise<boolean> {

@@ -52,7 +52,7 @@ test("a new store that lacks the wanted keys does not count as recovered", async
   await members.untilVoters(1);
   const unreached = () => Promise.reject(new Error("the recovery has begun"));
   const recover = (snapshot?: AsyncIterable<Uint8Array>) =>
-    recoverStore("consensus", { snapshot, onWait: unreached, prepare: unreached });
+    recoverStore("consensus", { snapshot, onWait: unreached, startFirst: unreached, prepare: unreached });
   await expect(recover()).rejects.toThrow("cell consensus snapshot restore FILE");
   await client.call("write", [{ key: "a", value: "new" }]);
   await expect(recover(emptySnapshot())).rejects.toThrow("it has a majority");

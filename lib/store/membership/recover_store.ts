@@ -1,5 +1,5 @@
 import { CellError, HOUR, SECOND } from "../../base/mod.ts";
-import { isRecentSuccessor } from "../identity/mod.ts";
+import { isAlone, isRecentSuccessor } from "../identity/mod.ts";
 import { RECOVERY_WAIT_MS } from "../member/mod.ts";
 import type * as Api from "../role_api.ts";
 import {
@@ -33,7 +33,9 @@ export interface RecoveryOptions {
   readonly snapshot?: AsyncIterable<Uint8Array> | undefined;
   /** Called when the wait for a majority begins. May throw to refuse. */
   onWait(waitMs: number): Promise<void>;
-  /** Called before anything changes. May throw to refuse. Starts further members, and returns how many. */
+  /** Called if there is a snapshot and no member runs. May throw to refuse. Starts one member, and returns whether it did. */
+  startFirst(): Promise<boolean>;
+  /** Called before the store changes. May throw to refuse. Starts further members, and returns how many. */
   prepare(store: StrandedStore): Promise<number>;
 }
 
@@ -47,11 +49,11 @@ export interface RecoveredStore {
 
 /**
  * Makes a new store in the place of one that has lost its majority. Returns undefined if that was done a moment ago. Throws
- * FAILED_PRECONDITION if the store has a majority, or no member can begin the new one; then nothing has changed.
+ * FAILED_PRECONDITION if the store has a majority, or no member can begin the new one; then the store has not changed.
  */
 export async function recoverStore(
   service: string,
-  { snapshot, onWait, prepare }: RecoveryOptions,
+  { snapshot, onWait, startFirst, prepare }: RecoveryOptions,
 ): Promise<RecoveredStore | undefined> {
   await using survey = new MemberSurvey(service);
   let reports = await survey.ask();
@@ -59,6 +61,11 @@ export async function recoverStore(
   if (await isRecovered(reports, hasSnapshot)) return undefined;
   await onWait(RECOVERY_WAIT_MS);
   for await (reports of survey.askFor(RECOVERY_WAIT_MS)) {
+    if (await isRecovered(reports, hasSnapshot)) return undefined;
+  }
+  // The member of a single machine would found an empty store by itself.
+  if (hasSnapshot && reports.length === 0 && !await isAlone() && await startFirst()) {
+    for await (reports of survey.askFor(RECOVERY_WAIT_MS)) if (reports.length > 0) break;
     if (await isRecovered(reports, hasSnapshot)) return undefined;
   }
   const chosen = chooseMember(reports, hasSnapshot);
@@ -105,8 +112,10 @@ function chooseMember(reports: readonly MemberReport[], hasSnapshot: boolean): M
   const found = chosen !== undefined
     ? `the member with the best copy, ${chosen.status.member}, runs an earlier release of Cell. ` +
       "Upgrade its node, and try again. cell consensus members names the node"
-    : reports.length === 0
+    : reports.length > 0
+    ? "no member that answers has a copy of it. Name a snapshot: cell consensus recover FILE"
+    : hasSnapshot
     ? "no member answers. To make a new store of a snapshot: cell consensus snapshot restore FILE"
-    : "no member that answers has a copy of it. Name a snapshot: cell consensus recover FILE";
+    : "no member answers. If all are gone for good, name a snapshot: cell consensus recover FILE";
   throw new CellError("FAILED_PRECONDITION", `recovering the store: ${found}`);
 }
