@@ -10,8 +10,8 @@
  * first. Each agent certifies the processes of its own node (`credentials/`).
  *
  * **Calls between agents** do what a datagram cannot: they exchange whole states, start a sleeping service, fetch packages,
- * and relay connections to a node behind a router. `peer_api/` declares the methods, `connections/` carries the calls, and
- * `network/peer_service.ts` answers them.
+ * and relay connections to a node behind a router. One table in `peer_api/` declares each method and who may call it,
+ * `connections/` carries the calls, and the module that does the work registers its handler with `Cluster.answer`.
  *
  * **Kept services** (`fleet/`) stand on top of all this: the cluster places their replicas, replaces lost ones and rolls
  * their releases out.
@@ -22,7 +22,7 @@
  * **The parts.** Each imports only parts above it in this list.
  *
  *     gossip/             members, failure detection and the catalog, over datagrams
- *     peer_api/           the methods between agents, as they are on the wire
+ *     peer_api/           the table of methods between agents, their client, and the check of callers
  *     persistence/        what a node remembers of its cluster across restarts
  *     connections/        the agent's port, connections to other agents, reverse tunnels
  *     credentials/        certificates for processes, for the agent and for the node
@@ -39,14 +39,7 @@
  * **Invariants.** An instance is certified only while its process holds its lock. An instance's published entry ends
  * with its process. No call to a service passes through this module, except those that are relayed.
  */
-export {
-  type ArtifactPeer,
-  type Condition,
-  type EventAsker,
-  type EventListener,
-  type LocalNode,
-  SEALED_FILE_BYTES_MAX,
-} from "./peer_api/mod.ts";
+export { type Condition, type LocalNode, type PeerCaller, SEALED_FILE_BYTES_MAX } from "./peer_api/mod.ts";
 export { Cluster } from "./lifecycle/mod.ts";
 export { ClusterService } from "./agent_methods/mod.ts";
 export type { EventTransport } from "./network/mod.ts";

@@ -26,7 +26,13 @@ export interface RegistryInstallServiceOptions {
 
 /** Answers `RegistryApi`. A name belongs to one service of one author, and so do the files that it leaves in `data/`. */
 export class RegistryInstallService implements RegistryApi {
-  constructor(private readonly options: RegistryInstallServiceOptions) {}
+  constructor(private readonly options: RegistryInstallServiceOptions) {
+    options.cluster.answer({
+      async *lend(_caller, item) {
+        yield* (await import("../../registry/mod.ts")).serveItem(item);
+      },
+    });
+  }
 
   async install(requests: InstallRequest[]): Promise<DeployAnswer[]> {
     const { local, isKept } = this.options;

@@ -122,9 +122,11 @@ export class Agent implements Role {
       log,
     });
     const dependencies = { local: this.services, node: this.#service, cluster: this.#cluster, settings: this.#home! };
-    node.kept = this.#kept = new FleetWiring({ ...dependencies, heldBack, log });
+    this.#kept = new FleetWiring({ ...dependencies, heldBack, log });
+    node.fleet = this.#kept.fleet;
+    node.answerOn(this.#cluster);
     parts.push(new RegistryInstallService({ ...dependencies, isKept: (service) => this.#kept!.fleet.isKept(service) }));
-    const events = node.events = this.#events = new EventHubAdapter(this.services, this.#cluster, log);
+    const events = this.#events = new EventHubAdapter(this.services, this.#cluster, log);
     this.services.announce = () => events.announce();
     parts.unshift(...this.#kept.parts, events);
     parts.push(

@@ -9,7 +9,7 @@ import {
   type PublishOutcome,
 } from "../../service/agent_api/mod.ts";
 import { toCellError } from "../../base/mod.ts";
-import type { Cluster, EventAsker, EventListener } from "../../cluster/mod.ts";
+import type { Cluster } from "../../cluster/mod.ts";
 import type { EventCluster, EventHub, EventsService, LocalParty } from "../../events/mod.ts";
 import { eventsFolder, formatInstanceId, parseInstanceId } from "../../host/home/mod.ts";
 import { packageManifest } from "../../project/package/mod.ts";
@@ -30,7 +30,7 @@ interface EventRelease extends Omit<LocalParty, "instances"> {
 }
 
 /** Puts `lib/events` together with this agent's supervisor and network. It is loaded at the first need. */
-export class EventHubAdapter implements EventsApi, EventListener {
+export class EventHubAdapter implements EventsApi {
   #opening: Promise<Opened> | undefined;
   #opened: Opened | undefined;
   #releases: { readonly revision: number; readonly all: readonly EventRelease[] } = { revision: -1, all: [] };
@@ -42,7 +42,16 @@ export class EventHubAdapter implements EventsApi, EventListener {
     private readonly local: LocalServices,
     private readonly cluster: Cluster,
     private readonly log: (line: string) => void,
-  ) {}
+  ) {
+    const open = () => this.#open();
+    cluster.answer({
+      askEvents: async (caller, question, argument) =>
+        (await open()).service.queries.answer(caller, question, argument),
+      async *eventLine({ node }, requests) {
+        yield* (await open()).hub.channels.accept(node, requests);
+      },
+    });
+  }
 
   /** Goes on with the events of the agent before. */
   begin(): void {
@@ -104,14 +113,6 @@ export class EventHubAdapter implements EventsApi, EventListener {
 
   async dropEvent(id: string): Promise<string[]> {
     return await (await this.#open()).service.dropEvent(id);
-  }
-
-  async answerAgent(asker: EventAsker, question: string, argument: Uint8Array): Promise<Uint8Array> {
-    return await (await this.#open()).service.answerAgent(asker, question, argument);
-  }
-
-  async *acceptChannel(node: string, requests: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-    yield* (await this.#open()).service.acceptChannel(node, requests);
   }
 
   /** See `ClusterApi.leave`. The other nodes first hear that they need not keep events for this one. */

@@ -1,13 +1,12 @@
 import { AGENT_SCHEMA, METHODS } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
-import type { Condition, LocalNode } from "../../cluster/mod.ts";
+import type { Cluster, Condition, LocalNode } from "../../cluster/mod.ts";
 import type { Health } from "../../cluster/gossip/catalog/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { packageSchema } from "../../project/package/mod.ts";
 import { roleHandlers } from "../../service/role/mod.ts";
 import { createServer, type RpcServer } from "../../rpc/mod.ts";
-import type { FleetWiring } from "../fleet_adapter/mod.ts";
 import { isStopped, stoppedError } from "../supervisor/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 
@@ -16,8 +15,7 @@ const HEALTHS: { readonly [state: string]: Health } = { up: "up", degraded: "deg
 /** The agent as the other machines' agents need it. */
 export class PeerAgentAdapter implements LocalNode {
   /** Set before the network is turned on. */
-  kept: FleetWiring | undefined;
-  events: LocalNode["events"];
+  fleet: LocalNode["fleet"];
   #server: RpcServer | undefined;
 
   /** `parts` answer the agent's methods; they are complete when the first connection comes. */
@@ -27,19 +25,12 @@ export class PeerAgentAdapter implements LocalNode {
     private readonly log: (line: string) => void,
   ) {}
 
-  get fleet(): LocalNode["fleet"] {
-    return this.kept?.fleet;
+  /** Lets other agents find and wake the services of this node. */
+  answerOn(cluster: Cluster): void {
+    cluster.answer({ has: (_caller, service) => this.#has(service), wake: (_caller, service) => this.#wake(service) });
   }
 
-  get artifacts(): LocalNode["artifacts"] {
-    return this.kept?.artifacts.manager;
-  }
-
-  async *serveItem(item: string): AsyncGenerator<Uint8Array, void, void> {
-    yield* (await import("../../registry/mod.ts")).serveItem(item);
-  }
-
-  has(service: string): boolean {
+  #has(service: string): boolean {
     const deployed = this.services.supervisor.deployed.get(service);
     if (deployed === undefined) return false;
     if (isStopped(deployed)) throw stoppedError(service);
@@ -52,8 +43,8 @@ export class PeerAgentAdapter implements LocalNode {
     return deployed !== undefined && !isStopped(deployed) && supervisor.core.service(service)?.state !== "down";
   }
 
-  async wake(service: string): Promise<boolean> {
-    if (!this.has(service)) return false;
+  async #wake(service: string): Promise<boolean> {
+    if (!this.#has(service)) return false;
     await this.services.supervisor.wake(service, undefined);
     return true;
   }

@@ -92,6 +92,12 @@ export class FleetWiring {
       onDesiredState,
       log,
     });
+    cluster.answer({
+      holdLoad: (caller, service, sha256, sealed) =>
+        this.artifacts.manager.hold({ service, package: sha256, settings: sealed || undefined }, caller.node),
+      keptPackage: (_caller, sha256) => this.artifacts.manager.servePackage(sha256),
+      sealedFile: (caller, id) => this.artifacts.manager.serveFile(id, caller.node),
+    });
     scaled.join(new ClusterScope(fleet, deployed));
     const deploys = new DeployChecks(local, cluster);
     const editor = this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });

@@ -11,6 +11,7 @@ import {
   type SignedRootList,
   type StoredIdentity,
 } from "../../net/identity/mod.ts";
+import type { PeerHandlers } from "../peer_api/mod.ts";
 import type { KnownMembers } from "../persistence/mod.ts";
 import type { RemoteNodes } from "../service_discovery/mod.ts";
 import type { Tokens } from "../joining/mod.ts";
@@ -25,6 +26,7 @@ export interface AuthorityManagerOptions {
   readonly revocations: RevocationSet;
   readonly remoteNodes: RemoteNodes;
   readonly known: KnownMembers;
+  readonly handlers: PeerHandlers;
   stored(): StoredIdentity;
   /** Undefined before the gossip has begun. */
   gossip(): GossipNode | undefined;
@@ -56,6 +58,11 @@ export class AuthorityManager implements Disposable {
       log,
     });
     rootStore.onChange = () => this.#onListChange();
+    options.handlers.answer({
+      roots: (_caller, message) => this.sync.answer(message),
+      holderKey: () => rootStore.makeKey(),
+      outdated: () => this.processes.outdated(),
+    });
   }
 
   get rootStore(): RootStore {

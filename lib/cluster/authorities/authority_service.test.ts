@@ -41,9 +41,7 @@ function agent(name: string, managers = ["*"], keys = join(folder, name)) {
     settings: { ...place, network: { ...network, preset: "lan" } },
     version: "1.2.3",
     node: {
-      has: () => false,
       startsHere: () => false,
-      wake: () => Promise.resolve(false),
       schemaOf: () => Promise.resolve(undefined),
       conditions: () => new Map(),
       acceptAgent: (link) =>

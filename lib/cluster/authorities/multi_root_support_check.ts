@@ -1,7 +1,7 @@
 import type { Member } from "../../service/agent_api/mod.ts";
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
 import { nameOwners as runningInstances, NUCLEUS } from "../../host/home/mod.ts";
-import { OUTDATED_MAX, type RootPeer } from "../peer_api/mod.ts";
+import { OUTDATED_MAX, type PeerApi } from "../peer_api/mod.ts";
 
 /** A process asks for its certificate within 5 s after the network came on, and later on a busy machine. */
 const ASKED_MS_MAX = 15 * SECOND;
@@ -20,7 +20,7 @@ export class ProcessVersions {
     return { [Symbol.dispose]: () => void this.#processes.delete(process) };
   }
 
-  /** See `RootPeer.outdated`. */
+  /** See `PeerApi.outdated`. */
   outdated(): string[] {
     const asked = [...this.#processes];
     const older = asked.filter(({ knowsRoots }) => !knowsRoots).map(({ instance }) => instance);
@@ -37,7 +37,7 @@ export interface Readiness {
   readonly members: readonly Member[];
   /** Whether a member's agent understood several roots when it was last heard of. */
   knowsRoots(node: string): boolean;
-  agentOf(member: Member): Pick<RootPeer, "outdated">;
+  agentOf(member: Member): Pick<PeerApi, "outdated">;
 }
 
 /** Throws FAILED_PRECONDITION, with the reasons in `data.waitsFor`, unless all agents and workers understand several roots. */

@@ -1,6 +1,6 @@
 import { answerWithin, SECOND } from "../../base/mod.ts";
 import { shortId, type SignedRootList } from "../../net/identity/mod.ts";
-import type { RootPeer, RootsMessage } from "../peer_api/mod.ts";
+import type { PeerApi, PeerValue } from "../peer_api/mod.ts";
 
 /** Nodes that are told by a node that has heard of a change. The rest hear it with the next exchange of gossip at the latest. */
 const FANOUT = 4;
@@ -15,7 +15,7 @@ export interface RootListSyncOptions {
   readonly signedRoots: SignedRootList;
   /** Ids of the other members that live and understand several roots. */
   listeners(): string[];
-  agentOf(node: string): Pick<RootPeer, "roots">;
+  agentOf(node: string): Pick<PeerApi, "roots">;
   log(line: string): void;
 }
 
@@ -27,8 +27,8 @@ export class RootListSync {
 
   constructor(private readonly options: RootListSyncOptions) {}
 
-  /** See `RootPeer.roots`. */
-  answer(message: RootsMessage): RootsMessage {
+  /** See `PeerApi.roots`. */
+  answer(message: PeerValue<"roots">): PeerValue<"roots"> {
     const { signedRoots } = this.options;
     this.#take(message.list);
     const digest = signedRoots.digest();
@@ -36,7 +36,7 @@ export class RootListSync {
   }
 
   /** Compares lists with one agent; afterwards each has the other's statements. Throws what the calls throw. */
-  async compare(agent: Pick<RootPeer, "roots">): Promise<void> {
+  async compare(agent: Pick<PeerApi, "roots">): Promise<void> {
     const { signedRoots } = this.options;
     const answer = await agent.roots({ digest: signedRoots.digest(), list: NOTHING });
     this.#take(answer.list);

@@ -4,14 +4,7 @@ import type { Trust } from "../../net/identity/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import type { CredentialsSource } from "../../net/tls/mod.ts";
 import { createServer, type Handler, type RpcServer } from "../../rpc/mod.ts";
-import {
-  callerHost,
-  JOIN_SCHEMA,
-  type JoinAnswer,
-  type JoinRequest,
-  PEER_SCHEMA,
-  type PeerApi,
-} from "../peer_api/mod.ts";
+import { callerHost, JOIN_SCHEMA, type JoinAnswer, type JoinRequest, PEER_SCHEMA } from "../peer_api/mod.ts";
 import { listenAtOnePort, type NodePorts } from "./port_binding.ts";
 
 /** Calls that are in flight when the network is turned off are given up after this. */
@@ -30,8 +23,8 @@ export interface AgentListenerOptions {
   readonly ports: readonly number[];
   readonly credentials: CredentialsSource;
   readonly trust: Trust;
-  /** Answers members. */
-  readonly peers: PeerApi;
+  /** Answers members: see `PeerHandlers.guarded`. */
+  readonly handlers: Record<string, Handler>;
   /** Answers a machine without a certificate, which calls from `address`: without port. */
   join(request: JoinRequest, address: string): Promise<JoinAnswer>;
   log(line: string): void;
@@ -82,12 +75,10 @@ export class AgentListener {
   }
 }
 
-function memberServer({ peers, log }: AgentListenerOptions): RpcServer {
-  const methods = peers as unknown as { [method: string]: Handler["fn"] };
-  const handlers = Object.keys(PEER_SCHEMA.methods).map((name) => [name, { fn: methods[name]!, self: peers }]);
+function memberServer({ handlers, log }: AgentListenerOptions): RpcServer {
   return createServer({
     schema: PEER_SCHEMA,
-    handlers: Object.fromEntries(handlers) as Record<string, Handler>,
+    handlers,
     instance: NUCLEUS,
     log: ({ level, message }) => {
       if (level !== "debug") log(`${level}: ${message}`);

@@ -13,7 +13,7 @@ export { AgentListener } from "./agent_listener.ts";
 export { bindAddress } from "./bind_address.ts";
 export { type AgentDialer, dialAgent, isReachable } from "./dial_agent.ts";
 export { isLoopbackOnly, ownAddresses } from "./own_addresses.ts";
-export { type PeerCalls, PeerPool } from "./peer_pool.ts";
+export { PeerPool } from "./peer_pool.ts";
 export { portsToTry } from "./port_binding.ts";
 export { isBehindRouter, rankRelays, RELAYS_PER_NODE } from "./relay_ranking.ts";
 export { relayToSandbox, sandboxSocketOf } from "./relay_to_sandbox.ts";

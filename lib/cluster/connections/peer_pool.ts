@@ -1,25 +1,16 @@
-import { CellError, MS, SECOND } from "../../base/mod.ts";
-import { EXCHANGE_TIMEOUT_MS, type StreamTarget } from "../gossip/mod.ts";
+import { CellError, SECOND } from "../../base/mod.ts";
+import type { StreamTarget } from "../gossip/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
-import { EVENT_ANSWER_MS_MAX, PEER_SCHEMA, type PeerApi, RECORDS_MS_MAX, type RootsMessage } from "../peer_api/mod.ts";
+import { PEER_SCHEMA, type PeerApi, peerClient, type PeerMethod } from "../peer_api/mod.ts";
 
 /** Connections to other agents that are kept: beyond, of those without a call the one that was used longest ago is closed. */
 export const PEER_CONNECTIONS_MAX = 64;
 /** QUIC ends a connection on which nothing was said for a minute. One that comes near that is not used for another call. */
 export const UNUSED_MS_MAX = 45 * SECOND;
-/** How long a node that is asked for its life has. */
-const PROBE_MS_MAX = 5 * SECOND;
-/** Who asks whether a name is known somewhere waits no longer. */
-export const HAS_MS_MAX = 500 * MS;
 /** A connection that is probably dead is given so long to answer a ping. */
 const DOUBT_MS = 2 * SECOND;
-const RENEW_MS_MAX = 10 * SECOND;
-const SCHEMA_MS_MAX = 10 * SECOND;
-const COORDINATES_MS_MAX = 10 * SECOND;
-/** The other agent answers these without any work, so their duration is a round trip. */
-const INSTANT_METHODS: ReadonlySet<string> = new Set(["probe", "has"]);
 
 /** Connects to the agent of a node. Throws UNAVAILABLE, UNAUTHENTICATED, CANCELLED by `signal`. */
 export type DialAgent = (target: StreamTarget, signal: AbortSignal) => Promise<Link>;
@@ -57,8 +48,8 @@ export class PeerPool {
   ) {}
 
   /** The other agent's methods. Its connection is made by the first call. */
-  of(target: StreamTarget): PeerCalls {
-    return new PeerCalls(() => this.#client(target), (method, tookMs) => this.#onAnswer(target, method, tookMs));
+  of(target: StreamTarget): PeerApi {
+    return peerClient(() => this.#client(target), (method, tookMs) => this.#onAnswer(target, method, tookMs));
   }
 
   /** Calls a node's agent over `link` for as long as that lives. An earlier reverse tunnel of the node is ended. */
@@ -72,9 +63,9 @@ export class PeerPool {
   }
 
   /** The methods of an agent that has a reverse tunnel to this one; undefined for any other. */
-  overReverseTunnel(node: string): PeerCalls | undefined {
+  overReverseTunnel(node: string): PeerApi | undefined {
     const tunnel = this.#reverseTunnels.get(node);
-    return tunnel && new PeerCalls(() => Promise.resolve(tunnel.client));
+    return tunnel && peerClient(() => Promise.resolve(tunnel.client));
   }
 
   /** Ends the connection to a node that is gone, with everything that is under way on it: nobody would answer. */
@@ -160,11 +151,11 @@ export class PeerPool {
   }
 
   /** An instant answer is a sample. After any other, QUIC's own estimate is one. */
-  #onAnswer({ node }: StreamTarget, method: string, tookMs: number): void {
+  #onAnswer({ node }: StreamTarget, method: PeerMethod, tookMs: number): void {
     if (node === undefined || this.#reverseTunnels.has(node)) return;
     const link = this.#connections.get(node)?.openLink;
     if (link === undefined || link.transport === "relay") return;
-    const rttMs = INSTANT_METHODS.has(method) ? tookMs : link.rttMs;
+    const rttMs = method.isInstant ? tookMs : link.rttMs;
     if (rttMs !== undefined && rttMs > 0) this.onRoundTrip(node, rttMs);
   }
 
@@ -209,123 +200,4 @@ function moved(node: string): CellError {
 
 function keyOf({ node, hosts, nodePort }: StreamTarget): string {
   return node ?? `${hosts[0]}:${nodePort}`;
-}
-
-/** How long a call may take. */
-interface Bounds {
-  readonly timeoutMs?: number;
-  readonly signal?: AbortSignal | undefined;
-}
-
-/** `PeerApi` as calls over one connection. */
-export class PeerCalls implements PeerApi {
-  /** `onAnswer` hears how long a call took, without the time to connect. */
-  constructor(
-    private readonly client: () => Promise<RpcClient>,
-    private readonly onAnswer: (method: string, tookMs: number) => void = () => {},
-  ) {}
-
-  exchange(request: Uint8Array, signal?: AbortSignal): Promise<Uint8Array> {
-    return this.#ask("exchange", [request], { timeoutMs: EXCHANGE_TIMEOUT_MS, signal });
-  }
-
-  records(request: Uint8Array): Promise<Uint8Array> {
-    return this.#ask("records", [request], { timeoutMs: RECORDS_MS_MAX });
-  }
-
-  probe(signal?: AbortSignal): Promise<boolean> {
-    return this.#ask("probe", [], { timeoutMs: PROBE_MS_MAX, signal });
-  }
-
-  has(service: string): Promise<boolean> {
-    return this.#ask("has", [service], { timeoutMs: HAS_MS_MAX });
-  }
-
-  wake(service: string): Promise<boolean> {
-    return this.#ask("wake", [service]);
-  }
-
-  speciesSchema(species: string): Promise<string> {
-    return this.#ask("speciesSchema", [species], { timeoutMs: SCHEMA_MS_MAX });
-  }
-
-  coordinates(): Promise<Uint8Array[]> {
-    return this.#ask("coordinates", [], { timeoutMs: COORDINATES_MS_MAX });
-  }
-
-  renew(request: Uint8Array): Promise<string> {
-    return this.#ask("renew", [request], { timeoutMs: RENEW_MS_MAX });
-  }
-
-  roots(message: RootsMessage): Promise<RootsMessage> {
-    return this.#ask("roots", [message], { timeoutMs: EXCHANGE_TIMEOUT_MS });
-  }
-
-  holderKey(): Promise<Uint8Array> {
-    return this.#ask("holderKey", [], { timeoutMs: RENEW_MS_MAX });
-  }
-
-  outdated(): Promise<string[]> {
-    return this.#ask("outdated", [], { timeoutMs: PROBE_MS_MAX });
-  }
-
-  relay(instance: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-    return this.#stream("relay", [instance, bytes]);
-  }
-
-  pass(node: string, instance: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-    return this.#stream("pass", [node, instance, bytes]);
-  }
-
-  holdLoad(service: string, sha256: string, settings: string): Promise<void> {
-    return this.#ask("holdLoad", [service, sha256, settings]);
-  }
-
-  keptPackage(sha256: string): AsyncGenerator<Uint8Array, void, void> {
-    return this.#stream("keptPackage", [sha256]);
-  }
-
-  sealedFile(id: string): Promise<Uint8Array> {
-    return this.#ask("sealedFile", [id]);
-  }
-
-  lend(item: string): AsyncGenerator<Uint8Array, void, void> {
-    return this.#stream("lend", [item]);
-  }
-
-  askEvents(question: string, argument: Uint8Array): Promise<Uint8Array> {
-    return this.#ask("askEvents", [question, argument], { timeoutMs: EVENT_ANSWER_MS_MAX });
-  }
-
-  eventLine(requests: AsyncIterable<Uint8Array>, signal?: AbortSignal): AsyncGenerator<Uint8Array, void, void> {
-    return this.#stream("eventLine", [requests], signal);
-  }
-
-  isBehindRouter(): Promise<boolean> {
-    return this.#ask("isBehindRouter", [], { timeoutMs: PROBE_MS_MAX });
-  }
-
-  tether(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-    return this.#stream("tether", [bytes]);
-  }
-
-  agent(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-    return this.#stream("agent", [bytes]);
-  }
-
-  async #ask<T>(method: string, args: unknown[], { timeoutMs, signal }: Bounds = {}): Promise<T> {
-    const client = await this.client();
-    const sentAtMs = performance.now();
-    const answer = await client.call(method, args, {
-      ...(timeoutMs === undefined ? {} : { timeoutMs }),
-      ...(signal === undefined ? {} : { signal }),
-    }) as T;
-    this.onAnswer(method, performance.now() - sentAtMs);
-    return answer;
-  }
-
-  async *#stream(method: string, args: unknown[], signal?: AbortSignal): AsyncGenerator<Uint8Array, void, void> {
-    const client = await this.client();
-    yield* client.stream(method, args, signal && { signal }) as AsyncGenerator<Uint8Array, void, void>;
-  }
 }

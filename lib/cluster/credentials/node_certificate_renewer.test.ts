@@ -11,7 +11,7 @@ import {
   type StoredIdentity,
 } from "../../net/identity/mod.ts";
 import { CertificateRenewer, RENEW_NODE_AFTER_MS } from "./node_certificate_renewer.ts";
-import type { PeerCalls } from "../connections/peer_pool.ts";
+import type { PeerApi } from "../peer_api/mod.ts";
 
 const START_MS = Date.UTC(2030, 0, 1);
 const clock = eachAtTime(START_MS);
@@ -33,7 +33,7 @@ async function world(answers: (authority: Authority) => ((request: Uint8Array) =
   const renewal = new CertificateRenewer({
     current: () => state.stored,
     isDemoted: (root) => state.demoted.has(root),
-    authorities: () => answers(authority).map((renew) => ({ renew }) as unknown as PeerCalls),
+    authorities: () => answers(authority).map((renew) => ({ renew }) as unknown as PeerApi),
     adopt: ({ key, certificatePem, authorityPem }: AdoptedIdentity) => {
       state.adopted++;
       state.stored = { ...state.stored, node: new NodeIdentity(key, certificatePem, authorityPem) };

@@ -7,7 +7,7 @@ import {
   NodeIdentity,
   type StoredIdentity,
 } from "../../net/identity/mod.ts";
-import type { PeerCalls } from "../connections/mod.ts";
+import type { PeerApi } from "../peer_api/mod.ts";
 
 /** How often the age of the certificate is looked at. */
 const CHECK_MS = 10 * MINUTE;
@@ -22,7 +22,7 @@ export interface CertificateRenewerOptions {
   current(): StoredIdentity;
   isDemoted(root: string): boolean;
   /** The agents of the other authorities that live, in any order. */
-  authorities(): PeerCalls[];
+  authorities(): PeerApi[];
   /** Keeps the renewed identity. */
   adopt(identity: AdoptedIdentity): void;
   log(line: string): void;

@@ -1,7 +1,6 @@
 import { existsSync } from "node:fs";
 import { answerWithin, CellError, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../lifecycle/mod.ts";
-import type { FleetListener } from "../peer_api/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import {
   type DesiredState,
@@ -50,7 +49,7 @@ export interface HeardNote {
  * This node's part of the fleet, through all states of its network. A single machine that keeps nothing pays for nothing. A
  * node that has left its cluster keeps nothing: its services go on as if they were deployed by hand.
  */
-export class Fleet implements FleetListener {
+export class Fleet {
   /** Notified after each step of the core. */
   readonly stepped = new Notifier();
   readonly #ended = new AbortController();
@@ -71,6 +70,7 @@ export class Fleet implements FleetListener {
 
   constructor(private readonly options: FleetOptions) {
     this.#isUsed = existsSync(options.path);
+    options.cluster.answer({ records: (_caller, request) => this.#answer(request) });
   }
 
   /** Undefined while this node keeps nothing. */
@@ -150,7 +150,7 @@ export class Fleet implements FleetListener {
     this.#session?.core.spreader.onBroadcast(bytes);
   }
 
-  answer(request: Uint8Array): Uint8Array {
+  #answer(request: Uint8Array): Uint8Array {
     if (this.#session?.link !== undefined) return this.#session.core.spreader.answer(request);
     throw new CellError("UNAVAILABLE", "comparing records: this node is not ready", { retryable: true });
   }

@@ -13,7 +13,7 @@ import {
 } from "../../net/identity/mod.ts";
 import { createServer } from "../../rpc/mod.ts";
 import { askToJoin, type JoinDialer } from "./ask_to_join.ts";
-import { JOIN_SCHEMA, type JoinRequest } from "../peer_api/peer_schema.ts";
+import { JOIN_SCHEMA, type JoinRequest } from "../peer_api/join_schema.ts";
 
 /** The cluster's time. */
 const START_MS = Date.now();

@@ -27,9 +27,7 @@ const NETWORK: NetworkSettings = {
   managers: ["*"],
 };
 const NODE: LocalNode = {
-  has: () => false,
   startsHere: () => false,
-  wake: () => Promise.resolve(false),
   schemaOf: () => Promise.resolve(undefined),
   conditions: () => new Map(),
   acceptAgent: () => {},

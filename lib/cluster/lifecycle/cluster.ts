@@ -27,7 +27,7 @@ import {
   type Joined,
   Tokens,
 } from "../joining/mod.ts";
-import type { LocalNode } from "../peer_api/mod.ts";
+import { type LocalNode, type PeerAnswers, PeerHandlers } from "../peer_api/mod.ts";
 import { Network, networkCondition } from "../network/mod.ts";
 import { ClusterOverview } from "./cluster_overview.ts";
 import { SerialQueue } from "./serial_queue.ts";
@@ -57,6 +57,7 @@ export class Cluster {
   readonly #file: ClusterFile;
   readonly #joinDialer: JoinDialer;
   readonly #identity: IdentityStore;
+  readonly #handlers = new PeerHandlers();
   readonly #queue = new SerialQueue();
   /** Turns the network on that should be on and could not be. */
   readonly #retryTimer = new RetryTimer(() => void this.begin());
@@ -109,6 +110,11 @@ export class Cluster {
   /** Notified whenever members, instances or the network change. */
   get changed(): Notifier {
     return this.#changes.any;
+  }
+
+  /** Registers the handlers of methods between agents, before `begin`. Throws if a method has one already. */
+  answer(answers: PeerAnswers): void {
+    this.#handlers.answer(answers);
   }
 
   /** The identity of this node. Makes its keys at the first need. */
@@ -399,6 +405,7 @@ export class Cluster {
       settings,
       version,
       node,
+      handlers: this.#handlers,
       onRemoved: (network) => void this.#onRemoved(network),
       onOutlived: (network) => void this.#onOutlived(network),
       log,

@@ -3,10 +3,11 @@ import { isBehindRouter, isReachable, ReverseTunnels } from "../connections/mod.
 import { CoordinateManager } from "../coordinates/mod.ts";
 import { Admission, InvalidTokenLog } from "../joining/mod.ts";
 import { AuthorityManager } from "../authorities/mod.ts";
-import { PeerService } from "./peer_service.ts";
+import { pipeMethods } from "./pipe_methods.ts";
 import { SchemaCache } from "../service_discovery/mod.ts";
 import { startGossip } from "./start_gossip.ts";
-import { agentPeer } from "../peer_api/mod.ts";
+import { callerHost } from "../peer_api/mod.ts";
+import type { Handler } from "../../rpc/mod.ts";
 import { onMember, onRemapped, shutOut } from "./member_change_handlers.ts";
 import type { NetworkContext } from "./network_context.ts";
 
@@ -22,6 +23,7 @@ export function makeAuthorityManager(context: NetworkContext): AuthorityManager 
     revocations: context.revocations,
     remoteNodes: context.remoteNodes,
     known: context.known,
+    handlers: context.handlers,
     stored: () => context.stored,
     gossip: () => context.gossip,
     onOusted: (node) => shutOut(context, node, "has its certificate from a holder that was demoted"),
@@ -38,7 +40,7 @@ export function makeAuthorityManager(context: NetworkContext): AuthorityManager 
 /** What decides on joins, renewals and managers. */
 export function makeAdmission(context: NetworkContext, authorities: AuthorityManager): Admission {
   const { tokens, settings, log } = context.options;
-  return new Admission({
+  const admission = new Admission({
     authority: () => authorities.own,
     hasSeveralRoots: () => !authorities.signedRoots.list.isEmpty,
     tokens,
@@ -51,41 +53,37 @@ export function makeAdmission(context: NetworkContext, authorities: AuthorityMan
     managers: settings.network.managers,
     log,
   });
+  context.handlers.answer({ renew: ({ node }, request) => admission.renew(request, node) });
+  return admission;
 }
 
 /** The cache of the schemas of species. */
 export function makeSchemas(context: NetworkContext): SchemaCache {
-  return new SchemaCache({
+  const schemas = new SchemaCache({
     deployed: (species) => context.options.node.schemaOf(species),
     servedHere: (species) => context.advertisements.all().find((one) => one.species === species)?.service,
     sourcesOf: (species) => context.remoteNodes.sourcesOf(species),
     ask: (node, species) => context.remoteNodes.agentOf(node).speciesSchema(species),
   });
+  context.handlers.answer({ speciesSchema: async (_caller, species) => await schemas.own(species) ?? "" });
+  return schemas;
 }
 
-/** What answers the agents of other nodes. */
-export function makePeerService(
-  context: NetworkContext,
-  authorities: AuthorityManager,
-  admission: Admission,
-  schemas: SchemaCache,
-): PeerService {
+/** The handlers for the agent's port. It opens before the gossip starts, so the gossip's methods are registered here. */
+export function makePortHandlers(context: NetworkContext, admission: Admission): Record<string, Handler> {
+  const { handlers, advertisements, instanceHost, peers, options: { node } } = context;
   const reaches = (record: NodeRecord) => isReachable(targetOf(record), context.dialer);
-  return new PeerService({
-    node: context.options.node,
-    advertisements: context.advertisements,
-    cluster: context.identity.clusterId,
-    instanceHost: context.instanceHost,
-    peers: context.peers,
-    authorities,
-    nodePort: () => context.nodePort,
-    isBehindRouter: (caller, host) => isBehindRouter(context.startedGossip().member(caller), host, reaches),
-    exchange: (request, caller) => context.startedGossip().answerExchange(request, caller),
-    speciesSchema: (species) => schemas.own(species),
+  const peerOf = (id: string) => context.peerOf(id);
+  handlers.answer({
+    probe: () => true,
+    exchange: (caller, request) => context.startedGossip().answerExchange(request, caller.node),
     coordinates: () => context.coordinates?.statements() ?? [],
-    renew: (request, caller) => admission.renew(request, caller),
-    isManager: (caller) => admission.isManager(caller),
-    nameOf: (caller) => context.remoteNodes.nameOf(caller),
+    isBehindRouter: (caller) => isBehindRouter(context.startedGossip().member(caller.node), callerHost(), reaches),
+  });
+  handlers.answer(pipeMethods({ node, advertisements, instanceHost, peers, peerOf, nodePort: () => context.nodePort }));
+  return handlers.guarded({
+    isManager: (id) => admission.isManager(id),
+    nameOf: (id) => context.remoteNodes.nameOf(id),
   });
 }
 
@@ -142,12 +140,11 @@ export function makeCoordinates(context: NetworkContext, gossip: GossipNode): Co
 
 /** What keeps this node reachable behind a router. Its timers start at once. */
 export function makeReverseTunnels(context: NetworkContext): ReverseTunnels {
-  const { nodeId, clusterId } = context.identity;
   return new ReverseTunnels({
-    self: nodeId,
+    self: context.identity.nodeId,
     members: () => context.startedGossip().members(),
     agentOf: (node) => context.remoteNodes.agentOf(node),
-    peerOf: (node) => agentPeer(clusterId, node, context.remoteNodes.nameOf(node)),
+    peerOf: (node) => context.peerOf(node),
     accept: (link) => context.listener.accept(link),
     ping: (node) => context.startedGossip().ping(node),
     greet: (node) => context.startedGossip().greet(node),

@@ -1,8 +1,8 @@
 /**
  * What runs while the network is on. `network.ts` starts and stops the agent's port, the gossip (`start_gossip.ts`), the
  * connections to other agents and the published list of instances. These share `network_context.ts`, are tied together in
- * `component_factories.ts`, and follow changes of members in `member_change_handlers.ts`. `peer_service.ts` answers
- * other agents. Events and the fleet use the network through `event_transport.ts` and `fleet_transport.ts`.
+ * `component_factories.ts`, and follow changes of members in `member_change_handlers.ts`. `pipe_methods.ts` relays
+ * connections. Events and the fleet use the network through `event_transport.ts` and `fleet_transport.ts`.
  * `published_facts_refresh.ts` checks every few seconds that the published facts of this node still hold: its
  * instances, its addresses, its clock.
  *

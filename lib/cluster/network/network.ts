@@ -29,7 +29,7 @@ import {
   makeAdmission,
   makeAuthorityManager,
   makeCoordinates,
-  makePeerService,
+  makePortHandlers,
   makeReverseTunnels,
   makeSchemas,
 } from "./component_factories.ts";
@@ -243,7 +243,7 @@ export class Network implements CredentialsIssuer {
       ports: portsToTry(network.port, file.memory.nodePort, NODE_PORT),
       credentials: context.credentials.current,
       trust: context.trust,
-      peers: makePeerService(context, this.authorities, this.#admission, this.schemas),
+      handlers: makePortHandlers(context, this.#admission),
       join: (request, address) => this.#admission.admit(request, address),
       log,
     });

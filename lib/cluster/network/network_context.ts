@@ -10,6 +10,7 @@ import {
   type StoredIdentity,
   type Trust,
 } from "../../net/identity/mod.ts";
+import type { RemotePeer } from "../../net/mod.ts";
 import { LinkRegistry } from "../../net/tls/mod.ts";
 import { canAbandonConnect } from "../../host/sys/mod.ts";
 import {
@@ -31,7 +32,7 @@ import {
   TransportSelector,
 } from "../connections/mod.ts";
 import type { Tokens } from "../joining/mod.ts";
-import type { LocalNode } from "../peer_api/mod.ts";
+import { agentPeer, type LocalNode, PeerHandlers } from "../peer_api/mod.ts";
 import type { AgentCredentials, CertificateRenewer } from "../credentials/mod.ts";
 
 /** How long a machine without an address is given to get one before it invites others, and between two checks. */
@@ -54,6 +55,8 @@ export interface NetworkInputs {
   readonly settings: NodeSettings;
   readonly version: string;
   readonly node: LocalNode;
+  /** The handlers that outlive a network. */
+  readonly handlers: PeerHandlers;
   readonly log: (line: string) => void;
 }
 
@@ -73,6 +76,8 @@ export class NetworkContext {
   readonly links = new LinkRegistry();
   readonly transports = new TransportSelector((node) => this.#onTransport(node));
   readonly peers: PeerPool;
+  /** Those of `options`, and those of this network's components. */
+  readonly handlers: PeerHandlers;
   readonly known: KnownMembers;
   readonly revocations: RevocationSet;
   readonly trust: Trust;
@@ -90,6 +95,7 @@ export class NetworkContext {
   constructor(readonly options: NetworkInputs, host: string) {
     const { stored, rootStore: { signedRoots: roots }, settings: { network }, file } = options;
     this.stored = stored;
+    this.handlers = new PeerHandlers(options.handlers);
     this.addresses = ownAddresses(network);
     this.instanceHost = ANY_HOSTS.has(host) ? "127.0.0.1" : host;
     this.revocations = new RevocationSet(roots);
@@ -138,6 +144,11 @@ export class NetworkContext {
   /** See `CatalogInstance.isTlsFaster`. Never on a platform where a firewall that drops TCP would keep a caller from ending. */
   isTlsFaster(node: string): boolean {
     return canAbandonConnect() && this.transports.isTlsFaster(node);
+  }
+
+  /** The agent of a node, as the other end of a link that a call carries. */
+  peerOf(node: string): RemotePeer {
+    return agentPeer(this.identity.clusterId, node, this.remoteNodes.nameOf(node));
   }
 
   /** The gossip. Throws UNAVAILABLE before there is any: the port answers a little earlier. */

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { createTrust, fingerprintOf, NodeIdentity, readNodeRequest } from "../../net/identity/mod.ts";
 import { keyOf } from "../../net/identity/testing/mod.ts";
 import { parseSchema } from "../../schema/mod.ts";
-import type { JoinAnswer, JoinRequest } from "./peer_schema.ts";
+import type { JoinAnswer, JoinRequest } from "./join_schema.ts";
 import { agentsDocument } from "../testing/agent_vectors.ts";
 
 interface Document {

@@ -1,24 +1,25 @@
 /**
- * The calls between agents. Every method name and field name here is on the wire. `peer_schema.ts` puts the schema together
- * from its own methods and the `_methods.ts` files: exchanging what both know, starting a sleeping service, schemas, artifacts,
- * events, the records of kept services, and the list of roots. `local_node_interface.ts` is what the rest of the agent
- * provides to answer them. Two methods are pipes, of which no single node can take all (`ConnectionQuota`):
+ * The calls between agents. Every method name and field name here is on the wire.
+ *
+ * **One table.** A row of `peer_methods.ts` declares a method: its parameters, its result, who may call it and how long the
+ * caller waits. The schema and the types (`peer_schema.ts`) and the client (`peer_client.ts`) come from the table.
+ *
+ * **One check.** The module that does the work registers its handler with `answer` (`peer_handlers.ts`). The agent's port
+ * gets each handler behind the check of the row's `from`, which is required. A second handler for a method is an error when
+ * it is registered.
+ *
+ * **Pipes.** No single node can take all of them (`ConnectionQuota`).
  * - `relay` carries bytes to an instance that cannot be reached from outside. The two ends encrypt them.
  * - `agent` carries a command at another node to this agent's own methods. So a command can do there what it can do
  *   here, without a second set of methods. Only the methods that are meant for others are offered.
+ *
+ * A machine without a certificate gets `join_schema.ts` instead.
  */
 export { agentPeer } from "./tunneled_agent_identity.ts";
-export { type ArtifactHost, type ArtifactPeer, SEALED_FILE_BYTES_MAX } from "./artifact_methods.ts";
 export { callerHost } from "./caller_address.ts";
-export { EVENT_ANSWER_MS_MAX, type EventAsker, type EventListener } from "./event_methods.ts";
-export { type FleetListener, RECORDS_MS_MAX } from "./fleet_record_methods.ts";
+export { JOIN_SCHEMA, type JoinAnswer, type JoinRequest, KNOWS_ROOTS } from "./join_schema.ts";
 export type { Condition, LocalNode } from "./local_node_interface.ts";
-export {
-  JOIN_SCHEMA,
-  type JoinAnswer,
-  type JoinRequest,
-  KNOWS_ROOTS,
-  PEER_SCHEMA,
-  type PeerApi,
-} from "./peer_schema.ts";
-export { OUTDATED_MAX, type RootPeer, type RootsMessage } from "./root_key_methods.ts";
+export { peerClient } from "./peer_client.ts";
+export { type PeerAnswers, type PeerCaller, PeerHandlers } from "./peer_handlers.ts";
+export { OUTDATED_MAX, type PeerMethod, SEALED_FILE_BYTES_MAX } from "./peer_methods.ts";
+export { PEER_SCHEMA, type PeerApi, type PeerValue } from "./peer_schema.ts";

@@ -2,7 +2,8 @@ import { CellError, sum } from "../../base/mod.ts";
 import { type ClusterMember, type GossipNode, type NodeRecord, targetOf } from "../gossip/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import type { CatalogInstance, Member } from "../../service/agent_api/mod.ts";
-import { type PeerCalls, type PeerPool, rankRelays, RELAYS_PER_NODE } from "../connections/mod.ts";
+import type { PeerApi } from "../peer_api/mod.ts";
+import { type PeerPool, rankRelays, RELAYS_PER_NODE } from "../connections/mod.ts";
 import { catalogInstance } from "./instance_from_catalog.ts";
 import { memberSummary } from "./member_summary.ts";
 
@@ -96,7 +97,7 @@ export class RemoteNodes {
   }
 
   /** The methods of a member's agent. Throws UNAVAILABLE for a node that is none, and for one that is off. */
-  agentOf(node: string): PeerCalls {
+  agentOf(node: string): PeerApi {
     const member = this.gossip().member(node);
     if (member !== undefined) return this.peers.of(targetOf(member.record));
     const missing = this.missing(new Set()).find(({ id }) => id === node);

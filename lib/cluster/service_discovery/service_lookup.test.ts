@@ -3,7 +3,7 @@ import { CellError } from "../../base/mod.ts";
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
 import { ChangeNotifier } from "./change_notifier.ts";
 import { ServiceLookup } from "./service_lookup.ts";
-import type { PeerCalls } from "../connections/peer_pool.ts";
+import type { PeerApi } from "../peer_api/mod.ts";
 
 /** A cluster of another node, which has `hello` asleep; `asked` tells what it was asked. */
 function world(overrides: { startsHere?: boolean; isGone?: boolean; isStopped?: boolean } = {}) {
@@ -25,7 +25,7 @@ function world(overrides: { startsHere?: boolean; isGone?: boolean; isStopped?: 
       });
       return Promise.resolve(true);
     },
-  } as unknown as PeerCalls;
+  } as unknown as PeerApi;
   const lookup = new ServiceLookup({
     remoteNodes: {
       instances: (service) =>

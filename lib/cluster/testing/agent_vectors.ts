@@ -3,7 +3,7 @@ import { GrowableBuffer } from "../../base/mod.ts";
 import { createNodeRequest, formatPem } from "../../net/identity/mod.ts";
 import { keyOf, type VectorWorld, vectorWorld } from "../../net/identity/testing/mod.ts";
 import { compileMethod } from "../../schema/mod.ts";
-import { JOIN_SCHEMA, type JoinAnswer, type JoinRequest, PEER_SCHEMA } from "../peer_api/peer_schema.ts";
+import { JOIN_SCHEMA, type JoinAnswer, type JoinRequest, PEER_SCHEMA } from "../peer_api/mod.ts";
 
 /** The text of `docs/vectors/agents.json`: what node agents are asked, with the payloads of a join. */
 export async function agentsDocument(): Promise<string> {

@@ -9,7 +9,6 @@ import type {
   PublishOutcome,
 } from "../../service/agent_api/mod.ts";
 import { CellError, Notifier, toCellError } from "../../base/mod.ts";
-import type { EventAsker, EventListener } from "../../cluster/mod.ts";
 import { parseInstanceId } from "../../host/home/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import { type ServiceEvents, unknownCodec } from "../../schema/mod.ts";
@@ -21,14 +20,15 @@ import { StoredEventQueries, type StoreQuestion } from "./stored_event_queries.t
 const ID_PATTERN = /^[\w-]{8,64}$/;
 const ANY_VALUE = unknownCodec("event");
 
-/** Answers the agent's methods for events, and other agents. */
-export class EventsService implements EventsApi, EventListener {
-  readonly #answers: StoredEventQueries;
+/** Answers the agent's methods for events. */
+export class EventsService implements EventsApi {
+  /** Answers other agents, too. */
+  readonly queries: StoredEventQueries;
   /** The first exchange with the members of the present network. All early events wait for it, so they keep their order. */
   #informed: { readonly link: unknown; readonly done: Promise<void> } | undefined;
 
   constructor(private readonly hub: EventHub, private readonly cluster: EventCluster) {
-    this.#answers = new StoredEventQueries(hub);
+    this.queries = new StoredEventQueries(hub);
   }
 
   publishEvents(events: OutgoingEvent[]): Promise<PublishOutcome[]> {
@@ -132,14 +132,6 @@ export class EventsService implements EventsApi, EventListener {
     return this.#change("drop", id);
   }
 
-  answerAgent(requester: EventAsker, question: string, bytes: Uint8Array): Promise<Uint8Array> {
-    return this.#answers.answer(requester, question, bytes);
-  }
-
-  acceptChannel(node: string, requests: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
-    return this.hub.channels.accept(node, requests);
-  }
-
   #inform(): Promise<void> {
     const { link } = this.hub.syncer;
     if (this.#informed === undefined || (link !== undefined && this.#informed.link !== link)) {
@@ -169,7 +161,7 @@ export class EventsService implements EventsApi, EventListener {
   ): Promise<{ answers: { node: string; answer: Questions[Name][1] }[]; silent: string[] }> {
     const { link } = this.hub.syncer;
     const [argumentCodec, answerCodec] = QUESTIONS[question];
-    const answers = [{ node: this.cluster.name(), answer: await this.#answers.ask(question, argument) }];
+    const answers = [{ node: this.cluster.name(), answer: await this.queries.ask(question, argument) }];
     if (link === undefined) return { answers, silent: [] };
     const silent = link.failedNames();
     await Promise.all(

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import type { EventAsker } from "../../cluster/mod.ts";
+import type { PeerCaller } from "../../cluster/mod.ts";
 import { keyRuleOf } from "../../schema/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 import { type MessageCodec, type NodeCounts, QUESTIONS, type Questions } from "../peers/mod.ts";
@@ -61,7 +61,7 @@ export class StoredEventQueries implements Answers {
   }
 
   /** Answers another agent. Dead letters hold users' data, so they are for the managers of this node. */
-  async answer(requester: EventAsker, question: string, bytes: Uint8Array): Promise<Uint8Array> {
+  async answer(requester: PeerCaller, question: string, bytes: Uint8Array): Promise<Uint8Array> {
     if (!Object.hasOwn(QUESTIONS, question)) {
       throw new CellError("UNIMPLEMENTED", `asking about events: this agent has no answer to ${question}`);
     }

@@ -1,5 +1,4 @@
 import { CellError, MINUTE, MS, SECOND, toCellError } from "../../../base/mod.ts";
-import type { ArtifactHost } from "../../peer_api/mod.ts";
 import type { Envelope, Reader } from "./secret_envelope.ts";
 import { envelopesOf } from "./secret_envelope_list.ts";
 import { Fetcher } from "./fetcher.ts";
@@ -34,7 +33,7 @@ export interface Spread {
 }
 
 /** The packages and sealed settings of kept services, on this node and on their way between nodes. */
-export class ArtifactManager implements ArtifactHost {
+export class ArtifactManager {
   readonly settings: SealedSettings;
   readonly #cluster: ClusterPort;
   readonly #packages: PackageStore;
@@ -118,7 +117,7 @@ export class ArtifactManager implements ArtifactHost {
     this.#prefetcher.stop();
   }
 
-  /** Answers `ArtifactPeer.keptPackage`. A package that was deployed by hand stays on its node. */
+  /** Answers `PeerApi.keptPackage`. A package that was deployed by hand stays on its node. */
   async *servePackage(sha256: string): AsyncGenerator<Uint8Array, void, void> {
     this.#forgetHeld();
     if (!(this.#heldAtMs.has(sha256) || this.#cluster.keeps(sha256)) || !this.#packages.has(sha256)) {
@@ -127,7 +126,7 @@ export class ArtifactManager implements ArtifactHost {
     yield* this.#packages.read(sha256);
   }
 
-  /** Answers `ArtifactPeer.sealedFile`. A new reader is stored before it gets the key, so that `secretsOf` knows of it. */
+  /** Answers `PeerApi.sealedFile`. A new reader is stored before it gets the key, so that `secretsOf` knows of it. */
   serveFile(id: string, caller: string): Uint8Array {
     const bytes = this.#store.read(id);
     const envelope = asEnvelope(bytes, id);

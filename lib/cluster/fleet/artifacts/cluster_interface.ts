@@ -1,4 +1,4 @@
-import type { ArtifactPeer } from "../../peer_api/mod.ts";
+import type { PeerApi } from "../../peer_api/mod.ts";
 import type { Reader } from "./secret_envelope.ts";
 
 /** The part of a release that does not fit into its record. */
@@ -34,7 +34,7 @@ export interface ClusterPort {
   failedFirstOf(service: string): string | undefined;
   /** The settings of all releases that are deployed on this node, with or without a record. */
   deployedSettings(): readonly string[];
-  peer(node: string): ArtifactPeer;
+  peer(node: string): Pick<PeerApi, "holdLoad" | "keptPackage" | "sealedFile">;
   log(line: string): void;
 }
 

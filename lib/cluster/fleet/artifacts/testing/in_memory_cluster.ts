@@ -2,10 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CellError } from "../../../../base/mod.ts";
-import type { ArtifactPeer } from "../../../mod.ts";
 import { hashOf } from "../content_hash.ts";
 import { ArtifactManager, type KeptArtifactSet, type Reader, SealKey } from "../mod.ts";
-import type { PackageStore } from "../cluster_interface.ts";
+import type { ClusterPort, PackageStore } from "../cluster_interface.ts";
 
 /** A node whose packages are in memory, and whose envelopes are in a folder. */
 export class InMemoryNode implements PackageStore {
@@ -65,7 +64,7 @@ export class InMemoryNode implements PackageStore {
     this.packages.set(sha256, bytes);
   }
 
-  #calledBy(caller: string): ArtifactPeer {
+  #calledBy(caller: string): ReturnType<ClusterPort["peer"]> {
     const manager = (): ArtifactManager => {
       if (this.state !== "up") throw new CellError("UNAVAILABLE", "it does not answer");
       return this.manager;

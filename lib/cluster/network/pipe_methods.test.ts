@@ -2,44 +2,32 @@ import { expect, test } from "bun:test";
 import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { memoryLinks } from "../../net/testing/memory_links.ts";
 import type { Link, Peer } from "../../net/mod.ts";
-import { createClient, createServer, type Handler, type RpcClient } from "../../rpc/mod.ts";
+import { createClient, createServer, type RpcClient } from "../../rpc/mod.ts";
 import type { Advertisement } from "../../service/agent_api/mod.ts";
 import { until } from "../../../test/harness/until.ts";
-import { PEER_SCHEMA, type PeerApi } from "../peer_api/peer_schema.ts";
-import { NODE_RELAYS_MAX, NODE_TUNNELS_MAX, PeerService, type PeerServiceOptions } from "./peer_service.ts";
+import { agentPeer, PEER_SCHEMA, PeerHandlers } from "../peer_api/mod.ts";
+import { NODE_RELAYS_MAX, NODE_TUNNELS_MAX, pipeMethods } from "./pipe_methods.ts";
 import { PeerPool } from "../connections/peer_pool.ts";
 import { AdvertisementTable } from "../service_discovery/advertisement_table.ts";
 
 const OTHER = "b".repeat(32);
 
 /** A node's agent, and calls of it by whoever a test says. */
-function world(overrides: Partial<PeerServiceOptions> = {}) {
+function world() {
   const accepted: Link[] = [];
   const advertisements = new AdvertisementTable(() => {});
-  const peers = new PeerService({
-    node: {
-      has: () => true,
-      wake: () => Promise.resolve(true),
-      acceptAgent: (link: Link) => accepted.push(link),
-    } as never,
+  const pipes = pipeMethods({
+    node: { acceptAgent: (link) => accepted.push(link) },
     advertisements,
     instanceHost: "127.0.0.1",
     peers: new PeerPool(() => expect.unreachable()),
-    authorities: undefined as never,
     nodePort: () => 0,
-    isBehindRouter: () => Promise.resolve(true),
-    cluster: "a".repeat(32),
-    exchange: (request) => request,
-    speciesSchema: () => Promise.resolve("{}"),
-    coordinates: () => [],
-    renew: (_request, node) => Promise.resolve(node),
-    isManager: () => true,
-    nameOf: () => "pi",
-    ...overrides,
+    peerOf: (node) => agentPeer("a".repeat(32), node, "pi"),
   });
-  const methods = peers as unknown as { [method: string]: Handler["fn"] };
-  const handlers = Object.keys(PEER_SCHEMA.methods).map((name) => [name, { fn: methods[name]!, self: peers }] as const);
-  const server = createServer({ schema: PEER_SCHEMA, handlers: Object.fromEntries(handlers), instance: "nucleus" });
+  const all = new PeerHandlers();
+  all.answer(pipes);
+  const handlers = all.guarded({ isManager: () => true, nameOf: () => "pi" });
+  const server = createServer({ schema: PEER_SCHEMA, handlers, instance: "nucleus" });
   const as = (peer: Peer): RpcClient => {
     const [there, here] = memoryLinks();
     Object.defineProperty(there, "peer", { value: peer });
@@ -48,7 +36,7 @@ function world(overrides: Partial<PeerServiceOptions> = {}) {
   };
   const of = (service: string, node = OTHER): RpcClient =>
     as({ kind: "instance", cluster: "a".repeat(32), node, nodeName: "pi", service, instance: service, address: "" });
-  return { accepted, advertisements, as, of };
+  return { accepted, advertisements, of };
 }
 
 /** Bytes that never come. */
@@ -57,58 +45,9 @@ async function* silence(): AsyncGenerator<Uint8Array, void, void> {
   yield new Uint8Array();
 }
 
-const calls: { [Method in keyof PeerApi]?: unknown[] } = {
-  exchange: [new Uint8Array(1)],
-  probe: [],
-  isBehindRouter: [],
-  has: ["hello"],
-  wake: ["hello"],
-  speciesSchema: ["s"],
-  renew: [new Uint8Array(1)],
-};
-
-test("what agents ask each other is answered to agents, and to no instance, command, or process of this machine", async () => {
-  const { of, as } = world();
-  const agent = of("nucleus");
-  const nonAgents = () => [
-    of("hello"),
-    of("cell"),
-    as({ kind: "process", pid: 1, uid: 0 }),
-    as({ kind: "anonymous", address: "" }),
-  ];
-  for (const [method, args] of Object.entries(calls)) {
-    await agent.call(method, args);
-    for (const caller of nonAgents()) {
-      await expect(caller.call(method, args)).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
-    }
-  }
-  for (const caller of nonAgents()) {
-    for (const method of ["agent", "tether"]) {
-      await expect(caller.stream(method, [silence()]).next()).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
-    }
-  }
-  expect(await agent.call("renew", [new Uint8Array(1)])).toBe(OTHER);
-});
-
-test("an exchange is answered to the node whose certificate the connection has", async () => {
-  const { of } = world({ exchange: (_request, caller) => new TextEncoder().encode(caller) });
-  expect(new TextDecoder().decode(await of("nucleus").call("exchange", [new Uint8Array(1)]) as Uint8Array)).toBe(OTHER);
-});
-
 test("a connection is passed on only to a node that has a reverse tunnel here", async () => {
   const passed = world().of("hello").stream("pass", ["c".repeat(32), "hello@1", silence()]);
   await expect(passed.next()).rejects.toMatchObject({ code: "UNAVAILABLE" });
-});
-
-test("only managers get at the agent's own methods", async () => {
-  const { of, accepted } = world({ isManager: () => false });
-  await expect(of("nucleus").stream("agent", [silence()]).next()).rejects.toMatchObject({
-    code: "PERMISSION_DENIED",
-    message: expect.stringMatching(
-      /from node pi \([0-9a-f]{8}\): it is not among the managers in .* add its name there/,
-    ),
-  });
-  expect(accepted).toEqual([]);
 });
 
 test("one node has no more tunnels than its share, another still gets one, and what ends makes room", async () => {

@@ -1,0 +1,91 @@
+import { type Link, type RemotePeer, tunnelLink } from "../../net/mod.ts";
+import { CellError, ConnectionQuota } from "../../base/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
+import { pipeToTcp } from "../../net/tls/mod.ts";
+import type { LocalNode, PeerAnswers } from "../peer_api/mod.ts";
+import { type PeerPool, relayToSandbox, sandboxSocketOf } from "../connections/mod.ts";
+import type { AdvertisementTable } from "../service_discovery/mod.ts";
+
+/** Connections that are carried to instances of this node at once, and how many of them from one node. */
+export const RELAYS_MAX = 256;
+export const NODE_RELAYS_MAX = 128;
+/** Connections of commands at other nodes at once, and how many of them at one node. */
+export const AGENT_TUNNELS_MAX = 64;
+export const NODE_TUNNELS_MAX = 16;
+/** Reverse tunnels of nodes behind routers at once, and how many of one node: a new one arrives before the old one has ended. */
+const REVERSE_TUNNELS_MAX = 512;
+const NODE_REVERSE_TUNNELS_MAX = 4;
+
+/** Where the pipes lead. */
+export interface PipeEnds {
+  readonly node: Pick<LocalNode, "acceptAgent">;
+  readonly advertisements: AdvertisementTable;
+  /** Where instances of this node listen, as seen from here. */
+  readonly instanceHost: string;
+  readonly peers: Pick<PeerPool, "takeReverseTunnel" | "overReverseTunnel">;
+  /** The port of this agent. */
+  nodePort(): number;
+  /** The agent of a node, as the other end of a link. */
+  peerOf(node: string): RemotePeer;
+}
+
+/** The handlers of the methods that carry a connection in the two streams of a call. */
+export function pipeMethods(ends: PipeEnds): PeerAnswers {
+  const relays = new ConnectionQuota({ max: RELAYS_MAX, nodeMax: NODE_RELAYS_MAX });
+  const tunnels = new ConnectionQuota({ max: AGENT_TUNNELS_MAX, nodeMax: NODE_TUNNELS_MAX });
+  const reverseTunnels = new ConnectionQuota({ max: REVERSE_TUNNELS_MAX, nodeMax: NODE_REVERSE_TUNNELS_MAX });
+  return {
+    async *relay(caller, instance, bytes) {
+      const port = instance === NUCLEUS ? ends.nodePort() : ends.advertisements.of(instance)?.tlsPort;
+      const socket = port === 0 ? sandboxSocketOf(instance) : undefined;
+      if (!port && socket === undefined) {
+        throw new CellError("NOT_FOUND", `relaying to ${instance.slice(0, 128)}: it does not listen on this node`, {
+          data: { started: false },
+        });
+      }
+      using _slot = relays.take(caller.node, `relaying to ${instance}`);
+      yield* port ? pipeToTcp(bytes, { host: ends.instanceHost, port }) : relayToSandbox(bytes, socket!);
+    },
+
+    async *pass(caller, node, instance, bytes) {
+      const what = `relaying to ${instance} of node ${node.slice(0, 8)}`;
+      const agent = ends.peers.overReverseTunnel(node);
+      if (agent === undefined) {
+        throw new CellError("UNAVAILABLE", `${what}: that node has no connection to this one`, {
+          data: { started: false },
+        });
+      }
+      using _slot = relays.take(caller.node, what);
+      yield* agent.relay(instance, bytes);
+    },
+
+    async *tether({ node }, bytes) {
+      using _slot = reverseTunnels.take(node, "keeping a connection to this agent");
+      yield* carry(ends.peerOf(node), bytes, (link) => ends.peers.takeReverseTunnel(node, link));
+    },
+
+    async *agent({ node }, bytes) {
+      using _slot = tunnels.take(node, "reaching this agent");
+      yield* carry(ends.peerOf(node), bytes, (link) => ends.node.acceptAgent(link));
+    },
+  };
+}
+
+/** Makes a link of the two streams of a call from `peer`, and gives it to `use`. */
+async function* carry(
+  peer: RemotePeer,
+  bytes: AsyncIterable<Uint8Array>,
+  use: (link: Link) => void,
+): AsyncGenerator<Uint8Array, void, void> {
+  const outgoing = Promise.withResolvers<AsyncIterable<Uint8Array>>();
+  const { link } = tunnelLink(async function* (sent) {
+    outgoing.resolve(sent);
+    yield* bytes;
+  }, peer);
+  try {
+    use(link);
+    yield* await outgoing.promise;
+  } finally {
+    link.destroy();
+  }
+}

@@ -1,0 +1,85 @@
+import { assert, CellError } from "../../base/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
+import { shortId } from "../../net/identity/mod.ts";
+import { currentCall, type Handler } from "../../rpc/mod.ts";
+import type { PeerMethod } from "./peer_methods.ts";
+import { PEER_ROWS, type PeerArguments, type PeerMethodName, type PeerResult, type PeerValue } from "./peer_schema.ts";
+
+/** A caller that the method's `from` admits. */
+export interface PeerCaller {
+  /** The id of its node, as its certificate says. */
+  readonly node: string;
+  /** Throws PERMISSION_DENIED unless it is the agent of a manager: for a method that answers managers more than others. */
+  assertManager(): void;
+}
+
+/** The handlers of some methods between agents. */
+export type PeerAnswers = {
+  readonly [Name in PeerMethodName]?: (
+    caller: PeerCaller,
+    ...args: PeerArguments<Name>
+  ) => PeerResult<Name, PeerValue<Name> | Promise<PeerValue<Name>>>;
+};
+
+/** Who may manage this node. */
+export interface Managers {
+  isManager(node: string): boolean;
+  /** As its certificate says; undefined of a node that is not known. */
+  nameOf(node: string): string | undefined;
+}
+
+/** Collects one handler for each method between agents. The server gets them only behind the check of their callers. */
+export class PeerHandlers {
+  readonly #answers: PeerAnswers;
+
+  /** Begins with the handlers that `inherited` has now. */
+  constructor(inherited?: PeerHandlers) {
+    this.#answers = inherited === undefined ? {} : { ...inherited.#answers };
+  }
+
+  /** Registers handlers. Throws if a method has one already. */
+  answer(answers: PeerAnswers): void {
+    for (const name of Object.keys(answers)) assert(!(name in this.#answers), `only one part answers ${name}`);
+    Object.assign(this.#answers, answers);
+  }
+
+  /** The handlers for a server of `PEER_SCHEMA`. A method without a handler answers UNIMPLEMENTED. */
+  guarded(managers: Managers): Record<string, Handler> {
+    return Object.fromEntries(PEER_ROWS.map(([name, { from }]) => {
+      const answer = (this.#answers[name] ?? unanswered(name)) as (caller: PeerCaller, ...args: unknown[]) => unknown;
+      return [name, { fn: (...args: unknown[]) => answer(admit(name, from, managers), ...args) }];
+    }));
+  }
+}
+
+/** The caller of the running call. Throws PERMISSION_DENIED unless `from` admits it. The port has checked its certificate. */
+function admit(method: string, from: PeerMethod["from"], managers: Managers): PeerCaller {
+  const { service, node } = currentCall()!.caller;
+  const agentNode = (): string => {
+    if (service === NUCLEUS && node !== undefined) return node;
+    const message = `calling ${method} of a node's agent: only agents may, ${service ?? "a command"} is none`;
+    throw new CellError("PERMISSION_DENIED", message, { data: { started: false } });
+  };
+  const assertManager = (): void => {
+    const id = agentNode();
+    if (!managers.isManager(id)) throw notManager(id, managers.nameOf(id));
+  };
+  if (from === "manager") assertManager();
+  return { node: from === "member" ? node ?? "" : agentNode(), assertManager };
+}
+
+function unanswered(method: string): () => never {
+  return () => {
+    throw new CellError("UNIMPLEMENTED", `calling ${method} of a node's agent: no part of this agent answers it`);
+  };
+}
+
+function notManager(node: string, name: string | undefined): CellError {
+  const id = shortId(node);
+  const who = name === undefined ? id : `${name} (${id})`;
+  return new CellError(
+    "PERMISSION_DENIED",
+    `looking into this node and managing it from node ${who}: it is not among the managers in the [network] of this ` +
+      "node's node.toml. If that is wrong, add its name there, then cell restart nucleus.",
+  );
+}
