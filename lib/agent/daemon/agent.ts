@@ -128,8 +128,9 @@ export class Agent implements Role {
     parts.push(new RegistryInstallService({ ...dependencies, isKept: (service) => this.#kept!.fleet.isKept(service) }));
     const events = this.#events = new EventHubAdapter(this.services, this.#cluster, log);
     this.services.announce = () => events.announce();
-    parts.unshift(...this.#kept.parts, events);
     parts.push(
+      ...this.#kept.parts,
+      events,
       new ClusterService(this.#cluster),
       new AuthorityService(this.#cluster),
       new ReachRpcHandler(this.#bridges),

@@ -1,7 +1,7 @@
 import { SEALED_VARIABLE } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
-import { type Cluster, ClusterService } from "../../cluster/mod.ts";
+import type { Cluster } from "../../cluster/mod.ts";
 import { DesiredStateEditor, Fleet, FleetService, SecretMerger } from "../../cluster/fleet/mod.ts";
 import { type NodeSettings, recordsFile, takeoversFile } from "../../host/home/mod.ts";
 import { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
@@ -41,7 +41,7 @@ export class FleetWiring {
   readonly fleet: Fleet;
   readonly editor: DesiredStateEditor;
   readonly leases: LeaseManager;
-  /** They answer the agent's methods, and stand before the parts that answer for this node alone. */
+  /** They answer the agent's methods. */
   readonly parts: readonly object[];
   readonly #takeovers: ReplacedLocalDeploys;
   #artifacts: FleetArtifacts | undefined;
@@ -118,7 +118,7 @@ export class FleetWiring {
     });
     const isHeldBack = (name: string) => heldBack.has(name);
     const isHere = (name: string) => deployed.get(name) !== undefined;
-    const others = new ClusterService(cluster);
+    const others = cluster;
     const routing = new LocalCommandRedirect({ node, others, fleet, editor, service, failover, isHeldBack, isHere });
     this.parts = [scaling, routing, service, new SecretsService(this)];
     local.sparedPackages = () =>

@@ -20,10 +20,8 @@ import {
 import { stoppedError } from "../supervisor/mod.ts";
 import type { FailoverWait } from "./failover_wait.ts";
 
-type Routed = Pick<
-  AgentApi,
-  "deploy" | "deployCanary" | "scale" | "stop" | "restart" | "remove" | "follow" | "activate"
->;
+const ROUTED = ["deploy", "deployCanary", "scale", "stop", "restart", "remove", "follow", "activate"] as const;
+type Routed = Pick<AgentApi, typeof ROUTED[number]>;
 
 /** The two sides that `LocalCommandRedirect` chooses between. */
 export interface LocalCommandRedirectOptions {
@@ -43,6 +41,9 @@ export interface LocalCommandRedirectOptions {
  * them back at once, so scripts and commands of any age mean the cluster.
  */
 export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScaled"> {
+  /** `node` has these methods too, for this node alone. */
+  readonly overrides = ROUTED;
+
   constructor(private readonly options: LocalCommandRedirectOptions) {}
 
   async deploy(request: DeployRequest): Promise<DeployAnswer> {

@@ -19,8 +19,8 @@ import type { Cluster } from "../lifecycle/mod.ts";
 import type { MembershipApi } from "../authorities/mod.ts";
 import { issueCredentials, ProcessAttestor } from "../credentials/mod.ts";
 
-/** The agent's methods about the other machines; `AuthorityService` answers the rest. */
-export class ClusterService implements Omit<ClusterApi, keyof MembershipApi> {
+/** The agent's methods about the other machines; `AuthorityService` answers those of membership. */
+export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "leave" | "lookup"> {
   constructor(private readonly clusterOfNode: Cluster) {}
 
   cluster(): Promise<ClusterStatus> {
@@ -59,10 +59,6 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi> {
     return await this.clusterOfNode.overview.status();
   }
 
-  leave(): Promise<void> {
-    return this.clusterOfNode.leave();
-  }
-
   credentials(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void> {
     return this.#certify({ ...request, knowsRoots: false });
   }
@@ -97,10 +93,6 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi> {
     } finally {
       takeBack();
     }
-  }
-
-  lookup(service: string): Promise<CatalogInstance[]> {
-    return this.clusterOfNode.lookup(service);
   }
 
   speciesSchema(species: string): Promise<string> {

@@ -9,6 +9,8 @@ import type { Role, RoleHost } from "./role_interface.ts";
 /** How long calls that are in flight when a role has stopped may take. */
 const DRAIN_MS_MAX = 2 * SECOND;
 
+type Part = { readonly [method: string]: Handler["fn"] } & { readonly overrides?: readonly string[] };
+
 /** How a role is hosted. */
 export interface HostOptions {
   /** What the role answers; its service has the schema's name. */
@@ -122,13 +124,15 @@ class HostedRole implements RunningService {
   }
 }
 
-/** For every method of the schema the one that an object of `parts` has. */
+/** For every method of the schema, the part that answers it. Throws unless exactly one does; see `Role.start`. */
 export function roleHandlers({ name, methods }: Schema, parts: readonly object[]): Record<string, Handler> {
   return Object.fromEntries(
     Object.keys(methods).map((method) => {
-      const isAnswered = (part: object) => typeof (part as { [method: string]: unknown })[method] === "function";
-      const self = parts.find(isAnswered) as { [method: string]: Handler["fn"] } | undefined;
+      const having = (parts as readonly Part[]).filter((part) => typeof part[method] === "function");
+      const overriding = having.filter(({ overrides }) => overrides?.includes(method));
+      const [self, ...others] = overriding.length > 0 ? overriding : having;
       assert(self !== undefined, `the role ${name} has a method ${method}`);
+      assert(others.length === 0 && having.length <= 2, `only one part of the role ${name} answers ${method}`);
       return [method, { fn: self[method]!, self }];
     }),
   );

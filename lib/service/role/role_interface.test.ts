@@ -4,7 +4,7 @@ import { nameOwners } from "../../host/home/mod.ts";
 import { finishSchema } from "../../schema/mod.ts";
 import { connectService } from "../mod.ts";
 import { TestHome } from "../testing/mod.ts";
-import { hostRole, type Role, type RoleHost } from "./mod.ts";
+import { hostRole, type Role, roleHandlers, type RoleHost } from "./mod.ts";
 
 const schema = finishSchema({
   name: "census",
@@ -89,4 +89,15 @@ test("a role without a function for a method of its schema is refused, and stopp
   await expect(hostRole(role, { schema, log })).rejects.toThrow("the role census has a method count");
   expect(role.steps).toEqual(["stop", "drained"]);
   expect(nameOwners()).toEqual([]);
+});
+
+test("two parts may have the same method only if one of them overrides it, in whatever order they are listed", () => {
+  const [plain, other] = [{ count: () => 1 }, { count: () => 2 }];
+  const overriding = { count: () => 3, overrides: ["count"] };
+  for (const parts of [[plain, other], [overriding, { ...overriding }], [overriding, plain, other]]) {
+    expect(() => roleHandlers(schema, parts)).toThrow("only one part of the role census answers count");
+  }
+  for (const parts of [[plain, overriding], [overriding, plain]]) {
+    expect(roleHandlers(schema, parts)["count"]!.self).toBe(overriding);
+  }
 });

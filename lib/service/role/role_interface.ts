@@ -23,7 +23,8 @@ export interface Role {
   readonly forSandboxes?: ReadonlySet<string>;
   /**
    * Begins: no other process plays this role under this name now. Resolves to the objects whose methods answer the calls of
-   * the role's schema. Throws what keeps it from playing; then nothing of it may be left.
+   * the role's schema. Two of them may have the same method only if one lists it in a property `overrides`; that one answers.
+   * Throws what keeps it from playing; then nothing of it may be left.
    */
   start(host: RoleHost): Promise<readonly object[]>;
   /** The service answers calls from now on. */
