@@ -1,4 +1,4 @@
-import { type NodeStatus, SANDBOX_METHODS } from "../../service/agent_api/mod.ts";
+import { METHOD_LISTS, type NodeStatus } from "../../service/agent_api/mod.ts";
 import { answerWithin, CellError, counted, SECOND, toCellError } from "../../base/mod.ts";
 import { AuthorityService, Cluster, ClusterService } from "../../cluster/mod.ts";
 import {
@@ -36,7 +36,7 @@ const EXECUTE_DELAY_MS = 50;
 
 /** The node's agent: keeps what was deployed running. */
 export class Agent implements Role {
-  readonly forSandboxes = SANDBOX_METHODS;
+  readonly forSandboxes = new Set(METHOD_LISTS.sandboxed);
   readonly startedAt = new Date();
   readonly #startedAtMs = performance.now();
   #leaving: readonly Promise<void>[] = [];
@@ -131,6 +131,7 @@ export class Agent implements Role {
     parts.push(
       ...this.#kept.parts,
       events,
+      events.methods,
       new ClusterService(this.#cluster),
       new AuthorityService(this.#cluster),
       new ReachRpcHandler(this.#bridges),

@@ -1,13 +1,5 @@
 import { existsSync } from "node:fs";
-import {
-  CANARY_VARIABLE,
-  type DeadLetter,
-  type EventParty,
-  type EventsApi,
-  type EventsStatus,
-  type OutgoingEvent,
-  type PublishOutcome,
-} from "../../service/agent_api/mod.ts";
+import { CANARY_VARIABLE } from "../../service/agent_api/mod.ts";
 import { toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import type { EventCluster, EventHub, EventsService, LocalParty } from "../../events/mod.ts";
@@ -18,6 +10,7 @@ import type { ServiceEvents } from "../../schema/mod.ts";
 import { isStopped } from "../supervisor/mod.ts";
 import type { Effect, InstanceId, SupervisorCore } from "../core/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
+import { lazyPart } from "./lazy_part.ts";
 
 interface Opened {
   readonly hub: EventHub;
@@ -30,7 +23,9 @@ interface EventRelease extends Omit<LocalParty, "instances"> {
 }
 
 /** Puts `lib/events` together with this agent's supervisor and network. It is loaded at the first need. */
-export class EventHubAdapter implements EventsApi {
+export class EventHubAdapter {
+  /** Answers `EventsApi`. */
+  readonly methods = lazyPart("EventsApi", async () => (await this.#open()).service);
   #opening: Promise<Opened> | undefined;
   #opened: Opened | undefined;
   #releases: { readonly revision: number; readonly all: readonly EventRelease[] } = { revision: -1, all: [] };
@@ -84,35 +79,6 @@ export class EventHubAdapter implements EventsApi {
 
   async end(): Promise<void> {
     await (await this.#opening)?.hub.close();
-  }
-
-  async publishEvents(events: OutgoingEvent[]): Promise<PublishOutcome[]> {
-    // Every call takes the same steps, or a later event could pass one that waits for the start.
-    return await (await this.#open()).service.publishEvents(events);
-  }
-
-  async eventParties(event?: string): Promise<EventParty[]> {
-    return await (await this.#open()).service.eventParties(event);
-  }
-
-  async *offerEvents(service: string, instance: string, events: string): AsyncGenerator<boolean, void, void> {
-    yield* (await this.#open()).service.offerEvents(service, instance, events);
-  }
-
-  async eventsStatus(): Promise<EventsStatus> {
-    return await (await this.#open()).service.eventsStatus();
-  }
-
-  async deadLetters(id?: string): Promise<DeadLetter[]> {
-    return await (await this.#open()).service.deadLetters(id);
-  }
-
-  async retryEvent(id: string): Promise<string[]> {
-    return await (await this.#open()).service.retryEvent(id);
-  }
-
-  async dropEvent(id: string): Promise<string[]> {
-    return await (await this.#open()).service.dropEvent(id);
   }
 
   /** See `ClusterApi.leave`. The other nodes first hear that they need not keep events for this one. */

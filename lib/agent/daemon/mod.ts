@@ -6,6 +6,9 @@
  * `EventHubAdapter` with `lib/events`. It also deploys the gateway that `node.toml` asks for (`gateway_autodeploy.ts`), and
  * signs an author's weekly `alive` record for the registry (`publisher_keepalive_timer.ts`).
  *
+ * **Parts answer the methods.** Each method has one part, unless a second one lists it in `overrides`; anything else is an error
+ * at the start. `lazy_part.ts` stands for a part whose code the first call loads.
+ *
  * **An upgrade** executes the new binary in the place of the old one (`binary_upgrade.ts`).
  */
 export { runNodeAgent } from "./run_node_agent.ts";

@@ -1,4 +1,4 @@
-import { AGENT_SCHEMA, METHODS } from "../../service/agent_api/mod.ts";
+import { AGENT_SCHEMA, METHOD_LISTS } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import type { Cluster, Condition, LocalNode } from "../../cluster/mod.ts";
 import type { Health } from "../../cluster/gossip/catalog/mod.ts";
@@ -71,8 +71,8 @@ export class PeerAgentAdapter implements LocalNode {
 
   #serve(): RpcServer {
     const handlers = roleHandlers(AGENT_SCHEMA, this.parts);
-    for (const [method, { remote }] of Object.entries(METHODS)) {
-      if (!remote) handlers[method] = { fn: () => Promise.reject(notForOthers(method)) };
+    for (const method of Object.keys(handlers)) {
+      if (!METHOD_LISTS.remote.includes(method)) handlers[method] = { fn: () => Promise.reject(notForOthers(method)) };
     }
     return createServer({
       schema: AGENT_SCHEMA,

@@ -2,14 +2,31 @@ import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { compareMethods, parseSchema, type Schema } from "../../schema/mod.ts";
-import { generateSchemas } from "./testing/generate_schema.ts";
+import { declarationsIn, generateSchemas } from "./testing/generate_schema.ts";
 import { PROCESS_SCHEMA } from "./process_schema_subset.ts";
 import { AGENT_SCHEMA } from "./agent_schema.ts";
+import type { AgentMethods } from "./agent_methods.ts";
+import document from "./schema.json" with { type: "json" };
+
+// The type check fails if the generator has overlooked a signature.
+document.methods satisfies Record<keyof AgentMethods, unknown>;
 
 test('the schemas are what the interfaces say; "make vectors" writes them again', async () => {
   for (const [file, text] of Object.entries(await generateSchemas())) {
     expect(readFileSync(join(import.meta.dir, file), "utf8"), file).toBe(text);
   }
+});
+
+test("a signature has to say who may call it, in tags that exist", () => {
+  const read = (members: string) => declarationsIn(`export interface SomeApi {\n${members}\n}\n`);
+  expect(read("  /** Doc. */\n  long(\n    a: string,\n  ): Promise<void>; // @remote @idempotent")).toEqual([
+    { name: "long", api: "SomeApi", doc: "Doc.", tags: ["@remote", "@idempotent"] },
+  ]);
+  expect(() => read("  bare(): Promise<void>;\n  next(): Promise<void>; // @remote")).toThrow(
+    "behind bare says who may",
+  );
+  expect(() => read("  typo(): Promise<void>; // @process @unsandboxd")).toThrow("the tags of typo are among");
+  expect(() => read("  both(): Promise<void>; // @local @remote")).toThrow("both is @local");
 });
 
 test("the schemas are valid and have the fingerprints that they claim", () => {

@@ -35,19 +35,19 @@ export interface Demoted {
  */
 export interface AuthorityApi {
   /** The holders as this node knows them, each behind the one that promoted it. */
-  holders(): Promise<KeyHolder[]>;
+  holders(): Promise<KeyHolder[]>; // @remote @idempotent
   /**
    * Gives a node a key of its own, by name or id. Throws FAILED_PRECONDITION with `data.waitsFor`, a list of reasons, while
    * agents or workers do not understand several roots.
    */
-  promote(node: string, recoveryKey?: Uint8Array): Promise<Promotion>;
+  promote(node: string, recoveryKey?: Uint8Array): Promise<Promotion>; // @remote @idempotent
   /** Makes a key that no node has a holder, by its raw Ed25519 public key. Throws as `promote` does. */
-  addRecoveryKey(publicKey: Uint8Array, recoveryKey?: Uint8Array): Promise<Promotion>;
+  addRecoveryKey(publicKey: Uint8Array, recoveryKey?: Uint8Array): Promise<Promotion>; // @remote
   /**
    * Takes a holder's key back, by name or id. A holder that may not do so alone casts its vote. Throws FAILED_PRECONDITION
    * while votes are missing.
    */
-  demote(holder: string, recoveryKey?: Uint8Array): Promise<Demoted>;
+  demote(holder: string, recoveryKey?: Uint8Array): Promise<Demoted>; // @remote
   /** `removeMember`, signed with a recovery key too. */
-  removeWithKey(node: string, recoveryKey: Uint8Array): Promise<Member>;
+  removeWithKey(node: string, recoveryKey: Uint8Array): Promise<Member>; // @local @idempotent
 }

@@ -233,57 +233,57 @@ export interface RemoteLogLine {
 
 /** The methods of the service `nucleus` that are about other machines. */
 export interface ClusterApi {
-  cluster(): Promise<ClusterStatus>;
+  cluster(): Promise<ClusterStatus>; // @remote @process @idempotent
   /** Every node, sorted by name, this one included. */
-  members(): Promise<Member[]>;
+  members(): Promise<Member[]>; // @remote @process @idempotent
   /** Instances that can be called, sorted by service, node and instance; of one service when it is named. */
-  discover(service?: string): Promise<CatalogInstance[]>;
+  discover(service?: string): Promise<CatalogInstance[]>; // @remote @process @idempotent
   /** Names of all services that have instances, sorted: of a large cluster far less than what `discover` says. */
-  services(): Promise<string[]>;
+  services(): Promise<string[]>; // @process @idempotent
   /** The same as `discover` whenever it changes, and at once. */
-  watch(service?: string): AsyncGenerator<CatalogInstance[], void, void>;
+  watch(service?: string): AsyncGenerator<CatalogInstance[], void, void>; // @remote @process
   /** Network coordinates: their distances predict round trips. Empty while the network is off. */
-  coordinates(): Promise<Coordinates>;
+  coordinates(): Promise<Coordinates>; // @remote @idempotent
   /** Measures the round trip to a node's agent, in milliseconds: the fastest of five calls. By name or id. */
-  measureRtt(node: string): Promise<number>;
+  measureRtt(node: string): Promise<number>; // @remote @idempotent
 
   /**
    * Lets others join, and turns the network on. A member that is no holder asks one, and throws FAILED_PRECONDITION if none
    * does it. A node that has left its cluster, and is no holder, founds a new one.
    */
-  createToken(request: TokenRequest): Promise<IssuedToken>;
+  createToken(request: TokenRequest): Promise<IssuedToken>; // @remote
   /** The tokens of this node, and of the holders that let it look. */
-  tokens(): Promise<OpenToken[]>;
+  tokens(): Promise<OpenToken[]>; // @remote @idempotent
   /** Makes a token worthless. Throws NOT_FOUND. */
-  revokeToken(id: string): Promise<void>;
+  revokeToken(id: string): Promise<void>; // @remote @idempotent
   /**
    * Makes this node a member of the cluster that the token is of, and turns the network on. Without `address` the hints
    * of the token are tried, and the LAN is asked. Without a token: comes back to the cluster that the node has left.
    */
-  join(token?: string, address?: string): Promise<ClusterStatus>;
+  join(token?: string, address?: string): Promise<ClusterStatus>; // @local
   /** Says goodbye to the others and turns the network off; what runs here goes on for callers of this machine. */
-  leave(): Promise<void>;
+  leave(): Promise<void>; // @local @idempotent
   /** Takes a node's right to be a member away: its connections end everywhere. By name or id. A holder is demoted first. */
-  removeMember(node: string): Promise<Member>;
+  removeMember(node: string): Promise<Member>; // @remote @idempotent
 
   /** For processes of this node: who they are, anew before it expires and when a node was removed. */
-  credentials(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void>;
+  credentials(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void>; // @process
   /** The same for a process that reads `roots`. A promotion waits for the processes that call `credentials` instead. */
-  credentialsWithRoots(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void>;
+  credentialsWithRoots(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void>; // @process
   /** For instances of this node: they are in the catalog until this ends. Gives an item when they are in it. */
-  advertise(advertisement: Advertisement): AsyncGenerator<boolean, void, void>;
+  advertise(advertisement: Advertisement): AsyncGenerator<boolean, void, void>; // @process
   /**
    * Instances of a service on other nodes, for who wants to call one. Where none is known the others are asked once, for
    * at most 500 ms, and one that is deployed somewhere and sleeps is woken. Fails with UNAVAILABLE if another node has the service
    * and no instance can be had, and while the agent starts or ends.
    */
-  lookup(service: string): Promise<CatalogInstance[]>;
+  lookup(service: string): Promise<CatalogInstance[]>; // @process @idempotent
   /** The schema of a species as JSON, from whichever node has it. Throws NOT_FOUND. */
-  speciesSchema(species: string): Promise<string>;
+  speciesSchema(species: string): Promise<string>; // @remote @process @idempotent
 
   /** Bytes between a command and the agent of another node, which then is its own: every method works there. */
-  tunnel(node: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void>;
+  tunnel(node: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void>; // @local
   /** Stores a package that was built elsewhere. Throws INVALID_ARGUMENT when the content is not what the hash says. */
-  storePackage(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<void>;
-  logs(query: LogQuery): AsyncGenerator<RemoteLogLine, void, void>;
+  storePackage(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<void>; // @remote
+  logs(query: LogQuery): AsyncGenerator<RemoteLogLine, void, void>; // @remote
 }

@@ -79,19 +79,19 @@ export interface EventsApi {
    * Stores events for their handlers, in this order, and resolves when they are on disk. Each is refused by itself: with
    * INVALID_ARGUMENT, or with a retryable RESOURCE_EXHAUSTED while 100,000 events or 1 GiB wait on this node.
    */
-  publishEvents(events: OutgoingEvent[]): Promise<PublishOutcome[]>;
+  publishEvents(events: OutgoingEvent[]): Promise<PublishOutcome[]>; // @remote @process @idempotent
   /** The services of the cluster that handle or publish `event`, or any event. */
-  eventParties(event?: string): Promise<EventParty[]>;
+  eventParties(event?: string): Promise<EventParty[]>; // @remote @process @idempotent
   /**
    * For a process of `cell run`, which has no manifest: its service has `events`, `ServiceEvents` as JSON, while this call
    * lasts. Yields once, when the reachable nodes know.
    */
-  offerEvents(service: string, instance: string, events: string): AsyncGenerator<boolean, void, void>;
-  eventsStatus(): Promise<EventsStatus>;
+  offerEvents(service: string, instance: string, events: string): AsyncGenerator<boolean, void, void>; // @process @unsandboxed
+  eventsStatus(): Promise<EventsStatus>; // @remote @idempotent
   /** The newest 1,000 dead letters of each node that this one manages, oldest first, or the letters of one event. */
-  deadLetters(id?: string): Promise<DeadLetter[]>;
+  deadLetters(id?: string): Promise<DeadLetter[]>; // @remote @idempotent
   /** Gives a dead event to its handlers again, with fresh retries. Returns them as SERVICE.METHOD. Throws NOT_FOUND. */
-  retryEvent(id: string): Promise<string[]>;
+  retryEvent(id: string): Promise<string[]>; // @remote
   /** Deletes an event's dead letters, or else its waiting jobs. Returns their handlers as SERVICE.METHOD. Throws NOT_FOUND. */
-  dropEvent(id: string): Promise<string[]>;
+  dropEvent(id: string): Promise<string[]>; // @remote
 }

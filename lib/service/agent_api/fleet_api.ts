@@ -211,32 +211,32 @@ export interface DrainProgress {
  */
 export interface FleetApi {
   /** All kept services and nodes. */
-  fleet(): Promise<FleetStatus>;
+  fleet(): Promise<FleetStatus>; // @remote @idempotent
   /** One kept service; null for a name that is not kept. */
-  kept(service: string): Promise<KeptService | null>;
+  kept(service: string): Promise<KeptService | null>; // @remote @idempotent
   /** What the other nodes have of a name, by their records. */
-  whereabouts(service: string): Promise<Whereabouts>;
+  whereabouts(service: string): Promise<Whereabouts>; // @remote @idempotent
   /**
    * A reason that this node has reported for a kept service, followed by the last lines of the instance; null if it has none.
    * Records go to all nodes and have only the first line, since a log may have secrets.
    */
-  keptFailure(service: string, reason: string): Promise<string | null>;
+  keptFailure(service: string, reason: string): Promise<string | null>; // @remote @idempotent
   /**
    * Records a release or a size for the whole cluster; the package is in `packages/` of this node. Throws
    * FAILED_PRECONDITION with `data.unfit` when no node fits, and as `deploy` does when the schema breaks callers.
    */
-  keep(request: KeepRequest): Promise<KeepAnswer>;
+  keep(request: KeepRequest): Promise<KeepAnswer>; // @remote
   /** Brings back the code of an earlier release under a new number, by default of the one before. Throws NOT_FOUND. */
-  rollback(service: string, to?: number): Promise<KeepAnswer>;
+  rollback(service: string, to?: number): Promise<KeepAnswer>; // @remote
   /** Gives the replicas of one node to another. Throws FAILED_PRECONDITION where data would stay behind, or `to` does not fit. */
-  move(service: string, from: string, to: string, leaveData: boolean): Promise<void>;
+  move(service: string, from: string, to: string, leaveData: boolean): Promise<void>; // @remote
   /** The steps of a kept service until it has settled. An undone release and a skipped node are results, not errors. */
-  followKept(service: string): AsyncGenerator<KeptProgress, void, void>;
+  followKept(service: string): AsyncGenerator<KeptProgress, void, void>; // @remote
   /**
    * Moves the kept services off this node, which takes no more. Throws FAILED_PRECONDITION where data would stay behind, and
    * with `data.unfit` where no other node has room.
    */
-  drain(leaveData: boolean): AsyncGenerator<DrainProgress, void, void>;
+  drain(leaveData: boolean): AsyncGenerator<DrainProgress, void, void>; // @remote
   /** Lets this node take kept services again. */
-  undrain(): Promise<void>;
+  undrain(): Promise<void>; // @remote @idempotent
 }

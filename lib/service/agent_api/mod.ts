@@ -5,13 +5,19 @@
  * `cell call nucleus status` works without this part, and so does a client in any language. Our own commands and workers are
  * compiled against the schema, so that an agent and a command of different versions refuse only what does not fit.
  *
- * **One declaration.** The interfaces in `supervision_api.ts` and `cluster_api.ts` say what a method takes and gives,
- * `method_table.ts` who may call it. Everything else follows: `make vectors` writes the schemas, `agentCalls` makes the
- * typed client from them. The schemas are files because reading types takes the compiler, which the agent and its
- * workers never load; a test fails when they are not what the interfaces say.
+ * **One declaration.** A signature in an `_api.ts` file says what a method takes and gives, and the tags behind it say who may
+ * call it. Everything else follows: `make vectors` writes the schemas and `method_lists.json`, and `agentCalls` makes the
+ * typed client. These are files because reading types takes the compiler, which the agent and its workers never load; a test
+ * fails when they are not what the interfaces say.
+ *
+ * **Tags.** This node's processes outside of a sandbox may call every method. Each needs one of the first three tags.
+ * - `@local`: nobody else may. Such a method belongs to this node's own processes, or decides which cluster the node is in.
+ * - `@remote`: so may the commands and agents of this node's managers.
+ * - `@process`: every process of a service may need it. Sandboxed ones may call it too, unless it is `@unsandboxed`.
+ * - `@idempotent`: a second execution changes nothing, so a call that may have run is made again.
  *
  * **Two sizes.** Commands and the agent load `AGENT_SCHEMA`. A process of a service loads `PROCESS_SCHEMA`, which has only
- * the methods that such a process calls.
+ * the `@process` methods.
  */
 export { agentCalls, type AgentConnection } from "./client_stubs.ts";
 export * from "./supervision_api.ts";
@@ -30,9 +36,9 @@ export { DELAYED_START_VARIABLE } from "./delayed_start_env_var.ts";
 export { INSTALLED_VARIABLE } from "./installed_release_env_var.ts";
 export { IDLE_MS_MIN } from "./min_idle_time.ts";
 export { FENCE_VARIABLE, KEPT_VARIABLE, LEASED_VARIABLE, SEALED_VARIABLE } from "./kept_service_env_vars.ts";
-export { type AgentMethods, METHODS, SANDBOX_METHODS } from "./method_table.ts";
+export type { AgentMethods } from "./agent_methods.ts";
 export { PROCESS_SCHEMA } from "./process_schema_subset.ts";
-export { AGENT_SCHEMA } from "./agent_schema.ts";
+export { AGENT_SCHEMA, METHOD_LISTS } from "./agent_schema.ts";
 export type * from "./registry_api.ts";
 export { originIn, originVariable } from "./release_origin.ts";
 export type * from "./secrets_api.ts";

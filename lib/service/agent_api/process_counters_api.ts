@@ -35,7 +35,7 @@ export interface Capacity {
 /** The methods of the service `nucleus` that measure. */
 export interface ReadingsApi {
   /** All cores and memory of this node, used or not. */
-  capacity(): Promise<Capacity>;
+  capacity(): Promise<Capacity>; // @remote @idempotent
   /** Asks every process of this node for its counters, deployed or not. Sorted by service and number. */
-  readings(): Promise<ProcessReading[]>;
+  readings(): Promise<ProcessReading[]>; // @remote @idempotent
 }

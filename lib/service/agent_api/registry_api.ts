@@ -41,9 +41,9 @@ export interface RegistryApi {
    * Deploys releases without starting them: a service sleeps until it is called, and one that runs is swapped. Throws
    * ALREADY_EXISTS before any change if a name or its data belongs to another author.
    */
-  install(requests: InstallRequest[]): Promise<DeployAnswer[]>;
+  install(requests: InstallRequest[]): Promise<DeployAnswer[]>; // @remote
   /** Every release on this node, with its origin. */
-  origins(): Promise<NamedRelease[]>;
+  origins(): Promise<NamedRelease[]>; // @remote @idempotent
   /** An item of the registry that another node of the cluster holds, such as "packages/HASH". NOT_FOUND: it has none. */
-  borrow(node: string, item: string): AsyncGenerator<Uint8Array, void, void>;
+  borrow(node: string, item: string): AsyncGenerator<Uint8Array, void, void>; // @local
 }

@@ -27,5 +27,5 @@ export interface InstanceSandbox {
 /** The methods of the service `nucleus` that describe sandboxes. */
 export interface SandboxApi {
   /** The sandbox of each running instance. Roles, and workers that an older version has started, have none. */
-  sandboxes(): Promise<InstanceSandbox[]>;
+  sandboxes(): Promise<InstanceSandbox[]>; // @remote @idempotent
 }

@@ -87,14 +87,14 @@ export interface ScalingReport {
 /** The methods. */
 export interface ScalingApi {
   /** The number of a service's instances, and the reasons for it. Throws NOT_FOUND with near names. */
-  scaling(service: string): Promise<ScalingReport>;
+  scaling(service: string): Promise<ScalingReport>; // @remote @idempotent
   /**
    * Lets the load decide the number again after `scale`, with other bounds and rules if `change` is given. Throws
    * FAILED_PRECONDITION for a service without a target, and INVALID_ARGUMENT for rules that cannot be used.
    */
-  scaleByLoad(service: string, change?: ScalingChange): Promise<void>;
+  scaleByLoad(service: string, change?: ScalingChange): Promise<void>; // @remote @idempotent
   /** For workers of scaled services. `instance` is SERVICE@NUMBER. */
-  reportLoad(instance: string, pid: number, sample: LoadSample): Promise<void>;
+  reportLoad(instance: string, pid: number, sample: LoadSample): Promise<void>; // @process
   /** For workers whose calls outlast the time for draining: true while the instance only ends as one too many. */
-  mayFinish(instance: string, pid: number): Promise<boolean>;
+  mayFinish(instance: string, pid: number): Promise<boolean>; // @process
 }

@@ -20,7 +20,7 @@ export interface SecretsApi {
    * a service without a release: the secret then waits an hour for a deploy from this node. Throws INVALID_ARGUMENT, and
    * NOT_FOUND for the removal of an unknown secret.
    */
-  setSecret(service: string, name: string, value: string | null): Promise<KeepAnswer | null>;
+  setSecret(service: string, name: string, value: string | null): Promise<KeepAnswer | null>; // @local
   /** The secrets of a service's current release, or those that wait for its first one. Sorted by name. */
-  secrets(service: string): Promise<SecretStatus[]>;
+  secrets(service: string): Promise<SecretStatus[]>; // @remote @idempotent
 }

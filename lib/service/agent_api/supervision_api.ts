@@ -176,58 +176,58 @@ export interface Heartbeat {
 
 /** Those that are about this node alone. */
 export interface AgentApi {
-  status(): Promise<NodeStatus>;
-  health(): Promise<Health>;
+  status(): Promise<NodeStatus>; // @remote @idempotent
+  health(): Promise<Health>; // @remote @idempotent
   /** Every instance, sorted by service and number. */
-  instances(): Promise<InstanceStatus[]>;
+  instances(): Promise<InstanceStatus[]>; // @remote @idempotent
 
   /**
    * Records a new service or a new release of one; `follow` tells what becomes of it. Throws FAILED_PRECONDITION with
    * `data.changes`, those from `data.release`, when the new schema breaks callers and neither `parallel` nor `force` is set.
    */
-  deploy(request: DeployRequest): Promise<DeployAnswer>;
+  deploy(request: DeployRequest): Promise<DeployAnswer>; // @remote
   /** Like `deploy`. The new release gets only `share` of the calls, above 0 and at most 1, while it is watched. */
-  deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer>;
+  deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer>; // @remote
   /** Like `deploy`, or with `canaryShare` like `deployCanary`. */
-  deployScaled(request: ScaledDeployRequest, canaryShare?: number): Promise<DeployAnswer>;
+  deployScaled(request: ScaledDeployRequest, canaryShare?: number): Promise<DeployAnswer>; // @remote
   /** How many instances shall run. 0 stops all of them; the next call starts one. It ends scaling by load. */
-  scale(service: string, replicas: number): Promise<void>;
+  scale(service: string, replicas: number): Promise<void>; // @remote @idempotent
   /** Drains all instances; calls fail until `restart`, `scale` or `deploy`. */
-  stop(service: string): Promise<void>;
+  stop(service: string): Promise<void>; // @remote @idempotent
   /** Replaces every instance by a fresh one, without a gap. For "nucleus": the agent executes its binary anew. */
-  restart(service: string): Promise<void>;
+  restart(service: string): Promise<void>; // @remote
   /** Drains and forgets a service, or only its releases of one species. Of a service no process is left then. */
-  remove(service: string, species?: string): Promise<void>;
+  remove(service: string, species?: string): Promise<void>; // @remote
   /**
    * What happens to a service until it is as it was asked for. Throws ABORTED when that failed: the new release was
    * rolled back, or instances crash-loop; the message says why, with the last lines of the log.
    */
-  follow(service: string): AsyncGenerator<Progress, void, void>;
+  follow(service: string): AsyncGenerator<Progress, void, void>; // @remote
   /** How long nothing of a service answered because of its last change, in milliseconds; null when something always did. */
-  gap(service: string): Promise<number | null>;
+  gap(service: string): Promise<number | null>; // @remote @idempotent
   /** Whether the old instances of a service end before the new ones begin because of a port that only one process can have. */
-  endsForPort(service: string): Promise<boolean>;
+  endsForPort(service: string): Promise<boolean>; // @remote @idempotent
   /** What people should know about the ports that a service had before its last change; null when they are open as before. */
-  portNews(service: string): Promise<string | null>;
+  portNews(service: string): Promise<string | null>; // @remote @idempotent
   /** Drains every service and ends the agent; what was deployed is there again after the next start. */
-  shutdown(): Promise<void>;
+  shutdown(): Promise<void>; // @remote
 
   /** Makes sure that an instance answers calls: resolves when one does. Throws NOT_FOUND with near names. */
-  activate(service: string): Promise<{ instances: number }>;
+  activate(service: string): Promise<{ instances: number }>; // @remote @process @idempotent
   /**
    * The path of a Unix socket that leads to an instance of a service, on whatever node; one that sleeps is woken. Instances of
    * `species` are preferred. The path is good for one connection that is made now. Throws NOT_FOUND with near names.
    */
-  reach(service: string, species?: string): Promise<string>;
+  reach(service: string, species?: string): Promise<string>; // @process @idempotent
 
   /** For workers in a sandbox: makes the lock of the instance. Returns the pid that the kernel names for the caller. */
-  takeName(registration: Registration): Promise<number>;
+  takeName(registration: Registration): Promise<number>; // @process @idempotent
   /** For workers. */
-  register(registration: Registration): Promise<RegistrationAnswer>;
+  register(registration: Registration): Promise<RegistrationAnswer>; // @process @idempotent
   /** For workers that are held: resolves when the instance may run the code of its service. */
-  awaitTurn(registration: Registration): Promise<void>;
+  awaitTurn(registration: Registration): Promise<void>; // @process @idempotent
   /** For workers. Throws NOT_FOUND when the agent does not know the instance: it shall register again. */
-  heartbeat(heartbeat: Heartbeat): Promise<void>;
+  heartbeat(heartbeat: Heartbeat): Promise<void>; // @process @idempotent
   /** For idle workers: the agent shall read heartbeats in the shared memory that the caller has as its descriptor `fd`. */
-  offerHeartbeatPage(instance: string, fd: number): Promise<void>;
+  offerHeartbeatPage(instance: string, fd: number): Promise<void>; // @process @idempotent
 }

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { SANDBOX_METHODS } from "../../../lib/service/agent_api/mod.ts";
+import { METHOD_LISTS } from "../../../lib/service/agent_api/mod.ts";
 import { initIdentity } from "../../../lib/net/identity/mod.ts";
 import type { RemoteService } from "../../../lib/rpc/routing/mod.ts";
 import { landlockAbi } from "../../../lib/host/sys/mod.ts";
@@ -200,7 +200,7 @@ test("the manual names exactly the methods that are open to sandboxes", () => {
   const manual = readFileSync(join(import.meta.dir, "../../../docs/security.md"), "utf8");
   const rows = /^#### The agent's socket$[^#]*/m.exec(manual.replace(/\]\([^)]*\)/g, "]"))![0].match(/^\|.*/gm)!;
   const named = rows.flatMap((row) => [...row.matchAll(/`(\w+)`/g)].map(([, method]) => method!));
-  expect(named.sort()).toEqual([...SANDBOX_METHODS].sort());
+  expect(named.sort()).toEqual([...METHOD_LISTS.sandboxed].sort());
 });
 
 test.skipIf(lacksLevel("bubblewrap"))(

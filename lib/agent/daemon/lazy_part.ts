@@ -1,0 +1,17 @@
+import { AGENT_SCHEMA, METHOD_LISTS } from "../../service/agent_api/mod.ts";
+
+type Methods<Result> = Record<string, (...args: unknown[]) => Result>;
+
+/**
+ * A part of the agent that answers one interface of `AgentMethods` with the object that `load` gives, so that its code is
+ * loaded by the first call. Every call awaits `load`, so a later call cannot pass one that waits for the start.
+ */
+export function lazyPart(api: keyof typeof METHOD_LISTS.interfaces, load: () => Promise<object>): object {
+  return Object.fromEntries(METHOD_LISTS.interfaces[api].map((name) => {
+    const call = async (...args: unknown[]) => await (await load() as Methods<unknown>)[name]!(...args);
+    async function* stream(...args: unknown[]): AsyncGenerator<unknown, void, void> {
+      yield* (await load() as Methods<AsyncGenerator<unknown, void, void>>)[name]!(...args);
+    }
+    return [name, AGENT_SCHEMA.methods[name]!.resultStream ? stream : call];
+  }));
+}

@@ -1,0 +1,23 @@
+import type { AgentApi } from "./supervision_api.ts";
+import type { ClusterApi } from "./cluster_api.ts";
+import type { EventsApi } from "./events_api.ts";
+import type { FleetApi } from "./fleet_api.ts";
+import type { AuthorityApi } from "./authority_api.ts";
+import type { ReadingsApi } from "./process_counters_api.ts";
+import type { RegistryApi } from "./registry_api.ts";
+import type { SandboxApi } from "./sandbox_api.ts";
+import type { ScalingApi } from "./scaling_api.ts";
+import type { SecretsApi } from "./secrets_api.ts";
+
+/** The methods of the service `nucleus`. Each signature ends with its tags, which `mod.ts` explains. */
+export type AgentMethods =
+  & AgentApi
+  & SandboxApi
+  & ScalingApi
+  & ClusterApi
+  & FleetApi
+  & SecretsApi
+  & RegistryApi
+  & AuthorityApi
+  & ReadingsApi
+  & EventsApi;
