@@ -1,4 +1,4 @@
-import { type NodeStatus, SANDBOX_METHODS } from "../../service/agent_api/mod.ts";
+import { METHOD_LISTS, type NodeStatus } from "../../service/agent_api/mod.ts";
 import { answerWithin, CellError, counted, SECOND, toCellError } from "../../base/mod.ts";
 import { AuthorityService, Cluster, ClusterService } from "../../cluster/mod.ts";
 import { home, initHome, type InitResult, keysDirectory, restrictSecretFiles, stateFile } from "../../host/home/mod.ts";
@@ -30,7 +30,7 @@ const EXECUTE_DELAY_MS = 50;
 
 /** The node's agent: keeps what was deployed running. */
 export class Agent implements Role {
-  readonly forSandboxes = SANDBOX_METHODS;
+  readonly forSandboxes = new Set(METHOD_LISTS.sandboxed);
   readonly startedAt = new Date();
   readonly #startedAtMs = performance.now();
   #leaving: readonly Promise<void>[] = [];
@@ -113,12 +113,16 @@ export class Agent implements Role {
       log,
     });
     const dependencies = { local: this.services, node: this.#service, cluster: this.#cluster, settings: this.#home! };
-    node.kept = this.#kept = new FleetWiring({ ...dependencies, heldBack, log });
+    this.#kept = new FleetWiring({ ...dependencies, heldBack, log });
+    node.fleet = this.#kept.fleet;
+    node.answerOn(this.#cluster);
     parts.push(new RegistryInstallService({ ...dependencies, isKept: (service) => this.#kept!.fleet.isKept(service) }));
-    const events = node.events = this.#events = new EventHubAdapter(this.services, this.#cluster, log);
+    const events = this.#events = new EventHubAdapter(this.services, this.#cluster, log);
     this.services.announce = () => events.announce();
-    parts.unshift(...this.#kept.parts, events);
     parts.push(
+      ...this.#kept.parts,
+      events,
+      events.methods,
       new ClusterService(this.#cluster),
       new AuthorityService(this.#cluster),
       new ReachRpcHandler(this.#bridges),

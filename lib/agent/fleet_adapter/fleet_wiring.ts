@@ -1,6 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
-import { type Cluster, ClusterService } from "../../cluster/mod.ts";
+import type { Cluster } from "../../cluster/mod.ts";
 import { DesiredStateEditor, Fleet, FleetService, SecretMerger } from "../../cluster/fleet/mod.ts";
 import { type NodeSettings, recordsFile } from "../../host/home/mod.ts";
 import { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
@@ -38,7 +38,7 @@ export class FleetWiring {
   readonly fleet: Fleet;
   readonly editor: DesiredStateEditor;
   readonly leases: LeaseManager;
-  /** They answer the agent's methods, and stand before the parts that answer for this node alone. */
+  /** They answer the agent's methods. */
   readonly parts: readonly object[];
   #artifacts: FleetArtifacts | undefined;
 
@@ -86,6 +86,12 @@ export class FleetWiring {
       onDesiredState,
       log,
     });
+    cluster.answer({
+      holdLoad: (caller, service, sha256, sealed) =>
+        this.artifacts.manager.hold({ service, package: sha256, settings: sealed || undefined }, caller.node),
+      keptPackage: (_caller, sha256) => this.artifacts.manager.servePackage(sha256),
+      sealedFile: (caller, id) => this.artifacts.manager.serveFile(id, caller.node),
+    });
     scaled.join(new ClusterScope(fleet, deployed));
     const deploys = new DeployChecks(local, cluster);
     const editor = this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
@@ -106,7 +112,7 @@ export class FleetWiring {
     });
     const isHeldBack = (name: string) => heldBack.has(name);
     const isHere = (name: string) => deployed.get(name) !== undefined;
-    const others = new ClusterService(cluster);
+    const others = cluster;
     const routing = new LocalCommandRedirect({ node, others, fleet, editor, service, failover, isHeldBack, isHere });
     this.parts = [scaling, routing, service, new SecretsService(this)];
     local.sparedPackages = () => fleet.releaseArtifacts()?.map((one) => one.package);
