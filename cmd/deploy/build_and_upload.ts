@@ -1,13 +1,18 @@
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import type { DeployAnswer, DeployRequest, ScaledDeployRequest } from "../../lib/service/agent_api/mod.ts";
+import type {
+  DeployAnswer,
+  DeployPreview,
+  DeployRequest,
+  ScaledDeployRequest,
+} from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { CellError, decodeText, MINUTE } from "../../lib/base/mod.ts";
 import { verifyPins } from "../../lib/project/macros/mod.ts";
 import {
+  type BuildOptions,
   buildPackage,
   type BuiltPackage,
-  configFile,
   packRole,
   parseEnvironment,
   readArchive,
@@ -23,6 +28,7 @@ import type { DeploySource } from "./deploy_source.ts";
 import { assertKnowsEvents } from "../events/agent_query.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { dependenciesOfSource } from "../registry/install_dependencies.ts";
+import { unlessTooOld } from "./kept/fleet_queries.ts";
 import { callScalingRpc } from "./scaling_rpc.ts";
 import { selfCommand } from "../cli/self_exec_argv.ts";
 import { say } from "../terminal/stderr.ts";
@@ -33,11 +39,12 @@ import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
 
 /** A canary gets few calls, so it is watched for longer than other releases. */
 const CANARY_OBSERVE_MS = 1 * MINUTE;
+const NODE_ADVICE = "--parallel runs the new beside the old, each for its own callers; --force replaces whatever runs";
 
-/** A package as it was built here, and what the command line says of its environment. */
-export interface BuiltRelease {
-  readonly built: BuiltPackage;
-  readonly env: Record<string, string> | undefined;
+/** How a release is built. */
+export interface BuildTerms extends Pick<ReleaseOptions, "on" | "dryRun">, Pick<BuildOptions, "guardsOf"> {
+  /** Whether the command line gives variables. */
+  readonly hasVariables?: boolean;
 }
 
 /** Checks the options, and reads what they say of the environment; undefined when they say nothing. Throws UsageError. */
@@ -46,18 +53,16 @@ export function environmentFor(options: ReleaseOptions): Record<string, string> 
   return environmentOf(options);
 }
 
-/** Installs missing dependencies on `node` or this one, and builds the package; says what it warns of. Throws what is wrong in the source. */
+/** Installs missing dependencies, builds the package, and says its warnings. Throws what is wrong in the source. */
 export async function buildRelease(
-  source: DeploySource,
-  name: string | undefined,
-  env: Record<string, string> | undefined,
-  node?: string,
-): Promise<BuiltRelease> {
-  const built = typeof source === "string" ? await build(source, name, node) : await pack(source, name);
-  warn([...built.warnings, ...(env === undefined ? unreadEnvFiles(built) : [])]);
+  { source, name }: { source: DeploySource; name?: string | undefined },
+  terms: BuildTerms = {},
+): Promise<BuiltPackage> {
+  const built = typeof source === "string" ? await build(source, name, terms) : await pack(source, name);
+  warn([...built.warnings, ...(terms.hasVariables ? [] : unreadEnvFiles(built))]);
   if (typeof source === "string" && built.folder !== undefined) warn(ignoredConfigWarning(source, built.folder));
   for (const note of built.notes) say(stderrStyle().dim(note));
-  return { built, env };
+  return built;
 }
 
 /** Sends the package to the agent of another node. Throws FAILED_PRECONDITION if that is too old for its events. */
@@ -69,7 +74,8 @@ export async function sendPackage(agent: AgentClient, { sha256, service, events 
 /** The command line wins over cell.toml; what neither says stays as it is. A cell.toml replaces all scaling rules. */
 export function requestOf(
   mode: DeployRequest["mode"],
-  { built: { service, sha256, config, folder }, env }: BuiltRelease,
+  { service, sha256, config, hasConfig }: BuiltPackage,
+  env: Record<string, string> | undefined,
   options: ReleaseOptions,
 ): ScaledDeployRequest {
   const given = {
@@ -78,7 +84,7 @@ export function requestOf(
     maxReplicas: options.max ?? config.maxReplicas,
     idleMs: options.idle ?? config.idleMs,
     cpuTarget: config.cpuTarget,
-    scaling: config.scaling ?? (folder !== undefined && existsSync(configFile(folder)) ? {} : undefined),
+    scaling: config.scaling ?? (hasConfig ? {} : undefined),
     env: env === undefined ? config.env : { ...config.env, ...env },
     parallel: options.parallel,
     force: options.force,
@@ -104,8 +110,16 @@ export function deployPackage(
       // An agent that cannot scale has no rules to remove.
       Object.keys(scaling).length === 0 ? deployPlain : undefined,
     );
-  const advice = "--parallel runs the new beside the old, each for its own callers; --force replaces whatever runs";
-  return namingBreaks(request.service, deploy, advice, tell);
+  return namingBreaks(request.service, deploy, NODE_ADVICE, tell);
+}
+
+/** Asks one node what `deployPackage` would change; undefined if its agent is too old. Throws like `namingBreaks`. */
+export function previewPackage(
+  agent: AgentClient,
+  request: ScaledDeployRequest,
+  tell?: (lines: readonly string[]) => void,
+): Promise<DeployPreview | undefined> {
+  return namingBreaks(request.service, () => unlessTooOld(agent.previewDeploy(request)), NODE_ADVICE, tell);
 }
 
 /** Runs `deploy`. A refusal because of breaking changes gives their list to `tell`, and is thrown again with `advice`. */
@@ -160,9 +174,13 @@ async function pack(entry: RoleEntry, name = entry.name): Promise<BuiltPackage> 
   return packRole({ role: entry.name, schema: await roleSchema(entry, name), swap: entry.swap, env: entry.env });
 }
 
-async function build(path: string, name: string | undefined, node: string | undefined): Promise<BuiltPackage> {
+async function build(
+  path: string,
+  name: string | undefined,
+  { on, dryRun, guardsOf }: BuildTerms,
+): Promise<BuiltPackage> {
   warnUntrustedFiles([path]);
-  await dependenciesOfSource(path, name, { install: "yes", node });
+  await dependenciesOfSource(path, name, { install: dryRun ? "no" : "yes", node: on });
   const { file } = sourceEntry(path, name);
   warn(await verifyPins([file]));
   const line = new ProgressLine();
@@ -173,6 +191,7 @@ async function build(path: string, name: string | undefined, node: string | unde
       macroCommand: selfCommand("__macros"),
       trialCommand: selfCommand("__trial"),
       ...(name === undefined ? {} : { name }),
+      ...guardsOf && { guardsOf },
     });
     // A type may have been edited meanwhile.
     await verifyPins([file]);

@@ -7,6 +7,7 @@ import { deploySource } from "./deploy_source.ts";
 import { addKeepOptions, assertKeepable, assertNoKeepOptions, type KeepOptions } from "./kept/keep_options.ts";
 import { addRoleOptions, withRoleVariables } from "../options/role_options.ts";
 import { parseServiceName } from "../options/service_name.ts";
+import type { Release, Target } from "./pipeline.ts";
 import { SPREADS } from "./spread_placement.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
@@ -43,40 +44,40 @@ export function command({ roles }: Program): AnyCommand {
       new Option("--spread <by>", "over the region, zone or node of the whole cluster").choices(SPREADS),
     )
     .option("--replicas <count>", "with --spread: how many on all nodes together", parseReplicas)
-    .action(async (path: string, { replicas, name, ...given }: DeployOptions) => {
+    .action(async (path: string, { name, ...given }: DeployOptions) => {
       const options: DeployOptions = withRoleVariables(given, path, roles);
-      const { spread } = options;
-      const forCluster = { ...options, ...(replicas === undefined ? {} : { instances: replicas }) };
-      assertKeepable(forCluster);
-      const source = deploySource(path, roles);
-      const { isForCluster, releaseToCluster } = await import("./kept/release_to_cluster.ts");
-      const release = { mode: "deploy", source, name } as const;
-      if (await isForCluster(release, options)) return await releaseToCluster(release, forCluster);
-      assertNoKeepOptions(options);
-      if (options.leaveData) throw new UsageError("--leave-data is for a service that the cluster keeps");
-      if (spread === undefined) {
-        if (replicas !== undefined) {
-          throw new UsageError("--replicas belongs to --spread; on one node it is --instances");
-        }
-        const { admitRole, isSpreadByItself } = await import("./role_deploy_hooks.ts");
-        const isNeededHere = await admitRole(source, name, options);
-        if (options.on === undefined && await isSpreadByItself(source, options.instances)) {
-          const { spreadRelease } = await import("./spread_release.ts");
-          return await spreadRelease({ source, name, by: "node", replicas: options.instances!, isNeededHere }, options);
-        }
-        const { releaseToNode } = await import("./release_to_node.ts");
-        return await releaseToNode(release, options);
-      }
-      const count = replicasOf(replicas, options);
-      const { admitRole } = await import("./role_deploy_hooks.ts");
-      const isNeededHere = await admitRole(source, name, options);
-      const { spreadRelease } = await import("./spread_release.ts");
-      await spreadRelease({ source, name, by: spread, replicas: count, isNeededHere }, options);
+      const counted = { ...options, ...options.replicas !== undefined && { instances: options.replicas } };
+      assertKeepable(counted);
+      const release = { mode: "deploy", source: deploySource(path, roles), name } as const;
+      const { deployTo } = await import("./pipeline.ts");
+      const { clusterTarget, isForCluster } = await import("./kept/cluster_target.ts");
+      const target = await isForCluster(release, options)
+        ? clusterTarget(release, counted)
+        : await nodesOf(release, options);
+      await deployTo(target, release, counted);
     });
 }
 
+/** The target of a service that the cluster does not keep: one node, or a share for each. */
+async function nodesOf({ source, name }: Release, options: DeployOptions): Promise<Target> {
+  const { spread, instances, on } = options;
+  assertNoKeepOptions(options);
+  if (options.leaveData) throw new UsageError("--leave-data is for a service that the cluster keeps");
+  if (spread === undefined && options.replicas !== undefined) {
+    throw new UsageError("--replicas belongs to --spread; on one node it is --instances");
+  }
+  const replicas = spread === undefined ? instances : replicasOf(options);
+  const { admitRole, isSpreadByItself } = await import("./role_deploy_hooks.ts");
+  const isNeededHere = await admitRole(source, name, options);
+  if (spread === undefined && (on !== undefined || !await isSpreadByItself(source, instances))) {
+    return (await import("./node_target.ts")).nodeTarget(options);
+  }
+  const { SpreadTarget } = await import("./spread_target.ts");
+  return new SpreadTarget({ by: spread ?? "node", replicas: replicas!, isNeededHere }, options);
+}
+
 /** How many to spread. Throws UsageError where that is not said, or said twice, or of one node. */
-function replicasOf(replicas: number | undefined, { instances, on }: ReleaseOptions): number {
+function replicasOf({ replicas, instances, on }: DeployOptions): number {
   if (on !== undefined) throw new UsageError("--spread is over all nodes, --on is one: give one of them");
   if (replicas !== undefined && instances !== undefined) {
     throw new UsageError("--replicas and --instances say the same with --spread: give one of them");

@@ -20,6 +20,7 @@ export interface ReleaseOptions {
   force?: true;
   observe?: number;
   canary?: number;
+  dryRun?: true;
   detach?: true;
   on?: string;
   json?: true;
@@ -49,9 +50,10 @@ export function addReleaseOptions<Command extends AnyCommand>(command: Command):
       "give the new release only this share of calls, such as 5%, for 1m or --observe",
       parseCanary,
     )
+    .option("--dry-run", "only say what would change")
     .option("-d, --detach", "do not wait until it is done")
     .option("--on <node>", ON_NODE)
-    .option("--json", "print { service, release, action, species, ... }");
+    .option("--json", "print { service, release, action, changes, ... }");
   return command;
 }
 

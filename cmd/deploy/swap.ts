@@ -19,9 +19,13 @@ export function command(): AnyCommand {
     .argument("<path>");
   return addReleaseOptions(swap).action(async (name: string, path: string, options: ReleaseOptions) => {
     const release = { mode: "swap", source: path, name } as const;
-    const { isForCluster, releaseToCluster } = await import("./kept/release_to_cluster.ts");
-    if (await isForCluster(release, options)) return await releaseToCluster(release, options);
-    const { releaseToNode } = await import("./release_to_node.ts");
-    await releaseToNode(release, options);
+    const { deployTo } = await import("./pipeline.ts");
+    const { clusterTarget, isForCluster } = await import("./kept/cluster_target.ts");
+    const { nodeTarget } = await import("./node_target.ts");
+    await deployTo(
+      await isForCluster(release, options) ? clusterTarget(release, options) : nodeTarget(options),
+      release,
+      options,
+    );
   });
 }

@@ -8,12 +8,7 @@ const HINT_MS_MAX = 300 * MS;
 
 /** The kept service of this name; null if the name is not kept, or the agent is too old to keep any. */
 export async function findKept(agent: AgentClient, service: string): Promise<KeptService | null> {
-  try {
-    return await agent.kept(service);
-  } catch (error) {
-    if (isTooOld(error)) return null;
-    throw error;
-  }
+  return await unlessTooOld(agent.kept(service)) ?? null;
 }
 
 /**
@@ -64,12 +59,7 @@ export async function keptNames(agent: AgentClient): Promise<string[]> {
 
 /** What the other nodes have of a name; nothing if the agent is too old to know. */
 export async function whereaboutsOf(agent: AgentClient, service: string): Promise<Whereabouts> {
-  try {
-    return await agent.whereabouts(service);
-  } catch (error) {
-    if (isTooOld(error)) return { absence: null, deployedOn: [], filesOn: [] };
-    throw error;
-  }
+  return await unlessTooOld(agent.whereabouts(service)) ?? { absence: null, deployedOn: [], filesOn: [] };
 }
 
 /** Connects to the agent of this node, or of `node`, and sees that it can keep services. Throws like `askFleet`. */
@@ -84,7 +74,16 @@ export async function connectFleet(node?: string): Promise<AgentClient> {
   }
 }
 
-/** An agent of an earlier version has no such method. */
+/** The answer of an agent; undefined if it is of an earlier version, which has no such method. */
+export async function unlessTooOld<Answer>(call: Promise<Answer>): Promise<Answer | undefined> {
+  try {
+    return await call;
+  } catch (error) {
+    if (isTooOld(error)) return undefined;
+    throw error;
+  }
+}
+
 function isTooOld(error: unknown): boolean {
   return error instanceof CellError && (error.code === "NOT_FOUND" || error.code === "UNIMPLEMENTED");
 }

@@ -4,7 +4,7 @@ import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { findRole } from "../../../lib/service/role/mod.ts";
 import type { StrandedStore } from "../../../lib/store/mod.ts";
 import type { Program } from "../../cli/command.ts";
-import { buildRelease, deployPackage, environmentFor, requestOf, sendPackage } from "../../deploy/build_and_upload.ts";
+import { buildRelease, deployPackage, requestOf, sendPackage } from "../../deploy/build_and_upload.ts";
 import { askNodes } from "../../observe/ask_nodes.ts";
 import { say } from "../../terminal/stderr.ts";
 import { warn } from "../../terminal/warn.ts";
@@ -57,10 +57,10 @@ export async function startReplacements({ roles }: Pick<Program, "roles">, count
   for (const { node, store } of await liveNodes()) {
     if (started >= count || store !== undefined) continue;
     try {
-      const release = await buildRelease(findRole(roles, STORE), undefined, environmentFor({}));
+      const built = await buildRelease({ source: findRole(roles, STORE) });
       await using agent = await connectToAgent({ node: node.id });
-      await sendPackage(agent, release.built);
-      await deployPackage(agent, requestOf("deploy", release, {}), {});
+      await sendPackage(agent, built);
+      await deployPackage(agent, requestOf("deploy", built, undefined, {}), {});
       say(`${node.name} gets a member`);
       started++;
     } catch (error) {

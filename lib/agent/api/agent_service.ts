@@ -3,6 +3,7 @@ import type {
   AgentApi,
   Capacity,
   DeployAnswer,
+  DeployPreview,
   DeployRequest,
   Health,
   Heartbeat,
@@ -37,10 +38,12 @@ import {
 } from "../supervisor/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import {
+  type Code,
   codeOf,
   deploy,
   healthOf,
   type LocalServices,
+  previewDeploy,
   type ReleaseRequest,
   staysStopped,
   withError,
@@ -119,21 +122,18 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     return this.deploy({ ...request, canary: share });
   }
 
-  async deploy(request: ReleaseRequest): Promise<DeployAnswer> {
-    const { service, mode } = request;
-    this.local.assertOpen(`deploying ${service}`);
-    assertUserServiceName(service);
-    const code = await codeOf(request);
-    // Two deploys of one service come after each other: the second one sees what the first one stored.
-    return await this.local.withLock(service, async () => {
-      const before = this.#deployed.get(service);
-      if (before === undefined) this.#assertNew(service, mode);
-      await this.local.roles.assertFits(request, before);
+  deploy(request: ReleaseRequest): Promise<DeployAnswer> {
+    return this.#withCode(request, async (code) => {
       const answer = await deploy(request, code, this.local.store, this.#supervisor);
       this.local.prune();
       await this.local.announce();
       return answer;
     });
+  }
+
+  /** See `PreviewApi.previewDeploy`. */
+  preview(request: ReleaseRequest): Promise<DeployPreview> {
+    return this.#withCode(request, (code) => previewDeploy(request, code, this.#supervisor));
   }
 
   async scale(service: string, replicas: number): Promise<void> {
@@ -266,6 +266,20 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
 
   get #deployed() {
     return this.local.supervisor.deployed;
+  }
+
+  /** Checks a request and its package. Two deploys of one service come after each other: the second sees what the first stored. */
+  async #withCode<T>(request: ReleaseRequest, work: (code: Code) => Promise<T>): Promise<T> {
+    const { service, mode } = request;
+    this.local.assertOpen(`deploying ${service}`);
+    assertUserServiceName(service);
+    const code = await codeOf(request);
+    return await this.local.withLock(service, async () => {
+      const before = this.#deployed.get(service);
+      if (before === undefined) this.#assertNew(service, mode);
+      await this.local.roles.assertFits(request, before);
+      return await work(code);
+    });
   }
 
   /** Changes what is wanted of a service that exists: `store` makes it durable or throws. */

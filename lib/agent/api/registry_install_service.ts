@@ -1,12 +1,28 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { DeployAnswer, InstallRequest, NamedRelease, Origin, RegistryApi } from "../../service/agent_api/mod.ts";
+import type {
+  DeployAnswer,
+  DeployPreview,
+  InstallRequest,
+  NamedRelease,
+  Origin,
+  PreviewApi,
+  RegistryApi,
+} from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { assertUserServiceName, home } from "../../host/home/mod.ts";
 import { checkEnvironment, offerPackage, roleOf } from "../../project/package/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
-import { type Code, codeOf, deploy, type LocalServices, refuseTaken } from "../services/mod.ts";
+import {
+  type Code,
+  codeOf,
+  deploy,
+  type LocalServices,
+  previewDeploy,
+  refuseTaken,
+  type ReleaseRequest,
+} from "../services/mod.ts";
 import { SERVICES_MAX } from "./agent_service.ts";
 
 /** The parts of the agent that installing needs. */
@@ -18,7 +34,7 @@ export interface RegistryInstallServiceOptions {
 }
 
 /** Answers `RegistryApi`. A name belongs to one service of one author, and so do the files that it leaves in `data/`. */
-export class RegistryInstallService implements RegistryApi {
+export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "previewInstall"> {
   constructor(private readonly options: RegistryInstallServiceOptions) {
     options.cluster.answer({
       async *lend(_caller, item) {
@@ -28,18 +44,8 @@ export class RegistryInstallService implements RegistryApi {
   }
 
   async install(requests: InstallRequest[]): Promise<DeployAnswer[]> {
-    const { local, isKept } = this.options;
-    local.assertOpen("installing");
-    const codes: Code[] = [];
-    for (const request of requests) {
-      this.#assertFree(request);
-      if (await isKept(request.name)) throw taken(request, "the cluster keeps a service of this name");
-      codes.push(await installedCode(request));
-    }
-    const names = new Set([...local.supervisor.deployed.all(), ...requests].map(({ name }) => name));
-    if (names.size > SERVICES_MAX) {
-      throw new CellError("RESOURCE_EXHAUSTED", `installing: a node holds at most ${SERVICES_MAX} services`);
-    }
+    const { local } = this.options;
+    const codes = await this.#codesOf(requests);
     const answers: DeployAnswer[] = [];
     for (const [index, request] of requests.entries()) {
       answers.push(await local.withLock(request.name, () => this.#install(request, codes[index]!)));
@@ -47,6 +53,14 @@ export class RegistryInstallService implements RegistryApi {
     local.prune();
     await local.announce();
     return answers;
+  }
+
+  async previewInstall(requests: InstallRequest[]): Promise<DeployPreview[]> {
+    const codes = await this.#codesOf(requests);
+    const { supervisor } = this.options.local;
+    return await Promise.all(
+      requests.map((one, index) => previewDeploy(this.#releaseOf(one), codes[index]!, supervisor)),
+    );
   }
 
   origins(): Promise<NamedRelease[]> {
@@ -66,21 +80,40 @@ export class RegistryInstallService implements RegistryApi {
     return this.options.cluster.networkFor("asking another node").remoteNodes.agentOf(node).lend(item);
   }
 
+  async #codesOf(requests: readonly InstallRequest[]): Promise<Code[]> {
+    const { local, isKept } = this.options;
+    local.assertOpen("installing");
+    const codes: Code[] = [];
+    for (const request of requests) {
+      this.#assertFree(request);
+      if (await isKept(request.name)) throw taken(request, "the cluster keeps a service of this name");
+      codes.push(await installedCode(request));
+    }
+    const names = new Set([...local.supervisor.deployed.all(), ...requests].map(({ name }) => name));
+    if (names.size > SERVICES_MAX) {
+      throw new CellError("RESOURCE_EXHAUSTED", `installing: a node holds at most ${SERVICES_MAX} services`);
+    }
+    return codes;
+  }
+
   async #install(request: InstallRequest, code: Code): Promise<DeployAnswer> {
-    const { name, package: sha256, origin, parallel, env } = request;
     const { store, supervisor } = this.options.local;
     // Another request may have taken the name since the first check.
     this.#assertFree(request);
-    const isNew = supervisor.deployed.get(name) === undefined;
-    if (isNew) claimData(request);
-    offerPackage(sha256);
-    const isAsleep = supervisor.core.instances().every(({ id, pid }) => id.service !== name || pid === undefined);
-    const settings = { ...isNew && { replicas: 0, minReplicas: 0 }, ...env && { env } };
-    const release = { service: name, package: sha256, mode: "deploy", parallel, force: true } as const;
-    const isUntried = isAsleep || parallel;
-    const answer = await deploy({ ...release, ...settings, origin, isUntried }, code, store, supervisor);
-    if (isUntried) this.#putLatestLast(name);
+    if (supervisor.deployed.get(request.name) === undefined) claimData(request);
+    offerPackage(request.package);
+    const release = this.#releaseOf(request);
+    const answer = await deploy(release, code, store, supervisor);
+    if (release.isUntried) this.#putLatestLast(request.name);
     return answer;
+  }
+
+  #releaseOf({ name, package: sha256, origin, parallel, env }: InstallRequest): ReleaseRequest {
+    const { deployed, core } = this.options.local.supervisor;
+    const isAsleep = core.instances().every(({ id, pid }) => id.service !== name || pid === undefined);
+    const settings = { ...deployed.get(name) === undefined && { replicas: 0, minReplicas: 0 }, ...env && { env } };
+    const release = { service: name, package: sha256, mode: "deploy", parallel, force: true } as const;
+    return { ...release, ...settings, origin, isUntried: isAsleep || parallel };
   }
 
   /** Callers without a schema reach the release with the highest number. That has to be the author's latest. */

@@ -13,6 +13,7 @@ import { OrderExecutor } from "./order_executor.ts";
 import type { LocalServices } from "../services/mod.ts";
 import { type AgentService, ScalingService } from "../api/mod.ts";
 import { ClusterScope } from "../autoscaler/mod.ts";
+import { PreviewService } from "./preview_service.ts";
 import { SecretsService } from "./secrets_service.ts";
 import { FailoverWait } from "./failover_wait.ts";
 
@@ -114,7 +115,7 @@ export class FleetWiring {
     const isHere = (name: string) => deployed.get(name) !== undefined;
     const others = cluster;
     const routing = new LocalCommandRedirect({ node, others, fleet, editor, service, failover, isHeldBack, isHere });
-    this.parts = [scaling, routing, service, new SecretsService(this)];
+    this.parts = [scaling, routing, service, new SecretsService(this), new PreviewService(local, node, this)];
     local.sparedPackages = () => fleet.releaseArtifacts()?.map((one) => one.package);
   }
 

@@ -34,6 +34,8 @@ export interface DeployPlan {
   /** Of "swapping". */
   readonly parallel: boolean;
   readonly observeMs: number;
+  /** The release that the deploy continues. */
+  readonly previous: StoredRelease | undefined;
   /** Of "configured" and "unchanged": what runs already. */
   readonly release: StoredRelease | undefined;
 }
@@ -64,7 +66,7 @@ export async function planDeploy(
   // A service that was kept goes on with its sealed settings.
   const sealed = request.env === undefined ? previous?.marks.sealed : undefined;
   const marks = { origin, sealed, predatesSandbox: code.hasCapsid ? undefined : previous?.marks.predatesSandbox };
-  const plan = { settings, env, marks, parallel, observeMs, release: undefined };
+  const plan = { settings, env, marks, parallel, observeMs, previous, release: undefined };
   if (existing === undefined) return { ...plan, action: "created" };
   if (previous?.package === code.sha256 && isSameRelease(previous, plan) && !isBeside) {
     const isSame = Bun.deepEquals(settingsOf(existing), { ...settings, stopped: false });

@@ -1,11 +1,12 @@
 import { realpathSync } from "node:fs";
-import type { DeployAnswer, DeployRequest } from "../../service/agent_api/mod.ts";
+import type { DeployAnswer, DeployPreview, DeployRequest } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { home, nameOwners } from "../../host/home/mod.ts";
 import { assertRunsHere, openPackage, packageSchema, roleOf } from "../../project/package/mod.ts";
 import { whyUnloadable } from "../../host/sys/mod.ts";
 import { isStopped, type Supervisor } from "../supervisor/mod.ts";
 import { type Code, type DeployPlan, planDeploy, type ReleaseRequest } from "./deploy_plan.ts";
+import { previewOf } from "./deploy_changes.ts";
 import { assertRulesFit } from "../autoscaler/mod.ts";
 import type { StateStore, StoredService } from "../state/mod.ts";
 
@@ -35,15 +36,7 @@ export async function deploy(
   supervisor: Supervisor,
 ): Promise<DeployAnswer> {
   const { service } = request;
-  refuseTaken(service);
-  // A version that has never answered has no callers that another one could break.
-  const asked = supervisor.mayHaveCallers(service) ? request : { ...request, force: true };
-  const before = supervisor.deployed.get(service);
-  const plan = await planDeploy(before, asked, code, packageSchema);
-  const sandboxWarnings = supervisor.sandboxes?.choose({ package: code.sha256, marks: plan.marks })?.warnings ?? [];
-  const { rules, maxReplicas } = plan.settings;
-  const idleMemoryBytes = plan.release === undefined ? undefined : supervisor.scaled.idleMemoryBytes(service);
-  assertRulesFit(rules, { schema: code.schema, maxReplicas, idleMemoryBytes });
+  const { before, plan, sandboxWarnings } = await checkedPlan(request, code, supervisor);
   const release = storePlan(store, request, code, plan, before);
   // Also where nothing has changed: how the deploy before ended says nothing about this one.
   supervisor.reload(service);
@@ -57,6 +50,35 @@ export async function deploy(
     species: code.species,
     ...sandboxWarnings.length > 0 && { sandboxWarnings: [...sandboxWarnings] },
   };
+}
+
+/** Says what `deploy` would change, and throws what it would refuse. */
+export async function previewDeploy(
+  request: ReleaseRequest,
+  code: Code,
+  supervisor: Supervisor,
+): Promise<DeployPreview> {
+  const { before, plan } = await checkedPlan(request, code, supervisor);
+  const previous = before && plan.previous && { ...plan.previous, settings: before };
+  return previewOf(request.service, previous, { ...plan, package: code.sha256 });
+}
+
+async function checkedPlan(
+  request: ReleaseRequest,
+  code: Code,
+  supervisor: Supervisor,
+): Promise<{ before: StoredService | undefined; plan: DeployPlan; sandboxWarnings: readonly string[] }> {
+  const { service } = request;
+  refuseTaken(service);
+  // A version that has never answered has no callers that another one could break.
+  const asked = supervisor.mayHaveCallers(service) ? request : { ...request, force: true };
+  const before = supervisor.deployed.get(service);
+  const plan = await planDeploy(before, asked, code, packageSchema);
+  const sandboxWarnings = supervisor.sandboxes?.choose({ package: code.sha256, marks: plan.marks })?.warnings ?? [];
+  const { rules, maxReplicas } = plan.settings;
+  const idleMemoryBytes = plan.release === undefined ? undefined : supervisor.scaled.idleMemoryBytes(service);
+  assertRulesFit(rules, { schema: code.schema, maxReplicas, idleMemoryBytes });
+  return { before, plan, sandboxWarnings };
 }
 
 /** Makes a plan durable; returns the number of the release that it is about. */

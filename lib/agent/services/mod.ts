@@ -3,10 +3,12 @@
  *
  * `LocalServices` bundles `state.db`, the supervisor and the roles (`local_roles.ts`), and runs the changes of one service
  * one after the other. `deploy_plan.ts` decides what a deploy comes to, and `deploy_release.ts` stores that plan and then
- * tells the supervisor. `service_status.ts` turns the core's views into the answers that callers of the agent see.
+ * tells the supervisor. `deploy_changes.ts` compares a service before and after a deploy.
+ * `service_status.ts` turns the core's views into the answers that callers of the agent see.
  */
 export type { Code, ReleaseRequest } from "./deploy_plan.ts";
-export { codeOf, deploy, refuseTaken, staysStopped } from "./deploy_release.ts";
+export { previewOf, type ServiceDescription } from "./deploy_changes.ts";
+export { codeOf, deploy, previewDeploy, refuseTaken, staysStopped } from "./deploy_release.ts";
 export { LocalRoles, type RolesOptions } from "./local_roles.ts";
 export { LocalServices } from "./local_services.ts";
 export { healthOf, withError } from "./service_status.ts";

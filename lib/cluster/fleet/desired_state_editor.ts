@@ -32,7 +32,7 @@ export class DesiredStateEditor {
   /** See `FleetApi.keep`. */
   async keep(request: KeepRequest): Promise<KeepAnswer> {
     const { service, package: sha256 } = request;
-    const { fleet, deploys, artifacts, leases } = this.options;
+    const { fleet, deploys, artifacts } = this.options;
     const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
     const species = await deploys.inspect(request);
     const check = await deploys.ruleCheck(service, sha256);
@@ -40,19 +40,7 @@ export class DesiredStateEditor {
       const { changes, core } = session;
       await this.#mergeIfPossible(session, service);
       const warnings = await waitForSecretsRollout(fleet, artifacts, service, untilMs);
-      const before = changes.current(service);
-      const asked = sizingOf(request, before?.size.keep);
-      const sizingNow = () =>
-        withRules(withinBounds(service, changes.sizing(service, asked), asked.keep !== undefined), request, check);
-      const sizing = sizingNow();
-      changes.assertPlaceable(service, sizing);
-      if (!request.leaveData) changes.assertDataStays(service, sizing);
-      if (sizing.keep === "exactly-one" && before?.size.keep !== sizing.keep) await leases.assertPossible(service);
-      const [current] = before?.releases ?? [];
-      // A release that runs nowhere and fails has no callers that another one could break.
-      const holders = before && core.report(before).service.holders;
-      const isDown = holders?.every(({ state, up }) => state === "failed" && up === 0) && holders.length > 0;
-      if (!request.force && !isDown) await deploys.assertCompatible(request, current);
+      const { current, sizing, sizingNow } = await this.#checked(session, request, check);
       const env = request.env ?? (current === undefined ? deploys.environmentOf(service) : undefined);
       const continued = current === undefined ? inheritedSettings(session, deploys, request) : current.settings;
       const release = { service, package: sha256, settings: continued, where: sizing.where };
@@ -73,6 +61,17 @@ export class DesiredStateEditor {
       await session.commit(service, changes.publish(service, sizingNow(), next));
       if (current === undefined) artifacts.endWaiting(service, next.id);
       return answerOf(service, next.releases[0]!, current === undefined ? "created" : "swapping", warnings);
+    });
+  }
+
+  /** Throws what `keep` would refuse, and returns the size before and after it. */
+  async check(request: KeepRequest): Promise<{ size: Sizing | undefined; sizing: Sizing }> {
+    const { service } = request;
+    await this.options.deploys.inspect(request);
+    const check = await this.options.deploys.ruleCheck(service, request.package);
+    return await this.#serialized(service, async (session) => {
+      const { sizing } = await this.#checked(session, request, check);
+      return { size: session.changes.current(service)?.size, sizing };
     });
   }
 
@@ -183,6 +182,30 @@ export class DesiredStateEditor {
     const move = (session: FleetSession) =>
       session.commit(service, session.changes.move(service, from, to, leavesData));
     return this.#serialized(service, move, from);
+  }
+
+  /** Refuses a deploy that the cluster cannot take. `sizingNow` applies the request to the size at the time of its call. */
+  async #checked(
+    { changes, core }: FleetSession,
+    request: KeepRequest,
+    check: RuleCheck,
+  ): Promise<{ current: Release | undefined; sizing: Sizing; sizingNow(): Sizing }> {
+    const { service } = request;
+    const { deploys, leases } = this.options;
+    const before = changes.current(service);
+    const asked = sizingOf(request, before?.size.keep);
+    const sizingNow = () =>
+      withRules(withinBounds(service, changes.sizing(service, asked), asked.keep !== undefined), request, check);
+    const sizing = sizingNow();
+    changes.assertPlaceable(service, sizing);
+    if (!request.leaveData) changes.assertDataStays(service, sizing);
+    if (sizing.keep === "exactly-one" && before?.size.keep !== sizing.keep) await leases.assertPossible(service);
+    const [current] = before?.releases ?? [];
+    // A release that runs nowhere and fails has no callers that another one could break.
+    const holders = before && core.report(before).service.holders;
+    const isDown = holders?.every(({ state, up }) => state === "failed" && up === 0) && holders.length > 0;
+    if (!request.force && !isDown) await deploys.assertCompatible(request, current);
+    return { current, sizing, sizingNow };
   }
 
   async #merge(session: FleetSession, service: string): Promise<void> {

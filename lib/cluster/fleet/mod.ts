@@ -52,6 +52,7 @@ export {
   type Release,
   scoreOf,
   type SecretChange,
+  type Sizing,
   type SupervisorPort,
 } from "./core/mod.ts";
 export { Fleet } from "./fleet.ts";

@@ -9,7 +9,7 @@ import { PACKAGE_FORMAT, SCHEMA_FILE, TREE_FORMAT } from "./format/manifest.ts";
 import type { StoredPackage } from "./store/package_draft.ts";
 import { packCode } from "./pack_bundle_or_tree.ts";
 import { recordImports } from "./record_imports.ts";
-import type { ServiceConfig } from "./config/service_config.ts";
+import { NO_CONFIG, type ServiceConfig } from "./config/service_config.ts";
 import { type SourceEntry, sourceEntry } from "./find_source_entry.ts";
 import { writePackage } from "./store/write_package.ts";
 
@@ -28,6 +28,8 @@ export interface BuildOptions {
   macroCommand?: readonly string[];
   /** The files that an earlier trial has found, absolute. A tree takes them along. @default [] */
   opened?: readonly string[];
+  /** Gives a source without a `cell.toml` the access list and the sandbox of its service's current release. */
+  guardsOf?: (service: string) => Promise<Pick<ServiceConfig, "allow" | "capsid">>;
 }
 
 /** A package that is stored now. */
@@ -37,6 +39,8 @@ export interface BuiltPackage extends StoredPackage, Pick<ReadResult, "events" |
   readonly schema: Schema;
   /** What the cell.toml beside the source says. */
   readonly config: ServiceConfig;
+  /** Whether there is such a file. */
+  readonly hasConfig?: boolean;
   /** What works where the source lies and will not where the package runs, one line each, with the place. */
   readonly warnings: readonly string[];
   /** What was taken along as files, and whether this is a program. */
@@ -55,9 +59,11 @@ const ATTEMPTS_MAX = 3;
  */
 export async function buildPackage(fileOrFolder: string, options: BuildOptions = {}): Promise<BuiltPackage> {
   const entry = sourceEntry(fileOrFolder, options.name);
-  const { file, name, config } = entry;
+  const { file, name } = entry;
   assertUserServiceName(name);
-  const { source, code } = await consistentSource(entry, options);
+  const hasConfig = entry.config !== NO_CONFIG;
+  const config: ServiceConfig = hasConfig ? entry.config : await options.guardsOf?.(name) ?? {};
+  const { source, code } = await consistentSource({ ...entry, config }, options);
   const { schema, origins, defaultClass } = source;
   const recorded = await recordImports({ file, name, remoteImports: source.remoteImports, services: code.services });
   const files = new Map(code.files);
@@ -93,6 +99,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     species: schema.species,
     schema,
     config,
+    hasConfig,
     ...(source.events && { events: source.events, eventPlaces: source.eventPlaces! }),
     warnings,
     notes: source.isProgram

@@ -4,7 +4,7 @@ import { CellError, orElse } from "../../base/mod.ts";
 import { serviceNameOf } from "../../host/home/mod.ts";
 import { resolveSourceFile } from "../../service/mod.ts";
 import { inspectPath, usersThatCount } from "../../host/file_trust/mod.ts";
-import { CONFIG_FILE, configFile, readServiceConfig, type ServiceConfig } from "./config/service_config.ts";
+import { CONFIG_FILE, configFile, NO_CONFIG, readServiceConfig, type ServiceConfig } from "./config/service_config.ts";
 
 /** Which file is built, as what. */
 export interface SourceEntry {
@@ -45,7 +45,7 @@ export function sourceEntry(fileOrFolder: string, name: string | undefined): Sou
 export function configOf(file: string): ServiceConfig {
   const folder = dirname(file);
   const config = countedConfig(folder, file);
-  return config.entry === undefined || resolve(folder, config.entry) === file ? config : {};
+  return config.entry === undefined || resolve(folder, config.entry) === file ? config : NO_CONFIG;
 }
 
 /** The configuration in a folder (absolute path), whichever file it is for. Throws like `readServiceConfig`. */
@@ -70,7 +70,7 @@ function countedConfig(folder: string, source: string): ServiceConfig {
           : `Close it to others: ${objection.remedy}`),
     );
   }
-  return {};
+  return NO_CONFIG;
 }
 
 function configuredEntry(folder: string, entry: string): string {

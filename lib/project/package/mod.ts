@@ -50,7 +50,7 @@
  */
 export { readArchive, storeArchive } from "./store/archive.ts";
 export { ArchiveReader, PREFIX_BYTES } from "./store/archive_reader.ts";
-export { buildPackage, type BuiltPackage } from "./build_package.ts";
+export { type BuildOptions, buildPackage, type BuiltPackage } from "./build_package.ts";
 export { releaseSettings } from "./config/release_settings.ts";
 export { checkEnvironment, parseEnvironment } from "./environment/parse_environment.ts";
 export { macroFailuresOfTests, throwMacroFailure } from "./bun_macros/explain_failure.ts";
@@ -95,3 +95,4 @@ export { isLinkIntoPackage, linkFiles } from "./store/working_directory_links.ts
 export { type BuildInputs, listBuildInputs } from "./list_build_inputs.ts";
 export { runTrial } from "./npm_trial_start_child.ts";
 export { withPaths } from "./format/tree_manifest.ts";
+export { settingTexts, type SettingValues } from "./config/setting_texts.ts";

@@ -4,6 +4,7 @@ import type { EventsApi } from "./events_api.ts";
 import type { FleetApi } from "./fleet_api.ts";
 import type { AuthorityApi } from "./authority_api.ts";
 import type { ReadingsApi } from "./process_counters_api.ts";
+import type { PreviewApi } from "./preview_api.ts";
 import type { RegistryApi } from "./registry_api.ts";
 import type { SandboxApi } from "./sandbox_api.ts";
 import type { ScalingApi } from "./scaling_api.ts";
@@ -16,6 +17,7 @@ export type AgentMethods =
   & ScalingApi
   & ClusterApi
   & FleetApi
+  & PreviewApi
   & SecretsApi
   & RegistryApi
   & AuthorityApi

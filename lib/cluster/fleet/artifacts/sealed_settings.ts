@@ -103,6 +103,14 @@ export class SealedSettings {
     return (await this.#listOf(artifacts.service, artifacts)).secrets;
   }
 
+  /** The variables of a release, without its secrets; undefined if this node cannot read them. Throws UNAVAILABLE. */
+  async variablesOf(artifacts: ArtifactSet): Promise<Variables | undefined> {
+    const { service, env } = await this.#listOf(artifacts.service, artifacts);
+    if (env === undefined) return {};
+    const text = (await this.fetcher.envelope(service, env, this.fetcher.sourcesOf(artifacts))).open(this.key);
+    return text === undefined ? undefined : Object.fromEntries(parseEnvText(text));
+  }
+
   /** Whether a release has other secrets than the one before it, if any. Throws UNAVAILABLE. */
   async changesSecrets(artifacts: ArtifactSet, before: ArtifactSet | undefined): Promise<boolean> {
     const secretsOf = async (one: ArtifactSet | undefined) =>

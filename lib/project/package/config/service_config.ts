@@ -45,6 +45,9 @@ export interface ServiceConfig extends Omit<Values<typeof CELL_KEYS.service>, "i
   settings?: WrittenSettings;
 }
 
+/** The configuration of a source without a `cell.toml`. It is told from that of an empty file by its identity. */
+export const NO_CONFIG: ServiceConfig = Object.freeze({});
+
 /** Unknown keys whose purpose is known. */
 const ADVICE: readonly (readonly [path: RegExp, advice: string])[] = [
   [/^cell\.cluster\.(?:replicas|instances|count)$/, "The number of replicas is keep."],
@@ -81,7 +84,7 @@ export function parseReplaceAfter(text: string): number {
 export function readServiceConfig(folder: string): ServiceConfig {
   const path = configFile(folder);
   const text = readConfigText(path);
-  return text === undefined ? {} : parseServiceConfig(path, text);
+  return text === undefined ? NO_CONFIG : parseServiceConfig(path, text);
 }
 
 /** Throws like `readServiceConfig` when a path of `[cell.capsid]` is missing on this machine, or would open its cell home. */

@@ -1,27 +1,15 @@
-import type { DeployAnswer, DeployRequest, Progress, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
+import type { DeployAnswer, DeployChange, Progress, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, counted } from "../../lib/base/mod.ts";
-import { assertCapsidPaths } from "../../lib/project/package/mod.ts";
-import { schemaChangeLine } from "../project/schema_change_line.ts";
-import { validationChanges } from "./input_validation_changes.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
-import type { DeploySource } from "./deploy_source.ts";
-import { checkEvents } from "../events/deploy_compatibility_check.ts";
-import { firstExample } from "../call/example_call.ts";
 import { followProgress } from "./follow_progress.ts";
 import { downtimeNote, downtimeOf } from "./downtime_note.ts";
 import { onNode, onOption } from "../options/on_node_option.ts";
 import { warnOfPorts } from "./lost_port_warnings.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
-import {
-  buildRelease,
-  type BuiltRelease,
-  deployPackage,
-  environmentFor,
-  requestOf,
-  sendPackage,
-} from "./build_and_upload.ts";
+import { deployPackage, previewPackage, sendPackage } from "./build_and_upload.ts";
+import type { Prepared, Release, Target } from "./pipeline.ts";
 import { withScalingWarnings } from "./scaling_warnings.ts";
 import { decommissionSurplus, settleRole } from "./role_deploy_hooks.ts";
 import { warnOfFilesElsewhere } from "./kept/file_warnings.ts";
@@ -29,54 +17,50 @@ import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 
-/** What is deployed as what. */
-export interface Release {
-  mode: DeployRequest["mode"];
-  /** A file, a folder with a cell.toml or an obvious entry, or a role. */
-  source: DeploySource;
-  /** @default what cell.toml says, else the name of the file or the role */
-  name?: string | undefined;
+/** This node, or the one of `--on`. */
+export function nodeTarget(options: ReleaseOptions): Target {
+  const { on } = options;
+  return {
+    reach: on === undefined ? "here" : "elsewhere",
+    connect: () => connectToAgent({ node: on }),
+    async preview(agent, { source, built, request }) {
+      if (on !== undefined) {
+        const line = new ProgressLine();
+        line.update(`sending ${built.service} to ${on}`);
+        await sendPackage(agent, built).finally(() => line.clear());
+      }
+      if (typeof source === "string") await warnOfFilesElsewhere(agent, built.service);
+      return [{ preview: await previewPackage(agent, request) }];
+    },
+    apply: (agent, prepared, changes) => deployOnNode(agent, prepared, changes, options),
+  };
 }
 
-/** Builds a package, has the agent deploy it, and shows what becomes of it until it is settled. */
-export async function releaseToNode({ mode, source, name }: Release, options: ReleaseOptions): Promise<void> {
+async function deployOnNode(
+  agent: AgentClient,
+  { mode, source, built, request }: Prepared,
+  changes: readonly DeployChange[],
+  options: ReleaseOptions,
+): Promise<boolean> {
   const { on } = options;
-  const env = environmentFor(options);
-  // Whether there is somebody to deploy it is known sooner than whether it can be built.
-  await using agent = await connectToAgent({ node: on });
-  const release = await buildRelease(source, name, env, on);
-  await checkEvents(release.built, options);
-  const { built } = release;
-  const { folder, config: { capsid } } = built;
-  // The agent checks the paths, too, but does not know their lines.
-  if (on === undefined && folder !== undefined && capsid !== undefined) assertCapsidPaths(folder, capsid);
-  if (on !== undefined) await send(agent, release, on);
   await decommissionSurplus(agent, source, built.service, options);
-  const changes = await validationChanges(agent, built);
-  if (typeof source === "string") await warnOfFilesElsewhere(agent, built.service);
-  const request = requestOf(mode, release, options);
   const answer = await withScalingWarnings(agent, request, on, () => deployPackage(agent, request, options));
-  warn(answer.sandboxWarnings?.map((line) => `${answer.service}: ${line}`) ?? []);
+  const { service, release, species } = answer;
+  warn(answer.sandboxWarnings?.map((line) => `${service}: ${line}`) ?? []);
   announce(answer, mode, options);
-  if (answer.action === "swapping") {
-    for (const change of changes) {
-      say(`  ${schemaChangeLine(change, stderrStyle())}`);
-    }
-  }
   const last = options.detach ? undefined : await settle(agent, answer, on);
   const others = last === undefined ? [] : await othersBeside(agent, answer);
   const isReplaced = last !== undefined && answer.action === "swapping";
-  const downtimeMs = isReplaced ? await downtimeOf(agent, answer.service) : null;
-  if (isReplaced || (last !== undefined && typeof source !== "string")) await warnOfPorts(agent, answer.service);
-  if (last !== undefined) await settleRole(source, answer.service, last.up);
+  const downtimeMs = isReplaced ? await downtimeOf(agent, service) : null;
+  if (isReplaced || (last !== undefined && typeof source !== "string")) await warnOfPorts(agent, service);
+  if (last !== undefined) await settleRole(source, service, last.up);
   if (options.json) {
-    return await printJson({ ...answer, package: built.sha256, up: last?.up ?? null, gapMs: downtimeMs });
+    await printJson({ ...answer, package: built.sha256, up: last?.up ?? null, gapMs: downtimeMs, changes });
   }
-  if (last === undefined) return;
+  if (options.json || last === undefined) return false;
   const style = stderrStyle();
-  const { service, release: number, species } = answer;
   say(
-    `${style.bold(style.green(service))} is deployed${onNode(on)}: release ${number}, ${
+    `${style.bold(style.green(service))} is deployed${onNode(on)}: release ${release}, ${
       counted(last.up, "instance")
     } up, species ${species}${await downtimeNote(agent, service, downtimeMs)}`,
   );
@@ -84,19 +68,7 @@ export async function releaseToNode({ mode, source, name }: Release, options: Re
     const end = `cell rm ${service} --species ${other.species}${onOption(on)}`;
     say(`release ${other.number} goes on beside it, for the callers of its own types. To end it: ${end}`);
   }
-  const example = firstExample(service, built.schema, typeof source === "string" ? built.config : { role: source });
-  if (example !== undefined) say(style.dim(`Try: ${example}`));
-}
-
-/** The package of a release, to the node that is to run it. */
-async function send(agent: AgentClient, { built }: BuiltRelease, node: string): Promise<void> {
-  const line = new ProgressLine();
-  line.update(`sending ${built.service} to ${node}`);
-  try {
-    await sendPackage(agent, built);
-  } finally {
-    line.clear();
-  }
+  return true;
 }
 
 /** Follows the service; what failed is said with what is left of it. */

@@ -1,26 +1,27 @@
-import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
+import type { DeployChange, KeepRequest, KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { orElse } from "../../../lib/base/mod.ts";
 import { type ServiceConfig, sourceEntry } from "../../../lib/project/package/mod.ts";
-import { validationChanges } from "../input_validation_changes.ts";
-import { schemaChangeLine } from "../../project/schema_change_line.ts";
 import { stderrStyle } from "../../terminal/color.ts";
 import type { ReleaseOptions } from "../deploy_options.ts";
-import { checkEvents } from "../../events/deploy_compatibility_check.ts";
-import { firstExample } from "../../call/example_call.ts";
 import { nameList } from "../../terminal/name_list.ts";
-import type { Release } from "../release_to_node.ts";
-import { buildRelease, environmentFor, namingBreaks, requestOf } from "../build_and_upload.ts";
+import { warnOfNodes } from "../node_warnings.ts";
+import type { Prepared, Release, Target } from "../pipeline.ts";
+import { namingBreaks } from "../build_and_upload.ts";
 import { isAbsent } from "../../node/agent_status_probe.ts";
 import { withScalingWarnings } from "../scaling_warnings.ts";
 import { say } from "../../terminal/stderr.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 import { warn } from "../../terminal/warn.ts";
-import { connectFleet, findKept, meansCluster } from "./fleet_queries.ts";
+import { connectFleet, findKept, meansCluster, unlessTooOld } from "./fleet_queries.ts";
 import { warnOfFiles } from "./file_warnings.ts";
 import { settleRelease } from "./follow_rollout.ts";
 import { type KeepOptions, sizeOf } from "./keep_options.ts";
 import { upText } from "./status_text.ts";
+
+const ADVICE = "--force replaces it all the same";
+
+type ClusterOptions = KeepOptions & ReleaseOptions & { leaveData?: true };
 
 /** Whether a deploy goes to the cluster: by `--keep`, because the name is kept already, or by its cell.toml. */
 export async function isForCluster(release: Release, options: KeepOptions & ReleaseOptions): Promise<boolean> {
@@ -36,51 +37,62 @@ export async function isForCluster(release: Release, options: KeepOptions & Rele
   return false;
 }
 
-/** Builds a package, records it for the whole cluster, and shows the roll-out until it has settled. */
-export async function releaseToCluster(
-  { mode, source, name }: Release,
-  options: KeepOptions & ReleaseOptions & { leaveData?: true },
-): Promise<void> {
-  const { instances: _countsAsKeep, ...settings } = options;
-  const env = environmentFor(options);
+/** The cluster, which places the replicas and rolls the release out. Throws UsageError for options that it cannot follow. */
+export function clusterTarget(release: Release, options: ClusterOptions): Target {
+  const { source } = release;
   assertOneRelease(options);
   if (typeof source !== "string" && source.dismiss !== undefined) {
     throw new UsageError(`${source.name} chooses its members itself, and cannot be kept. Give --instances COUNT`);
   }
-  const config = entryOf({ mode, source, name })?.config;
+  const config = entryOf(release)?.config;
   const size = sizeOf(options, config?.cluster);
   assertWithinBounds(
     size.keep ?? size.replicas,
     options.min ?? config?.minReplicas,
     options.max ?? config?.maxReplicas,
   );
-  await using agent = await connectFleet();
-  const release = await buildRelease(source, name, env);
-  await checkEvents(release.built, options);
-  const { built } = release;
-  const changes = await validationChanges(agent, built);
-  const request = { ...requestOf(mode, release, settings), ...size, ...(options.leaveData && { leaveData: true }) };
-  const before = await findKept(agent, built.service);
-  const keep = () => namingBreaks(built.service, () => agent.keep(request), "--force replaces it all the same");
-  const answer = await withScalingWarnings(agent, request, undefined, keep);
-  const { service, action } = answer;
-  const style = stderrStyle();
-  if (action === "swapping") {
-    say(`${service}: release ${answer.release} rolls out`);
-    for (const change of changes) say(`  ${schemaChangeLine(change, style)}`);
-  }
-  if (action === "configured") say(`${service} has this code already: release ${answer.release} gets its new settings`);
+  const requestOf = ({ request }: Prepared): KeepRequest => ({
+    ...request,
+    ...size,
+    ...options.leaveData && { leaveData: true },
+  });
+  return {
+    reach: "cluster",
+    connect: () => connectFleet(),
+    async preview(agent, prepared) {
+      const preview = () => unlessTooOld(agent.previewKeep(requestOf(prepared)));
+      return [{ preview: await namingBreaks(prepared.built.service, preview, ADVICE) }];
+    },
+    apply: (agent, prepared, changes) => keep(agent, requestOf(prepared), changes, options),
+  };
+}
+
+async function keep(
+  agent: AgentClient,
+  request: KeepRequest,
+  changes: readonly DeployChange[],
+  options: ClusterOptions,
+): Promise<boolean> {
+  const { service } = request;
+  const before = await findKept(agent, service);
+  const record = () => namingBreaks(service, () => agent.keep(request), ADVICE);
+  const answer = { ...await withScalingWarnings(agent, request, undefined, record), changes };
+  const { action, release } = answer;
+  if (action === "swapping") say(`${service}: release ${release} rolls out`);
+  if (action === "configured") say(`${service} has this code already: release ${release} gets its new settings`);
   if (action === "unchanged") say(`${service} has this code and these settings already`);
-  if (options.keep === undefined && size.keep !== undefined && before !== null && before.keep !== size.keep) {
-    say(`${service}: keep goes from ${before.keep} to ${size.keep}, as cell.toml says`);
+  if (options.keep === undefined && request.keep !== undefined && before !== null && before.keep !== request.keep) {
+    say(`${service}: keep goes from ${before.keep} to ${request.keep}, as cell.toml says`);
   }
   await warnOfFiles(agent, service, before);
   const kept = await settleRelease(agent, answer, options, before);
-  if (kept === undefined) return;
-  say(`${style.bold(style.green(service))} is kept: release ${answer.release}, ${upText(kept)}`);
+  const holders = options.detach ? [] : (kept ?? await findKept(agent, service))?.holders ?? [];
+  await warnOfNodes(agent, service, holders.filter(({ state }) => state === "up"));
+  if (kept === undefined) return false;
+  const style = stderrStyle();
+  say(`${style.bold(style.green(service))} is kept: release ${release}, ${upText(kept)}`);
   if (action === "created" && request.env === undefined) await warnOfLostVariables(agent, kept);
-  const example = firstExample(service, built.schema, typeof source === "string" ? built.config : { role: source });
-  if (example !== undefined && action === "created") say(style.dim(`Try: ${example}`));
+  return action === "created";
 }
 
 /** A take-over reads the variables of this node's deployment only: no node tells another its own. */

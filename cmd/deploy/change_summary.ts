@@ -1,0 +1,87 @@
+/** Says what a deploy changes, before it does. */
+import type { DeployChange, DeployPreview } from "../../lib/service/agent_api/mod.ts";
+import { CellError } from "../../lib/base/mod.ts";
+import { nameList } from "../terminal/name_list.ts";
+import { say } from "../terminal/stderr.ts";
+import { warn } from "../terminal/warn.ts";
+
+/** The answer of one agent. `node` is set where several are asked. */
+export interface NodePreview {
+  readonly node?: string;
+  /** Undefined if the agent is too old to tell. */
+  readonly preview: DeployPreview | undefined;
+}
+
+/** A change, and the nodes that it concerns where several are asked. */
+type Change = DeployChange & { nodes?: string[] };
+
+const VARIABLE_PREFIX = "env.";
+
+/**
+ * Says the changes of one service on stderr, warns of those that open it or take a variable away, and returns them. Only a dry run
+ * speaks of a first release and of the code. Throws FAILED_PRECONDITION for a dry run if an agent is too old to tell.
+ */
+export function sayChanges(answers: readonly NodePreview[], isDryRun: boolean): Change[] {
+  for (const { node = "the node" } of answers.filter(({ preview }) => preview === undefined)) {
+    const line = `the agent of ${node} is too old to say what a deploy changes`;
+    if (isDryRun) throw new CellError("FAILED_PRECONDITION", `${line}. Upgrade it, or leave out --dry-run`);
+    say(line);
+  }
+  const previews = answers.flatMap(({ preview }) => preview ?? []);
+  if (previews.length === 0) return [];
+  const { service } = previews[0]!;
+  const shown = merged(answers.filter(({ preview }) => isDryRun || !preview?.isNew));
+  const lines = changeLines(shown.filter(({ key }) => isDryRun || key !== "package"), answers.length);
+  if (isDryRun && previews.every(({ isNew }) => isNew)) say(`${service} would be deployed for the first time:`);
+  else if (lines.length > 0) say(`${service} ${isDryRun ? "would change" : "changes"}:`);
+  else if (isDryRun) say(`${service} has this code and these settings already`);
+  for (const line of lines) say(`  ${line}`);
+  warn(warningsOf(service, shown));
+  return merged(answers);
+}
+
+function merged(answers: readonly NodePreview[]): Change[] {
+  const all = answers.flatMap(({ node, preview }) => preview?.changes.map((change) => ({ change, node })) ?? []);
+  return [...Map.groupBy(all, ({ change }) => JSON.stringify(change)).values()].map((same) => {
+    const nodes = same.flatMap(({ node }) => node ?? []);
+    return { ...same[0]!.change, ...nodes.length > 0 && { nodes } };
+  });
+}
+
+function changeLines(changes: readonly Change[], nodeCount: number): string[] {
+  const variables = (["adds", "changes", "removes"] as const).flatMap((verb) => {
+    const names = variableNames(changes, verb);
+    return names.length === 0 ? [] : [`${verb} ${names.join(", ")}`];
+  });
+  const settings = changes.filter(({ key }) => !key.startsWith(VARIABLE_PREFIX)).map(
+    ({ key, before, after, nodes }) => {
+      const what = key === "package"
+        ? "code"
+        : `${key}: ${before === null ? "" : `${before} -> `}${after ?? "not set"}`;
+      return nodes === undefined || nodes.length === nodeCount ? what : `${what} (on ${nameList(nodes)})`;
+    },
+  );
+  return variables.length === 0 ? settings : [...settings, `variables: ${variables.join("; ")}`];
+}
+
+function variableNames(changes: readonly Change[], verb: "adds" | "changes" | "removes"): string[] {
+  const verbOf = ({ before, after }: Change) => before === null ? "adds" : after === null ? "removes" : "changes";
+  return changes.filter((change) => change.key.startsWith(VARIABLE_PREFIX) && verbOf(change) === verb)
+    .map(({ key }) => key.slice(VARIABLE_PREFIX.length))
+    .map((name) => name === "*" ? "those that this node cannot read" : name);
+}
+
+function warningsOf(service: string, changes: readonly Change[]): string[] {
+  const removed = variableNames(changes, "removes");
+  const isOpened = changes.some(({ key, after }) => key === "access.allow" && after === null);
+  const isUnconfined = changes.some(({ key, before }) => key === "sandbox" && before === "own files");
+  return [
+    isOpened && `${service} opens to every caller: the release before has [cell.access], and this one has not`,
+    isUnconfined &&
+    `${service} gets to see the whole machine: the release before sees only its own files, and this one has no [cell.capsid]`,
+    removed.length > 0 &&
+    `${service} loses variables: ${
+      removed.join(", ")
+    }. --env, --env-file and [cell.env] together replace all that it had`,
+  ].filter((line) => line !== false);
+}

@@ -1,0 +1,29 @@
+import type { ServiceGuards } from "../../lib/service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { say } from "../terminal/stderr.ts";
+import { unlessTooOld, whereaboutsOf } from "./kept/fleet_queries.ts";
+
+/**
+ * The access list and the sandbox that a source without a cell.toml takes over from the release before. With `asksOthers`, a
+ * name that this node does not have is looked for on the other nodes.
+ */
+export async function inheritedGuards(
+  agent: AgentClient,
+  service: string,
+  asksOthers: boolean,
+): Promise<ServiceGuards> {
+  const guards = await unlessTooOld(agent.guards(service)) ?? (asksOthers ? await guardsElsewhere(agent, service) : {});
+  const tables = [...guards.allow ? ["[cell.access]"] : [], ...guards.capsid ? ["[cell.capsid]"] : []];
+  if (tables.length > 0) say(`${service} has no cell.toml, and keeps ${tables.join(" and ")} of the release before`);
+  return guards;
+}
+
+async function guardsElsewhere(agent: AgentClient, service: string): Promise<ServiceGuards> {
+  for (const node of (await whereaboutsOf(agent, service)).deployedOn) {
+    // A node that cannot be asked does not take the deploy either.
+    await using other = await connectToAgent({ node }).catch(() => undefined);
+    const guards = await other?.guards(service).catch(() => null);
+    if (guards) return guards;
+  }
+  return {};
+}

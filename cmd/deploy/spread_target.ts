@@ -1,0 +1,216 @@
+import type { DeployChange, Member, ScaledDeployRequest, Spread } from "../../lib/service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { CellError } from "../../lib/base/mod.ts";
+import { askNodes, NODES_AT_ONCE_MAX } from "../observe/ask_nodes.ts";
+import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
+import type { ReleaseOptions } from "./deploy_options.ts";
+import { progressText } from "./follow_progress.ts";
+import { ProgressLine } from "../terminal/progress_line.ts";
+import { deployPackage, previewPackage, sendPackage } from "./build_and_upload.ts";
+import type { NodePreview } from "./change_summary.ts";
+import { warnOfNodes } from "./node_warnings.ts";
+import type { Prepared, Target } from "./pipeline.ts";
+import { settleRole } from "./role_deploy_hooks.ts";
+import { withScalingWarnings } from "./scaling_warnings.ts";
+import { spread } from "./spread_placement.ts";
+import { assertAll, assertNoneSkipped, type Outcome, outcomeLines } from "./spread_outcome.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { UsageError } from "../cli/usage_error.ts";
+
+/** How a release is spread. */
+export interface Spreading {
+  by: Spread;
+  /** Of all nodes together. */
+  replicas: number;
+  /** Whether this node has to get a share, because it has the files that the others wait for. */
+  isNeededHere: boolean;
+}
+
+/** A node's part of it. */
+interface Share {
+  readonly member: Member;
+  readonly replicas: number;
+  readonly minReplicas: number | undefined;
+  readonly maxReplicas: number | undefined;
+}
+
+/** Every node that is alive gets its share of the replicas. If one fails, the others keep the release. */
+export class SpreadTarget implements Target {
+  readonly reach = "cluster";
+  #shares: readonly Share[] = [];
+  #away: readonly Member[] = [];
+  /** The nodes that have got the package. */
+  readonly #supplied = new Set<Member>();
+
+  constructor(private readonly spreading: Spreading, private readonly options: ReleaseOptions) {}
+
+  connect(): Promise<AgentClient> {
+    return connectToAgent();
+  }
+
+  /** A node that fails here fails again in `apply`, which reports it beside the others. */
+  async preview(agent: AgentClient, { built, request }: Prepared): Promise<NodePreview[]> {
+    await this.#place(agent, request);
+    const answers = await this.#eachShare(async (share, tell) => {
+      try {
+        await using other = await connectToAgent({ node: share.member.id });
+        tell(`sending ${built.service}`);
+        await sendPackage(other, built);
+        this.#supplied.add(share.member);
+        const quiet = this.options.dryRun ? undefined : () => {};
+        return [{ node: share.member.name, preview: await previewPackage(other, requestFor(request, share), quiet) }];
+      } catch (error) {
+        if (this.options.dryRun || !(error instanceof CellError)) throw error;
+        return [];
+      }
+    });
+    return answers.flat();
+  }
+
+  async apply(agent: AgentClient, prepared: Prepared, changes: readonly DeployChange[]): Promise<boolean> {
+    const { source, built: { service, species, sha256 } } = prepared;
+    // The callers that a release breaks are the same on every node.
+    const said = new Set<string>();
+    const sayOnce = (lines: readonly string[]): void => {
+      for (const line of new Set(lines).difference(said)) say(line);
+      for (const line of lines) said.add(line);
+    };
+    const outcomes = await this.#eachShare((share, tell) => this.#deploy(prepared, share, tell, sayOnce));
+    const skipped = this.#away.map(({ name, id, state }) => ({ node: name, nodeId: id, reason: state }));
+    if (this.options.json) await printJson({ service, species, package: sha256, nodes: outcomes, skipped, changes });
+    else await printLines(outcomeLines(outcomes, stdoutStyle()));
+    await warnOfNodes(agent, service, outcomes.filter(({ error }) => error === null));
+    assertAll(service, outcomes);
+    const others = await nodesWithout(agent, service, this.#shares);
+    if (others.length > 0) {
+      const fact = `${service} also runs on ${others.join(", ")}, which has no share of this: `;
+      say(`${stderrStyle().yellow(fact)}cell rm ${service} --on NODE`);
+    }
+    if (!this.options.detach) await settleRole(source, service, this.spreading.replicas);
+    assertNoneSkipped(service, outcomes, this.#away.map(({ name }) => name));
+    return false;
+  }
+
+  async #place(agent: AgentClient, { minReplicas, maxReplicas }: ScaledDeployRequest): Promise<void> {
+    const { by, replicas, isNeededHere } = this.spreading;
+    assertBetween(replicas, minReplicas, maxReplicas);
+    const members = await agent.members();
+    const alive = members.filter(({ state }) => state === "alive");
+    this.#away = members.filter(({ state }) => state === "suspect" || state === "failed");
+    const names = this.#away.map(({ name, state }) => `${name} (${state})`);
+    if (names.length > 0) say(`${stderrStyle().yellow("without a share:")} ${names.join(", ")}`);
+    const placed = sharesOf(alive, by, replicas, minReplicas, maxReplicas);
+    const self = alive.find(({ isSelf }) => isSelf);
+    const isLeftOut = isNeededHere && self !== undefined && !placed.some(({ member }) => member === self);
+    this.#shares = isLeftOut ? placed.with(-1, { ...placed.at(-1)!, member: self }) : placed;
+  }
+
+  /** Works on a few shares at a time, under one line of progress. */
+  async #eachShare<T>(work: (share: Share, tell: (text: string) => void) => Promise<T>): Promise<T[]> {
+    const line = new ProgressLine();
+    const results: T[] = [];
+    const waiting = [...this.#shares.entries()];
+    let done = 0;
+    const workOnNext = async (): Promise<void> => {
+      for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
+        const [index, share] = next;
+        const tell = (text: string): void =>
+          line.update(`${done} of ${this.#shares.length} nodes done; ${share.member.name}: ${text}`);
+        results[index] = await work(share, tell);
+        done++;
+      }
+    };
+    await Promise.all(Array.from({ length: NODES_AT_ONCE_MAX }, workOnNext)).finally(() => line.clear());
+    return results;
+  }
+
+  async #deploy(
+    { built, request: whole }: Prepared,
+    share: Share,
+    tell: (text: string) => void,
+    sayOnce: (lines: readonly string[]) => void,
+  ): Promise<Outcome> {
+    const { member: { id, name, region, zone }, replicas } = share;
+    const unknown = { release: null, action: null, up: null, error: null, oldRelease: null };
+    const outcome: Outcome = { node: name, nodeId: id, region, zone, replicas, ...unknown };
+    try {
+      await using agent = await connectToAgent({ node: id });
+      if (!this.#supplied.has(share.member)) await sendPackage(agent, built);
+      const request = requestFor(whole, share);
+      const deploy = () => deployPackage(agent, request, this.options, sayOnce);
+      // All nodes get the same rules, so the warnings of one are enough.
+      const answer = await (share === this.#shares[0] ? withScalingWarnings(agent, request, name, deploy) : deploy());
+      outcome.release = answer.release;
+      outcome.action = answer.action;
+      if (!this.options.detach) outcome.up = await settle(agent, answer.service, tell);
+    } catch (error) {
+      if (!(error instanceof CellError)) throw error;
+      outcome.error = { code: error.code, message: error.message };
+      outcome.oldRelease = await oldReleaseOn(share.member, built.service, outcome.release);
+    }
+    return outcome;
+  }
+}
+
+function assertBetween(replicas: number, min: number | undefined, max: number | undefined): void {
+  if (min !== undefined && replicas < min) {
+    throw new UsageError(`--replicas ${replicas} is less than the minimum, ${min}`);
+  }
+  if (max !== undefined && replicas > max) {
+    throw new UsageError(`--replicas ${replicas} is more than the maximum, ${max}`);
+  }
+}
+
+/** Minimum and maximum are shared out like the replicas, so no node is asked for what contradicts itself. */
+function sharesOf(
+  members: readonly Member[],
+  by: Spread,
+  replicas: number,
+  min: number | undefined,
+  max: number | undefined,
+): Share[] {
+  const shareOf = (count: number | undefined): number[] | undefined =>
+    count === undefined ? undefined : spread(members, by, count);
+  const [wanted = [], least, most] = [shareOf(replicas), shareOf(min), shareOf(max)];
+  return members
+    .map((member, index) => ({
+      member,
+      replicas: wanted[index]!,
+      minReplicas: least?.[index],
+      maxReplicas: most?.[index],
+    }))
+    .filter((share) => share.replicas > 0);
+}
+
+/** The release that answers on a node where `failed` did not take over; null if none does, or the node does not say. */
+async function oldReleaseOn(member: Member, service: string, failed: number | null): Promise<number | null> {
+  const [answer] = await askNodes([member], (agent) => agent.status());
+  const found = answer?.value?.services.find(({ name, up, state }) => name === service && (up > 0 || state === "idle"));
+  return found?.releases.findLast(({ role, number }) => role === "active" && number !== failed)?.number ?? null;
+}
+
+function requestFor(request: ScaledDeployRequest, { replicas, minReplicas, maxReplicas }: Share): ScaledDeployRequest {
+  return {
+    ...request,
+    replicas,
+    ...(minReplicas === undefined ? {} : { minReplicas }),
+    ...(maxReplicas === undefined ? {} : { maxReplicas }),
+  };
+}
+
+async function settle(agent: AgentClient, service: string, tell: (text: string) => void): Promise<number> {
+  let up = 0;
+  for await (const progress of agent.follow(service)) {
+    up = progress.up;
+    if (progress.phase !== "settled") tell(progressText(service, progress));
+  }
+  return up;
+}
+
+/** Names of other nodes on which the service runs: what they have is as before. */
+async function nodesWithout(agent: AgentClient, service: string, shares: readonly Share[]): Promise<string[]> {
+  const found = await agent.discover(service);
+  const given = new Set(shares.map(({ member }) => member.id));
+  return [...new Set(found.filter(({ nodeId }) => !given.has(nodeId)).map(({ node }) => node))];
+}

@@ -1,0 +1,100 @@
+import type {
+  DeployPreview,
+  KeepRequest,
+  PreviewApi,
+  ScaledDeployRequest,
+  ServiceGuards,
+} from "../../service/agent_api/mod.ts";
+import { decodeRules } from "../../service/scaling_rules/mod.ts";
+import { orElse } from "../../base/mod.ts";
+import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
+import type { DesiredStateEditor, Fleet, ReleaseArtifacts, Sizing } from "../../cluster/fleet/mod.ts";
+import { packageManifest } from "../../project/package/mod.ts";
+import type { AgentService } from "../api/mod.ts";
+import { type LocalServices, previewOf, type ServiceDescription } from "../services/mod.ts";
+import type { FleetArtifacts } from "./fleet_artifacts.ts";
+
+/** The parts of the agent that previews ask. */
+export interface PreviewParts {
+  readonly fleet: Fleet;
+  readonly editor: DesiredStateEditor;
+  readonly artifacts: FleetArtifacts;
+}
+
+/** Stands for the variables of a kept service on a node that cannot read them. */
+const UNREADABLE: Variables = { "*": "" };
+
+/** Answers the methods of `PreviewApi` that concern deploys from files, to this node or to the cluster. */
+export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
+  constructor(
+    private readonly local: LocalServices,
+    private readonly node: Pick<AgentService, "preview">,
+    private readonly parts: PreviewParts,
+  ) {}
+
+  async previewDeploy(request: ScaledDeployRequest): Promise<DeployPreview> {
+    return await (await this.parts.fleet.isKept(request.service)
+      ? this.previewKeep(request)
+      : this.node.preview(request));
+  }
+
+  async previewKeep(request: KeepRequest): Promise<DeployPreview> {
+    const { service } = request;
+    const { size, sizing } = await this.parts.editor.check(request);
+    const current = await this.#keptRelease(service);
+    const before = current === undefined || size === undefined
+      ? this.#deployedHere(service)
+      : { ...describeSize(size), package: current.package, env: await this.#variablesOf(current), marks: {} };
+    const env = request.env ?? before?.env ?? {};
+    return previewOf(service, before, { ...describeSize(sizing), package: request.package, env, marks: {} });
+  }
+
+  async guards(service: string): Promise<ServiceGuards | null> {
+    const here = this.#deployedHere(service);
+    const release = await this.#keptRelease(service) ?? (here?.marks.origin === undefined ? here : undefined);
+    const manifest = release && orElse(() => packageManifest(release.package), undefined);
+    if (manifest === undefined) return null;
+    const { allow, capsid } = manifest;
+    return { ...allow && { allow }, ...capsid && { capsid } };
+  }
+
+  sandboxWarnings(service: string): Promise<string[]> {
+    const release = this.#deployedHere(service);
+    return Promise.resolve([...(release && this.local.supervisor.sandboxes?.choose(release))?.warnings ?? []]);
+  }
+
+  #deployedHere(service: string): ServiceDescription | undefined {
+    const stored = this.local.store.service(service);
+    return stored && { ...stored.releases.at(-1)!, settings: stored };
+  }
+
+  /** The cluster's release of a service. Its package is fetched unless all nodes that have it are off. */
+  async #keptRelease(service: string): Promise<ReleaseArtifacts | undefined> {
+    const { fleet } = this.parts;
+    const release = await fleet.isKept(service) ? fleet.current(service) : undefined;
+    if (release !== undefined) await this.parts.artifacts.obtain({ ...release, settings: undefined }).catch(() => {});
+    return release;
+  }
+
+  async #variablesOf(release: ReleaseArtifacts): Promise<Variables> {
+    return await this.parts.artifacts.manager.settings.variablesOf(release).catch(() => undefined) ?? UNREADABLE;
+  }
+}
+
+function describeSize(size: Sizing): Pick<ServiceDescription, "settings" | "cluster"> {
+  const { keep, spread, where, replaceAfterMs, isReplaceAfterSet, minReplicas, maxReplicas, idleMs, policy } = size;
+  return {
+    settings: {
+      ...minReplicas !== undefined && { minReplicas },
+      ...idleMs !== undefined && { idleMs },
+      maxReplicas,
+      rules: decodeRules(policy).rules,
+    },
+    cluster: {
+      keep,
+      spread: spread === "node" ? undefined : spread,
+      where: where.length === 0 ? undefined : where,
+      replaceAfterMs: isReplaceAfterSet ? replaceAfterMs : undefined,
+    },
+  };
+}
