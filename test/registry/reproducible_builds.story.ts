@@ -80,6 +80,19 @@ test("the source holds exactly the files that were read, and gives the same byte
   expect(readFileSync(join(bob.folder, "review/cell.toml"), "utf8")).not.toContain("secret");
 });
 
+test("the settings of a release are in its package, and a rebuild gives the same", async () => {
+  await using alice = machineWith({
+    "slow/cell.toml": '[cell]\nstart_timeout = "2m"\ndrain_timeout = "45s"\n[cell.env]\nA = "b"\n',
+    "slow/slow.ts": PRICE,
+  });
+  const { url } = server.create("slow.git");
+  const { authority, package: sha256 } = await alice.publish("slow", [url]);
+  await using bob = await verifierOf(authority, url);
+  expect((await bob.cell(["registry", "verify", "slow"])).stdout).toContain("same bytes");
+  expect(JSON.parse(readFileSync(join(alice.home, "packages", sha256, "manifest.json"), "utf8")).settings)
+    .toEqual({ "cell.drain_timeout": "45s", "cell.start_timeout": "2m" });
+});
+
 test("a Cell.toml is published as cell.toml, without its variables", async () => {
   await using alice = machineWith({
     "shop/Cell.toml": '[cell.access]\nallow = ["teller"]\n[cell.env]\nPASSWORD = "secret"\n',
