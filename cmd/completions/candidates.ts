@@ -90,7 +90,7 @@ function aboutAction(action: AnyCommand): Candidate {
 function operandsOf({ registeredArguments }: AnyCommand): Operand[] {
   return registeredArguments.map((argument): Operand => {
     const name = argument.name();
-    if (name === "service") return "kept";
+    if (name === "service") return "deployed";
     return name === "key" || name === "prefix" ? "key" : name === "file" || name === "member" ? name : "word";
   });
 }

@@ -72,7 +72,7 @@ async function deployOnNode(
 }
 
 /** Follows the service; what failed is said with what is left of it. */
-async function settle(
+export async function settle(
   agent: AgentClient,
   answer: DeployAnswer,
   on: string | undefined,
@@ -110,7 +110,7 @@ async function whatIsLeft(
  * The other releases that are active beside the one that has settled. Throws ABORTED when that is not active: somebody else
  * deployed another one meanwhile.
  */
-async function othersBeside(
+export async function othersBeside(
   agent: AgentClient,
   { service, release }: DeployAnswer,
 ): Promise<ServiceStatus["releases"]> {

@@ -1,18 +1,22 @@
 import type { KeptRelease, KeptService } from "../../lib/service/agent_api/mod.ts";
-import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { formatDuration } from "../options/duration.ts";
 import { knownParties, rollbackWarnings } from "../events/release_warnings.ts";
 import { parseDeployedName } from "../options/service_name.ts";
+import { ON_NODE } from "../options/on_node_option.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { UsageError } from "../cli/usage_error.ts";
-import { requireKept } from "./kept/fleet_queries.ts";
+import { meansCluster, requireKept } from "./kept/fleet_queries.ts";
 import { settleRelease } from "./kept/follow_rollout.ts";
 import { upText } from "./kept/status_text.ts";
+import { requireReleases, settleOnNode } from "./node_release.ts";
+
+type History = Pick<KeptService, "releases" | "release" | "isRollingOut">;
 
 const RELEASE_NUMBER_MAX = 2 ** 31;
 /** A package is shown by this many digits of its hash. */
@@ -29,51 +33,63 @@ const COLUMNS: readonly Column[] = [
 /** `cell rollback` */
 export function command(): AnyCommand {
   return createCommand("rollback", {
-    description: "Bring back an earlier release of a kept service: on all nodes at once, under a new number, " +
-      "without losing a call. The cluster remembers five releases.",
+    description: "Bring back an earlier release of a service, under a new number and without losing a call. " +
+      "Five releases are remembered. A kept service goes back on all nodes at once.",
     examples: [
       ["cell rollback hello", "the release before the one that runs"],
       ["cell rollback hello --list", "the releases to choose from"],
       ["cell rollback hello --to 4", "that one"],
     ],
-    notes: "Code and environment go back. The number of replicas and the secrets stay.",
+    notes:
+      "Code and variables go back; on one node also scaling rules and the swap mode.\nThe number of instances and the secrets stay.",
   })
-    .argument("<service>", "a kept service", parseDeployedName)
+    .argument("<service>", "a deployed, installed or kept service", parseDeployedName)
     .option("--to <release>", "its number", (text) => parseCount(text, 1, RELEASE_NUMBER_MAX))
     .option("-l, --list", "only list the releases")
     .option("-d, --detach", "do not wait until it is done")
     .option("--json", "print { service, release, again, skipped, ... }, or the list")
+    .option("--on <node>", ON_NODE)
     .action(async (service, { to, list, ...options }) => {
       if (list && to !== undefined) throw new UsageError("--list changes nothing, --to does: give one of them");
-      await using agent = await connectToAgent();
-      const before = await requireKept(agent, service);
+      await using agent = await connectToAgent({ node: options.on });
+      const isKept = await meansCluster(agent, service, options.on);
+      const before = isKept ? await requireKept(agent, service) : await historyOnNode(agent, service, options.on);
       if (list) return await (options.json ? printJson(before.releases) : printLines(releaseLines(before, Date.now())));
-      const parties = await knownParties(agent);
+      // The events of a release are read from its package, which another node does not send.
+      const parties = options.on === undefined ? await knownParties(agent) : [];
       const answer = await agent.rollback(service, to);
       // A rollback is never refused for its events: a publisher and its handler go back one after the other.
       const earlier = before.releases.find(({ number }) => number === answer.again);
       if (earlier !== undefined && answer.action !== "unchanged") {
         answer.warnings.push(...await rollbackWarnings(agent, service, earlier.package, parties));
       }
-      const kept = await settleRelease(agent, answer, options);
-      if (kept === undefined) return;
+      const up = isKept
+        ? await settleRelease(agent, answer, options).then((kept) => kept && upText(kept))
+        : await settleOnNode(agent, answer, options);
+      if (up === undefined) return;
       const what = answer.action === "unchanged" ? "runs already" : `is release ${answer.again} again`;
-      say(`${service}: release ${answer.release} ${what}, ${upText(kept)}`);
+      say(`${service}: release ${answer.release} ${what}, ${up}`);
     });
 }
 
-function releaseLines(kept: KeptService, nowMs: number): string[] {
-  const rows = kept.releases.map((release) => [
+async function historyOnNode(agent: AgentClient, service: string, on: string | undefined): Promise<History> {
+  const releases = await requireReleases(agent, service, on);
+  const newest = (await agent.status()).services.find(({ name }) => name === service)?.releases.at(-1);
+  return { releases, release: releases[0]!.number, isRollingOut: newest?.role === "candidate" };
+}
+
+function releaseLines(history: History, nowMs: number): string[] {
+  const rows = history.releases.map((release) => [
     String(release.number),
     formatDuration(Math.max(0, nowMs - release.createdAt.getTime())),
     release.species,
     release.package.slice(0, HASH_DIGITS),
-    noteOf(release, kept),
+    noteOf(release, history),
   ]);
   return titledTable(COLUMNS, rows, stdoutStyle());
 }
 
-function noteOf({ number, again }: KeptRelease, { release, isRollingOut }: KeptService): string {
+function noteOf({ number, again }: KeptRelease, { release, isRollingOut }: History): string {
   return [
     number === release && (isRollingOut ? "rolls out" : "current"),
     again !== null && `release ${again} again`,

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { valueIn } from "./read_secret_value.ts";
+import { secretsIn, valueIn } from "./read_secret_value.ts";
 
 const utf8 = (text: string) => new TextEncoder().encode(text);
 
@@ -8,9 +8,21 @@ test.each([
   ["echo", utf8("hunter2\n"), "hunter2"],
   ["Notepad", utf8("\ufeffhunter2\r\n"), "hunter2"],
   ["PowerShell", Buffer.from("\ufeffhunter2\r\n", "utf16le"), "hunter2"],
+  ["an editor that left blank lines", utf8("hunter2\n\n \n"), "hunter2"],
+  ["Notepad with a blank line", utf8("hunter2 \r\n\r\n"), "hunter2 "],
+  ["two lines", utf8("a\r\nb\r\n\r\n"), "a\r\nb\r\n\r\n"],
   ["a PEM file", utf8("-----BEGIN-----\nAAAA\n-----END-----\n"), "-----BEGIN-----\nAAAA\n-----END-----\n"],
 ])("a value from %s", (_, bytes, value) => {
   expect(valueIn(bytes)).toBe(value);
+});
+
+test("a file gives several secrets, and none of them is empty", () => {
+  expect(secretsIn('# login\r\nUSER=ann\r\nKEY="a\nb"\r\n', "db.env")).toEqual([
+    { name: "USER", value: "ann" },
+    { name: "KEY", value: "a\nb" },
+  ]);
+  expect(() => secretsIn("# nothing\n", "db.env")).toThrow("db.env has no line NAME=VALUE");
+  expect(() => secretsIn("A=1\nB=\n", "db.env")).toThrow("the value of B is empty");
 });
 
 test("bytes that are no text are refused, and not shown", () => {

@@ -1,9 +1,13 @@
 import { CellError, decodeText, KIB } from "../../lib/base/mod.ts";
+import { parseEnvironment } from "../../lib/project/package/mod.ts";
 import { prompt, say } from "../terminal/stderr.ts";
+import { warn } from "../terminal/warn.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
 /** A variable has 128 KiB at most; in UTF-16 its text takes twice as many bytes. */
 const INPUT_BYTES_MAX = 256 * KIB;
+/** All secrets of a service have 256 KiB, and a file has names, quotes and comments too. */
+const FILE_BYTES_MAX = 4 * INPUT_BYTES_MAX;
 const ERASING = new Set(["\x7f", "\b"]);
 const ENDING = new Set(["\r", "\n", "\x04"]);
 const CTRL_C = "\x03";
@@ -17,7 +21,7 @@ export async function readSecret(name: string): Promise<string> {
 }
 
 /**
- * The text in UTF-8 or UTF-16. A single line loses its line end, which `echo` and editors add. Several lines, such as a PEM
+ * The text in UTF-8 or UTF-16. A single line loses its line ends, which `echo` and editors add. Several lines, such as a PEM
  * file, stay as they are. Throws INVALID_ARGUMENT for other bytes, and names none of them.
  */
 export function valueIn(bytes: Uint8Array): string {
@@ -30,19 +34,47 @@ export function valueIn(bytes: Uint8Array): string {
       "the value is no text in UTF-8 or UTF-16. Encode it first, such as with base64",
     );
   }
-  const line = text.replace(/\r?\n$/, "");
+  const line = text.replace(/[\r\n]\s*$/, "");
   return line.includes("\n") ? text : line;
 }
 
-async function readInput(): Promise<Uint8Array> {
+/** The secrets of a file of variables; "-" is stdin. Throws UsageError. */
+export async function readSecretsFile(path: string): Promise<{ name: string; value: string }[]> {
+  if (path === "-" && process.stdin.isTTY) {
+    throw new UsageError("--env-file -: a terminal would show the values. Use a pipe");
+  }
+  const source = path === "-" ? "stdin" : path;
+  try {
+    const bytes = await readInput(path === "-" ? Bun.stdin : Bun.file(path), FILE_BYTES_MAX, "the file is too long");
+    return secretsIn(decodeText(bytes, source), source);
+  } catch (error) {
+    // A wrong name is often a line of a key that lacks its quotes.
+    const message = (error as Error).message.replace(/".*" is no name/, 'the text before "=" is no name');
+    throw new UsageError(`--env-file: ${message}`);
+  }
+}
+
+/** The secrets in the text of a file of variables. Throws INVALID_ARGUMENT, also for an empty value and for no secret. */
+export function secretsIn(text: string, source: string): { name: string; value: string }[] {
+  const variables = parseEnvironment([], text, source, (line) => warn([line]));
+  const secrets = Object.entries(variables).map(([name, value]) => ({ name, value }));
+  if (secrets.length === 0) throw new CellError("INVALID_ARGUMENT", `${source} has no line NAME=VALUE`);
+  const empty = secrets.find(({ value }) => value === "");
+  if (empty !== undefined) throw new CellError("INVALID_ARGUMENT", `${source}: the value of ${empty.name} is empty`);
+  return secrets;
+}
+
+async function readInput(
+  file: Blob = Bun.stdin,
+  bytesMax = INPUT_BYTES_MAX,
+  tooLong = "the value is too long: expected at most 128 KiB",
+): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let byteCount = 0;
-  for await (const chunk of Bun.stdin.stream()) {
+  for await (const chunk of file.stream()) {
     chunks.push(chunk);
     byteCount += chunk.length;
-    if (byteCount > INPUT_BYTES_MAX) {
-      throw new CellError("INVALID_ARGUMENT", "the value is too long: expected at most 128 KiB");
-    }
+    if (byteCount > bytesMax) throw new CellError("INVALID_ARGUMENT", tooLong);
   }
   return Buffer.concat(chunks);
 }

@@ -1,11 +1,14 @@
-import type { KeepAnswer, SecretStatus } from "../../lib/service/agent_api/mod.ts";
+import type { SecretSetting, SecretStatus } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { CellError } from "../../lib/base/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../cli/command.ts";
 import { formatDuration } from "../options/duration.ts";
-import { connectFleet, requireKept } from "../deploy/kept/fleet_queries.ts";
+import { connectFleet, findKept, meansCluster, unlessTooOld } from "../deploy/kept/fleet_queries.ts";
 import { settleRelease } from "../deploy/kept/follow_rollout.ts";
 import { upText } from "../deploy/kept/status_text.ts";
+import { requireReleases, settleOnNode, type SettleOptions, tooOldFor } from "../deploy/node_release.ts";
+import { ON_NODE } from "../options/on_node_option.ts";
 import { nameList } from "../terminal/name_list.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { ensureAgent } from "../node/start_agent.ts";
@@ -13,19 +16,21 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { UsageError } from "../cli/usage_error.ts";
-import { readSecret } from "./read_secret_value.ts";
+import { readSecret, readSecretsFile } from "./read_secret_value.ts";
 
 const COLUMNS: readonly Column[] = ["NAME", "SET", "BY", "READERS", "NOTE"].map((title) => ({ title, align: "left" }));
 /** A row names so many readers, and counts more. */
 const NAMED_MAX = 5;
 const DETACH = "return when the release is recorded";
+const SERVICE = "a deployed, installed or kept service";
 
-type Waiting = { detach?: true | undefined; json?: true | undefined };
+/** Where the secrets of a service are: in a kept release, in a release of one node, or waiting for a first release. */
+type Place = "cluster" | "node" | "waiting";
 
 /** `cell secret` */
 export function command(): AnyCommand {
   return createCommand("secret", {
-    description: "Give a kept service passwords and keys as environment variables. They are encrypted " +
+    description: "Give a service passwords and keys as environment variables. They are encrypted " +
       "for the nodes that may run it, and no command shows a value.",
     examples: [
       ["cell secret set hello DB_PASSWORD", "asks for the value, and rolls it out"],
@@ -41,31 +46,42 @@ function setCommand(): AnyCommand {
     examples: [
       ["cell secret set hello DB_PASSWORD", "asks, and shows nothing"],
       ["cell secret set hello TLS_KEY < key.pem", "from a file"],
+      ["cell secret set hello --env-file db.env", "several in one release"],
       ["cell secret set shop API_KEY --new", "before the first deploy"],
     ],
-    notes: "A value of one line loses its line end; several lines stay as they are.",
+    notes: "A value of one line loses its line ends; several lines stay as they are.",
   })
-    .argument("<service>", "a kept service", parseDeployedName)
-    .argument("<name>", "the name of its environment variable")
+    .argument("<service>", SERVICE, parseDeployedName)
+    .argument("[name]", "the name of its environment variable")
     .allowExcessArguments()
+    .option("--env-file <file>", "set all NAME=VALUE lines in one release; - for stdin")
     .option("--new", "also for a service that this node deploys within an hour")
     .option("--detach", DETACH)
     .option("--json", "print the outcome, as cell deploy does")
+    .option("--on <node>", ON_NODE)
     .action(async (service, name, options, { args }) => {
       // The usual errors would repeat the value.
-      if (args.length > 2 || name.includes("=")) {
+      if (args.length > 2 || name?.includes("=")) {
         throw new UsageError(
           "the value is read from stdin, since arguments stay in the shell's history and other users see them: " +
             "cell secret set SERVICE NAME < FILE",
         );
       }
-      if (options.new) await ensureAgent();
-      await using agent = await connectFleet();
-      if (!options.new) await assertKnown(agent, service, ` For a secret before its first deploy, add --new.`);
-      const answer = await agent.setSecret(service, name, await readSecret(name));
-      if (answer !== null) return await settle(agent, answer, `${name} is set`, options);
-      if (options.json) return await printJson({ service, release: null });
-      say(`${service}: ${name} waits on this node for an hour; cell deploy FILE --keep COUNT takes it along`);
+      if ((name === undefined) === (options.envFile === undefined)) {
+        throw new UsageError("give either the name of one secret, or --env-file FILE");
+      }
+      if (options.new && options.on === undefined) await ensureAgent();
+      await using agent = await connectFleet(options.on);
+      const place = await placeOf(agent, service, options.on).catch((error: unknown) => {
+        if (!(error instanceof CellError) || error.code !== "NOT_FOUND") throw error;
+        if (options.new) return "waiting" as const;
+        error.message += "\nFor a secret before its first deploy, add --new.";
+        throw error;
+      });
+      const secrets = name === undefined
+        ? await readSecretsFile(options.envFile!)
+        : [{ name, value: await readSecret(name) }];
+      await change(agent, service, place, secrets, options);
     });
 }
 
@@ -74,17 +90,14 @@ function rmCommand(): AnyCommand {
     description: "Remove a secret. The change is a new release: it is undone if the service fails without it.",
     examples: [["cell secret rm hello DB_PASSWORD", "a rollback does not bring it back"]],
   })
-    .argument("<service>", "a kept service", parseDeployedName)
+    .argument("<service>", SERVICE, parseDeployedName)
     .argument("<name>", "as cell secret ls shows it")
     .option("--detach", DETACH)
     .option("--json", "print the outcome, as cell deploy does")
+    .option("--on <node>", ON_NODE)
     .action(async (service, name, options) => {
-      await using agent = await connectFleet();
-      await assertKnown(agent, service);
-      const answer = await agent.setSecret(service, name, null);
-      if (answer !== null) return await settle(agent, answer, `${name} is removed`, options);
-      if (options.json) return await printJson({ service, release: null });
-      say(`${service}: ${name} is removed`);
+      await using agent = await connectFleet(options.on);
+      await change(agent, service, await placeOf(agent, service, options.on), [{ name, value: null }], options);
     });
 }
 
@@ -94,12 +107,13 @@ function lsCommand(): AnyCommand {
       "until it has another value.",
     examples: [["cell secret ls", "after cell members remove: which ones to change"]],
   })
-    .argument("[service]", "a kept service (default: all)", parseDeployedName)
+    .argument("[service]", "a service (default: all kept ones, and this node's)", parseDeployedName)
     .option("--json", "print [{ service, name, setAt, setBy, readers, exposedTo }]")
-    .action(async (service, { json }) => {
-      await using agent = await connectFleet();
-      if (service !== undefined) await assertKnown(agent, service);
-      const services = service === undefined ? (await agent.fleet()).services.map(({ name }) => name) : [service];
+    .option("--on <node>", ON_NODE)
+    .action(async (service, { json, on }) => {
+      await using agent = await connectFleet(on);
+      if (service !== undefined && await findKept(agent, service) === null) await placeOf(agent, service, on);
+      const services = service === undefined ? await allServices(agent) : [service];
       const secrets: (SecretStatus & { service: string })[] = [];
       for (const one of services) {
         secrets.push(...(await agent.secrets(one)).map((secret) => ({ service: one, ...secret })));
@@ -113,19 +127,49 @@ function lsCommand(): AnyCommand {
     });
 }
 
-/** Throws NOT_FOUND unless the service is kept, or secrets wait for it. */
-async function assertKnown(agent: AgentClient, service: string, advice = ""): Promise<void> {
-  await requireKept(agent, service).catch(async (error: Error) => {
-    if ((await agent.secrets(service).catch(() => [])).length > 0) return;
-    error.message += advice;
-    throw error;
-  });
+/** Throws as `meansCluster` and `requireReleases`, unless secrets wait for the service. */
+async function placeOf(agent: AgentClient, service: string, on: string | undefined): Promise<Place> {
+  if (await meansCluster(agent, service, on)) return "cluster";
+  return await requireReleases(agent, service, on).then(
+    (): Place => "node",
+    async (error: CellError): Promise<Place> => {
+      if (error.code === "NOT_FOUND" && (await agent.secrets(service).catch(() => [])).length > 0) return "waiting";
+      throw error;
+    },
+  );
 }
 
-async function settle(agent: AgentClient, answer: KeepAnswer, what: string, options: Waiting): Promise<void> {
-  const kept = await settleRelease(agent, answer, options);
-  const change = answer.action === "unchanged" ? `${what} already` : what;
-  if (kept !== undefined) say(`${answer.service}: ${change}; release ${answer.release}, ${upText(kept)}`);
+async function change(
+  agent: AgentClient,
+  service: string,
+  place: Place,
+  secrets: SecretSetting[],
+  options: SettleOptions,
+): Promise<void> {
+  const { name, value } = secrets[0]!;
+  const isOld = await unlessTooOld(agent.releases(service)) === undefined;
+  if (isOld && (secrets.length > 1 || options.on !== undefined)) {
+    throw tooOldFor((await agent.status()).node, secrets.length > 1 ? "several secrets" : "another node");
+  }
+  const answer = await (isOld ? agent.setSecret(service, name, value) : agent.setSecrets(service, secrets));
+  const names = nameList(secrets.map((secret) => secret.name));
+  const what = `${names} ${secrets.length === 1 ? "is" : "are"} ${value === null ? "removed" : "set"}`;
+  if (answer === null) {
+    if (options.json) return await printJson({ service, release: null });
+    const wait = `; a first cell deploy ${options.on === undefined ? "from this node" : `--on ${options.on}`} ` +
+      `within an hour takes ${secrets.length === 1 ? "it" : "them"} along`;
+    return say(`${service}: ${what}${value === null ? "" : wait}`);
+  }
+  const up = place === "node"
+    ? await settleOnNode(agent, answer, options)
+    : await settleRelease(agent, answer, options).then((kept) => kept && upText(kept));
+  if (up === undefined) return;
+  say(`${service}: ${what}${answer.action === "unchanged" ? " already" : ""}; release ${answer.release}, ${up}`);
+}
+
+async function allServices(agent: AgentClient): Promise<string[]> {
+  const [fleet, status] = await Promise.all([agent.fleet(), agent.status()]);
+  return [...new Set([...fleet.services, ...status.services].map(({ name }) => name))].sort();
 }
 
 function rowOf({ name, setAt, setBy, readers, exposedTo }: SecretStatus): string[] {

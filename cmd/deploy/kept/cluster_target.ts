@@ -1,10 +1,9 @@
-import type { DeployChange, KeepRequest, KeptService } from "../../../lib/service/agent_api/mod.ts";
+import type { DeployChange, KeepRequest } from "../../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { orElse } from "../../../lib/base/mod.ts";
 import { type ServiceConfig, sourceEntry } from "../../../lib/project/package/mod.ts";
 import { stderrStyle } from "../../terminal/color.ts";
 import type { ReleaseOptions } from "../deploy_options.ts";
-import { nameList } from "../../terminal/name_list.ts";
 import { warnOfNodes } from "../node_warnings.ts";
 import type { Prepared, Release, Target } from "../pipeline.ts";
 import { namingBreaks } from "../build_and_upload.ts";
@@ -91,14 +90,7 @@ async function keep(
   if (kept === undefined) return false;
   const style = stderrStyle();
   say(`${style.bold(style.green(service))} is kept: release ${release}, ${upText(kept)}`);
-  if (action === "created" && request.env === undefined) await warnOfLostVariables(agent, kept);
   return action === "created";
-}
-
-/** A take-over reads the variables of this node's deployment only: no node tells another its own. */
-async function warnOfLostVariables(agent: AgentClient, { name, byHand }: KeptService): Promise<void> {
-  if (byHand.length === 0 || byHand.includes((await agent.cluster()).node)) return;
-  warn([`if ${name} had variables on ${nameList(byHand)}, they were not taken over: deploy it again with --env`]);
 }
 
 /** False without an agent: the deploy tells its wrong usage first, and then that none runs. Throws like `meansCluster`. */

@@ -124,7 +124,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
 
   deploy(request: ReleaseRequest): Promise<DeployAnswer> {
     return this.#withCode(request, async (code) => {
-      const answer = await deploy(request, code, this.local.store, this.#supervisor);
+      const answer = await deploy(request, code, this.local);
       this.local.prune();
       await this.local.announce();
       return answer;
@@ -133,7 +133,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
 
   /** See `PreviewApi.previewDeploy`. */
   preview(request: ReleaseRequest): Promise<DeployPreview> {
-    return this.#withCode(request, (code) => previewDeploy(request, code, this.#supervisor));
+    return this.#withCode(request, (code) => previewDeploy(request, code, this.local));
   }
 
   async scale(service: string, replicas: number): Promise<void> {

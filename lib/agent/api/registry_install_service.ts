@@ -57,9 +57,8 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
 
   async previewInstall(requests: InstallRequest[]): Promise<DeployPreview[]> {
     const codes = await this.#codesOf(requests);
-    const { supervisor } = this.options.local;
     return await Promise.all(
-      requests.map((one, index) => previewDeploy(this.#releaseOf(one), codes[index]!, supervisor)),
+      requests.map((one, index) => previewDeploy(this.#releaseOf(one), codes[index]!, this.options.local)),
     );
   }
 
@@ -97,13 +96,13 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
   }
 
   async #install(request: InstallRequest, code: Code): Promise<DeployAnswer> {
-    const { store, supervisor } = this.options.local;
+    const { local } = this.options;
     // Another request may have taken the name since the first check.
     this.#assertFree(request);
-    if (supervisor.deployed.get(request.name) === undefined) claimData(request);
+    if (local.supervisor.deployed.get(request.name) === undefined) claimData(request);
     offerPackage(request.package);
     const release = this.#releaseOf(request);
-    const answer = await deploy(release, code, store, supervisor);
+    const answer = await deploy(release, code, local);
     if (release.isUntried) this.#putLatestLast(request.name);
     return answer;
   }
@@ -122,7 +121,7 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
     const { releases } = supervisor.deployed.get(name)!;
     const latest = releases.toSorted((a, b) => a.marks.origin!.release - b.marks.origin!.release).at(-1)!;
     if (latest === releases.at(-1) || releases.some(({ role }) => role === "candidate")) return;
-    const again = { ...latest, parallel: false, observeMs: 0 };
+    const again = { ...latest, marks: { ...latest.marks, again: latest.number }, parallel: false, observeMs: 0 };
     store.atomically(() => store.promote(name, store.addCandidate(name, again)));
     supervisor.reload(name);
   }

@@ -5,7 +5,7 @@ import type { DeployPort, Release, RuleCheck } from "../../cluster/fleet/mod.ts"
 import { assertUserServiceName } from "../../host/home/mod.ts";
 import { packageSchema, roleOf } from "../../project/package/mod.ts";
 import { compareSchemas, parseSchema } from "../../schema/mod.ts";
-import { codeOf, type LocalServices } from "../services/mod.ts";
+import { codeOf, type LocalServices, waitForSecretsTrial } from "../services/mod.ts";
 import { checkBounds } from "../deployed/mod.ts";
 import { hasData } from "./service_files.ts";
 import { assertRulesFit } from "../autoscaler/mod.ts";
@@ -24,6 +24,7 @@ export class DeployChecks implements DeployPort {
       throw new CellError("INVALID_ARGUMENT", `keeping ${service}: a role cannot be kept as exactly-one`);
     }
     await this.local.roles.assertFits(request, this.local.supervisor.deployed.get(service));
+    await waitForSecretsTrial(this.local.supervisor, service);
     return species;
   }
 
@@ -62,7 +63,7 @@ export class DeployChecks implements DeployPort {
 
   environmentOf(service: string): Readonly<Record<string, string>> | undefined {
     const release = this.local.supervisor.deployed.get(service)?.releases.at(-1);
-    return release?.marks.kept === undefined && release?.marks.sealed === undefined ? release?.env : undefined;
+    return Object.keys(release?.env ?? {}).length > 0 ? release!.env : undefined;
   }
 
   sealedOf(service: string): ReturnType<DeployPort["sealedOf"]> {

@@ -18,6 +18,7 @@ import type {
   SecretChange,
 } from "../../cluster/fleet/mod.ts";
 import { keysDirectory, sealedFolder } from "../../host/home/mod.ts";
+import type { TakenSettings } from "./takeover_settings.ts";
 
 /** A warning gives the reasons of so many nodes. */
 const REASONS_MAX = 5;
@@ -36,6 +37,8 @@ export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "other
   nodes(): readonly ArtifactNode[];
   /** The release that runs, or is being rolled out. */
   current(service: string): ReleaseArtifacts | undefined;
+  /** See `TakeoverSettings.fetch`. */
+  takeOver(service: string, hasVariables: boolean): Promise<TakenSettings>;
 }
 
 /** Connects the fleet, which knows releases and conditions, with `lib/cluster/fleet/artifacts`, which moves and seals. */
@@ -44,11 +47,11 @@ export class FleetArtifacts implements ArtifactsPort {
   readonly manager: ArtifactManager;
 
   constructor(private readonly options: FleetArtifactsOptions) {
-    const { self, nodes, current } = options;
+    const { nodes, current } = options;
     const dependencies = {
       ...options,
-      self: () => ({ ...self(), sealKey: this.key.publicKey }),
-      others: () => nodes().filter(({ id, isLive }) => isLive && id !== self().id),
+      self: () => this.self,
+      others: () => nodes().filter(({ id, isLive }) => isLive && id !== this.self.id),
       readersOf: (service: string) => {
         const release = current(service);
         return release === undefined ? [] : this.#readersOf(release);
@@ -62,13 +65,23 @@ export class FleetArtifacts implements ArtifactsPort {
     });
   }
 
-  prepare(
+  /** This node as a reader. */
+  get self(): Reader {
+    return { ...this.options.self(), sealKey: this.key.publicKey };
+  }
+
+  async prepare(
     release: ReleaseArtifacts,
     { env, current }: Parameters<ArtifactsPort["prepare"]>[1],
   ): Promise<PreparedSettings> {
-    if (current === undefined) return this.change(release, { env, before: undefined, inheritFrom: release });
+    if (current === undefined) {
+      const taken = await this.options.takeOver(release.service, env !== undefined);
+      const first = { env: env ?? taken.settings?.env, takenOver: taken.settings?.secrets };
+      const { settings, warnings } = await this.change(release, { ...first, before: undefined, inheritFrom: release });
+      return { settings, warnings: [...taken.warnings, ...warnings] };
+    }
     const envOf = release.settings === current.settings ? undefined : release;
-    return this.change(release, { env, envOf, before: { ...release, settings: current.settings } });
+    return await this.change(release, { env, envOf, before: { ...release, settings: current.settings } });
   }
 
   /** Seals a change of a release's settings, and has three nodes hold the result. */

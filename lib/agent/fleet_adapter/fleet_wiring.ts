@@ -15,6 +15,9 @@ import { type AgentService, ScalingService } from "../api/mod.ts";
 import { ClusterScope } from "../autoscaler/mod.ts";
 import { PreviewService } from "./preview_service.ts";
 import { SecretsService } from "./secrets_service.ts";
+import { LocalSealedSettings } from "./local_sealed_settings.ts";
+import { RollbackService } from "./rollback_service.ts";
+import { TakeoverSettings } from "./takeover_settings.ts";
 import { FailoverWait } from "./failover_wait.ts";
 
 /** The parts of the agent that the fleet is put together from. */
@@ -39,6 +42,7 @@ export class FleetWiring {
   readonly fleet: Fleet;
   readonly editor: DesiredStateEditor;
   readonly leases: LeaseManager;
+  readonly takeover: TakeoverSettings;
   /** They answer the agent's methods. */
   readonly parts: readonly object[];
   #artifacts: FleetArtifacts | undefined;
@@ -115,11 +119,20 @@ export class FleetWiring {
     const isHere = (name: string) => deployed.get(name) !== undefined;
     const others = cluster;
     const routing = new LocalCommandRedirect({ node, others, fleet, editor, service, failover, isHeldBack, isHere });
-    this.parts = [scaling, routing, service, new SecretsService(this), new PreviewService(local, node, this)];
+    this.takeover = new TakeoverSettings(local, cluster, this);
+    this.parts = [
+      scaling,
+      routing,
+      service,
+      new RollbackService(local, fleet, service),
+      new SecretsService(local, this),
+      new PreviewService(local, node, this),
+    ];
+    local.sealed = new LocalSealedSettings(this);
     local.sparedPackages = () => fleet.releaseArtifacts()?.map((one) => one.package);
   }
 
-  /** Made at the first need: a single machine that keeps nothing has no key for sealed settings. */
+  /** Made at the first need: a single machine without secrets and kept services has no key for sealed settings. */
   get artifacts(): FleetArtifacts {
     const { local, cluster, log } = this.options;
     return this.#artifacts ??= new FleetArtifacts({
@@ -127,6 +140,7 @@ export class FleetWiring {
       nodes: () =>
         this.fleet.nodes().flatMap((node) => node.spec === undefined ? [] : [{ ...node, sealKey: node.spec.sealKey }]),
       current: (service) => this.fleet.current(service),
+      takeOver: (service, hasVariables) => this.takeover.fetch(service, hasVariables),
       isObeyedBy: (service, node) => this.fleet.isObeyedBy(service, node),
       keeps: (sha256) => this.fleet.releaseArtifacts()?.some((release) => release.package === sha256) === true,
       failedFirstOf: (service) => {

@@ -104,7 +104,7 @@ export class OrderExecutor implements SupervisorPort {
     const { store, supervisor } = this.options.local;
     const end = (): void => {
       if (this.#stored(service)?.earlier.beforeTakeover === undefined) return;
-      store.setBeforeTakeover(service, undefined);
+      store.forgetBeforeTakeover(service);
       supervisor.deployed.refresh(service);
     };
     this.#report(`${service}: the end of its take-over`, Promise.try(end), () => {});

@@ -13,16 +13,16 @@ import { packageManifest } from "../../project/package/mod.ts";
 import type { AgentService } from "../api/mod.ts";
 import { type LocalServices, previewOf, type ServiceDescription } from "../services/mod.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
+import { UNREADABLE } from "./local_sealed_settings.ts";
+import type { TakeoverSettings } from "./takeover_settings.ts";
 
 /** The parts of the agent that previews ask. */
 export interface PreviewParts {
   readonly fleet: Fleet;
   readonly editor: DesiredStateEditor;
   readonly artifacts: FleetArtifacts;
+  readonly takeover: TakeoverSettings;
 }
-
-/** Stands for the variables of a kept service on a node that cannot read them. */
-const UNREADABLE: Variables = { "*": "" };
 
 /** Answers the methods of `PreviewApi` that concern deploys from files, to this node or to the cluster. */
 export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
@@ -43,7 +43,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
     const { size, sizing } = await this.parts.editor.check(request);
     const current = await this.#keptRelease(service);
     const before = current === undefined || size === undefined
-      ? this.#deployedHere(service)
+      ? await this.#takenOver(request)
       : { ...describeSize(size), package: current.package, env: await this.#variablesOf(current), marks: {} };
     const env = request.env ?? before?.env ?? {};
     return previewOf(service, before, { ...describeSize(sizing), package: request.package, env, marks: {} });
@@ -61,6 +61,14 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
   sandboxWarnings(service: string): Promise<string[]> {
     const release = this.#deployedHere(service);
     return Promise.resolve([...(release && this.local.supervisor.sandboxes?.choose(release))?.warnings ?? []]);
+  }
+
+  /** The deployment by hand that a first kept release continues: this node's, or else another one's. */
+  async #takenOver({ service, env }: KeepRequest): Promise<ServiceDescription | undefined> {
+    const { settings: other } = await this.parts.takeover.fetch(service, env !== undefined);
+    if (other !== undefined) return { package: other.package, env: other.env, marks: {}, settings: {} };
+    const here = this.#deployedHere(service);
+    return here && { ...here, env: await this.local.sealed.variablesOf(service, here) };
   }
 
   #deployedHere(service: string): ServiceDescription | undefined {

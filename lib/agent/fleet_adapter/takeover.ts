@@ -2,6 +2,8 @@
  * A first kept release replaces a deployment by hand. It may pass here and fail on a later node, so the deployment is
  * remembered until the roll-out has ended. The functions throw as `StateStore` does.
  */
+import type { Fleet } from "../../cluster/fleet/mod.ts";
+import type { LocalServices } from "../services/mod.ts";
 import { settingsOf, type StateStore, type StoredService } from "../state/mod.ts";
 
 /** To be called before a kept release changes a service. Does nothing unless the service is as it was deployed by hand. */
@@ -27,6 +29,16 @@ export function undoTakeover(store: StateStore, service: StoredService): void {
       for (const { species } of others) store.removeSpecies(name, species);
     }
   });
+}
+
+/** The service of this name, if it is deployed on this node and the cluster has not taken it over. */
+export async function deployedByHand(
+  local: LocalServices,
+  fleet: Fleet,
+  name: string,
+): Promise<StoredService | undefined> {
+  const service = await fleet.isKept(name) ? undefined : local.supervisor.deployed.get(name);
+  return service && !hasKeptActive(service) ? service : undefined;
 }
 
 /** Whether a kept release is active in a service. */

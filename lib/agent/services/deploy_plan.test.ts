@@ -65,10 +65,10 @@ test("the same code again is no new release: other settings are taken, and the s
   expect(await plan(stored([release(1, OLD)], { stopped: true }), OLD)).toMatchObject({ action: "configured" });
 });
 
-test("a service that was kept goes on with its sealed settings, until a deploy gives other variables", async () => {
+test("a service that was kept goes on with its sealed settings, also when a deploy gives other variables", async () => {
   const existing = stored([{ ...release(1, OLD), marks: { sealed: "ab", kept: { number: 1, id: "cd" } } }]);
   expect((await plan(existing, code("b", TEXT))).marks).toEqual({ sealed: "ab" });
-  expect((await plan(existing, OLD, { env: { A: "b" } })).marks).toEqual({});
+  expect((await plan(existing, OLD, { env: { A: "b" } })).marks).toEqual({ sealed: "ab" });
 });
 
 test("another environment is a new release, since it can be as wrong as other code; none means the one that is there", async () => {

@@ -46,13 +46,14 @@ export interface DeployPlan {
  * code, and is rolled back when it does not. Throws
  * INVALID_ARGUMENT for settings that cannot be, and FAILED_PRECONDITION, with `data.changes` and the `data.release` that
  * they are about, when the new schema breaks callers and neither `parallel` nor `force` is set. `schemaOf` reads the
- * schema of a package.
+ * schema of a package. `sealedAfter` gives the sealed settings that follow those of the release before, by default the same.
  */
 export async function planDeploy(
   existing: StoredService | undefined,
   request: ReleaseRequest,
   code: Code,
   schemaOf: (sha256: string) => Promise<Schema>,
+  sealedAfter?: (before: string | undefined) => Promise<string | undefined>,
 ): Promise<DeployPlan> {
   const settings = { ...settingsAfter(existing, request), ...code.swap && { swap: code.swap } };
   const { force = false, observeMs = OBSERVE_MS_DEFAULT } = request;
@@ -63,8 +64,7 @@ export async function planDeploy(
   // A package stays marked as installed, whatever request deploys it again.
   const origin = request.origin ?? existing?.releases.find((one) => one.package === code.sha256)?.marks.origin;
   const env = request.env ?? previous?.env ?? {};
-  // A service that was kept goes on with its sealed settings.
-  const sealed = request.env === undefined ? previous?.marks.sealed : undefined;
+  const sealed = sealedAfter === undefined ? previous?.marks.sealed : await sealedAfter(previous?.marks.sealed);
   const marks = { origin, sealed, predatesSandbox: code.hasCapsid ? undefined : previous?.marks.predatesSandbox };
   const plan = { settings, env, marks, parallel, observeMs, previous, release: undefined };
   if (existing === undefined) return { ...plan, action: "created" };

@@ -4,9 +4,11 @@ import { CellError } from "../../base/mod.ts";
 import { home, nameOwners } from "../../host/home/mod.ts";
 import { assertRunsHere, openPackage, packageSchema, roleOf } from "../../project/package/mod.ts";
 import { whyUnloadable } from "../../host/sys/mod.ts";
-import { isStopped, type Supervisor } from "../supervisor/mod.ts";
+import { isStopped } from "../supervisor/mod.ts";
 import { type Code, type DeployPlan, planDeploy, type ReleaseRequest } from "./deploy_plan.ts";
 import { previewOf } from "./deploy_changes.ts";
+import type { LocalServices } from "./local_services.ts";
+import { waitForSecretsTrial } from "./trial_wait.ts";
 import { assertRulesFit } from "../autoscaler/mod.ts";
 import type { StateStore, StoredService } from "../state/mod.ts";
 
@@ -32,12 +34,14 @@ export async function codeOf({ service, package: sha256 }: DeployRequest): Promi
 export async function deploy(
   request: ReleaseRequest,
   code: Code,
-  store: StateStore,
-  supervisor: Supervisor,
+  local: LocalServices,
 ): Promise<DeployAnswer> {
   const { service } = request;
-  const { before, plan, sandboxWarnings } = await checkedPlan(request, code, supervisor);
+  const { store, supervisor } = local;
+  await waitForSecretsTrial(supervisor, service);
+  const { before, plan, sandboxWarnings } = await checkedPlan(request, code, local);
   const release = storePlan(store, request, code, plan, before);
+  if (before === undefined && plan.marks.sealed !== undefined) local.sealed.endWaiting(service);
   // Also where nothing has changed: how the deploy before ended says nothing about this one.
   supervisor.reload(service);
   if (request.replicas !== undefined) supervisor.rescale(service);
@@ -56,24 +60,30 @@ export async function deploy(
 export async function previewDeploy(
   request: ReleaseRequest,
   code: Code,
-  supervisor: Supervisor,
+  local: LocalServices,
 ): Promise<DeployPreview> {
-  const { before, plan } = await checkedPlan(request, code, supervisor);
-  const previous = before && plan.previous && { ...plan.previous, settings: before };
-  return previewOf(request.service, previous, { ...plan, package: code.sha256 });
+  const { before, plan } = await checkedPlan(request, code, local);
+  const { service } = request;
+  const previous = before && plan.previous &&
+    { ...plan.previous, env: await local.sealed.variablesOf(service, plan.previous), settings: before };
+  return previewOf(service, previous, { ...plan, env: request.env ?? previous?.env ?? {}, package: code.sha256 });
 }
 
 async function checkedPlan(
   request: ReleaseRequest,
   code: Code,
-  supervisor: Supervisor,
+  { supervisor, sealed }: LocalServices,
 ): Promise<{ before: StoredService | undefined; plan: DeployPlan; sandboxWarnings: readonly string[] }> {
   const { service } = request;
   refuseTaken(service);
   // A version that has never answered has no callers that another one could break.
   const asked = supervisor.mayHaveCallers(service) ? request : { ...request, force: true };
   const before = supervisor.deployed.get(service);
-  const plan = await planDeploy(before, asked, code, packageSchema);
+  const plan = await planDeploy(before, asked, code, packageSchema, async (settings) => {
+    // Authors choose the names of their dependencies, so installed code takes no secret that waits for a name.
+    if (before === undefined) return request.origin === undefined ? await sealed.waiting(service) : undefined;
+    return request.env === undefined ? settings : await sealed.withVariables(service, settings, undefined);
+  });
   const sandboxWarnings = supervisor.sandboxes?.choose({ package: code.sha256, marks: plan.marks })?.warnings ?? [];
   const { rules, maxReplicas } = plan.settings;
   const idleMemoryBytes = plan.release === undefined ? undefined : supervisor.scaled.idleMemoryBytes(service);

@@ -5,6 +5,7 @@ import type { LocalRoles } from "./local_roles.ts";
 import { scalingModeOf } from "../deployed/mod.ts";
 import { neededReleases, type StateStore } from "../state/mod.ts";
 import { endingError, type Supervisor } from "../supervisor/mod.ts";
+import type { SealedPort } from "./sealed_port.ts";
 import { instanceStatus, serviceStatus } from "./service_status.ts";
 
 /** The services that are deployed on this node: what is stored of them, what runs of them, and the order of changes. */
@@ -13,6 +14,8 @@ export class LocalServices {
   sparedPackages: () => readonly string[] | undefined = () => [];
   /** Resolves when the other nodes know the event handlers that are deployed here. */
   announce: () => Promise<void> = () => Promise.resolve();
+  /** Set before the agent answers calls. */
+  sealed!: SealedPort;
   readonly #queues = new Map<string, Promise<unknown>>();
   #isEnding = false;
 
@@ -86,6 +89,7 @@ export class LocalServices {
     // Releases may have come and gone meanwhile.
     const spared = this.#isEnding ? undefined : this.sparedPackages();
     if (spared === undefined) return;
+    this.sealed.prune();
     const kept = new Set([...neededBefore, ...this.#neededPackages(), ...spared, ...offered]);
     for (const sha256 of await prunePackages(kept)) this.log(`removed the package ${sha256}`);
   }

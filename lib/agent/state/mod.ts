@@ -32,9 +32,16 @@
  * only grow while it exists. Every method is one transaction; `atomically` makes one of several.
  */
 export { assertOwnLog } from "./wal_mismatch_check.ts";
-export { neededReleases, survivingReleases } from "./surviving_releases.ts";
+export { neededReleases, remembered, survivingReleases } from "./surviving_releases.ts";
 export { type OpenOptions } from "./open_database.ts";
 export { StateStore } from "./state_store.ts";
 export { SIDE_FILES } from "./format_1.ts";
 export { settingsOf } from "./row_mapping.ts";
-export type { ReleaseCode, ReleaseMarks, StoredRelease, StoredService, StoredSettings } from "./stored_types.ts";
+export type {
+  ReleaseCode,
+  ReleaseMarks,
+  RememberedRelease,
+  StoredRelease,
+  StoredService,
+  StoredSettings,
+} from "./stored_types.ts";

@@ -6,7 +6,7 @@ import { verified, withChecksum } from "./checksum.ts";
 import { readFormat1, SIDE_FILES } from "./format_1.ts";
 import { markChange } from "./wal_mismatch_check.ts";
 import { stateError } from "./state_errors.ts";
-import { survivingReleases } from "./surviving_releases.ts";
+import { replacedAfter, survivingReleases } from "./surviving_releases.ts";
 import { emptyLog, formatOf, openDatabase, type OpenOptions, withoutWaiting } from "./open_database.ts";
 import { releaseOf, releaseRowOf, serviceOf, serviceRowOf, settingsOf } from "./row_mapping.ts";
 import type {
@@ -134,6 +134,14 @@ export class StateStore implements Disposable {
     );
   }
 
+  /** Forgets all that was deployed by hand before the cluster took a service over. */
+  forgetBeforeTakeover(name: string): void {
+    this.#write(
+      `changing ${name}`,
+      () => this.#change(name, ({ earlier: { beforeTrial } }) => ({ earlier: { beforeTrial } })),
+    );
+  }
+
   /** Adds a release that is to prove itself, and drops the candidate that is there already. Returns its number. */
   addCandidate(name: string, candidate: NewCandidate): number {
     return this.#write(`deploying ${name}`, () => {
@@ -147,19 +155,24 @@ export class StateStore implements Disposable {
   }
 
   /**
-   * Makes a candidate active; of the others, `survivingReleases` stay. Throws FAILED_PRECONDITION when it is no candidate.
+   * Makes a candidate active; of the others, `survivingReleases` stay, and the rest are remembered for a rollback.
+   * Throws FAILED_PRECONDITION when it is no candidate.
    */
   promote(name: string, number: number): void {
     this.#write(`promoting release ${number} of ${name}`, () => {
-      this.#known(name);
       const releases = this.#releases(name);
+      const service = serviceOf(this.#known(name), releases);
       const candidate = releases.find((release) => release.number === number);
       if (candidate?.role !== "candidate") {
         throw new CellError("FAILED_PRECONDITION", `promoting release ${number} of ${name}: it is no candidate`);
       }
       const kept = survivingReleases(releases, candidate);
-      for (const release of releases) {
-        if (release === candidate || kept.includes(release)) continue;
+      const gone = releases.filter((release) => release !== candidate && !kept.includes(release));
+      this.#change(
+        name,
+        ({ earlier }) => ({ earlier: { ...earlier, replaced: replacedAfter(service, candidate, gone) } }),
+      );
+      for (const release of gone) {
         this.#database.run("DELETE FROM releases WHERE service = ? AND number = ?", [name, release.number]);
       }
       this.#putRelease(name, { ...candidate, role: "active" });

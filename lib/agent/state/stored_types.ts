@@ -33,6 +33,14 @@ export interface EarlierStates {
   readonly beforeTrial?: StoredSettings | undefined;
   /** The deployment by hand that a first kept release replaces, until that has passed on all nodes. */
   readonly beforeTakeover?: Deployment | undefined;
+  /** The releases that `cell rollback` can bring back, the last replaced one first. The cluster remembers kept ones. */
+  readonly replaced?: readonly RememberedRelease[] | undefined;
+}
+
+/** A release, and the settings that a rollback brings back with it. */
+export interface RememberedRelease extends ReleaseCode, Pick<StoredSettings, "rules" | "swap"> {
+  readonly number: number;
+  readonly createdAtMs: number;
 }
 
 /** Releases, and the settings under which they ran. */
@@ -60,6 +68,8 @@ export interface ReleaseMarks {
   readonly kept?: { readonly number: number; readonly id: string } | undefined;
   /** It is kept as `exactly-one`: its worker runs only while the node has the lease. */
   readonly isLeased?: true | undefined;
+  /** The number of the release whose code and variables it repeats: after a rollback, or with other secrets. */
+  readonly again?: number | undefined;
   /** The hash of its sealed settings. The agent opens them for each worker that it starts. */
   readonly sealed?: string | undefined;
   /** It was installed from a registry. It sees only its own files, and its package cannot widen its sandbox. */

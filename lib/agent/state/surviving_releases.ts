@@ -1,4 +1,7 @@
-import type { ReleaseCode, StoredRelease, StoredService } from "./stored_types.ts";
+import type { ReleaseCode, RememberedRelease, StoredRelease, StoredService } from "./stored_types.ts";
+
+/** With the release that runs these are five, as in the cluster. */
+const REPLACED_MAX = 4;
 
 /**
  * The active releases that stay when a candidate becomes active. All of them beside a parallel one. Where several species
@@ -16,5 +19,24 @@ export function survivingReleases(
 
 /** The releases that a service runs or may go back to. Their packages and sealed settings have to stay. */
 export function neededReleases({ releases, earlier }: StoredService): ReleaseCode[] {
-  return [...releases, ...earlier.beforeTakeover?.releases ?? []];
+  return [...releases, ...earlier.beforeTakeover?.releases ?? [], ...earlier.replaced ?? []];
+}
+
+/** A release of a service, with the settings under which it runs. Those of a trial are the candidate's alone. */
+export function remembered(service: StoredService, release: StoredRelease): RememberedRelease {
+  const { number, package: sha256, species, env, marks, role, createdAt } = release;
+  const { rules, swap } = role === "active" ? service.earlier.beforeTrial ?? service : service;
+  return { number, package: sha256, species, env, marks, rules, swap, createdAtMs: createdAt.getTime() };
+}
+
+/** `EarlierStates.replaced` after a candidate has replaced these releases. A release that it only repeats is left out. */
+export function replacedAfter(
+  service: StoredService,
+  { marks }: StoredRelease,
+  replaced: readonly StoredRelease[],
+): readonly RememberedRelease[] | undefined {
+  const added = replaced.filter((one) => (one.marks.kept ?? marks.kept) === undefined && one.number !== marks.again);
+  if (added.length === 0) return service.earlier.replaced;
+  const newest = added.toReversed().map((release) => remembered(service, release));
+  return [...newest, ...service.earlier.replaced ?? []].slice(0, REPLACED_MAX);
 }

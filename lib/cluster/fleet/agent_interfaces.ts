@@ -59,7 +59,7 @@ export interface DeployPort {
   ruleCheck(service: string, sha256: string): Promise<RuleCheck>;
   /** Throws FAILED_PRECONDITION when the package breaks the callers of `current`, or of a deployment that it takes over. */
   assertCompatible(request: KeepRequest, current: Release | undefined): Promise<void>;
-  /** The variables of a service that was deployed here by hand. */
+  /** The variables of a service that was deployed here by hand; undefined if it has none beside its sealed settings. */
   environmentOf(service: string): Readonly<Record<string, string>> | undefined;
   /** The sealed settings of the release that runs here, and whether the fleet has started it. */
   sealedOf(service: string): { readonly settings: string; readonly isMarked: boolean } | undefined;

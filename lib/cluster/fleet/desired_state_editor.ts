@@ -93,12 +93,12 @@ export class DesiredStateEditor {
   }
 
   /**
-   * Rolls the current code out with one secret set or removed. `seal` makes the new settings of the current ones. For a service
+   * Rolls the current code out with the secrets `names` set or removed. `seal` makes the new settings of the current ones. For a service
    * without a release it runs `setAside` instead, and returns null. Throws NOT_FOUND for records that this node does not obey.
    */
   amend(
     service: string,
-    secret: { readonly name: string; readonly isRemoved: boolean },
+    names: readonly string[],
     seal: (current: ReleaseArtifacts, atMs: number) => Promise<PreparedSettings>,
     setAside: () => Promise<void>,
   ): Promise<KeepAnswer | null> {
@@ -113,12 +113,18 @@ export class DesiredStateEditor {
       changes.assertPlaceable(service, size);
       const release = { ...current, service, where: size.where };
       const listed = await this.options.artifacts.listedSecrets(release);
-      const atMs = secrets.nextAtMs(service, secret.name, listed, Date.now());
+      const atMs = Math.max(...names.map((name) => secrets.nextAtMs(service, name, listed, Date.now())));
       const { settings, warnings: ofArtifacts } = await seal(release, atMs);
       warnings.push(...ofArtifacts);
+      const after = await this.options.artifacts.listedSecrets({ ...release, settings });
+      // A secret that keeps its value keeps its time. With a record of a later time, every release would seem to lack a change.
+      const changed = names.flatMap((name) => {
+        const secret = after.find((one) => one.name === name);
+        return secret === undefined || secret.setAtMs === atMs ? [{ name, atMs, isRemoved: secret === undefined }] : [];
+      });
       this.#assertStill(session, service, current);
       if (settings === current.settings) return answerOf(service, current, "unchanged", warnings);
-      const drafts = secrets.change(service, { ...secret, atMs }, settings, OBSERVE_MS_DEFAULT);
+      const drafts = secrets.change(service, changed, settings, OBSERVE_MS_DEFAULT);
       await session.commitDrafts(drafts);
       const [next] = drafts.flatMap(({ body }) => body.kind === "code" ? body.releases : []);
       return answerOf(service, next!, "swapping", warnings);

@@ -37,7 +37,7 @@ export interface FleetServiceOptions {
 }
 
 /** Answers the agent's methods for kept services. */
-export class FleetService implements FleetApi {
+export class FleetService implements Omit<FleetApi, "releases"> {
   constructor(private readonly options: FleetServiceOptions) {}
 
   async fleet(): Promise<FleetStatus> {

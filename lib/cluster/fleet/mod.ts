@@ -46,6 +46,7 @@ export {
   type ListedName,
   type LocalState,
   NO_VERSION,
+  obeys,
   type Order,
   place,
   type Plan,

@@ -132,6 +132,14 @@ export const PEER_METHODS = {
     timeoutMs: 10 * SECOND,
     isTimeoutInSchema: true,
   },
+  /** The variables and secrets of a service that is deployed here by hand, sealed for the caller; no bytes for any other name. */
+  takeoverSettings: {
+    from: "manager",
+    params: [{ name: "service", type: name }],
+    result: bytes(SEALED_FILE_BYTES_MAX),
+    idempotent: true,
+    timeoutMs: 5 * SECOND,
+  },
   /** An item of the registry, such as "packages/HASH". NOT_FOUND: this node does not offer it. */
   lend: { from: "agent", params: [{ name: "item", type: name }], result: piece, resultStream: true },
 

@@ -226,7 +226,12 @@ export interface FleetApi {
    * FAILED_PRECONDITION with `data.unfit` when no node fits, and as `deploy` does when the schema breaks callers.
    */
   keep(request: KeepRequest): Promise<KeepAnswer>; // @remote
-  /** Brings back the code of an earlier release under a new number, by default of the one before. Throws NOT_FOUND. */
+  /** The releases that this node remembers of a service that is deployed here and not kept, newest first; else none. */
+  releases(service: string): Promise<KeptRelease[]>; // @remote @idempotent
+  /**
+   * Brings back the code of an earlier release under a new number, by default of the one before. Also for a service that is
+   * deployed on this node alone. Throws NOT_FOUND.
+   */
   rollback(service: string, to?: number): Promise<KeepAnswer>; // @remote
   /** Gives the replicas of one node to another. Throws FAILED_PRECONDITION where data would stay behind, or `to` does not fit. */
   move(service: string, from: string, to: string, leaveData: boolean): Promise<void>; // @remote

@@ -1,4 +1,4 @@
-/** The agent's methods for the secrets of kept services: part of `AgentMethods`. No method gives a value back. */
+/** The agent's methods for secrets: part of `AgentMethods`. No method gives a value back. */
 import type { KeepAnswer } from "./fleet_api.ts";
 
 /** A secret without its value. */
@@ -13,6 +13,13 @@ export interface SecretStatus {
   exposedTo: string[];
 }
 
+/** A change of one secret. */
+export interface SecretSetting {
+  name: string;
+  /** Null removes it. */
+  value: string | null;
+}
+
 /** The methods of the service `nucleus` that are about secrets. */
 export interface SecretsApi {
   /**
@@ -21,6 +28,11 @@ export interface SecretsApi {
    * NOT_FOUND for the removal of an unknown secret.
    */
   setSecret(service: string, name: string, value: string | null): Promise<KeepAnswer | null>; // @local
+  /**
+   * As `setSecret`, for several secrets in one release, and also for a service that is deployed on this node alone. `follow`
+   * tells how its release fares.
+   */
+  setSecrets(service: string, secrets: SecretSetting[]): Promise<KeepAnswer | null>; // @remote
   /** The secrets of a service's current release, or those that wait for its first one. Sorted by name. */
   secrets(service: string): Promise<SecretStatus[]>; // @remote @idempotent
 }

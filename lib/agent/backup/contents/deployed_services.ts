@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { home, recordsFile, stateFile } from "../../../host/home/mod.ts";
 import { MANIFEST_FILE, verifiedPackage } from "../../../project/package/mod.ts";
-import { type ReleaseMarks, SIDE_FILES, StateStore, type StoredService } from "../../state/mod.ts";
+import { neededReleases, type ReleaseMarks, SIDE_FILES, StateStore, type StoredService } from "../../state/mod.ts";
 import { unusableBackup } from "../backup_error.ts";
 import type { BackupEntry, BackupStore } from "./store_interface.ts";
 
@@ -24,7 +24,7 @@ export const SERVICES: BackupStore = {
     for (const name of SIDE_FILES) yield { path: name, source: join(home(), name), mayGo: true };
     if (existsSync(recordsFile())) yield { path: RECORDS, source: recordsFile() };
     if (existsSync(join(home(), PACKAGES))) yield { path: PACKAGES, source: join(home(), PACKAGES) };
-    for (const sha256 of needed.union(heldPackages())) {
+    for (const sha256 of needed.union(heldPackages(scratch))) {
       const folder = join(home(), PACKAGES, sha256);
       const { files } = verifiedPackage(folder, sha256);
       yield { path: `${PACKAGES}/${sha256}`, source: folder };
@@ -64,12 +64,13 @@ function servicesWith(folder: string, mark: keyof ReleaseMarks): string[] {
     .map(({ name }) => name);
 }
 
-/** The whole packages of a node that keeps services for its cluster: among them are those that a rollback needs. */
-function heldPackages(): Set<string> {
+/** The whole packages that a rollback may need. On a node that keeps services for its cluster, that is any package. */
+function heldPackages(scratch: string): Set<string> {
   const folder = join(home(), PACKAGES);
-  if (!existsSync(recordsFile()) || !existsSync(folder)) return new Set();
+  if (!existsSync(folder)) return new Set();
+  const remembered = stateIn(scratch).flatMap(neededReleases).map((release) => release.package);
   return new Set(
-    readdirSync(folder).filter((name) => {
+    (existsSync(recordsFile()) ? readdirSync(folder) : remembered).filter((name) => {
       try {
         return verifiedPackage(join(folder, name), name) !== undefined;
       } catch {

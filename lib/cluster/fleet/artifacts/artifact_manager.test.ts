@@ -33,7 +33,7 @@ async function start(node: InMemoryNode, artifacts: ArtifactSet): Promise<object
   return node.manager.settings.open("hello", artifacts.settings!);
 }
 
-const secret = (name: string, value?: string) => ({ secret: { name, value } });
+const secret = (name: string, value?: string) => ({ secrets: [{ name, value }] });
 const sourcesOf = (artifacts: ArtifactSet) =>
   cluster.nodes.filter((node) => node.state === "up" && node.has(artifacts.package));
 
@@ -176,7 +176,7 @@ describe("settings", () => {
       env: { C: "3" },
       ...secret("B", "2"),
     });
-    await ann.manager.settings.setWaiting("hello", { name: "B", value: "new" });
+    await ann.manager.settings.setWaiting("hello", [{ name: "B", value: "new" }]);
     expect(await start(cluster.join("dan"), await write(ann, undefined, { inheritFrom }))).toEqual({
       A: "1",
       B: "new",
@@ -223,15 +223,15 @@ describe("settings", () => {
 
   test("a secret that is set before the first deploy waits an hour for it", async () => {
     cluster.allowed = ["bob"];
-    await ann.manager.settings.setWaiting("hello", { name: "A", value: "1" });
-    await ann.manager.settings.setWaiting("hello", { name: "B", value: "2" });
+    await ann.manager.settings.setWaiting("hello", [{ name: "A", value: "1" }]);
+    await ann.manager.settings.setWaiting("hello", [{ name: "B", value: "2" }]);
     expect(await start(bob, await write(ann, undefined, { env: { C: "3" } }))).toEqual({ A: "1", B: "2", C: "3" });
     utimesSync(join(ann.folder, "hello.waiting"), 0, 0);
     expect((await write(ann, undefined)).settings).toBeUndefined();
   });
 
   test("a secret that a first release has taken waits again only if that release has failed", async () => {
-    await ann.manager.settings.setWaiting("hello", { name: "A", value: "1" });
+    await ann.manager.settings.setWaiting("hello", [{ name: "A", value: "1" }]);
     ann.manager.settings.takeWaiting("hello", "first");
     cluster.failedFirst = "first";
     expect(await start(bob, await write(ann, undefined))).toEqual({ A: "1" });
@@ -240,7 +240,7 @@ describe("settings", () => {
   });
 
   test("a waiting secret does not come back after it was changed", async () => {
-    await ann.manager.settings.setWaiting("hello", { name: "A", value: "old" });
+    await ann.manager.settings.setWaiting("hello", [{ name: "A", value: "old" }]);
     await write(ann, await write(ann, undefined), secret("A", "new"));
     expect(await ann.manager.settings.secretsOf("hello", undefined)).toEqual([]);
   });

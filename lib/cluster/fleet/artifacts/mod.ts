@@ -17,17 +17,19 @@
  * by then the readers may be gone. Readers are never taken off the list, which is how `cell secret ls` knows what a
  * removed node could read.
  *
- * **Invariants.** A plaintext is in memory only. A key is wrapped only for the X25519 key in the signed record of a node that
+ * **Services that are not kept** have their secrets in the same files, with their node as the only reader.
+ *
+ * **Invariants.** A plaintext is in memory only. The key of a stored envelope is wrapped only for the X25519 key in the signed record of a node that
  * the current conditions allow, and only if this node obeys the writers of those conditions. A later reader gets no secret
  * that was replaced or removed. A node stores a new reader before it hands out the key.
  *
  * **Turned down** (docs/decisions/0067, 0068): one key for the whole cluster; secrets in the Raft store; every package on
  * every node.
  */
-export type { Reader } from "./secret_envelope.ts";
+export { Envelope, type Reader } from "./secret_envelope.ts";
 export { ArtifactManager, type Spread } from "./artifact_manager.ts";
 export { SOURCE_COUNT } from "./source_ranking.ts";
 export { HOME_PACKAGE_STORE } from "./home_package_store.ts";
 export { SealKey } from "./node_seal_key.ts";
-export type { SettingsChange, Variables } from "./sealed_settings.ts";
+export type { SecretEdit, SettingsChange, Variables } from "./sealed_settings.ts";
 export type { ArtifactSet, ClusterPort, KeptArtifactSet } from "./cluster_interface.ts";

@@ -19,6 +19,14 @@ export const SECRETS_BYTES_MAX = 256 * KIB;
 /** Variables by name. */
 export type Variables = { readonly [name: string]: string };
 
+/** Sets one secret, or removes it without a value. */
+export interface SecretEdit {
+  readonly name: string;
+  readonly value: string | undefined;
+  /** The time that it is listed with. @default now */
+  readonly atMs?: number;
+}
+
 /** How the settings of a new release differ from those of the release before. */
 export interface SettingsChange {
   readonly service: string;
@@ -32,8 +40,9 @@ export interface SettingsChange {
   readonly env?: Variables | undefined;
   /** A rollback: the variables are those of this release again, and the secrets stay. */
   readonly envOf?: ArtifactSet | undefined;
-  /** Sets one secret, or removes it without a value. `atMs` is the time that it is listed with, by default now. */
-  readonly secret?: { readonly name: string; readonly value: string | undefined; readonly atMs?: number } | undefined;
+  readonly secrets?: readonly SecretEdit[] | undefined;
+  /** Without `before`: the secrets of another node's deployment that is taken over. Secrets that wait here win. */
+  readonly takenOver?: Variables | undefined;
   /** Takes each of these secrets from other settings, or removes it without any. */
   readonly merged?: readonly { readonly name: string; readonly settings: string | undefined }[] | undefined;
 }
@@ -58,7 +67,7 @@ export class SealedSettings {
    * NOT_FOUND for the removal of an unknown secret, and UNAVAILABLE when no node has the settings before.
    */
   async seal(change: SettingsChange): Promise<string | undefined> {
-    const { service, before, readers, env, envOf, secret } = change;
+    const { service, before, readers, env, envOf, secrets } = change;
     if (env !== undefined) checkEnvironment(env, `the environment of ${service}`);
     let list = before === undefined ? await this.#firstList(change) : await this.#listOf(service, before);
     if (envOf !== undefined) list = { ...list, env: (await this.#listOf(service, envOf)).env };
@@ -66,7 +75,11 @@ export class SealedSettings {
       const text = envText(env);
       list = { ...list, env: text === "" ? undefined : await this.#envelopeFor(service, text, list.env, readers) };
     }
-    if (secret !== undefined) list = { ...list, secrets: await this.#withSecret(list, secret, readers) };
+    const taken = Object.entries(change.takenOver ?? {}).map(([name, value]) => ({ name, value }))
+      .filter(({ name }) => !list.secrets.some((secret) => secret.name === name));
+    for (const secret of [...taken, ...secrets ?? []]) {
+      list = { ...list, secrets: await this.#withSecret(list, secret, readers) };
+    }
     for (const { name, settings } of change.merged ?? []) {
       const other = await this.listedSecrets({ ...before!, settings });
       const secrets = [...list.secrets.filter((one) => one.name !== name), ...other.filter((one) => one.name === name)];
@@ -74,17 +87,17 @@ export class SealedSettings {
     }
     const sources = before === undefined ? [] : this.fetcher.sourcesOf(before);
     const envelopes = await Promise.all(envelopesOf(list).map((id) => this.fetcher.envelope(service, id, sources)));
-    if (before !== undefined && secret !== undefined) this.dropWaiting(service);
+    if (before !== undefined && secrets !== undefined) this.dropWaiting(service);
     assertSecretsFit(service, envelopes.filter(({ id }) => id !== list.env));
     return envelopes.length === 0 ? undefined : this.store.putList(list);
   }
 
   /**
-   * Sets or removes a secret of a service that has no release yet. It is sealed for this node alone, and waits an hour for a
+   * Sets or removes secrets of a service that has no release yet. They are sealed for this node alone, and wait an hour for a
    * deploy from here. Calls for one service must not overlap. Throws as `seal`.
    */
-  async setWaiting(service: string, secret: NonNullable<SettingsChange["secret"]>): Promise<void> {
-    const settings = await this.seal({ service, before: undefined, readers: [this.cluster.self()], secret });
+  async setWaiting(service: string, secrets: readonly SecretEdit[]): Promise<void> {
+    const settings = await this.seal({ service, before: undefined, readers: [this.cluster.self()], secrets });
     this.store.setWaiting(service, settings === undefined ? undefined : { settings });
   }
 
@@ -96,6 +109,11 @@ export class SealedSettings {
 
   dropWaiting(service: string): void {
     this.store.setWaiting(service, undefined);
+  }
+
+  /** Whether this node has the list of these settings. */
+  has(settings: string): boolean {
+    return this.store.list(settings) !== undefined;
   }
 
   /** The secrets of a release, without their values. Throws UNAVAILABLE. */
@@ -121,6 +139,12 @@ export class SealedSettings {
 
   /** The variables and secrets of a release, from this node's disk. Throws FAILED_PRECONDITION unless it can open them all. */
   open(service: string, settings: string): Variables {
+    const { env, secrets } = this.openApart(service, settings);
+    return { ...env, ...secrets };
+  }
+
+  /** As `open`, with variables and secrets apart. */
+  openApart(service: string, settings: string): { env: Variables; secrets: Variables } {
     const list = this.store.list(settings);
     const opened = (id: string): string => {
       const envelope = this.store.envelope(id);
@@ -130,7 +154,8 @@ export class SealedSettings {
     };
     if (list?.service !== service) throw notSealedHere(service);
     const env = list.env === undefined ? [] : parseEnvText(opened(list.env));
-    return Object.fromEntries([...env, ...list.secrets.map(({ name, envelope }) => [name, opened(envelope)])]);
+    const secrets = list.secrets.map(({ name, envelope }) => [name, opened(envelope)]);
+    return { env: Object.fromEntries(env), secrets: Object.fromEntries(secrets) };
   }
 
   /** The secrets of a release, or without one those that wait. All nodes that answer are asked, since each reader may have let others read. */
@@ -178,7 +203,7 @@ export class SealedSettings {
 
   async #withSecret(
     { service, secrets }: EnvelopeList,
-    { name, value, atMs = Date.now() }: NonNullable<SettingsChange["secret"]>,
+    { name, value, atMs = Date.now() }: SecretEdit,
     readers: readonly Reader[],
   ): Promise<readonly ListedSecret[]> {
     const others = secrets.filter((secret) => secret.name !== name);

@@ -64,6 +64,18 @@ for (const [what, change, word, others] of OTHER_SIDE) {
   );
 }
 
+test("secrets that changed in one release all survive a later deploy on the other side, and each merges by itself", () => {
+  const [world, ann, bob] = apart();
+  ann.setSecrets("hello", { A: undefined, B: "ann", C: "ann" });
+  world.run(10 * SECOND);
+  bob.setSecrets("hello", { C: "bob", D: "bob" });
+  world.run(10 * SECOND);
+  bob.keep("hello", "v3");
+  meet(world);
+  expect(world.running("hello")).toEqual(["ann v3", "bob v3"]);
+  expect(runningSecrets(world)).toEqual(["B=ann C=bob D=bob"]);
+});
+
 test.each([[false, []], [true, ["ann"]]])(
   "a merged change of a secret is not named as lost, but a deploy before it is (deploy: %p)",
   (hasDeployed, losers) => {

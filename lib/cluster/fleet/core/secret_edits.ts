@@ -57,10 +57,10 @@ export class SecretEdits {
     return Math.max(Math.floor(wallMs), ...known.map((atMs) => atMs + 1));
   }
 
-  /** The records of a release that sets or removes one secret. `settings` are those of the release. */
+  /** The records of a release that sets or removes secrets: its own, and one for each secret. `settings` are those of the release. */
   change(
     service: string,
-    { name, atMs, isRemoved }: { readonly name: string; readonly atMs: number; readonly isRemoved: boolean },
+    secrets: readonly { readonly name: string; readonly atMs: number; readonly isRemoved: boolean }[],
     settings: string | undefined,
     observeMs: number,
   ): Signed[] {
@@ -68,22 +68,26 @@ export class SecretEdits {
     const plan = this.changes.require(service);
     const current = plan.releases[0]!;
     const code = this.changes.release(service, { ...current, settings }, observeMs, current.number);
-    const hash = context.sha256(`${service}/${name}/${self.id}`).subarray(0, SUBJECT_HASH_BYTES);
-    const subject = `secret-${Array.from(hash, (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
-    const before = secretRecordsOf(plan, context).find((record) => record.subject === subject)?.body;
-    const hasFailed = before?.phase === "undone" ||
-      (before?.release === plan.code.id && plan.releases[0]!.id !== plan.code.id);
-    const secret: SecretRecord = {
-      kind: "secret",
-      release: code.id,
-      phase: "rolling",
-      service,
-      life: lifeOf(code),
-      name,
-      value: { atMs, settings: isRemoved ? undefined : settings, mayAdd: !hasEarlierRelease(context.membership) },
-      earlier: hasFailed ? before!.earlier : before?.value,
-    };
-    return [...this.#drafts(service, code), records.draft(subject, secret)];
+    const recorded = secretRecordsOf(plan, context);
+    const drafts = this.#drafts(service, code);
+    for (const { name, atMs, isRemoved } of secrets) {
+      const hash = context.sha256(`${service}/${name}/${self.id}`).subarray(0, SUBJECT_HASH_BYTES);
+      const subject = `secret-${Array.from(hash, (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
+      const before = recorded.find((record) => record.subject === subject)?.body;
+      const hasFailed = before?.phase === "undone" || (before?.release === plan.code.id && current.id !== plan.code.id);
+      const secret: SecretRecord = {
+        kind: "secret",
+        release: code.id,
+        phase: "rolling",
+        service,
+        life: lifeOf(code),
+        name,
+        value: { atMs, settings: isRemoved ? undefined : settings, mayAdd: !hasEarlierRelease(context.membership) },
+        earlier: hasFailed ? before!.earlier : before?.value,
+      };
+      drafts.push(records.draft(subject, secret));
+    }
+    return drafts;
   }
 
   /**

@@ -189,13 +189,20 @@ export class SimulatedAgent {
 
   /** `cell secret set`, or without a value `cell secret rm`. Returns the time that orders the change. */
   setSecret(service: string, name: string, value?: string): number {
+    return this.setSecrets(service, { [name]: value });
+  }
+
+  /** As `setSecret`, for several secrets in one release. */
+  setSecrets(service: string, values: Record<string, string | undefined>): number {
     this.core.reconcileNow(service);
     this.#mergeSecrets(service);
     const listed = this.world.secretsOf(this.changes.require(service).releases[0]!);
-    const atMs = this.secrets.nextAtMs(service, name, listed, this.#nowMs);
-    const others = listed.filter((secret) => secret.name !== name);
-    const settings = this.world.seal(value === undefined ? others : [...others, { name, value, setAtMs: atMs }]);
-    this.#publish(this.secrets.change(service, { name, atMs, isRemoved: value === undefined }, settings, OBSERVE_MS));
+    const entries = Object.entries(values);
+    const atMs = Math.max(...entries.map(([name]) => this.secrets.nextAtMs(service, name, listed, this.#nowMs)));
+    const set = entries.flatMap(([name, value]) => value === undefined ? [] : [{ name, value, setAtMs: atMs }]);
+    const settings = this.world.seal([...listed.filter(({ name }) => !(name in values)), ...set]);
+    const changes = entries.map(([name, value]) => ({ name, atMs, isRemoved: value === undefined }));
+    this.#publish(this.secrets.change(service, changes, settings, OBSERVE_MS));
     return atMs;
   }
 

@@ -1,0 +1,61 @@
+import { existsSync } from "node:fs";
+import type { SettingsChange, Variables } from "../../cluster/fleet/artifacts/mod.ts";
+import type { Fleet } from "../../cluster/fleet/mod.ts";
+import { recordsFile, sealedFolder } from "../../host/home/mod.ts";
+import type { SealedPort, SecretValues } from "../services/mod.ts";
+import type { ReleaseCode } from "../state/mod.ts";
+import type { FleetArtifacts } from "./fleet_artifacts.ts";
+
+/** Stands for variables that this node cannot read. */
+export const UNREADABLE: Variables = { "*": "" };
+
+/** Seals settings for this node alone. It touches `artifacts` only where there are settings, since that makes the node's key. */
+export class LocalSealedSettings implements SealedPort {
+  constructor(private readonly parts: { readonly fleet: Fleet; readonly artifacts: FleetArtifacts }) {}
+
+  async waiting(service: string): Promise<string | undefined> {
+    return existsSync(sealedFolder()) ? await this.#seal({ service, before: undefined }) : undefined;
+  }
+
+  endWaiting(service: string): void {
+    this.parts.artifacts.endWaiting(service);
+  }
+
+  async withVariables(
+    service: string,
+    sealed: string | undefined,
+    variablesOf: string | undefined,
+  ): Promise<string | undefined> {
+    if (sealed === variablesOf) return sealed;
+    return await this.#seal({ service, before: setOf(service, sealed), envOf: setOf(service, variablesOf) });
+  }
+
+  /** Setting secrets anew is the cure for settings whose files are lost. */
+  withSecrets(service: string, sealed: string | undefined, secrets: SecretValues): Promise<string | undefined> {
+    const isThere = sealed !== undefined && this.parts.artifacts.manager.settings.has(sealed);
+    return this.#seal({ service, before: setOf(service, isThere ? sealed : undefined), secrets });
+  }
+
+  async variablesOf(service: string, { env, marks }: Pick<ReleaseCode, "env" | "marks">): Promise<Variables> {
+    if (marks.sealed === undefined) return env;
+    const { settings } = this.parts.artifacts.manager;
+    return { ...env, ...await settings.variablesOf(setOf(service, marks.sealed)).catch(() => undefined) ?? UNREADABLE };
+  }
+
+  /** A node with records prunes when it knows which releases the cluster needs. */
+  prune(): void {
+    const { fleet } = this.parts;
+    if (fleet.session !== undefined || existsSync(recordsFile()) || !existsSync(sealedFolder())) return;
+    this.parts.artifacts.manager.prune();
+  }
+
+  #seal(change: Omit<SettingsChange, "readers">): Promise<string | undefined> {
+    const { manager, self } = this.parts.artifacts;
+    return manager.settings.seal({ ...change, readers: [self] });
+  }
+}
+
+/** The package of a set only ranks the nodes that are asked for a lost file. */
+function setOf(service: string, settings: string | undefined): NonNullable<SettingsChange["before"]> {
+  return { service, package: "", settings };
+}

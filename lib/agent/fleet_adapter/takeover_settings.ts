@@ -1,0 +1,120 @@
+/** A first kept release on a node that lacks the name takes its variables and secrets from the nodes that have it. */
+import { CellError, toCellError } from "../../base/mod.ts";
+import { Envelope, type Variables } from "../../cluster/fleet/artifacts/mod.ts";
+import { type Fleet, obeys } from "../../cluster/fleet/mod.ts";
+import type { Cluster } from "../../cluster/mod.ts";
+import type { LocalServices } from "../services/mod.ts";
+import type { FleetArtifacts } from "./fleet_artifacts.ts";
+import { hasKeptActive } from "./takeover.ts";
+
+/** The newest release of a deployment by hand. Between agents it is JSON in an envelope, and no disk gets that. */
+export interface HandedSettings {
+  readonly package: string;
+  readonly env: Variables;
+  readonly secrets: Variables;
+}
+
+/** What a take-over gets from other nodes. */
+export interface TakenSettings {
+  /** Undefined if no other node has told of such a deployment. */
+  readonly settings: HandedSettings | undefined;
+  readonly warnings: readonly string[];
+}
+
+type Member = ReturnType<Fleet["nodes"]>[number];
+
+/** Both sides of `PeerApi.takeoverSettings`. */
+export class TakeoverSettings {
+  constructor(
+    private readonly local: LocalServices,
+    private readonly cluster: Cluster,
+    private readonly parts: { readonly fleet: Fleet; readonly artifacts: FleetArtifacts },
+  ) {
+    cluster.answer({ takeoverSettings: (caller, service) => this.#serve(service, caller.node) });
+  }
+
+  /**
+   * Asks the other nodes, unless this one has the name. Throws FAILED_PRECONDITION if their settings differ, or if those of
+   * one cannot be had. With `hasVariables` only the secrets count, and a node that does not tell them is a warning.
+   */
+  async fetch(service: string, hasVariables: boolean): Promise<TakenSettings> {
+    const own = this.local.store.service(service);
+    const nodes = own !== undefined && !hasKeptActive(own) ? [] : await this.#nodesWith(service);
+    const failures: string[] = [];
+    const found = (await Promise.all(nodes.map(async (node) => {
+      const settings = await this.#ask(node, service).catch((error: unknown) => {
+        const { code, message } = toCellError(error);
+        failures.push(`${node.name}: ${code === "NOT_FOUND" ? "its cell is too old to hand them over" : message}`);
+      });
+      return settings ? [{ name: node.name, settings }] : [];
+    }))).flat();
+    const lost = failures.sort().map((line) => `\n  ${line}`).join("");
+    if (lost !== "" && !hasVariables) {
+      throw refused(service, `its variables and secrets cannot be had from every node that has it:${lost}\n`, true);
+    }
+    const differ = (part: "env" | "secrets") =>
+      found.some(({ settings }) => !Bun.deepEquals(settings[part], found[0]!.settings[part]));
+    const names = found.map(({ name }) => name).sort().join(", ");
+    if (differ("secrets")) throw refused(service, `it has different secrets on ${names}. `, false);
+    if (!hasVariables && differ("env")) throw refused(service, `it has different variables on ${names}. `, true);
+    const warnings = lost === ""
+      ? []
+      : [`${service}: secrets that it may have on these nodes are not taken over:${lost}`];
+    return { settings: found[0]?.settings, warnings };
+  }
+
+  /** The other nodes on which a name is deployed by hand. The records of an earlier release do not say that, so it is asked. */
+  async #nodesWith(service: string): Promise<Member[]> {
+    const core = this.parts.fleet.session?.core;
+    const others = this.parts.fleet.nodes().filter(({ id }) => id !== core?.self.id);
+    const answers = await Promise.all(others.map(async ({ id, isLive, spec }) => {
+      const status = core?.records.table.get("holding", service, id)?.body;
+      if (status?.isByHand || (isLive && status?.isTakenOver)) return true;
+      if (!isLive || status?.isHeld || spec?.guardsData) return false;
+      const isStopped = (error: unknown) => toCellError(error).code === "FAILED_PRECONDITION";
+      return await this.#agentOf(id).has(service).catch(isStopped);
+    }));
+    return others.filter((_, index) => answers[index]);
+  }
+
+  /** Variables steer the code that gets them, so they are taken only from a node that may deploy here. */
+  async #ask(node: Member, service: string): Promise<HandedSettings | undefined> {
+    if (!node.isLive) throw new CellError("UNAVAILABLE", "it is off");
+    if (!obeys(this.parts.fleet.session!.core.self, node)) {
+      throw new CellError("PERMISSION_DENIED", "it is not among the managers of this node");
+    }
+    const bytes = await this.#agentOf(node.id).takeoverSettings(service);
+    if (bytes.length === 0) return undefined;
+    const text = Envelope.decode(bytes).open(this.parts.artifacts.key);
+    if (text === undefined) throw new CellError("UNAVAILABLE", "it does not know the current key of this node yet");
+    return JSON.parse(text) as HandedSettings;
+  }
+
+  async #serve(service: string, caller: string): Promise<Uint8Array> {
+    const stored = this.local.store.service(service);
+    const release = stored && hasKeptActive(stored)
+      ? stored.earlier.beforeTakeover?.releases.at(-1)
+      : stored?.releases.findLast(({ role }) => role === "active");
+    if (release === undefined) return new Uint8Array();
+    const reader = this.parts.fleet.nodes().find(({ id }) => id === caller);
+    if (reader?.spec === undefined) {
+      throw new CellError("UNAVAILABLE", "it does not know the key of this node yet", { retryable: true });
+    }
+    const { sealed } = release.marks;
+    const opened = sealed === undefined ? undefined : this.parts.artifacts.manager.settings.openApart(service, sealed);
+    const env = { ...release.env, ...opened?.env };
+    const handed: HandedSettings = { package: release.package, env, secrets: opened?.secrets ?? {} };
+    return (await Envelope.seal(service, JSON.stringify(handed), [{ ...reader, sealKey: reader.spec.sealKey }]))
+      .encode();
+  }
+
+  #agentOf(node: string) {
+    return this.cluster.networkFor("asking another node").remoteNodes.agentOf(node);
+  }
+}
+
+function refused(service: string, why: string, isCuredByVariables: boolean): CellError {
+  const advice = "Nothing was replaced. Run this command on the node whose settings shall count" +
+    (isCuredByVariables ? ", or give the variables with --env or --env-file (/dev/null for none)" : "");
+  return new CellError("FAILED_PRECONDITION", `taking ${service} over: ${why}${advice}`, { data: { started: false } });
+}

@@ -1,0 +1,113 @@
+/** Releases that repeat the code of another one: a rollback, and a change of secrets. For services that are not kept. */
+import type { KeepAnswer } from "../../service/agent_api/mod.ts";
+import { isScaling } from "../../service/scaling_rules/mod.ts";
+import { CellError } from "../../base/mod.ts";
+import { assertRulesFit } from "../autoscaler/mod.ts";
+import { OBSERVE_MS_DEFAULT, unknownServiceError } from "../deployed/mod.ts";
+import { remembered, type RememberedRelease, type StoredService } from "../state/mod.ts";
+import { isStopped } from "../supervisor/mod.ts";
+import { codeOf, refuseTaken } from "./deploy_release.ts";
+import type { LocalServices } from "./local_services.ts";
+import type { SecretValues } from "./sealed_port.ts";
+import { waitForSecretsTrial, waitForTrial } from "./trial_wait.ts";
+
+/** The releases that a service runs, the newest first, and then those that they have replaced. */
+export function historyOf(service: StoredService): RememberedRelease[] {
+  return [...service.releases.toReversed().map((one) => remembered(service, one)), ...service.earlier.replaced ?? []];
+}
+
+/** Brings back an earlier release with today's secrets. Throws NOT_FOUND, and as a deploy of its package does. */
+export function rollBack(local: LocalServices, name: string, to: number | undefined): Promise<KeepAnswer> {
+  return local.withLock(name, async () => {
+    await waitForSecretsTrial(local.supervisor, name);
+    const service = find(local, name);
+    const earlier = earlierRelease(service, to);
+    const isRunning = service.releases.every(({ role }) => role === "active") &&
+      service.releases.some(({ number }) => number === earlier.number);
+    if (isRunning) return unchanged(name, earlier);
+    const request = { service: name, package: earlier.package, mode: "swap" } as const;
+    const { schema } = await codeOf({ ...request, service: earlier.marks.origin?.service ?? name });
+    await local.roles.assertFits(request, service);
+    assertRulesFit(earlier.rules, { schema, maxReplicas: service.maxReplicas });
+    const sealed = await local.sealed.withVariables(name, service.releases.at(-1)!.marks.sealed, earlier.marks.sealed);
+    return await repeat(local, name, earlier, sealed, 0);
+  });
+}
+
+/** Tries the code that runs with other secrets. Throws as `SealedPort.withSecrets` and `waitForTrial`. */
+export function changeSecrets(local: LocalServices, name: string, secrets: SecretValues): Promise<KeepAnswer> {
+  return local.withLock(name, async () => {
+    await waitForTrial(local.supervisor, name);
+    const service = find(local, name);
+    if (service.releases.length > 1) {
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `changing the secrets of ${name}: several species run side by side, and a release replaces only one. ` +
+          `End the others first: cell rm ${name} --species SPECIES`,
+      );
+    }
+    const current = historyOf(service)[0]!;
+    const sealed = await local.sealed.withSecrets(name, current.marks.sealed, secrets);
+    if (sealed === current.marks.sealed) return unchanged(name, current);
+    return await repeat(local, name, current, sealed, OBSERVE_MS_DEFAULT);
+  });
+}
+
+/** The release with the number `to`, or else the one before the newest. Throws NOT_FOUND with the numbers that there are. */
+export function earlierRelease(service: StoredService, to: number | undefined): RememberedRelease {
+  const history = historyOf(service);
+  const [newest, ...older] = history;
+  // Where species run side by side, each has its own line of releases.
+  const isBeside = service.releases.filter(({ role, parallel }) => role === "active" || parallel).length > 1;
+  const found = to === undefined
+    ? older.find(({ species }) => !isBeside || species === newest!.species)
+    : history.find(({ number }) => number === to) ?? history.find(({ marks }) => marks.again === to);
+  if (found !== undefined) return found;
+  const missing = to === undefined
+    ? `no release before the one that runs, with other code or variables${isBeside ? " and the same types" : ""}`
+    : `no release ${to}`;
+  const known = `${history.length === 1 ? "only release" : "the releases"} ${
+    history.map((one) => one.number).join(", ")
+  }`;
+  throw new CellError("NOT_FOUND", `rolling ${service.name} back: there is ${missing}. The node remembers ${known}.`, {
+    data: { started: false },
+  });
+}
+
+/** A service that is stopped stays so, and takes the release without a trial. */
+async function repeat(
+  local: LocalServices,
+  name: string,
+  { number: again, package: sha256, species, env, marks: { origin, predatesSandbox }, rules, swap }: RememberedRelease,
+  sealed: string | undefined,
+  observeMs: number,
+): Promise<KeepAnswer> {
+  const { store, supervisor } = local;
+  const service = find(local, name);
+  refuseTaken(name);
+  const code = { package: sha256, species, env, marks: { origin, predatesSandbox, sealed, again } };
+  const warnings = supervisor.sandboxes?.choose(code)?.warnings.map((line) => `${name}: ${line}`) ?? [];
+  const release = store.atomically(() => {
+    const number = store.addCandidate(name, { ...code, parallel: false, observeMs });
+    store.configureTrial(name, { rules, swap, fixedAfter: isScaling(rules) ? service.fixedAfter : undefined });
+    if (isStopped(service)) store.promote(name, number);
+    return number;
+  });
+  supervisor.reload(name);
+  local.prune();
+  await local.announce();
+  return { service: name, release, id: String(release), species, action: "swapping", again, warnings };
+}
+
+function unchanged(service: string, { number, species, marks }: RememberedRelease): KeepAnswer {
+  const again = marks.again ?? null;
+  return { service, release: number, id: String(number), species, action: "unchanged", again, warnings: [] };
+}
+
+function find(local: LocalServices, name: string): StoredService {
+  const { deployed } = local.supervisor;
+  local.assertOpen(`changing ${name}`);
+  const service = deployed.get(name);
+  if (service === undefined) throw unknownServiceError(`changing ${name}: `, name, deployed, "");
+  return service;
+}

@@ -1,0 +1,27 @@
+import type { ReleaseCode } from "../state/mod.ts";
+
+/** Secrets by name. One without a value is removed. */
+export type SecretValues = readonly { readonly name: string; readonly value: string | undefined }[];
+
+/**
+ * The sealed settings of the releases that are deployed by hand: their secrets, and the variables of a service that was once
+ * kept. Settings are named by their hash, as in `ReleaseMarks.sealed`; undefined stands for none.
+ */
+export interface SealedPort {
+  /** The secrets that wait for the first release of a service. */
+  waiting(service: string): Promise<string | undefined>;
+  /** A first release has taken the secrets that waited. */
+  endWaiting(service: string): void;
+  /** The secrets of `sealed` with the variables of `variablesOf`. Throws UNAVAILABLE if their files are lost. */
+  withVariables(
+    service: string,
+    sealed: string | undefined,
+    variablesOf: string | undefined,
+  ): Promise<string | undefined>;
+  /** Throws INVALID_ARGUMENT, and NOT_FOUND for the removal of an unknown secret. */
+  withSecrets(service: string, sealed: string | undefined, secrets: SecretValues): Promise<string | undefined>;
+  /** The plain and the sealed variables of a release, without its secrets. */
+  variablesOf(service: string, release: Pick<ReleaseCode, "env" | "marks">): Promise<ReleaseCode["env"]>;
+  /** Removes old files that no release needs. */
+  prune(): void;
+}
