@@ -69,7 +69,7 @@ export async function settleOnNode(
       }
       throw error;
     });
-  await othersBeside(agent, answer);
+  if (answer.action !== "unchanged") await othersBeside(agent, answer);
   await warnOfPorts(agent, service);
   const up = last?.up ?? upBefore;
   await print(up, null);

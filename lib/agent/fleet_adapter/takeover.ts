@@ -20,25 +20,24 @@ export function undoTakeover(store: StateStore, service: StoredService): void {
   const { name, earlier: { beforeTakeover } } = service;
   if (beforeTakeover === undefined) return;
   store.atomically(() => {
-    store.setBeforeTakeover(name, undefined);
-    if (!hasKeptActive(service) && !isUnchanged(service)) return;
-    store.configure(name, settingsOf(beforeTakeover.settings));
+    if (hasKeptActive(service) || isUnchanged(service)) store.configure(name, settingsOf(beforeTakeover.settings));
     for (const [index, release] of (hasKeptActive(service) ? beforeTakeover.releases : []).entries()) {
       store.promote(name, store.addCandidate(name, { ...release, parallel: index > 0, observeMs: 0 }));
       const others = index > 0 ? [] : store.service(name)!.releases.filter((one) => one.species !== release.species);
       for (const { species } of others) store.removeSpecies(name, species);
     }
+    store.setBeforeTakeover(name, undefined);
   });
 }
 
-/** The service of this name, if it is deployed on this node and the cluster has not taken it over. */
+/** The service of this name, if it is deployed on this node and the cluster has not taken it over, or this node has left it. */
 export async function deployedByHand(
   local: LocalServices,
   fleet: Fleet,
   name: string,
 ): Promise<StoredService | undefined> {
   const service = await fleet.isKept(name) ? undefined : local.supervisor.deployed.get(name);
-  return service && !hasKeptActive(service) ? service : undefined;
+  return service && (fleet.session === undefined || !hasKeptActive(service)) ? service : undefined;
 }
 
 /** Whether a kept release is active in a service. */

@@ -22,7 +22,7 @@ test("a release is remembered with the rules and the swap mode under which it ra
   expect(earlierRelease(store.service("a")!, undefined)).toMatchObject({ package: "v1", ...first });
 });
 
-test("five releases are remembered with their packages, but no failed, repeated or kept one", () => {
+test("five releases are remembered with their packages, but no failed or repeated one, and none of the cluster", () => {
   using folder = new StateFolder();
   const store = folder.open();
   store.create("a", SETTINGS, codeOf("v1"));
@@ -37,6 +37,8 @@ test("five releases are remembered with their packages, but no failed, repeated 
   expect(numbersOf(store)).toEqual([10, 5, 4, 3, 2]);
   store.forgetBeforeTakeover("a");
   expect(numbersOf(store)).toEqual([10]);
+  pass(store, codeOf("after the node has left"));
+  expect(numbersOf(store)).toEqual([11, 10]);
 });
 
 test("beside another species, the newest release goes back to one of its own", () => {

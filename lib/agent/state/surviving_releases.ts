@@ -35,7 +35,10 @@ export function replacedAfter(
   { marks }: StoredRelease,
   replaced: readonly StoredRelease[],
 ): readonly RememberedRelease[] | undefined {
-  const added = replaced.filter((one) => (one.marks.kept ?? marks.kept) === undefined && one.number !== marks.again);
+  // The cluster remembers kept releases, and a take-over that is undone has left none to go back to.
+  const isClusters = (one: StoredRelease) =>
+    marks.kept !== undefined || (one.marks.kept !== undefined && service.earlier.beforeTakeover !== undefined);
+  const added = replaced.filter((one) => !isClusters(one) && one.number !== marks.again);
   if (added.length === 0) return service.earlier.replaced;
   const newest = added.toReversed().map((release) => remembered(service, release));
   return [...newest, ...service.earlier.replaced ?? []].slice(0, REPLACED_MAX);

@@ -1,7 +1,7 @@
 /** Secrets, rollbacks and take-overs of services that were deployed by hand on another node. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import type { DeployChange } from "../../../lib/service/agent_api/mod.ts";
-import { ClusterNode, TestCluster } from "../../harness/mod.ts";
+import { ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { PATIENT, untilNodeSpecsKnown } from "./hello_fixture.ts";
 
 const SOURCE = `export const seen = (): string => [process.env.MODE, process.env.A, process.env.B].join();\n`;
@@ -67,4 +67,16 @@ test("a take-over is refused while the variables differ or their node is off, un
   const { stderr } = await ann.ok(deploy("mail", "--keep", "2", "--env", "MODE=given"));
   expect(stderr).toContain("are not taken over");
   expect(await bob.call<string>("mail", "seen")).toBe("given,,");
+});
+
+test("on a node that has left, --env replaces the sealed variables and names them, and the secrets stay", async () => {
+  await bob.ok(["leave"]);
+  await until(async () => await bob.ask("kept", "shop") === null, "bob to keep nothing");
+  await bob.ok(["secret", "rm", "shop", "C"]);
+  const { stderr } = await bob.deploy("shop", SOURCE, ["--env", "OTHER=1", "--observe", "0"]);
+  expect(stderr).toContain("removes MODE");
+  expect(await bob.call<string>("shop", "seen")).toBe(",a,new");
+  await bob.ok(["secret", "rm", "shop", "A"]);
+  await bob.ok(["rollback", "shop"]);
+  expect(await bob.call<string>("shop", "seen")).toBe("one,,new");
 });
