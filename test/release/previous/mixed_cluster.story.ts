@@ -50,6 +50,19 @@ describe.skipIf(why !== undefined)(
       await expectOnBoth({ code: "second", color: "green", password: "sealed by the older" });
     });
 
+    test("refuses a take-over that would lose the older node's variables, and says that it is too old", async () => {
+      const source = "export const mode = (): string => String(process.env.MODE);\n";
+      await older.deploy("shop", source, ["--env", "MODE=old"]);
+      const keep = ["deploy", newer.write("shop.ts", source), "--keep", "1"];
+      for (
+        const args of [keep, ["rollback", "shop", "--on", "older"], ["secret", "rm", "shop", "A", "--on", "older"]]
+      ) {
+        expect(await newer.cell(args)).toMatchObject({ exit: 1, stderr: expect.stringContaining("too old") });
+      }
+      expect(await older.call<string>("shop", "mode")).toBe("old");
+      await older.ok(["rm", "shop"]);
+    });
+
     test("runs a store with a member on each node, whichever of them leads", async () => {
       // Of two members both have to acknowledge each write.
       await older.ok(["deploy", "consensus", "--instances", "2"]);
