@@ -14,7 +14,7 @@ import { say } from "../../terminal/stderr.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 import { warn } from "../../terminal/warn.ts";
 import { connectFleet, findKept, meansCluster, unlessTooOld } from "./fleet_queries.ts";
-import { warnOfFiles } from "./file_warnings.ts";
+import { warnOfFiles, warnOfSeparateFiles } from "./file_warnings.ts";
 import { settleRelease } from "./follow_rollout.ts";
 import { type KeepOptions, sizeOf } from "./keep_options.ts";
 import { upText } from "./status_text.ts";
@@ -89,6 +89,8 @@ async function keep(
   const holders = options.detach ? [] : (kept ?? await findKept(agent, service))?.holders ?? [];
   await warnOfNodes(agent, service, holders.filter(({ state }) => state === "up"));
   if (kept === undefined) return false;
+  // Such a service gets more replicas only once its release has passed.
+  if (action === "swapping" && before?.keep === "exactly-one") warnOfSeparateFiles(before, kept);
   const style = stderrStyle();
   say(`${style.bold(style.green(service))} is kept: release ${release}, ${upText(kept)}`);
   if (action === "created" && request.env === undefined) await warnOfLostVariables(agent, kept);

@@ -26,7 +26,7 @@ function warnOfFilesLeft(before: KeptService, after: KeptService): void {
 }
 
 /** Names the nodes that get a replica beside the only node that had one, if that node has files. */
-function warnOfSeparateFiles(before: KeptService, after: KeptService): void {
+export function warnOfSeparateFiles(before: KeptService, after: KeptService): void {
   const [home, ...others] = before.holders.filter(({ state }) => state !== "leaving");
   const chosen = after.holders.filter(({ wanted }) => wanted > 0);
   const added = chosen.filter(({ nodeId }) => nodeId !== home?.nodeId).map(({ node }) => node);

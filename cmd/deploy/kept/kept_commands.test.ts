@@ -111,7 +111,7 @@ test("a release that another one has overtaken is no success", async () => {
   expect(overtaken).toMatchObject({ exit: 1, stderr: expect.stringContaining("overtaken release 7; release 8 runs") });
 });
 
-test("an undone release names the size and place that stay", async () => {
+test("an undone release names the size and place that are not as before", async () => {
   const { answers } = cluster.agent("ann");
   const { keep } = answers as { keep(): unknown };
   const failing = () => {
@@ -121,7 +121,7 @@ test("an undone release names the size and place that stay", async () => {
   Object.assign(answers, { keep: failing });
   const { stderr } = await cluster.cell(["deploy", "hello.ts", "--keep", "1", "--where", "node=cid"]);
   Object.assign(answers, { keep });
-  expect(stderr).toContain("--keep 1 --where node=cid stays. To go back, deploy again with --keep 3 --where any");
+  expect(stderr).toContain("now has --keep 1 --where node=cid. To go back, deploy again with --keep 3 --where any");
 });
 
 test("status --all and health --all tell of a missing node, and of dropped records", async () => {

@@ -46,13 +46,16 @@ export function survivorText(kept: KeptService): string {
   return `release ${kept.release} ${isAsleep ? "sleeps until it is called" : "does not answer yet"}`;
 }
 
-/** A line on the size and place that outlive an undone release; empty if they are as `before`. */
+/**
+ * A line on the settings after an undone release. They differ from `before` after a command such as `cell scale` during the
+ * roll-out, and where an agent of an earlier release has recorded the deploy.
+ */
 export function resizedText(before: KeptService | null, kept: KeptService): string {
-  if (before === null) return "";
+  if (before === null || before.release === null || before.isRollingOut) return "";
   const [old, now] = [sizeOptionsOf(before), sizeOptionsOf(kept)];
   const changed = (options: string[]) => options.filter((_, index) => old[index] !== now[index]).join(" ");
-  if (changed(now) === "") return "";
-  return `\nOnly the code was undone: ${changed(now)} stays. To go back, deploy again with ${changed(old)}`;
+  if (changed(now) === "") return "\nAny settings that came with it were undone too.";
+  return `\nThe service now has ${changed(now)}. To go back, deploy again with ${changed(old)}`;
 }
 
 function sizeOptionsOf({ keep, spread, where }: KeptService): string[] {

@@ -172,9 +172,16 @@ export class OrderExecutor implements SupervisorPort {
     const { store } = this.options.local;
     refuseTaken(service);
     const before = this.#stored(service);
-    const swap = order.isLeased ? "after" : code.swap ?? before?.swap ?? "auto";
+    const swapBefore = before && inheritedSwap(before, order);
+    const swap = order.isLeased ? "after" : code.swap ?? swapBefore ?? "auto";
     const settings = { ...settingsOf(order), swap };
-    const release = { package: code.sha256, species: code.species, env: {}, marks, numberMin: order.release.number };
+    const release = {
+      package: code.sha256,
+      species: code.species,
+      env: {},
+      marks: { ...marks, swapBefore },
+      numberMin: order.release.number,
+    };
     const isTried = before?.stopped === false && !order.isStopped && !this.options.heldBack.has(service);
     store.atomically(() => {
       if (before === undefined) return store.create(service, settings, release);
@@ -266,6 +273,13 @@ export class OrderExecutor implements SupervisorPort {
 
 function isOrdered({ marks }: StoredService["releases"][number], { release: { id }, isLeased }: Order): boolean {
   return marks.kept?.id === id && (marks.isLeased ?? false) === isLeased;
+}
+
+/** The order of swapping that a release takes over. That of an undone release, or of a lease, does not outlive it. */
+function inheritedSwap({ releases, swap }: StoredService, { release }: Order): StoredSettings["swap"] {
+  const { kept, isLeased, swapBefore } = releases.findLast(({ role }) => role === "active")?.marks ?? {};
+  const goesBack = kept !== undefined && (kept.number > release.number || (isLeased && kept.id === release.id));
+  return goesBack ? swapBefore ?? swap : swap;
 }
 
 /** The cluster scales a kept service, so it has no rules of its own here. */

@@ -60,6 +60,8 @@ export interface ReleaseMarks {
   readonly kept?: { readonly number: number; readonly id: string } | undefined;
   /** It is kept as `exactly-one`: its worker runs only while the node has the lease. */
   readonly isLeased?: true | undefined;
+  /** The order of swapping before this kept release came. It returns if the cluster undoes the release. */
+  readonly swapBefore?: SwapMode | undefined;
   /** The hash of its sealed settings. The agent opens them for each worker that it starts. */
   readonly sealed?: string | undefined;
   /** It was installed from a registry. It sees only its own files, and its package cannot widen its sandbox. */

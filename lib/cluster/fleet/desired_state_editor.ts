@@ -49,7 +49,7 @@ export class DesiredStateEditor {
       this.#assertStill(session, service, current);
       const code = core.records.table.get("code", service);
       if (current?.package === sha256 && current.settings === settings && core.records.canTravel(code!)) {
-        const resized = changes.resize(service, sizingNow());
+        const resized = changes.configure(service, sizingNow());
         await session.commit(service, resized);
         return answerOf(service, current, resized.length === 0 ? "unchanged" : "configured", warnings);
       }
@@ -80,7 +80,8 @@ export class DesiredStateEditor {
     return this.#serialized(service, async (session) => {
       const { changes } = session;
       await this.#mergeIfPossible(session, service);
-      const { releases: [current], size: { where }, trial } = changes.require(service);
+      const { releases: [current], size, before, trial } = changes.require(service);
+      const { where } = before?.size ?? size;
       const earlier = changes.earlier(service, to);
       if (earlier.id === current?.id && trial === undefined) return answerOf(service, earlier, "unchanged", []);
       const release = { service, package: earlier.package, settings: earlier.settings, where };
@@ -142,8 +143,7 @@ export class DesiredStateEditor {
   /** Changes the size of a kept service. Throws NOT_FOUND. */
   resize(service: string, change: (before: Sizing) => Partial<Sizing>): Promise<void> {
     return this.#edit(service, ({ changes }) => {
-      const { size } = changes.require(service);
-      const sizing = { ...size, ...change(size) };
+      const sizing = changes.adjusted(service, change);
       changes.assertDataStays(service, sizing);
       return changes.resize(service, sizing);
     });

@@ -308,8 +308,9 @@ export class Fleet {
 
 function releaseArtifactsOf(desiredState: DesiredState | undefined): ReleaseArtifacts[] {
   if (desiredState === undefined) return [];
-  const { service, code: { releases, phase }, size: { where } } = desiredState;
+  const { service, code: { releases, phase }, size } = desiredState;
+  const whereOf = (index: number) => (index === 0 ? size : size.trial?.before ?? size).where;
   return releases.map(({ package: sha256, settings }, index) => (
-    { service, package: sha256, settings, where, isFallback: index === 1 && phase === "rolling" }
+    { service, package: sha256, settings, where: whereOf(index), isFallback: index === 1 && phase === "rolling" }
   ));
 }

@@ -1,4 +1,5 @@
 /** An `exactly-one` service on three real agents with a store of three members. Each test goes on where the one before has ended. */
+import { Database } from "bun:sqlite";
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -6,7 +7,15 @@ import { inSoak } from "../../../lib/base/testing/mod.ts";
 import { dialUnix } from "../../../lib/net/mod.ts";
 import { createClient } from "../../../lib/rpc/mod.ts";
 import { type ClusterNode, CommandMachine, TestCluster, until } from "../../harness/mod.ts";
-import { failuresDuring, PATIENT, untilKept, untilNodeSpecsKnown } from "./hello_fixture.ts";
+import {
+  CRASHING_SOURCE,
+  failuresDuring,
+  helloSource,
+  PATIENT,
+  untilKept,
+  untilNodeSpecsKnown,
+  untilRunning,
+} from "./hello_fixture.ts";
 
 /** Each instance notes its start in one file for all nodes, and which of the earlier ones live at that moment. */
 const sourceOf = (version: number) =>
@@ -115,6 +124,21 @@ test("a new release and a move end the old instance first, and callers wait for 
   expect(holder()).toBe(to);
 });
 
+test("a release that gives the promise up and fails leaves the old code as it was: once, and under its lease", async () => {
+  const [before, node] = [starts().length, holder()];
+  const others = ["--keep", "2", "--where", `node!=${node.name}`, "--max", "4"];
+  ann.write("bad.ts", CRASHING_SOURCE);
+  const failed = await ann.cell(["deploy", "bad.ts", "--name", "hello", "--force", ...others]);
+  expect([failed.exit, failed.stderr]).toEqual([1, expect.stringMatching(/were undone too.*no database/s)]);
+  for (const observer of cluster.nodes) {
+    const kept = await untilKept(observer, ({ undone, up }) => undone !== null && up === 1, "the old release");
+    expect(kept).toMatchObject({ keep: "exactly-one", where: [], maxReplicas: null });
+  }
+  expect(await node.call<number>("hello", "greet")).toBe(2);
+  for (const start of starts().slice(before)) expect(start).toMatchObject({ home: node.home, beside: [] });
+  expect(last().fence).toBeGreaterThan(0);
+});
+
 test("an agent that executes its binary anew goes on with the lease", async () => {
   const [before, node] = [last(), holder()];
   const permit = () => readFileSync(join(node.home, "run", "hello.permit")).toHex();
@@ -170,4 +194,22 @@ test("a node without a member of the store gets a lease, too", async () => {
   dan.write("hello.ts", "export const greet = (): number => 1;");
   await dan.ok(["deploy", "hello.ts", "--keep", "exactly-one", "--where", "node=eve"]);
   expect((await dan.ok(["kv", "get", "cell/exactly-one/hello"])).stdout).toBe("eve\n");
+});
+
+test("a failed release that came with exactly-one leaves two replicas, which swap as they did", async () => {
+  await using pair = await TestCluster.start({ fay: { network: PATIENT }, gus: { network: PATIENT } });
+  const fay = pair.node("fay");
+  await untilNodeSpecsKnown(pair.nodes);
+  await fay.ok(["deploy", "consensus"]);
+  fay.write("hello.ts", helloSource("one"));
+  fay.write("bad.ts", CRASHING_SOURCE);
+  await fay.ok(["deploy", "hello.ts", "--keep", "2"]);
+  expect(await fay.cell(["deploy", "bad.ts", "--name", "hello", "--keep", "exactly-one"])).toMatchObject({ exit: 1 });
+  await untilRunning(fay, ["fay:1", "gus:1"]);
+  for (const { home } of pair.nodes) {
+    using state = new Database(join(home, "state.db"), { readonly: true });
+    expect(state.query("SELECT settings ->> 'swap' AS swap FROM services WHERE name = 'hello'").get()).toEqual({
+      swap: "auto",
+    });
+  }
 });

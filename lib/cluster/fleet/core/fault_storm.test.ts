@@ -65,7 +65,7 @@ function command(world: SimulatedFleet, chance: Random, word: string): void {
     chance.pick([
       () => node.keep(service, word, { keep, spread: chance.pick(["node", "region"] as const) }),
       () => node.keep(service, word),
-      () => node.keep(service, `bad-${word}`),
+      () => node.keep(service, `bad-${word}`, chance.pick([{}, { keep }])),
       () => node.resize(service, { keep }),
       () => node.resize(service, { restarts: node.changes.require(service).size.restarts + 1 }),
       () => node.rollback(service),

@@ -218,6 +218,7 @@ export class FleetCore {
     this.#reconcilersAtMs = Math.min(this.#reconcilersAtMs, reconciler.nextAtMs);
     if (status !== undefined) this.#publishStatus(service, status);
     this.#endorser.endorse(plan, reconciler.tracker.rolloutResult(plan), this.context);
+    this.#endorser.endorseSize(plan, this.context);
     markOutcome(plan, this.self, this.context);
     if (plan.dataNode !== undefined && !isReplaceAfterChosen(plan.size) && hasEarlierRelease(this.membership)) {
       this.#endorser.endorseWait(plan, this.context);

@@ -7,7 +7,8 @@
  *        └─────node status──────┘
  *
  * A plan is a pure function of the records and the members (service_plan.ts). A reconciler remembers timers only, so a node that
- * crashes at any step goes on from its records and from what runs.
+ * crashes at any step goes on from its records and from what runs. Settings that come with a release share its outcome
+ * (size_trial.ts).
  */
 export { FleetCore, type FleetCoreOptions } from "./fleet_core.ts";
 export type { Ending, FleetLeases, LocalState, Order, SupervisorPort } from "./supervisor_interface.ts";
@@ -22,7 +23,6 @@ export { hasWantedData, isReplaceAfterChosen, isSingle } from "./data_placement.
 export { SecretEdits } from "./secret_edits.ts";
 export type { ListedName, SecretChange } from "./secret_changes.ts";
 export { type Absence, absenceOf, whereaboutsOf } from "./service_whereabouts.ts";
-export type { Sizing } from "./service_record_edits.ts";
 export { type DesiredState, desiredStateOf, type Plan } from "./service_plan.ts";
 export { isPersonal, readRecord, serviceOf } from "./signed_record.ts";
 export type { FleetKeys, RecordWriter } from "./writer_certificates.ts";

@@ -14,6 +14,8 @@ import {
   type SecretRecord,
   type SecretValue,
   type SizeRecord,
+  type SizeTrial,
+  type Sizing,
   type VersionId,
 } from "./record_types.ts";
 
@@ -124,23 +126,65 @@ function readCode(reader: ByteReader): CodeRecord {
 
 const SIZE_FLAGS = ["isStopped", "isFixed", "isReplaceAfterSet", "isNeverOnWire"] as const;
 
+/**
+ * Begins the trial of a size. An earlier release that signs the record anew leaves the trial out, and has the count of
+ * endorsements at this place. So its record sorts first, and loses.
+ */
+const TRIAL_MARK = 0xff;
+
 function writeSize(writer: ByteWriter, size: SizeRecord): void {
-  const { keep } = size;
-  const replaceAfterMs = size.isNeverOnWire ? Infinity : size.replaceAfterMs;
   writeLineage(writer, size);
-  writer.uint8(typeof keep === "number" ? 0 : MODES.indexOf(keep)).uint16(typeof keep === "number" ? keep : 0);
+  writeSizing(writer, size);
+  if (size.movesId !== NO_VERSION || size.trial !== undefined) writer.hex(size.movesId);
+  if (size.trial !== undefined) writeTrial(writer.uint8(TRIAL_MARK), size.trial, size);
+}
+
+function readSize(reader: ByteReader): SizeRecord {
+  const size = { kind: "size", ...readLineage(reader), ...readSizing(reader) } as const;
+  const hasTrial = reader.left > 0 && reader.uint8("the mark of a trial") === TRIAL_MARK;
+  return hasTrial ? { ...size, trial: readTrial(reader, size) } : size;
+}
+
+/** The long fields of the settings before are left empty where the record has the same. */
+function writeTrial(writer: ByteWriter, { release, keep, before, home }: SizeTrial, size: Sizing): void {
+  const isSame = (field: "where" | "moves" | "policy") => JSON.stringify(before[field]) === JSON.stringify(size[field]);
+  writeKeep(writer.hex(release), keep);
+  writer.uint8(bitsOf([home !== undefined, isSame("where"), isSame("moves"), isSame("policy")])).hex(home ?? "");
+  writeSizing(writer, {
+    ...before,
+    ...(isSame("where") && { where: [] }),
+    ...(isSame("moves") && { moves: [] }),
+    ...(isSame("policy") && { policy: new Uint8Array() }),
+  });
+  writer.hex(before.movesId);
+}
+
+function readTrial(reader: ByteReader, { where, moves, policy }: Sizing): SizeTrial {
+  const [release, keep] = [reader.hex(8, "the release on trial"), readKeep(reader)];
+  const flags = readFlags(reader, ["hasHome", "isSameWhere", "isSameMoves", "isSamePolicy"]);
+  const home = flags.hasHome ? reader.hex(16, "a node") : undefined;
+  const before = {
+    ...readSizing(reader),
+    ...(flags.isSameWhere && { where }),
+    ...(flags.isSameMoves && { moves }),
+    ...(flags.isSamePolicy && { policy }),
+  };
+  return { release, keep, before, home };
+}
+
+/** Writes all but the id of the moves, which is optional at the end of a record. */
+function writeSizing(writer: ByteWriter, size: Sizing): void {
+  const replaceAfterMs = size.isNeverOnWire ? Infinity : size.replaceAfterMs;
+  writeKeep(writer, size.keep);
   writeWords(writer.uint8(SPREADS.indexOf(size.spread)), size.where);
   writer.uint32(Math.min(replaceAfterMs, NONE_32)).uint8(size.moves.length);
   for (const { node, replicas } of size.moves) writer.hex(node).uint16(replicas);
   writer.uint16(size.minReplicas ?? NONE_16).uint16(size.maxReplicas ?? NONE_16).uint32(size.idleMs ?? NONE_32);
   writeBytes(writer.uint8(bitsOf(SIZE_FLAGS.map((flag) => size[flag]))).uint32(size.restarts), size.policy);
-  if (size.movesId !== NO_VERSION) writer.hex(size.movesId);
 }
 
-function readSize(reader: ByteReader): SizeRecord {
-  const lineage = readLineage(reader);
-  const [mode, count] = [readChoice(reader, MODES, "the mode"), readCount(reader) ?? 0];
-  const keep: Keep = mode === "number" ? count : mode;
+function readSizing(reader: ByteReader): Sizing {
+  const keep = readKeep(reader);
   const spread = readChoice(reader, SPREADS, "the spread");
   const where = readList(reader, LIST_MAX, () => readWord(reader));
   const writtenMs = readDuration(reader) ?? Infinity;
@@ -153,20 +197,16 @@ function readSize(reader: ByteReader): SizeRecord {
   const flags = readFlags(reader, SIZE_FLAGS);
   const replaceAfterMs = flags.isNeverOnWire ? DEFAULT_REPLACE_AFTER_MS : writtenMs;
   const rest = { restarts: reader.uint32("the restarts"), policy: readBytes(reader, POLICY_BYTES_MAX) };
-  const movesId = readAppendedId(reader);
-  return {
-    kind: "size",
-    ...lineage,
-    keep,
-    spread,
-    where,
-    replaceAfterMs,
-    moves,
-    movesId,
-    ...limits,
-    ...flags,
-    ...rest,
-  };
+  return { keep, spread, where, replaceAfterMs, moves, movesId: readAppendedId(reader), ...limits, ...flags, ...rest };
+}
+
+function writeKeep(writer: ByteWriter, keep: Keep): void {
+  writer.uint8(typeof keep === "number" ? 0 : MODES.indexOf(keep)).uint16(typeof keep === "number" ? keep : 0);
+}
+
+function readKeep(reader: ByteReader): Keep {
+  const [mode, count] = [readChoice(reader, MODES, "the mode"), readCount(reader) ?? 0];
+  return mode === "number" ? count : mode;
 }
 
 /** The capacity travels in thousandths, so that every node computes with the same number. */

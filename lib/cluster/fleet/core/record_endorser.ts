@@ -8,6 +8,7 @@ import { type MemberNode, obeys, obeysAll } from "./fleet_membership.ts";
 import { RELEASES_KEPT } from "./record_body_codec.ts";
 import { authorsOf, type Plan, type PlanContext } from "./service_plan.ts";
 import { hasAuthor, isSameBody, keyOf } from "./signed_record.ts";
+import { passedSize, undoneSize } from "./size_trial.ts";
 
 const KINDS = ["size", "code"] as const;
 
@@ -59,11 +60,24 @@ export class RecordEndorser {
     }
   }
 
+  /**
+   * Signs the size that a trial has led to, for nodes of an earlier release. A size can arrive before its release, so only its
+   * author takes a release that the code record does not name for one that is gone.
+   */
+  endorseSize(plan: Plan, { records, membership }: PlanContext): void {
+    const { service, code, size, failure } = plan;
+    const record = records.table.get("size", service)!;
+    const release = record.body.trial?.release;
+    if (release === undefined || size.trial !== undefined || failure !== undefined) return;
+    if (record.author!.id !== this.self && ![code, ...code.releases].some(({ id }) => id === release)) return;
+    if (deputyOf(authorsOf(record, records), plan, membership, isCurrent) === this.self) records.endorse(record, size);
+  }
+
   /** Makes nodes of an earlier release wait for a service's files. It is the same version, so no user's change loses to it. */
   endorseWait(plan: Plan, { records, membership }: PlanContext): void {
     const record = records.table.get("size", plan.service)!;
     if (record.body.isNeverOnWire) return;
-    const deputy = deputyOf(authorsOf(record, records), plan, membership, ({ spec }) => spec?.guardsData === true);
+    const deputy = deputyOf(authorsOf(record, records), plan, membership, isCurrent);
     if (deputy === this.self) records.endorse(record, { ...record.body, isNeverOnWire: true });
   }
 }
@@ -98,8 +112,17 @@ export function deputyOf(
   return live.find((deputy) => followers.every((node) => obeys(node, deputy)))?.id;
 }
 
+/** False for a node of an earlier release. */
+function isCurrent({ spec }: MemberNode): boolean {
+  return spec?.guardsData === true;
+}
+
 /** Whether `other` says nothing but `own` does, and how its roll-out ended. */
 function isOutcomeOf(own: RecordBody, other: RecordBody): boolean {
+  if (own.kind === "size" && other.kind === "size" && own.trial !== undefined) {
+    const outcomes = [own, passedSize(own), undoneSize(own, other.moves.map(({ node }) => node))];
+    return outcomes.some((outcome) => isSameBody(outcome, other));
+  }
   if (own.kind !== "code" || other.kind !== "code" || own.phase !== "rolling") return isSameBody(own, other);
   const { phase, failure } = other;
   const releases = phase === "undone" ? own.releases.slice(1) : own.releases.slice(0, RELEASES_KEPT);

@@ -82,6 +82,22 @@ export interface SizeRecord extends Lineage {
   readonly isFixed: boolean;
   /** The autoscaler's policy, in its own encoding; empty for none. */
   readonly policy: Uint8Array;
+  /** Set while the settings depend on the outcome of a release. */
+  readonly trial?: SizeTrial | undefined;
+}
+
+/** The settings in a size record. */
+export type Sizing = Omit<SizeRecord, "kind" | keyof Lineage>;
+
+/** Ties the settings of a size record to the release that they came with. See size_trial.ts. */
+export interface SizeTrial {
+  readonly release: VersionId;
+  /** `keep` once the release has passed. */
+  readonly keep: Keep;
+  /** The settings that come back if it fails. `isStopped` and `restarts` do not. */
+  readonly before: Sizing;
+  /** The node of the single replica under `before`. */
+  readonly home: string | undefined;
 }
 
 /** A node's signed statement of which services it takes. The subject is empty. */

@@ -11,23 +11,16 @@ import {
   isTakenOff,
   isWaitingForFiles,
 } from "./data_placement.ts";
-import type { CodeRecord, Move, NodeSpec, Release, SizeRecord, VersionId } from "./record_types.ts";
+import type { CodeRecord, Move, NodeSpec, Release, SizeRecord, Sizing, VersionId } from "./record_types.ts";
 import { hasEarlierRelease } from "./secret_changes.ts";
 import { replicaNodesOf } from "./record_endorser.ts";
 import { unfitOf, waitText } from "./service_status_report.ts";
 import { MOVES_MAX } from "./record_body_codec.ts";
 import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
-import {
-  DEFAULT_SIZING,
-  movesAfter,
-  nextCode,
-  nextSize,
-  removedCode,
-  type Sizing,
-  withoutRepeats,
-} from "./service_record_edits.ts";
+import { DEFAULT_SIZING, movesAfter, nextCode, nextSize, removedCode, withoutRepeats } from "./service_record_edits.ts";
 import { desiredStateOf, type Plan, planOf, type Report, reportsOf } from "./service_plan.ts";
-import { isSameBody } from "./signed_record.ts";
+import { fitsIntoRecord, isSameBody } from "./signed_record.ts";
+import { askedOf, onTrial, trialAfterMove } from "./size_trial.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 
 /** Services that one cluster keeps. */
@@ -74,7 +67,7 @@ export class ServiceChanges {
    */
   sizing(service: string, change: Partial<Sizing>): Sizing {
     const plan = this.current(service);
-    const before = plan?.size ?? DEFAULT_SIZING;
+    const before = askedOf(plan?.size ?? DEFAULT_SIZING);
     const after = { ...before, ...change };
     const isKept = plan !== undefined && plan.releases.length > 0;
     if (isKept && after.spread === before.spread && after.where.join() === before.where.join()) return after;
@@ -131,13 +124,30 @@ export class ServiceChanges {
     throw refusal(`keeping ${service}: ${why}: ${DATA_STAYS}`);
   }
 
+  /** The settings after a command such as `cell scale`. It also changes those that a failed release would bring back. */
+  adjusted(service: string, change: (before: Sizing) => Partial<Sizing>): Sizing {
+    const { size } = this.require(service);
+    const sizing = { ...size, ...change(size) };
+    if (size.trial === undefined) return sizing;
+    const { before, keep } = size.trial;
+    const trial = { keep: sizing.keep === size.keep ? keep : sizing.keep, before: { ...before, ...change(before) } };
+    return { ...sizing, trial: { ...size.trial, ...trial } };
+  }
+
+  /** The records of a deploy of the current code. While that is on trial, so are the settings. */
+  configure(service: string, sizing: Sizing): Change {
+    const plan = this.require(service);
+    return this.resize(service, this.core.report(plan).service.isRollingOut ? tiedTo(plan.code, sizing, plan) : sizing);
+  }
+
   /** No record if the settings are as they were, and their record reaches all nodes. */
   resize(service: string, sizing: Sizing): Change {
     this.#assertObeyed(service);
     const { records } = this.core;
     const before = records.table.get("size", service);
     const size = this.current(service)?.size;
-    const isSame = size !== undefined && records.canTravel(before!) && isSameBody(size, { ...size, ...sizing });
+    const isSame = size !== undefined && records.canTravel(before!) &&
+      isSameBody(size, { ...size, trial: undefined, ...sizing });
     return isSame ? [] : [this.#size(service, before?.body, sizing, this.newId())];
   }
 
@@ -149,19 +159,19 @@ export class ServiceChanges {
     return this.#code(service, releaseSpec, again, observeMs);
   }
 
-  /** The records of a new release with these settings. A stopped service stays stopped if the release fails. */
-  publish(service: string, sizing: Sizing, code: CodeRecord): Change {
+  /** The records of a new release with these settings. If it fails, the settings go back, and a stopped service stays so. */
+  publish(service: string, asked: Sizing, code: CodeRecord): Change {
     const plan = this.current(service);
-    if (plan === undefined || plan.releases.length === 0 || sizing.isStopped) {
-      return [...this.resize(service, sizing), code];
-    }
+    if (plan === undefined || plan.releases.length === 0) return [...this.resize(service, asked), code];
+    const sizing = tiedTo(code, asked, plan);
     const { size, trial, releases } = plan;
-    if (code.phase === "rolling" && (size.isStopped || size.id === trial?.id)) {
+    if (code.phase === "rolling" && !sizing.isStopped && (size.isStopped || size.id === trial?.id)) {
       return [this.#size(service, size, { ...sizing, isStopped: true }, code.id), code];
     }
-    // The stop would count again once the release that has ended it is forgotten.
-    const hasEndedStop = releases.some(({ id }) => id === size.id);
-    return [...hasEndedStop ? [this.#size(service, size, sizing, this.newId())] : this.resize(service, sizing), code];
+    // A stop or a trial would count again once the release that has ended it is forgotten.
+    const isTied = releases.some(({ id }) => id === size.id) ||
+      this.core.records.table.get("size", service)!.body.trial !== undefined;
+    return [...isTied ? [this.#size(service, size, sizing, this.newId())] : this.resize(service, sizing), code];
   }
 
   /** The release that a rollback brings back. Throws NOT_FOUND with the numbers that there are. */
@@ -207,7 +217,8 @@ export class ServiceChanges {
       const names = [...plan.ownShares.keys()].map((id) => context.membership.get(id)!.name).sort();
       refuse(`it has no replica there. ${names.length === 0 ? "It runs nowhere" : `It runs on ${names.join(", ")}`}`);
     }
-    const reason = target?.isLive ? unfitness(target, plan.size.where, [...plan.authors, self]) : "is off";
+    const where = [...plan.size.where, ...plan.before?.size.where ?? []];
+    const reason = target?.isLive ? unfitness(target, where, [...plan.authors, self]) : "is off";
     if (reason !== undefined) refuse(`${target?.name ?? to} ${reason}`);
     if (!leavesData && plan.reports.get(from)?.status.hasData) refuse(DATA_STAYS);
     const movesId = this.newId();
@@ -218,7 +229,9 @@ export class ServiceChanges {
     const left = others.map(({ node }) => node.id).filter((id) => id !== from && id !== to);
     const moves = movesAfter(plan, from, to, leavesData ? left : [], sharesWith) ??
       refuse(`its record has room for the places of ${MOVES_MAX} nodes. Choose nodes with --where instead`);
-    return this.resize(service, { ...plan.size, moves, movesId });
+    const made = moves.filter((move) => !plan.size.moves.includes(move));
+    const trial = plan.size.trial && trialAfterMove(plan.size.trial, from, to, made, movesId);
+    return this.resize(service, { ...plan.size, moves, movesId, trial });
   }
 
   /**
@@ -297,6 +310,12 @@ export class ServiceChanges {
     const size = nextSize(before, sizing, id);
     const isNeverOnWire = isSingle(size) && !isReplaceAfterChosen(size) && hasEarlierRelease(context.membership) &&
       dataReportsOf(size, reportsOf(service, context).values()).length > 0;
+    if (!fitsIntoRecord(size)) {
+      throw refusal(
+        `changing ${service}: its record has no room for both the new settings and those that a failed release brings ` +
+          "back. Deploy the code and the settings one after the other",
+      );
+    }
     return { ...size, isNeverOnWire };
   }
 
@@ -330,6 +349,19 @@ export class ServiceChanges {
 }
 
 const DATA_STAYS = "it has files in data/, and data stays on its node. --leave-data starts it without them";
+
+/** The settings that go with `code`, which replaces or is the code record of `plan`. */
+function tiedTo({ id, phase, releases: [release, fallback] }: CodeRecord, sizing: Sizing, plan: Plan): Sizing {
+  const asked = askedOf(sizing);
+  if (phase !== "rolling") {
+    // A rollback gives the release on trial up, and its settings with it.
+    return plan.before === undefined || release!.again === plan.trial!.number ? asked : plan.before.size;
+  }
+  if (fallback === undefined) return asked;
+  const { size, dataNode, ownShares } = fallback.id === plan.trial?.id ? plan : plan.before ?? plan;
+  const home = isSingle(size) ? dataNode?.id ?? ownShares.keys().next().value : undefined;
+  return onTrial(asked, id, askedOf(size), home);
+}
 
 function refusal(message: string): CellError {
   return new CellError("FAILED_PRECONDITION", message, { data: { started: false } });

@@ -1,4 +1,4 @@
-import type { Author, CodeRecord, Move, NodeStatus, Release, Signed, SizeRecord } from "./record_types.ts";
+import type { Author, CodeRecord, Move, NodeStatus, Release, Signed, SizeRecord, VersionId } from "./record_types.ts";
 import {
   dataNodeOf,
   dataReportsOf,
@@ -10,6 +10,7 @@ import {
 import { place, type Sha256 } from "./placement.ts";
 import { formerLeaseOwnerOf, isStranded, substitutesOf } from "./substitute_nodes.ts";
 import type { RecordStore } from "./record_store.ts";
+import { passedSize, undoneSize } from "./size_trial.ts";
 import { type MemberNode, unfitness } from "./fleet_membership.ts";
 
 /** Everything that plans are made from. */
@@ -63,6 +64,8 @@ export interface Plan extends DesiredState {
   readonly dataNode: MemberNode | undefined;
   /** The release on trial, unless it has failed. */
   readonly trial: Release | undefined;
+  /** The plan that comes back if the release on trial fails; undefined unless other settings came with that release. */
+  readonly before: Plan | undefined;
   /** The report of the node where the release on trial has failed, until the code record says so. */
   readonly failure: Report | undefined;
   /** The releases that count, newest first: the first one shall run. */
@@ -76,7 +79,7 @@ export function desiredStateOf(service: string, records: RecordStore): DesiredSt
   const [code, size] = [records.table.get("code", service), records.table.get("size", service)];
   if (code === undefined || size === undefined) return undefined;
   const authors = [code, size].flatMap((one) => authorsOf(one, records));
-  return { service, code: code.body, size: sizeWith(size.body, code.body.releases), authors };
+  return { service, code: code.body, size: sizeWith(size, code.body, records), authors };
 }
 
 /** The signer of a record, then its author if that is another node. Only the signer vouches for the author's name. */
@@ -86,8 +89,8 @@ export function authorsOf({ writer, author }: Signed, records: RecordStore): Aut
 }
 
 /** Places a service. */
-export function planOf(desired: DesiredState, context: PlanContext): Plan {
-  const { service, code } = desired;
+export function planOf(recorded: DesiredState, context: PlanContext): Plan {
+  const { service, code } = recorded;
   const reports = reportsOf(service, context);
   const newest = code.phase === "rolling" ? code.releases[0] : undefined;
   const failure = [...reports.values()].find(({ status: { attempt } }) =>
@@ -95,8 +98,14 @@ export function planOf(desired: DesiredState, context: PlanContext): Plan {
   );
   const trial = failure === undefined ? newest : undefined;
   const releases = failure === undefined ? code.releases : code.releases.slice(1);
-  const isStoppedAgain = failure !== undefined && desired.size.id === newest?.id;
-  const size = isStoppedAgain ? { ...desired.size, isStopped: true } : desired.size;
+  const undone = recorded.size.trial !== undefined
+    ? undoneSize(recorded.size, newcomersOf(service, code.releases.slice(1), context.records))
+    : recorded.size.id === newest?.id
+    ? { ...recorded.size, isStopped: true }
+    : recorded.size;
+  const size = failure === undefined ? recorded.size : undone;
+  const desired = { ...recorded, size };
+  const before = size.trial && planOf({ ...desired, size: undone, extras: undefined }, context);
   const dataNode = releases.length === 0 ? undefined : dataNodeOf(size, reports.values(), context.nowMs);
   const pins = [...dataNode === undefined ? [] : [{ node: dataNode.id, replicas: 1 }], ...pinsOf(size, reports)];
   const among = (nodes: readonly MemberNode[]) => sharesOf(desired, pins, nodes, context.sha256);
@@ -121,8 +130,9 @@ export function planOf(desired: DesiredState, context: PlanContext): Plan {
     const report = reports.get(id);
     if (!isHeard(report) && !(report !== undefined && hasWantedData(report.status))) unable.push(id);
   }
+  const withCopy = reports.values().filter(({ status }) => !isUndoneRelease({ code, releases }, status.release));
   const substitutes = substitutesOf(ownShares, unable, candidates, (nodes) => usable(nodes)[1]) ??
-    (size.keep === "exactly-one" ? formerLeaseOwnerOf(reports.values(), unable, desired.authors) : undefined);
+    (size.keep === "exactly-one" ? formerLeaseOwnerOf(withCopy, unable, desired.authors) : undefined);
   for (const [node, count] of substitutes ?? []) shares.set(node, Math.max(shares.get(node) ?? 0, count));
   const stranded = substitutes === undefined ? [] : unable.filter((id) => shares.has(id));
   let wanted = [...ownShares.values()].reduce((sum, count) => sum + count, 0);
@@ -135,7 +145,7 @@ export function planOf(desired: DesiredState, context: PlanContext): Plan {
   const nextAtMs = Math.min(...missing.map((node) => replacedAtMs({ size, dataNode }, node)));
   const live = [...shares.keys()].filter(isLive);
   const placed = { shares, ownShares, wanted, stranded, live, candidates, pins, dataNode };
-  return { ...desired, ...placed, size, reports, trial, failure, releases, nextAtMs };
+  return { ...desired, ...placed, reports, trial, before, failure, releases, nextAtMs };
 }
 
 /** When the replicas of a missing node go to other nodes; Infinity for never. */
@@ -182,9 +192,26 @@ export function areChosenReady({ shares, reports, releases: [release], size, str
   });
 }
 
-/** See `SizeRecord.isStopped`. */
-function sizeWith(size: SizeRecord, releases: readonly Release[]): SizeRecord {
+/** Whether this is the id of the newest release, and it has failed. */
+export function isUndoneRelease({ code, releases }: Pick<Plan, "code" | "releases">, id: VersionId): boolean {
+  return id === code.id && releases[0]?.id !== id;
+}
+
+/** The size that counts beside a code record. See `SizeRecord.trial` and `SizeRecord.isStopped`. */
+function sizeWith({ subject, body: size }: Signed<SizeRecord>, code: CodeRecord, records: RecordStore): SizeRecord {
+  const { releases, phase } = code;
+  if (size.trial !== undefined) {
+    const index = releases.findIndex(({ id }) => id === size.trial!.release);
+    if (index < 0) return undoneSize(size, newcomersOf(subject, releases, records));
+    if (index > 0 || phase !== "rolling") return passedSize(size);
+  }
   return size.isStopped && releases.some(({ id }) => id === size.id) ? { ...size, isStopped: false } : size;
+}
+
+/** The nodes that have a service, but none of the releases from before a trial. */
+function newcomersOf(service: string, older: readonly Release[], records: RecordStore): string[] {
+  return records.table.group("holding", service)
+    .filter(({ body }) => body.isHeld && !older.some(({ id }) => id === body.release)).map(({ writer }) => writer);
 }
 
 /** The nodes that have a service, and files of it. */

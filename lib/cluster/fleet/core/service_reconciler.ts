@@ -1,4 +1,4 @@
-import { MS, SECOND } from "../../../base/mod.ts";
+import { MS, SECOND, unmetCondition } from "../../../base/mod.ts";
 import { isMoveSource, isSingle, isTakenOff, isWaitingForFiles } from "./data_placement.ts";
 import { PendingAction } from "./pending_action_retry.ts";
 import { ExactlyOneFailureBackoff } from "./exactly_one_failure_backoff.ts";
@@ -8,7 +8,15 @@ import type { Sha256 } from "./placement.ts";
 import { RollingRestartTracker } from "./rolling_restart_tracker.ts";
 import { RolloutTracker } from "./rollout_tracker.ts";
 import { type MemberNode, obeys } from "./fleet_membership.ts";
-import { areChosenReady, areChosenUp, isFirstTrial, nodesWithData, partOf, type Plan } from "./service_plan.ts";
+import {
+  areChosenReady,
+  areChosenUp,
+  isFirstTrial,
+  isUndoneRelease,
+  nodesWithData,
+  partOf,
+  type Plan,
+} from "./service_plan.ts";
 
 /**
  * Surplus ends when all chosen nodes have been up for this long. Callers have heard of the new instances by then, and two
@@ -106,7 +114,12 @@ export class ServiceReconciler {
     this.#upSinceMs = isUnneeded ? Math.min(this.#upSinceMs, nowMs) : Infinity;
     const mayEnd = this.#hasCome(this.#upSinceMs + SURPLUS_MS, nowMs);
     if (!isChosen && mayEnd && !isFirstTrial(plan)) return this.#remove(input, "moved");
-    const release = !isChosen && (isByHand || this.#upSinceMs !== Infinity)
+    // Such a node has nothing to fall back on. It serves until the chosen nodes are up, unless they need its lease.
+    const isStray = !isChosen && !isByHand && hasStrayRelease(input);
+    if (isStray && (local!.up === 0 || before.hasLease || plan.size.keep === "exactly-one")) {
+      return this.#remove(input, "moved");
+    }
+    const release = !isChosen && (isByHand || isStray || this.#upSinceMs !== Infinity)
       ? undefined
       : this.#releaseFor(input, nowMs);
     if (release !== undefined) return this.#run(input, this.#orderOf(input, release, mayEnd));
@@ -135,26 +148,30 @@ export class ServiceReconciler {
     if (local !== undefined && !local.isHeldBack) {
       return local.active === fallback?.id && !local.isStopped ? fallback : undefined;
     }
+    if (plan.before?.shares.has(self.id) === false && local?.active !== fallback?.id) return undefined;
     return this.#hasCome(this.#waitsSinceMs + EMPTY_WAIT_MS, nowMs) ? fallback : undefined;
   }
 
   #orderOf({ plan, self, local, before }: StepInput, release: Release, mayShrink: boolean): Order {
     const { size } = plan;
-    const share = plan.shares.get(self.id) ?? 0;
+    // The release before a trial keeps its own settings. It needs the lease if the release on trial does.
+    const own = release === plan.trial ? plan : plan.before ?? plan;
+    const { where, minReplicas, maxReplicas, idleMs } = own.size;
+    const share = own.shares.get(self.id) ?? 0;
     const isLeased = size.keep === "exactly-one";
     const replicas = isLeased ? 1 : mayShrink ? share : Math.max(share, local?.replicas ?? 0);
-    const part = (count: number): number => partOf(plan, count, self.id, this.options.sha256);
+    const part = (count: number): number => partOf(own, count, self.id, this.options.sha256);
     const isRunning = local !== undefined && !local.isStopped && !local.isHeldBack && local.active === release.id;
     const owesRestart = this.#restarts.isDue(size.restarts, isRunning && before.isHeld ? before.restarts : undefined);
     const isStopped = size.isStopped || (isLeased && !this.options.leases.holds(this.service));
     return {
       release,
-      where: size.where,
+      where,
       observeMs: release === plan.trial ? plan.code.observeMs : 0,
       replicas,
-      minReplicas: size.minReplicas === undefined || isLeased ? undefined : part(size.minReplicas),
-      maxReplicas: size.maxReplicas === undefined ? undefined : Math.max(part(size.maxReplicas), replicas, 1),
-      idleMs: size.idleMs,
+      minReplicas: minReplicas === undefined || isLeased ? undefined : part(minReplicas),
+      maxReplicas: maxReplicas === undefined ? undefined : Math.max(part(maxReplicas), replicas, 1),
+      idleMs,
       isStopped,
       isLeased,
       isRestart: owesRestart && !isStopped && this.tracker.restart.hasBegun(self.id),
@@ -310,6 +327,12 @@ export function unheldStatus(
   const sinceMs = local?.createdAtMs ?? (before.isHeld || before.isByHand ? wallMs() : before.sinceMs);
   const { isBack, movesId } = before;
   return { ...EMPTY_STATUS, hasData, isDataWanted: true, isByHand, isBack, movesId, sinceMs: Math.floor(sinceMs) };
+}
+
+/** Of a node without a share: whether it has only a release that has failed, or one that is gone where no other may run. */
+function hasStrayRelease({ plan, self, local }: StepInput): boolean {
+  if (local === undefined || isFirstTrial(plan) || plan.releases.some(({ id }) => id === local.active)) return false;
+  return isUndoneRelease(plan, local.active) || unmetCondition(plan.size.where, self.labels) !== undefined;
 }
 
 /**

@@ -7,13 +7,11 @@ import {
   NO_VERSION,
   type Release,
   type SizeRecord,
+  type Sizing,
   type VersionId,
 } from "./record_types.ts";
 import { MOVES_MAX, RELEASES_KEPT } from "./record_body_codec.ts";
 import type { Plan } from "./service_plan.ts";
-
-/** The settings in a size record. */
-export type Sizing = Omit<SizeRecord, "kind" | keyof Lineage>;
 
 /** The size of a new service where its deploy says nothing. */
 export const DEFAULT_SIZING: Sizing = {

@@ -60,6 +60,9 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
     holders.some(({ nodeId, state, wanted }) =>
       state === "leaving" || (state === "up" && reports.get(nodeId)!.status.replicas > wanted)
     );
+  // A service that gives `exactly-one` up grows once the code record has the outcome.
+  const isGrowing = !isRollingOut && size.trial !== undefined && size.trial.keep !== size.keep &&
+    context.nowMs < tracker.silenceEndsAtMs;
   const forks = forkProblemsOf(plan);
   const wait = size.isStopped ? undefined : waitText(plan, context);
   const service = {
@@ -69,7 +72,7 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
     problems: [...problemsOf(facts, plan), ...forks],
     notes: [...notesOf(facts, plan), ...misfitNotesOf(plan), ...orphanNotesOf(plan, context)],
   };
-  return { service, isSettled: !isComing && !isGoing };
+  return { service, isSettled: !isComing && !isGoing && !isGrowing };
 }
 
 /** The nodes that get no replica of a service, and why. */

@@ -1,4 +1,5 @@
 import type { CodeRecord, Conflict, SecretRecord, Signed, SizeRecord } from "./record_types.ts";
+import { isOutcome } from "./size_trial.ts";
 
 /**
  * The conflict of a record with the one that replaces it; undefined if the winner may descend from it. Two versions with one
@@ -13,7 +14,8 @@ export function conflictOf(
 ): Conflict | undefined {
   if ((loser.kind !== "code" && loser.kind !== "size") || winner.kind !== loser.kind) return undefined;
   const mayDescend = winner.id === loser.id || winner.parent === loser.id || winner.generation > loser.generation + 1;
-  if (mayDescend) return undefined;
+  // No user has asked for the outcome of a trial, so none has lost a change with it.
+  if (mayDescend || (loser.kind === "size" && isOutcome(loser))) return undefined;
   if (loser.kind === "code" && winner.kind === "code" && isMerged(loser, winner, secrets)) return undefined;
   return { kind: `${loser.kind}-conflict`, winner: winner.id, node, change: changeOf(loser), atMs: clock };
 }

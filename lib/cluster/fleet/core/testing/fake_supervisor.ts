@@ -36,6 +36,7 @@ export interface FakeMachine {
   isOutdated(service: string, release: Release): boolean;
   /** The host is about to change its disk. */
   beforeChange(): void;
+  onOrder(order: Order): void;
   onStart(instance: FakeInstance): void;
   /** An instance is about to end by an order. */
   onEnd(instance: FakeInstance): void;
@@ -111,6 +112,7 @@ export class FakeSupervisor implements SupervisorPort {
   }
 
   carryOut(service: string, order: Order, done: (trouble: string | undefined) => void): void {
+    this.machine.onOrder(order);
     this.machine.after(FETCH_MS, () => {
       const { release, replicas, isStopped, observeMs } = order;
       const before = this.deployed.get(service);

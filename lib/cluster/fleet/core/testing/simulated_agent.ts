@@ -70,6 +70,7 @@ export class SimulatedAgent {
         world.isBroken(code.package, this) || world.secretsOf(code).some(({ value }) => value.startsWith("bad")),
       isOutdated: (service, release) => this.secrets.missed(service, release.id, world.secretsOf(release)).length > 0,
       beforeChange: () => (this.#flush(), this.#step()),
+      onOrder: (order) => world.onOrder(this, order),
       onStart: (instance) => world.starts.push({ node: name, ...instance, atMs: world.nowMs }),
       onEnd: (instance) => world.onEnd(this, instance),
       requestReconcile: (service) => this.core?.requestReconcile(service),
@@ -174,7 +175,7 @@ export class SimulatedAgent {
   }
 
   resize(service: string, sizing: Partial<Sizing>): void {
-    this.commit(service, this.changes.resize(service, { ...this.changes.require(service).size, ...sizing }));
+    this.commit(service, this.changes.resize(service, this.changes.adjusted(service, () => sizing)));
   }
 
   rollback(service: string, to?: number): void {

@@ -1,7 +1,7 @@
 import { MINUTE, MS, SECOND } from "../../../../base/mod.ts";
 import { SimulatedCluster } from "../../../gossip/membership/testing/simulated_cluster.ts";
 import type { LinkOptions, Skew } from "../../../../base/sim/mod.ts";
-import type { FleetLeases } from "../mod.ts";
+import type { FleetLeases, Order } from "../mod.ts";
 import type { FakeInstance } from "./fake_supervisor.ts";
 import { FakeAuthority } from "./fake_keys.ts";
 import { type FakeSecret, type NodeTraits, SimulatedAgent, wordOf } from "./simulated_agent.ts";
@@ -33,6 +33,8 @@ export class SimulatedFleet {
   readonly starts: (FakeInstance & { readonly node: string; readonly atMs: number })[] = [];
   /** Called before an order ends an instance. */
   onEnd: (node: SimulatedAgent, instance: FakeInstance) => void = () => {};
+  /** Called when a supervisor gets an order. */
+  onOrder: (node: SimulatedAgent, order: Order) => void = () => {};
   isBroken: (sha256: string, node: SimulatedAgent) => boolean = (sha256) => wordOf(sha256).startsWith("bad");
   /** The secrets of all settings, by their hash. Every node can fetch them. */
   readonly settings = new Map<string, readonly FakeSecret[]>();
