@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import type { FleetStatus } from "../../../lib/service/agent_api/mod.ts";
+import type { FleetStatus, Keep, KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { BUILD_MS_MAX, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
 import { countUp, makeLeader } from "./store_member_controls.ts";
@@ -48,6 +48,22 @@ describe.skipIf(why !== undefined)(
       await expectOnBoth({ code: "first", color: "red", password: "sealed by the older" });
       await older.ok(["rollback", "vault"]);
       await expectOnBoth({ code: "second", color: "green", password: "sealed by the older" });
+    });
+
+    test("takes the settings of a failed release back on both, and keeps those of a sound one", async () => {
+      const untilOnBoth = (keep: Keep, up: number) =>
+        until(async () => {
+          const views = await Promise.all(cluster.nodes.map((node) => node.ask<KeptService>("kept", "vault")));
+          return views.every((kept) => kept.keep === keep && kept.up === up && kept.conflicts.length === 0);
+        }, `both nodes to keep ${keep}`);
+      newer.write("bad.ts", 'export const view = (): number => 1;\nthrow new Error("broken");');
+      const failing = ["deploy", "bad.ts", "--name", "vault", "--force", "--keep", "1", "--where", "node=older"];
+      expect((await newer.cell(failing)).stderr).toContain("was undone on all nodes");
+      await untilOnBoth("every-node", 2);
+      await deployVault(newer, "third", "green", "--keep", "3");
+      await untilOnBoth(3, 3);
+      await older.ok(["scale", "vault", "2"]);
+      await untilOnBoth(2, 2);
     });
 
     test("runs a store with a member on each node, whichever of them leads", async () => {
