@@ -170,6 +170,28 @@ test("workers of a service that the state does not know are drained: their calls
   expect(existsSync(join(machine.home, "run/lost@1.sock"))).toBe(false);
 });
 
+test.skipIf(!HAS_PROC)("a young worker that drains while the agent restarts finishes its calls", async () => {
+  await using machine = await NodeMachine.up();
+  const source = `import { existsSync } from "node:fs";
+export async function wait(): Promise<number> {
+  while (!existsSync("go")) await Bun.sleep(10);
+  return process.pid;
+}
+export function folder(): string { return process.cwd(); }`;
+  await machine.deploy("kept", source);
+  const [worker] = await machine.pids("kept");
+  const client = await machine.connect("kept");
+  const waiting = client.call("wait", []).catch(String);
+  const folder = await client.call("folder", []) as string;
+  const stopping = machine.cell(["stop", "kept"]);
+  await until(() => ownerOf({ service: "kept", number: 1 }) === undefined, "the worker to give its name up");
+  await killAgent(machine);
+  await machine.ok(["up"]);
+  writeFileSync(join(folder, "go"), "");
+  expect(await waiting).toBe(worker!);
+  await stopping;
+});
+
 test("who is no worker cannot register as one, and an unknown heartbeat is told to register", async () => {
   await using machine = await NodeMachine.up();
   await machine.deploy("kept", SERVICE);

@@ -1,4 +1,5 @@
 import { formatInstanceId, type NameOwner, nameOwners, parseInstanceId } from "../../host/home/mod.ts";
+import { DRAINING_NAME } from "../../host/sys/mod.ts";
 import { DEFAULT_TIMEOUTS, type FoundInstance, type InstanceId } from "../core/mod.ts";
 import { awaitDrain, findOrphans, killOrphans, mayBeWorkerOf } from "../process/mod.ts";
 
@@ -29,10 +30,10 @@ export function findWorkers(home: string): FoundWorkers {
   for (const worker of workers) {
     const id = parseInstanceId(worker.instance);
     if (id?.number === undefined) continue;
-    // A worker without a name is young when it has yet to take it. An older one has given it up.
+    // A worker without a name is young when it has yet to take it. An older one has given it up, as has one that says so.
     // It takes the name before it loads the service's code, so a longer start of its release does not count here.
     const isStarting = worker.ageMs < DEFAULT_TIMEOUTS.startTimeoutMs && !worker.hasLostName &&
-      !found.has(worker.instance);
+      worker.name !== DRAINING_NAME && !found.has(worker.instance);
     if (!isStarting) leaving.push(awaitDrain(worker));
     else found.set(worker.instance, { id: { ...id, number: id.number }, species: undefined, ...worker });
   }

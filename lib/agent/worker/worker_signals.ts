@@ -1,4 +1,5 @@
-import { counted, SECOND } from "../../base/mod.ts";
+import { counted, orElse, SECOND } from "../../base/mod.ts";
+import { DRAINING_NAME, setProcessName } from "../../host/sys/mod.ts";
 import { callHandlersAfter, type RunningService } from "../../service/mod.ts";
 
 /** A shell's exit code for a process that SIGTERM ended. */
@@ -30,6 +31,7 @@ export function handleSignals(note: (line: string) => void, mayGoOn: () => Promi
       process.exit(EXIT_TERMINATED);
     }
     isDraining = true;
+    orElse(() => setProcessName(DRAINING_NAME), undefined);
     const { inFlight, drainTimeoutMs } = serving;
     const calls = `${counted(inFlight, "call")} in flight`;
     if (inFlight > 0) note(`draining, waiting up to ${drainTimeoutMs / SECOND} s for ${calls}`);

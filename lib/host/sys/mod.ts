@@ -84,6 +84,7 @@ export { reapChild, reapChildren } from "./process/reap_children.ts";
 export { leadSession } from "./process/session_leader.ts";
 export { tryLockExclusive } from "./files/file_lock.ts";
 export { mentionsPort, type OpenPort, openPorts, socketsOf } from "./sockets/listening_ports.ts";
+export { DRAINING_NAME, setProcessName } from "./process/process_name.ts";
 export { type ProcessEntry, processEntry } from "./process/process_table_entry.ts";
 export { allPids, commandOf, environmentOf, ownArgumentBytes } from "./process/process_list.ts";
 export { redirect } from "./files/redirect_descriptor.ts";

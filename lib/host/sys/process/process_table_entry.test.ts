@@ -6,6 +6,6 @@ test.skipIf(process.platform !== "linux")("a process's entry is read whatever it
   await using child = Bun.spawn(["sh", "-c", script], { stdin: "pipe" });
   await child.stdout.getReader().read();
   expect(await Bun.file(`/proc/${child.pid}/comm`).text()).toBe("a) b (c\n");
-  expect(processEntry(child.pid)).toMatchObject({ parent: process.pid, isZombie: false });
+  expect(processEntry(child.pid)).toMatchObject({ name: "a) b (c", parent: process.pid, isZombie: false });
   expect(processEntry(2 ** 30)).toBeUndefined();
 });

@@ -8,6 +8,8 @@ const TICK_MS = 10 * MS;
 /** What the kernel says of a process (proc_pid_stat(5)). */
 export interface ProcessEntry {
   readonly pid: number;
+  /** That of its program, unless it has set another one. */
+  readonly name: string;
   readonly isZombie: boolean;
   /** The process that started it, or that took it over when that one ended; 0 where it is not to be seen from here. */
   readonly parent: number;
@@ -33,6 +35,7 @@ export function processEntry(pid: number): ProcessEntry | undefined {
   const startTicks = Number(field(22));
   return {
     pid,
+    name: text.slice(text.indexOf("(") + 1, text.lastIndexOf(")")),
     isZombie: field(3) === "Z",
     parent: Number(field(4)),
     group: Number(field(5)),
