@@ -70,6 +70,8 @@ export interface ReleaseMarks {
   readonly isLeased?: true | undefined;
   /** The number of the release whose code and variables it repeats: after a rollback, or with other secrets. */
   readonly again?: number | undefined;
+  /** The order of swapping before this kept release came. It returns if the cluster undoes the release. */
+  readonly swapBefore?: SwapMode | undefined;
   /** The hash of its sealed settings. The agent opens them for each worker that it starts. */
   readonly sealed?: string | undefined;
   /** It was installed from a registry. It sees only its own files, and its package cannot widen its sandbox. */
