@@ -6,7 +6,7 @@ import type {
   DeployRequest,
   ScaledDeployRequest,
 } from "../../lib/service/agent_api/mod.ts";
-import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { CellError, decodeText, MINUTE } from "../../lib/base/mod.ts";
 import { verifyPins } from "../../lib/project/macros/mod.ts";
 import {
@@ -28,7 +28,6 @@ import type { DeploySource } from "./deploy_source.ts";
 import { assertKnowsEvents } from "../events/agent_query.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { dependenciesOfSource } from "../registry/install_dependencies.ts";
-import { unlessTooOld } from "./kept/fleet_queries.ts";
 import { callScalingRpc } from "./scaling_rpc.ts";
 import { selfCommand } from "../cli/self_exec_argv.ts";
 import { say } from "../terminal/stderr.ts";

@@ -22,8 +22,12 @@ const VARIABLE_PREFIX = "env.";
  * speaks of a first release and of the code. Throws FAILED_PRECONDITION for a dry run if an agent is too old to tell.
  */
 export function sayChanges(answers: readonly NodePreview[], isDryRun: boolean): Change[] {
-  for (const { node = "the node" } of answers.filter(({ preview }) => preview === undefined)) {
-    const line = `the agent of ${node} is too old to say what a deploy changes`;
+  const old = answers.filter(({ preview }) => preview === undefined);
+  if (old.length > 0) {
+    const nodes = old.flatMap(({ node }) => node ?? []);
+    const line = `the agent${
+      nodes.length === 0 ? "" : ` on ${nameList(nodes)}`
+    } is too old to say what a deploy changes`;
     if (isDryRun) throw new CellError("FAILED_PRECONDITION", `${line}. Upgrade it, or leave out --dry-run`);
     say(line);
   }
@@ -38,6 +42,18 @@ export function sayChanges(answers: readonly NodePreview[], isDryRun: boolean): 
   for (const line of lines) say(`  ${line}`);
   warn(warningsOf(service, shown));
   return merged(answers);
+}
+
+/** Says the changes of each service of an installation, and lets it go on unless it is a dry run. `heard` gets the previews. */
+export function installReview(
+  isDryRun: boolean,
+  heard: DeployPreview[] = [],
+): (previews: readonly DeployPreview[] | undefined) => boolean {
+  return (previews) => {
+    for (const preview of previews ?? [undefined]) sayChanges([{ preview }], isDryRun);
+    heard.push(...previews ?? []);
+    return !isDryRun;
+  };
 }
 
 function merged(answers: readonly NodePreview[]): Change[] {
@@ -78,7 +94,7 @@ function warningsOf(service: string, changes: readonly Change[]): string[] {
   return [
     isOpened && `${service} opens to every caller: the release before has [cell.access], and this one has not`,
     isUnconfined &&
-    `${service} gets to see the whole machine: the release before sees only its own files, and this one has no [cell.capsid]`,
+    `${service} gets to see the whole machine, and the release before saw only its own files. See [cell.capsid]`,
     removed.length > 0 &&
     `${service} loses variables: ${
       removed.join(", ")

@@ -1,7 +1,7 @@
 import type { ServiceGuards } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { say } from "../terminal/stderr.ts";
-import { unlessTooOld, whereaboutsOf } from "./kept/fleet_queries.ts";
+import { whereaboutsOf } from "./kept/fleet_queries.ts";
 
 /**
  * The access list and the sandbox that a source without a cell.toml takes over from the release before. With `asksOthers`, a

@@ -5,6 +5,7 @@ import { askNodes, NODES_AT_ONCE_MAX } from "../observe/ask_nodes.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
 import { progressText } from "./follow_progress.ts";
+import { nameList } from "../terminal/name_list.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { deployPackage, previewPackage, sendPackage } from "./build_and_upload.ts";
 import type { NodePreview } from "./change_summary.ts";
@@ -52,10 +53,10 @@ export class SpreadTarget implements Target {
   /** A node that fails here fails again in `apply`, which reports it beside the others. */
   async preview(agent: AgentClient, { built, request }: Prepared): Promise<NodePreview[]> {
     await this.#place(agent, request);
-    const answers = await this.#eachShare(async (share, tell) => {
+    say(stderrStyle().dim(`sending ${built.service} to ${nameList(this.#shares.map(({ member }) => member.name))}`));
+    const answers = await this.#eachShare(async (share) => {
       try {
         await using other = await connectToAgent({ node: share.member.id });
-        tell(`sending ${built.service}`);
         await sendPackage(other, built);
         this.#supplied.add(share.member);
         const quiet = this.options.dryRun ? undefined : () => {};

@@ -1,6 +1,8 @@
+import type { DeployPreview } from "../../lib/service/agent_api/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
 import { parseServiceName } from "../options/service_name.ts";
+import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
@@ -27,6 +29,7 @@ export function installCommand(): AnyCommand {
     .option("--env-file <file>", "the same, NAME=VALUE lines of a file; --env wins")
     .option("--update", "choose this folder's dependencies anew")
     .option("--force", "install it even if its event types do not fit")
+    .option("--dry-run", "only say what would change")
     .option("--on <node>", ON_NODE)
     .option("--json", "print [{ name, authority, release, action, from, ... }]")
     .action(async (service, { update, force, on, json, ...given }) => {
@@ -47,15 +50,25 @@ export function installCommand(): AnyCommand {
       }
       const { installByName, mirrorText } = await import("../../lib/registry/mod.ts");
       const hasVariables = given.env !== undefined || given.envFile !== undefined;
+      const { installReview } = await import("../deploy/change_summary.ts");
+      const previews: DeployPreview[] = [];
       const installed = await installByName(service, {
         name: given.as,
         mirrors: (given.mirror ?? []).map((mirror) => mirrorText(mirror)),
         env: hasVariables ? (await import("../deploy/build_and_upload.ts")).environmentFor(given) : undefined,
         node: on,
         isForced: force,
+        review: installReview(given.dryRun === true, previews),
         warn: (line) => warn([line]),
       });
-      await (json ? printJson(installed) : printLines(installReport(installed, on)));
+      const changesOf = (name: string) => previews.find((preview) => preview.service === name)?.changes ?? [];
+      if (given.dryRun && previews.length === 0) say(`${service} is installed already`);
+      if (!json) return await printLines(installReport(installed, on));
+      await printJson(
+        given.dryRun
+          ? previews.map(({ service: name, changes }) => ({ name, dryRun: true, changes }))
+          : installed.map((one) => ({ ...one, changes: changesOf(one.name) })),
+      );
     });
 }
 

@@ -85,5 +85,10 @@ async function provideAndTell(source: Source, options: Options): Promise<Readonl
 /** The registry is loaded only for a file with dependencies. */
 async function provide({ config: { dependencies = {} }, ...source }: Source, options: Options) {
   const { provideDependencies } = await import("../../lib/registry/mod.ts");
-  return await provideDependencies({ ...source, dependencies }, { ...options, warn: (line) => warn([line]) });
+  const { installReview } = await import("../deploy/change_summary.ts");
+  return await provideDependencies({ ...source, dependencies }, {
+    ...options,
+    review: installReview(false),
+    warn: (line) => warn([line]),
+  });
 }

@@ -15,7 +15,12 @@ test.skipIf(lacksTools("git"))("a node installs a published service once it trus
 
   expect((await reader.cell(["registry", "install", "ledger"])).exit).not.toBe(0);
   await reader.ok(["registry", "trust", "alice", published.authority, "--mirror", mirror]);
-  await reader.ok(["registry", "install", "ledger"]);
+  expect((await reader.ok(["registry", "install", "ledger", "--dry-run"])).stderr).toContain("for the first time");
+  expect((await reader.status()).services).toEqual([]);
+  await reader.ok(["registry", "install", "ledger", "-e", "KEY=1"]);
+  expect((await reader.ok(["registry", "install", "ledger", "-e", "OTHER=1"])).stderr).toContain(
+    "loses variables: KEY",
+  );
   expect(await reader.call<number>("ledger", "balance")).toBe(40);
   const { services } = await reader.status();
   expect(services.flatMap(({ releases }) => releases.map((release) => release.package))).toEqual([published.package]);

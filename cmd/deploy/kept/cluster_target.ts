@@ -1,5 +1,5 @@
 import type { DeployChange, KeepRequest, KeptService } from "../../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
 import { orElse } from "../../../lib/base/mod.ts";
 import { type ServiceConfig, sourceEntry } from "../../../lib/project/package/mod.ts";
 import { stderrStyle } from "../../terminal/color.ts";
@@ -13,7 +13,7 @@ import { withScalingWarnings } from "../scaling_warnings.ts";
 import { say } from "../../terminal/stderr.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 import { warn } from "../../terminal/warn.ts";
-import { connectFleet, findKept, meansCluster, unlessTooOld } from "./fleet_queries.ts";
+import { connectFleet, findKept, meansCluster } from "./fleet_queries.ts";
 import { warnOfFiles } from "./file_warnings.ts";
 import { settleRelease } from "./follow_rollout.ts";
 import { type KeepOptions, sizeOf } from "./keep_options.ts";

@@ -1,5 +1,5 @@
 import type { FleetStatus, KeptService, Whereabouts } from "../../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, isTooOld, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
 import { answerWithin, CellError, didYouMean, MS } from "../../../lib/base/mod.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 
@@ -72,20 +72,6 @@ export async function connectFleet(node?: string): Promise<AgentClient> {
     await agent.close();
     throw error;
   }
-}
-
-/** The answer of an agent; undefined if it is of an earlier version, which has no such method. */
-export async function unlessTooOld<Answer>(call: Promise<Answer>): Promise<Answer | undefined> {
-  try {
-    return await call;
-  } catch (error) {
-    if (isTooOld(error)) return undefined;
-    throw error;
-  }
-}
-
-function isTooOld(error: unknown): boolean {
-  return error instanceof CellError && (error.code === "NOT_FOUND" || error.code === "UNIMPLEMENTED");
 }
 
 function tooOldError({ node }: { node: string }): CellError {

@@ -1,10 +1,10 @@
 /** Compares a service before a deploy with the service after it. */
 import type { DeployChange, DeployPreview } from "../../service/agent_api/mod.ts";
 import { orElse } from "../../base/mod.ts";
-import { viewOf } from "../../host/sandbox/mod.ts";
+import type { CapsidSettings } from "../../host/sandbox/mod.ts";
 import { packageManifest, releaseSettings, settingTexts, type SettingValues } from "../../project/package/mod.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT, type Settings } from "../deployed/mod.ts";
-import type { ReleaseCode } from "../state/mod.ts";
+import type { ReleaseCode, ReleaseMarks } from "../state/mod.ts";
 
 /** Stands for the value of a variable. */
 const HIDDEN = "(hidden)";
@@ -30,7 +30,9 @@ export function previewOf(
       after: change.after === null ? null : HIDDEN,
     })),
   ];
-  return { service, isNew: before === undefined, changes };
+  // The number of a kept service is `cluster.keep`.
+  const isShown = ({ key }: DeployChange): boolean => key !== "instances" || after.cluster === undefined;
+  return { service, isNew: before === undefined, changes: changes.filter(isShown) };
 }
 
 function differences(before: ReadonlyMap<string, string>, after: ReadonlyMap<string, string>): DeployChange[] {
@@ -43,7 +45,6 @@ function textsOf({ package: sha256, marks, settings, cluster }: ServiceDescripti
   const { replicas, minReplicas, maxReplicas, idleMs, rules, swap } = settings;
   // A deploy is the cure for a damaged package, so it must not fail for one.
   const manifest = orElse(() => packageManifest(sha256), undefined);
-  const view = viewOf({ settings: manifest?.capsid, isInstalled: marks.origin !== undefined });
   const texts = settingTexts({
     service: {
       swap: swap === "auto" ? undefined : swap,
@@ -64,7 +65,14 @@ function textsOf({ package: sha256, marks, settings, cluster }: ServiceDescripti
   return new Map([
     ["package", sha256],
     ...replicas === undefined ? [] : [["instances", String(replicas)] as const],
-    ["sandbox", view === "own" ? "own files" : marks.predatesSandbox ? "none" : "whole machine"],
+    ["sandbox", sandboxText(manifest?.capsid, marks)],
     ...texts,
   ]);
+}
+
+/** What the sandbox shows a release. The package of an installed one cannot turn it off. */
+function sandboxText(capsid: CapsidSettings | undefined, { origin, predatesSandbox }: ReleaseMarks): string {
+  if (origin !== undefined) return "own files";
+  if (capsid === undefined) return predatesSandbox ? "none" : "whole machine";
+  return capsid.sandbox === "off" ? "none" : "own files";
 }

@@ -2,12 +2,19 @@ import { CellError } from "../../base/mod.ts";
 import { packageManifest } from "../../project/package/mod.ts";
 import { NO_EVENTS } from "../../schema/mod.ts";
 import { incompatibilitiesOfReleases, type Party, readParties } from "../../service/mod.ts";
-import { type Installation, type InstalledService, installReleases, stepsFor } from "./install_releases.ts";
+import {
+  type Installation,
+  type InstalledService,
+  installReleases,
+  type Review,
+  stepsFor,
+} from "./install_releases.ts";
 import type { RegistryFetcher } from "./registry_fetcher.ts";
 
-/** How an installation treats events that do not fit. */
-export interface EventTerms {
-  /** Warns, and installs anyway. @default false */
+/** The caller's part in an installation. */
+export interface InstallTerms {
+  readonly review?: Review;
+  /** Events that do not fit are a warning, and no refusal. @default false */
   readonly isForced?: boolean | undefined;
   warn(line: string): void;
 }
@@ -25,7 +32,7 @@ export interface InstallOutcome extends InstalledService {
 export async function checkedInstall(
   installation: Installation,
   fetcher: RegistryFetcher,
-  { isForced, warn }: EventTerms,
+  { isForced, warn, review }: InstallTerms,
 ): Promise<InstallOutcome[]> {
   const { agent, releases } = installation;
   await fetcher.packages(releases);
@@ -38,7 +45,7 @@ export async function checkedInstall(
   const breaks = hasEvents ? incompatibilitiesOfReleases(incoming, readParties(await agent.eventParties())) : [];
   if (breaks.length > 0 && !isForced) throw refusal(breaks);
   breaks.forEach((line) => warn(line));
-  const installed = await installReleases(installation, fetcher);
+  const installed = await installReleases(installation, fetcher, review);
   const after = await agent.origins();
   const gone = before.filter((present) => !after.some((kept) => isSame(kept, present)));
   return installed.map((one) => {

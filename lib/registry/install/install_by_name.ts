@@ -11,7 +11,7 @@ import {
   skimHistory,
 } from "../core/mod.ts";
 import { clusterAuthors, clusterHistorySources } from "../peers/mod.ts";
-import { checkedInstall, type EventTerms, type InstallOutcome } from "./event_type_checked_install.ts";
+import { checkedInstall, type InstallOutcome, type InstallTerms } from "./event_type_checked_install.ts";
 import { releasesAt, renamedService } from "./installed_releases.ts";
 import { RegistryFetcher } from "./registry_fetcher.ts";
 
@@ -19,7 +19,7 @@ import { RegistryFetcher } from "./registry_fetcher.ts";
 const UNTRUSTED_AUTHORS_MAX = 100;
 
 /** How a service is installed. */
-export interface InstallOptions extends EventTerms {
+export interface InstallOptions extends InstallTerms {
   /** Its name on the node. @default its author's name for it */
   readonly name?: string | undefined;
   /** Mirrors beside those of the trusted authors. */

@@ -1,6 +1,6 @@
-import type { NamedRelease, Origin } from "../../service/agent_api/mod.ts";
-import type { AgentClient } from "../../service/agent_client/mod.ts";
-import { CellError, toCellError } from "../../base/mod.ts";
+import type { DeployPreview, NamedRelease, Origin } from "../../service/agent_api/mod.ts";
+import { type AgentClient, isTooOld, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { CellError } from "../../base/mod.ts";
 import { isOffered, packageSchema, readArchive } from "../../project/package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { type PublishedRelease, releasesOf } from "../core/mod.ts";
@@ -16,6 +16,9 @@ export interface Installation extends Pick<PlanInput, "roots" | "releases" | "is
   /** The environment of the roots, instead of the one before. */
   readonly env?: Record<string, string> | undefined;
 }
+
+/** Hears what an installation changes, before it does; undefined if the agent is too old to tell. False stops the installation. */
+export type Review = (previews: readonly DeployPreview[] | undefined) => boolean;
 
 /** The outcome for one release. */
 export interface InstalledService {
@@ -55,12 +58,14 @@ export async function stepsFor({ agent, env, ...wanted }: Installation): Promise
 export async function installReleases(
   installation: Installation,
   fetcher: RegistryFetcher,
+  review?: Review,
 ): Promise<InstalledService[]> {
   const { agent, isRemote, releases } = installation;
   await fetcher.packages(releases);
   const steps = await stepsFor(installation);
   const requests = steps.flatMap(({ request }) => request ?? []);
   for (const { package: sha256 } of isRemote ? requests : []) await agent.storePackage(sha256, readArchive(sha256));
+  if (review?.(requests.length === 0 ? [] : await unlessTooOld(agent.previewInstall(requests))) === false) return [];
   const answers = requests.length === 0 ? [] : await agent.install(requests);
   for (const { service, sandboxWarnings = [] } of answers) {
     for (const line of sandboxWarnings) fetcher.warn(`${service}: ${line}`);
@@ -109,7 +114,7 @@ async function schemasOf(
 }
 
 function explainOldAgent(error: unknown): never {
-  if (toCellError(error).code !== "UNIMPLEMENTED") throw error;
+  if (!isTooOld(error)) throw error;
   const why = "the agent is of an earlier version, which has no sandbox. Update cell there, then: cell restart nucleus";
   throw new CellError("FAILED_PRECONDITION", `installing: ${why}`, { cause: error });
 }

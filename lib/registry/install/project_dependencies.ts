@@ -15,7 +15,7 @@ import {
 import { mirrorText } from "../mirror/mod.ts";
 import { ownAuthor, registrySettings, storedHistory } from "../authors/mod.ts";
 import { hasAgent } from "../peers/mod.ts";
-import { checkedInstall, type EventTerms, type InstallOutcome } from "./event_type_checked_install.ts";
+import { checkedInstall, type InstallOutcome, type InstallTerms } from "./event_type_checked_install.ts";
 import { withoutDependencies } from "./omit_dependencies.ts";
 import type { NamedRoot } from "./install_plan.ts";
 import { type Installation, stepsFor } from "./install_releases.ts";
@@ -36,7 +36,7 @@ export interface DependentProject {
 }
 
 /** How far dependencies are provided. */
-export interface DependencyOptions extends EventTerms {
+export interface DependencyOptions extends InstallTerms {
   /** "if-up" leaves them uninstalled where no agent runs, and "no" always does. */
   readonly install: "yes" | "if-up" | "no";
   /** @default this node */
@@ -68,8 +68,9 @@ interface Choice {
  */
 export async function provideDependencies(
   listing: DependentProject,
-  { install, node, isUpdate, isPublishing, isForced, warn }: DependencyOptions,
+  options: DependencyOptions,
 ): Promise<ProvidedDependencies> {
+  const { install, node, isUpdate, isPublishing, warn } = options;
   const project = withoutItself(listing);
   if (Object.keys(project.dependencies).length === 0) return { schemas: new Map(), installed: [] };
   const isInstalling = install === "yes" || (install === "if-up" && hasAgent());
@@ -90,7 +91,7 @@ export async function provideDependencies(
   }
   const installed = target === undefined || settled?.isExact
     ? []
-    : await checkedInstall({ ...target, ...choice }, fetcher, { isForced, warn });
+    : await checkedInstall({ ...target, ...choice }, fetcher, options);
   choice.notes.forEach((line) => warn(line));
   return { schemas: await record(project, choice, { isUpdate, warn }), installed };
 }

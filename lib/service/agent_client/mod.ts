@@ -12,3 +12,4 @@ export { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
 export { AgentBackedRole } from "./agent_backed_role.ts";
 export { startDetached, waitForAgent } from "./start_detached.ts";
 export { LOCK_VARIABLE, PROCESS_TITLE, setProcessTitle } from "./process_title.ts";
+export { isTooOld, unlessTooOld } from "./older_agents.ts";

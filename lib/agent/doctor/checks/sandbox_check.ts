@@ -3,6 +3,7 @@ import { orElse } from "../../../base/mod.ts";
 import { stateFile } from "../../../host/home/mod.ts";
 import { landlockGaps, SANDBOX_OPT_IN, tryBubblewrap } from "../../../host/sandbox/mod.ts";
 import { landlockAbi } from "../../../host/sys/mod.ts";
+import { roleOf } from "../../../project/package/mod.ts";
 import { type Check, type Finding, ok, warn } from "../finding.ts";
 
 /** The facts that decide which sandbox a machine has. */
@@ -99,10 +100,7 @@ function appArmorAdvice(bwrap: string): string {
 /** None if the state cannot be read: another check reports that. */
 async function servicesOlderThanSandbox(): Promise<string[]> {
   if (!existsSync(stateFile())) return [];
-  const [{ StateStore }, { roleOf }] = await Promise.all([
-    import("../../state/mod.ts"),
-    import("../../../project/package/mod.ts"),
-  ]);
+  const { StateStore } = await import("../../state/mod.ts");
   return orElse(() =>
     StateStore.read(stateFile())
       .filter(({ releases }) => releases.some((one) => one.marks.predatesSandbox && roleOf(one.package) === undefined))

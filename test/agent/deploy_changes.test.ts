@@ -1,0 +1,73 @@
+/** A deploy says what it changes, opens nothing in silence, and takes its settings back if it fails. */
+import { afterAll, beforeAll, expect, test } from "bun:test";
+import type { DeployChange, ScalingReport } from "../../lib/service/agent_api/mod.ts";
+import { NodeMachine } from "./harness/mod.ts";
+
+const source = (answer: number): string => `export const balance = (): number => ${answer};`;
+const CLOSED = '[cell.access]\nallow = ["teller"]\n[cell.capsid]\n';
+const TARGETS = [["node", []], ["spread", ["--spread", "node", "-i", "1"]], ["kept", ["--keep", "1"]]] as const;
+
+let machine: NodeMachine;
+
+beforeAll(async () => {
+  machine = await NodeMachine.up();
+});
+
+afterAll(() => machine[Symbol.asyncDispose]());
+
+/** Writes a folder of its own, with a cell.toml if `config` is given, and returns the command that deploys it. */
+function deployOf(name: string, code: string, config?: string): string[] {
+  const folder = `${name}-${Bun.hash(`${code}${config}`)}`;
+  if (config !== undefined) machine.write(`${folder}/cell.toml`, config);
+  return ["deploy", machine.write(`${folder}/index.ts`, code), "--name", name, "--observe", "0"];
+}
+
+test.concurrent.each(TARGETS)("a service on the target %s is never opened in silence", async (name, flags) => {
+  const isOpen = async () => (await machine.cell(["call", name, "balance"])).exit === 0;
+  await machine.ok([...deployOf(name, source(1), CLOSED), ...flags, "-e", "URL=hunter2", "-e", "MODE=a"]);
+
+  const bare = await machine.ok([...deployOf(name, source(2)), ...flags]);
+  expect(bare.stderr).toContain("keeps [cell.access] and [cell.capsid] of the release before");
+  expect(bare.stderr).not.toContain(`${name} changes`);
+  expect(await isOpen()).toBe(false);
+
+  const opening = [...deployOf(name, source(3), '[cell.env]\nMODE = "b"\n'), ...flags, "--max", "3", "--json"];
+  const dry = await machine.ok([...opening, "--dry-run"]);
+  expect(await isOpen()).toBe(false);
+  const real = await machine.ok(opening);
+  expect(await isOpen()).toBe(true);
+  for (const { stdout, stderr } of [dry, real]) {
+    for (const words of ["opens to every caller", "see the whole machine", "loses variables: URL", "changes MODE"]) {
+      expect(stderr).toContain(words);
+    }
+    expect(stdout + stderr).not.toContain("hunter2");
+    expect((JSON.parse(stdout) as { changes: DeployChange[] }).changes).toMatchObject([
+      { key: "package" },
+      { key: "sandbox", before: "own files", after: "whole machine" },
+      { key: "biology.max_replicas", before: null, after: "3" },
+      { key: "access.allow", before: '["teller"]', after: null },
+      { key: "env.MODE", before: "(hidden)", after: "(hidden)" },
+      { key: "env.URL", after: null },
+    ]);
+  }
+});
+
+test.concurrent("a dry run deploys nothing, and fails where the deploy would be refused", async () => {
+  const first = deployOf("dry", source(1));
+  expect((await machine.ok([...first, "--dry-run"])).stderr).toContain("dry would be deployed for the first time");
+  expect((await machine.status()).services.map(({ name }) => name)).not.toContain("dry");
+  await machine.ok(first);
+  expect((await machine.ok([...first, "--dry-run"])).stderr).toContain("has this code and these settings already");
+  const breaking = await machine.cell([...deployOf("dry", 'export const balance = (): string => "";'), "--dry-run"]);
+  expect(breaking).toMatchObject({ exit: 1, stderr: expect.stringContaining("1 change breaks") });
+});
+
+test.concurrent("a release that fails takes its scaling rules and its numbers back", async () => {
+  await machine.ok(deployOf("scaled", source(1), "[cell.biology]\nmax_replicas = 4\nrps_target = 50\n"));
+  const broken = `${source(2)}\nexport const backlog = (): number => 0;\nthrow new Error("broken");`;
+  const config = '[cell.biology]\nmin_replicas = 2\nmax_replicas = 6\nmetric = "backlog"\nmetric_target = 10\n';
+  expect((await machine.cell(deployOf("scaled", broken, config))).stderr).toContain("rolled back");
+  const report = await machine.json<ScalingReport>(["scale", "scaled", "--why", "--json"]);
+  expect(report).toMatchObject({ min: 1, max: 4 });
+  expect(report.rules).toEqual({ rpsTarget: 50 });
+});
