@@ -1,5 +1,7 @@
 import { expect, test } from "bun:test";
 import { CellError } from "../../lib/base/mod.ts";
+import { maybeStarted } from "../../lib/rpc/call_conventions/mod.ts";
+import { serviceAway } from "../../lib/rpc/routing/mod.ts";
 import { markAnswered } from "./exit_code.ts";
 import { describeError } from "./report_error.ts";
 import { UsageError } from "./usage_error.ts";
@@ -17,6 +19,11 @@ test("an error shows its code where the message alone does not say it, and its d
     "error: UNAVAILABLE: gone",
   ]);
   expect(describeError(markAnswered(new CellError("ABORTED", "lost", { data: {} })))).toEqual(["error: ABORTED: lost"]);
+});
+
+test("the error of a nested call to a service that is away shows no data", () => {
+  const nested = markAnswered(maybeStarted(serviceAway("notes is away")));
+  expect(describeError(nested)).toEqual(["error: UNAVAILABLE: notes is away"]);
 });
 
 test("data of any size does not flood the terminal", () => {

@@ -1,4 +1,5 @@
 import { CellError, errorCode, jsonText } from "../../lib/base/mod.ts";
+import { isServiceAway } from "../../lib/rpc/routing/mod.ts";
 import { toJson } from "../../lib/schema/json/mod.ts";
 import { effectiveUserId } from "../../lib/host/sys/mod.ts";
 import { describeUser } from "../../lib/host/file_trust/mod.ts";
@@ -30,7 +31,9 @@ export function describeError(error: unknown, command?: string): string[] {
   if (error instanceof OutcomeError) return [`error: ${error.message}`];
   if (error instanceof CellError) {
     const code = PLAIN_CODES.has(error.code) ? "" : `${error.code}: `;
-    return [`error: ${code}${error.message}`, ...(isAnswered(error) ? dataLines(error.data) : [])];
+    // A method may pass on the error of its own call to a service that is away. That data is Cell's, not the method's.
+    const hasOwnData = isAnswered(error) && !isServiceAway(error);
+    return [`error: ${code}${error.message}`, ...(hasOwnData ? dataLines(error.data) : [])];
   }
   if (error instanceof Error && "syscall" in error) {
     if (error.syscall === "uv_cwd" && errorCode(error) === "ENOENT") {

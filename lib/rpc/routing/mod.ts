@@ -27,7 +27,13 @@ export { type Directory, type Endpoint, type SearchScope } from "./service_direc
 export { isFailure } from "./errors/call_outcome.ts";
 export { strategyNamed } from "./core/mod.ts";
 export type { Canary, InstanceAdvice } from "./instance_routing_advice.ts";
-export { abbreviatedList, isServiceNotFound, serviceAway, serviceNotFound } from "./errors/service_not_found.ts";
+export {
+  abbreviatedList,
+  isServiceAway,
+  isServiceNotFound,
+  serviceAway,
+  serviceNotFound,
+} from "./errors/service_not_found.ts";
 export { DIAL_STAGGER_MS, DIALS_MAX, dialStaggered, DOUBT_MS, speciesInOrder } from "./pool/mod.ts";
 export {
   type AttemptReport,

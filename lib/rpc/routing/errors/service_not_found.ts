@@ -43,8 +43,12 @@ export function serviceAway(message: string): CellError {
 }
 
 /** Whether the error says that nobody has the service. Whoever waits for that to change waits in vain, or for long. */
-export function isServiceNotFound({ code, data }: CellError): boolean {
-  if (code === "NOT_FOUND") return true;
+export function isServiceNotFound(error: CellError): boolean {
+  return error.code === "NOT_FOUND" || isServiceAway(error);
+}
+
+/** Whether the error says that a service is, or may be, on a node that is away. */
+export function isServiceAway({ code, data }: CellError): boolean {
   return code === "UNAVAILABLE" && typeof data === "object" && data !== null && "reason" in data &&
     data.reason === REASON;
 }
