@@ -133,7 +133,7 @@ test.concurrent("a snapshot takes the place of a store that ran only on the lost
   await one.ok(["down"]);
   await cluster.untilSeen(two, "node-1", "left");
   const missing = await two.cell(["kv", "get", "color"]);
-  expect(missing).toMatchObject({ exit: 3, stderr: expect.stringContaining("may be on a node that is off: node-1") });
+  expect(missing).toMatchObject({ exit: 3, stderr: expect.stringContaining("deployed on node-1, which is away") });
 
   await type(two, recipe("store-members", "When no member has a copy"));
   expect(await valueOf(two, "color")).toBe("blue");

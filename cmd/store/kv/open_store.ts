@@ -12,8 +12,8 @@ export const STORE = "consensus";
 const POLL_MS = 200 * MS;
 
 /**
- * A client of the cluster's store. Throws NOT_FOUND, with the command that makes a store, if there is none. One that is
- * deployed here is waited for: all of its members may be starting.
+ * A client of the cluster's store. Throws NOT_FOUND, with the command that makes a store, if there is none, and UNAVAILABLE
+ * if its nodes are away. One that is deployed here is waited for: all of its members may be starting.
  */
 export async function openStore({ roles }: Pick<Program, "roles">, timeoutMs = STORE_TIMEOUT_MS): Promise<StoreClient> {
   const schema = await roleSchema(findRole(roles, STORE), STORE);
@@ -30,7 +30,7 @@ export async function openStore({ roles }: Pick<Program, "roles">, timeoutMs = S
   }
 }
 
-/** A node that was shut down in order may have the store: the other nodes do not know its roles. */
+/** A node that is off may still have the store: a node of an earlier release does not tell the others of its roles. */
 async function describeNoStore(): Promise<string> {
   const advice = "`cell deploy consensus` makes one, with --instances 3 one of three members";
   const off = (await knownNodes()).filter(({ state }) => state === "left").map(({ name }) => name);

@@ -59,6 +59,7 @@ export class FleetWiring {
     };
     const leases = this.leases = new LeaseManager({
       node: () => cluster.name,
+      absenceOf: (name): string | undefined => this.fleet.absenceOf(name),
       onChange: (name) => this.fleet.requestReconcile(name),
       log,
     });

@@ -4,6 +4,7 @@ import type { Cluster } from "../lifecycle/mod.ts";
 import type { FleetListener } from "../peer_api/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import {
+  absenceOf,
   type DesiredState,
   desiredStateOf,
   LISTEN_MS_MAX,
@@ -126,6 +127,12 @@ export class Fleet implements FleetListener {
     if (!(await this.loaded())?.core.records.table.subjects.has(service)) return false;
     await this.informed();
     return this.plan(service) !== undefined;
+  }
+
+  /** A sentence with the node that a service waits for; undefined unless it waits. */
+  absenceOf(service: string): string | undefined {
+    const absence = this.#session && absenceOf(service, this.#session.core);
+    return absence?.isAway ? absence.message : undefined;
   }
 
   /** Resolves when a condition holds, and at the latest when a starting node has had the time to listen and to act. */

@@ -1,6 +1,7 @@
 import { CellError, MINUTE, toCellError } from "../../base/mod.ts";
 import type * as Dht from "../../dht/role_api.ts";
 import DHT_SCHEMA from "../../dht/role_schema.json" with { type: "json" };
+import { isServiceNotFound } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { connectService } from "../../service/mod.ts";
 import type { PeerSource } from "./peer_source.ts";
@@ -46,7 +47,7 @@ export async function callDht<Method extends "providers" | "announce" | "withdra
   transport: "auto" | "uds",
 ): Promise<Awaited<ReturnType<typeof Dht[Method]>> | undefined> {
   const dht = await connectService("dht", { schema: DHT_SCHEMA as Schema, transport }).catch((error: unknown) => {
-    if (toCellError(error).code !== "NOT_FOUND") throw error;
+    if (!isServiceNotFound(toCellError(error))) throw error;
   });
   if (dht === undefined) return undefined;
   try {

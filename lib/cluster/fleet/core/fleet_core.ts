@@ -235,7 +235,7 @@ export class FleetCore {
   /** Other nodes need to know of a name that is not kept: its callers while this node is away, and a deploy that keeps it. */
   #tellOfUnkept(service: string, local: LocalState | undefined): void {
     // Half of a service's records have come: the node goes on saying what it has said.
-    if (local?.isRole || this.records.table.subjects.has(service) || !isRecordSubject(service)) return;
+    if (this.records.table.subjects.has(service) || !isRecordSubject(service)) return;
     const before = this.records.table.get("holding", service, this.options.keys.self)?.body;
     const status = unheldStatus(service, local, before ?? EMPTY_STATUS, this.options);
     if (before !== undefined || status.hasData || status.isByHand) this.#publishStatus(service, status);

@@ -304,8 +304,9 @@ export function unheldStatus(
   before: NodeStatus,
   { host, wallMs }: Pick<ReconcilerOptions, "host" | "wallMs">,
 ): NodeStatus {
-  const hasData = local?.hasData ?? host.hasData(service);
-  const isByHand = local !== undefined && !local.isRole;
+  // A role looks after its own files: the store's members copy theirs, and no deploy has to follow them.
+  const hasData = local === undefined ? host.hasData(service) : local.hasData && !local.isRole;
+  const isByHand = local !== undefined;
   if (!hasData) return { ...EMPTY_STATUS, isByHand };
   const sinceMs = local?.createdAtMs ?? (before.isHeld || before.isByHand ? wallMs() : before.sinceMs);
   const { isBack, movesId } = before;

@@ -4,7 +4,7 @@ import { outsideCalls } from "../../../rpc/mod.ts";
 import { isSilence, type StoreClient } from "../../../store/client/mod.ts";
 import { bootMs } from "../../../host/sys/mod.ts";
 import { WorkerPermitFile } from "./worker_permit_file.ts";
-import { askStore, connectStore, KEY_PREFIX } from "./lease_store_requests.ts";
+import { askStore, connectStore, KEY_PREFIX, STORE } from "./lease_store_requests.ts";
 import { LeaseRenewer, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
 
 /** An agent that ends waits so long for the store to take its leases back. The next agent gives back the rest. */
@@ -15,6 +15,8 @@ const NO_STORE = "the cluster has no Raft store that runs. `cell deploy consensu
 export interface LeaseManagerOptions {
   /** This node's name. */
   node(): string;
+  /** A sentence that names the other nodes that have a service, if all of them are away. */
+  absenceOf(service: string): string | undefined;
   /** `holds` or `problem` has changed for a service. */
   onChange(service: string): void;
   log(line: string): void;
@@ -52,7 +54,10 @@ export class LeaseManager {
     } catch (thrown) {
       const error = toCellError(thrown);
       if (error.code !== "NOT_FOUND" && isSilence(error)) return;
-      throw new CellError("FAILED_PRECONDITION", `keeping exactly one instance of ${service}: ${reasonOf(error)}`);
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `keeping exactly one instance of ${service}: ${this.#reasonOf(error)}`,
+      );
     }
   }
 
@@ -159,7 +164,7 @@ export class LeaseManager {
   async #send(service: string, entry: Entry, request: StoreRequest): Promise<void> {
     const reply = await this.#connected()
       .then((client) => askStore(client, request, { service, node: this.options.node() }))
-      .catch((error): StoreReply => ({ failure: reasonOf(toCellError(error)) }));
+      .catch((error): StoreReply => ({ failure: this.#reasonOf(toCellError(error)) }));
     this.#guarded(service, entry, reply);
   }
 
@@ -183,14 +188,16 @@ export class LeaseManager {
     void this.#client?.then((client) => client.close()).catch(() => {});
     this.#client = undefined;
   }
-}
 
-function reasonOf(error: CellError): string {
-  if (error.code === "NOT_FOUND" && isSilence(error)) return NO_STORE;
-  if (isSilence(error)) {
-    return "no majority of the Raft store answers, so nothing takes over. See cell consensus members";
+  #reasonOf(error: CellError): string {
+    if (error.code === "NOT_FOUND" && isSilence(error)) return NO_STORE;
+    if (isSilence(error)) {
+      const absence = this.options.absenceOf(STORE);
+      const why = absence === undefined ? ". See cell consensus members" : `: ${absence}`;
+      return `no majority of the Raft store answers, so nothing takes over${why}`;
+    }
+    if (error.code !== "PERMISSION_DENIED") return error.message;
+    const advice = `cell call consensus set_rule prefix=${KEY_PREFIX} caller=nucleus access=write`;
+    return `the Raft store refuses: ${error.message}. If its rules keep the agents out: ${advice}`;
   }
-  if (error.code !== "PERMISSION_DENIED") return error.message;
-  const advice = `cell call consensus set_rule prefix=${KEY_PREFIX} caller=nucleus access=write`;
-  return `the Raft store refuses: ${error.message}. If its rules keep the agents out: ${advice}`;
 }

@@ -4,13 +4,15 @@ import type { Schema } from "../../../schema/mod.ts";
 import { isSilence, type Item, StoreClient } from "../../../store/client/mod.ts";
 import { LEASE_MS, type OwnerKey, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
 
+/** The store's service. */
+export const STORE = "consensus";
 /** The keys of all `exactly-one` services begin so. */
 export const KEY_PREFIX = "cell/exactly-one/";
 
-/** A client of the cluster's store. Throws NOT_FOUND if nobody runs one. */
+/** A client of the cluster's store. Throws NOT_FOUND if no node has one, and UNAVAILABLE if its nodes are away. */
 export async function connectStore(): Promise<StoreClient> {
   const schema = (await import("../../../store/role_schema.json")).default as unknown as Schema;
-  return await StoreClient.connect({ schema: { ...schema, name: "consensus" }, callerService: NUCLEUS });
+  return await StoreClient.connect({ schema: { ...schema, name: STORE }, callerService: NUCLEUS });
 }
 
 /**
