@@ -135,7 +135,8 @@ test.concurrent("a snapshot takes the place of a store that ran only on the lost
   const missing = await two.cell(["kv", "get", "color"]);
   expect(missing).toMatchObject({ exit: 3, stderr: expect.stringContaining("deployed on node-1, which is away") });
 
-  await type(two, recipe("store-members", "When no member has a copy"));
+  const { stderr } = await type(two, recipe("store-members", "When no member has a copy"));
+  expect(stderr).toMatch(/the snapshot also replaces any copy on a node that is off: node-1\..*\nwaiting/);
   expect(await valueOf(two, "color")).toBe("blue");
   expect(await nextFence(two)).toBeGreaterThan(fence);
   await one.up();

@@ -29,12 +29,15 @@ async function recover(
   source: { file: string; snapshot: AsyncIterable<Uint8Array> } | undefined,
 ): Promise<void> {
   const { recoverStore } = await import("../../../lib/store/mod.ts");
-  const { assertAllAnswer, assertNoneStopped, describeLoss, startReplacements } = await import("./recovery_nodes.ts");
+  const { assertAllAnswer, assertNoneStopped, describeLoss, startReplacements, warnOfNodesOff } = await import(
+    "./recovery_nodes.ts"
+  );
   let wanted = 0;
   const recovered = await recoverStore(STORE, {
     snapshot: source?.snapshot,
     async onWait(waitMs) {
       await assertNoneStopped();
+      if (source !== undefined) await warnOfNodesOff();
       say(`waiting ${waitMs / SECOND} s for a majority, and for the leases to end. Ctrl-C changes nothing`);
     },
     async startFirst() {

@@ -40,6 +40,16 @@ function onNodeOf({ isSelf, name }: Node): string {
   return isSelf ? "" : ` --on ${name}`;
 }
 
+/** Warns of the nodes that are off: one of them may have a copy that is newer than the snapshot. */
+export async function warnOfNodesOff(): Promise<void> {
+  const off = (await knownNodes()).filter(({ state }) => state !== "alive").map(({ name }) => name).sort();
+  if (off.length === 0) return;
+  warn([
+    `the snapshot also replaces any copy on a node that is off: ${off.join(", ")}. ` +
+    "If a node with a member can come back, press Ctrl-C and start that node",
+  ]);
+}
+
 /** Says which copy the new store is made of, and which writes it may lack. */
 export async function describeLoss({ members, nodeId }: StrandedStore, file: string | undefined): Promise<string> {
   if (file !== undefined) return `the new store is made of ${file}: all later writes are lost`;
