@@ -2,7 +2,7 @@ import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { SPECIES_PATTERN } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { decommissionRole } from "./decommission_role.ts";
-import { meansCluster } from "./kept/fleet_queries.ts";
+import { meansCluster, whereaboutsOf } from "./kept/fleet_queries.ts";
 import { removeKept } from "./kept/lifecycle_commands.ts";
 import { ON_NODE, onNode } from "../options/on_node_option.ts";
 import { parseDeployedName } from "../options/service_name.ts";
@@ -31,6 +31,9 @@ export function command(program: Program): AnyCommand {
       if (species === undefined) await decommissionRole(program, agent, service, on);
       await sayingWhere(service, on, () => agent.remove(service, species));
       say(`${service}: ${species === undefined ? "" : `species ${species} `}removed${onNode(on)}`);
+      if (species === undefined && (await whereaboutsOf(agent, service)).hasFilesHere) {
+        say(`its files stay${on === undefined ? "" : `${onNode(on)},`} in data/${service}`);
+      }
     });
 }
 

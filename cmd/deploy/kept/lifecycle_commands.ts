@@ -46,9 +46,12 @@ export async function restartKept(agent: AgentClient, service: string, detach?: 
 
 /** Forgets the service on all nodes. The agent refuses a `species`: a kept service has only one. */
 export async function removeKept(agent: AgentClient, service: string, species?: string): Promise<void> {
+  const before = await agent.kept(service);
   await agent.remove(service, species);
   await followRollout(agent, service);
   say(`${service}: removed from all nodes${await lateNote(agent)}`);
+  const nodes = before?.holders.filter(({ hasData }) => hasData).map(({ node }) => node) ?? [];
+  if (nodes.length > 0) say(`its files stay on ${nameList(nodes)}, in data/${service}`);
 }
 
 /** Names the nodes that are off: they learn of the change later. */

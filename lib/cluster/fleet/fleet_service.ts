@@ -13,7 +13,7 @@ import {
 } from "../../service/agent_api/mod.ts";
 import { CellError, MS } from "../../base/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
-import { type FleetCore, type MemberNode, whereaboutsOf } from "./core/mod.ts";
+import { type FleetCore, isRecordSubject, type MemberNode, whereaboutsOf } from "./core/mod.ts";
 import { readRepair } from "./read_repair.ts";
 import type { SecretMerger } from "./secret_merger.ts";
 import type { Fleet } from "./fleet.ts";
@@ -72,11 +72,13 @@ export class FleetService implements FleetApi {
   }
 
   async whereabouts(service: string): Promise<Whereabouts> {
+    // The name becomes a part of a path.
+    const hasFilesHere = isRecordSubject(service) && this.options.deploys.hasData(service);
     const core = (await this.options.fleet.loaded())?.core;
-    if (core === undefined) return { absence: null, deployedOn: [], filesOn: [] };
+    if (core === undefined) return { absence: null, deployedOn: [], filesOn: [], hasFilesHere };
     // A user may have deleted the files since their node last looked.
     if (whereaboutsOf(service, core).filesOn.length > 0) await readRepair(core, service);
-    return whereaboutsOf(service, core);
+    return { ...whereaboutsOf(service, core), hasFilesHere };
   }
 
   keptFailure(service: string, reason: string): Promise<string | null> {

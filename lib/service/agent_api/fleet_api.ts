@@ -184,7 +184,7 @@ export interface KeptProgress {
   service: KeptService | null;
 }
 
-/** What the other nodes have of a name, kept or not. */
+/** Where a name is deployed and has files, kept or not. */
 export interface Whereabouts {
   /** A sentence with the node that the service waits for; null unless it waits. */
   absence: string | null;
@@ -195,6 +195,8 @@ export interface Whereabouts {
    * Empty if this node has such files.
    */
   filesOn: string[];
+  /** Whether it has files in `data/` on this node. */
+  hasFilesHere?: boolean;
 }
 
 /** One step of a drain. */

@@ -82,12 +82,24 @@ test("a node that restarts meanwhile still knows what is away, kept or not, and 
 });
 
 test("a deploy after cell rm goes to the files, and one to another node warns of them", async () => {
-  await home.ok(["rm", "hello"]);
+  expect((await home.ok(["rm", "hello"])).stderr).toContain(`its files stay on ${other.name}, in data/hello`);
   rmSync(join(home.home, "data", "hello"), { recursive: true });
   expect((await home.ok(DEPLOY)).stderr).toContain(`hello has files on ${other.name}`);
-  await home.ok(["rm", "hello"]);
+  expect((await home.ok(["rm", "hello"])).stderr).toBe("hello: removed\n");
   await home.ok([...DEPLOY, "--keep", "1"]);
   expect(await notes()).toBe("second");
+});
+
+test("cell rm of a deployment by hand says that its files stay", async () => {
+  await home.deploy("diary", NOTES);
+  await home.call("diary", "add", "first");
+  expect(await other.ok(["rm", "diary", "--on", home.name]))
+    .toMatchObject({
+      stdout: "",
+      stderr: `diary: removed on ${home.name}\nits files stay on ${home.name}, in data/diary\n`,
+    });
+  await home.deploy("diary", NOTES);
+  expect((await home.ok(["rm", "diary"])).stderr).toBe("diary: removed\nits files stay in data/diary\n");
 });
 
 test("cell scale warns of a second set of files, and of the files that it leaves behind", async () => {
