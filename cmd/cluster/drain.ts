@@ -26,7 +26,7 @@ export function command(): AnyCommand {
   })
     .argument("<node>", "its name or id")
     .option("--undo", "let the node take kept services again")
-    .option("--leave-data", "also move services with files in data/; they start without them")
+    .option("--leave-data", "also move services with files in data/; the files stay behind")
     .option("-d, --detach", "do not wait until it is done")
     .action(async (node, { undo, leaveData, detach }) => {
       if (undo && leaveData) throw new UsageError("--undo moves no data: leave out --leave-data");

@@ -17,12 +17,13 @@ export function command(): AnyCommand {
       ["cell move hello pi vps", "from pi to vps"],
       ["cell move notes pi vps --leave-data", "its files stay on pi"],
     ],
-    notes: "Files in data/ never travel. To empty a whole node: `cell drain`.",
+    notes: "Files in data/ never travel: the service uses those that the target has, if any.\n" +
+      "To empty a whole node: `cell drain`.",
   })
     .argument("<service>", "a kept service", parseDeployedName)
     .argument("<from>", "the node that runs it: its name or id")
     .argument("<to>", "the node that shall run it")
-    .option("--leave-data", "move although it has files in data/; it starts without them")
+    .option("--leave-data", "move although it has files in data/; they stay behind")
     .option("-d, --detach", "do not wait until it is done")
     .action(async (service, fromNode, toNode, { leaveData, detach }) => {
       await using agent = await connectToAgent();

@@ -165,6 +165,36 @@ test("a deploy goes to the files of a deployment by hand, whose callers learn th
   expect([startedOn(world), world.running("hello")]).toEqual([["ann"], ["ann v1"]]);
 });
 
+test("the advice for --leave-data names the files that the target has already", () => {
+  const { world, holders: [first], others: [second] } = withFiles({ nodes: 2 });
+  expect(() => first!.move("hello", first!, second!, false)).toThrow("--leave-data starts it without them");
+  first!.move("hello", first!, second!, true);
+  world.settle();
+  second!.host.write("hello");
+  world.run(20 * SECOND);
+  expect(() => first!.move("hello", second!, first!, false))
+    .toThrow(`--leave-data starts it with the other files that ${first!.name} has`);
+  const ifThere = `--leave-data starts it without them. If it goes to ${first!.name}, it uses the other files there`;
+  expect(() => second!.changes.drain(() => true, false)).toThrow(ifThere);
+  const elsewhere = first!.changes.sizing("hello", { where: [`node=${first!.name}`] });
+  expect(() => first!.changes.assertDataStays("hello", elsewhere)).toThrow(ifThere);
+  second!.crash();
+  world.run(20 * SECOND);
+  expect(absenceOf("hello", first!.core)!.message).toContain(
+    `To start it with the other files that ${first!.name} has:`,
+  );
+});
+
+test("no note names files that were deleted", () => {
+  const { world, holders: [first], others: [second] } = withFiles({ nodes: 2 });
+  first!.move("hello", first!, second!, true);
+  world.run(20 * SECOND);
+  expect(second!.status("hello").notes).toHaveLength(2);
+  first!.host.data.clear();
+  world.run(1 * MINUTE);
+  expect(second!.status("hello").notes).toEqual([]);
+});
+
 test("the files that a smaller number leaves behind are no problem", () => {
   const { world, holders: [ann] } = withFiles({ nodes: 2 }, { keep: 2 });
   ann!.resize("hello", { keep: 1 });

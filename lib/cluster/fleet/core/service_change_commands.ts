@@ -14,7 +14,7 @@ import {
 import type { CodeRecord, Move, NodeSpec, Release, SizeRecord, VersionId } from "./record_types.ts";
 import { hasEarlierRelease } from "./secret_changes.ts";
 import { replicaNodesOf } from "./record_endorser.ts";
-import { unfitOf, waitText } from "./service_status_report.ts";
+import { filesAtTargetText, unfitOf, waitText } from "./service_status_report.ts";
 import { MOVES_MAX } from "./record_body_codec.ts";
 import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
 import {
@@ -128,7 +128,7 @@ export class ServiceChanges {
     const why = names.length > 0
       ? `--where takes it off ${names.sort().join(", ")}`
       : left.map((node) => `${node.name} ${unfitness(node, sizing.where, [this.core.self])}`).sort().join(", ");
-    throw refusal(`keeping ${service}: ${why}: ${DATA_STAYS}`);
+    throw refusal(`keeping ${service}: ${why}: ${this.#dataStaysText([service], left)}`);
   }
 
   /** No record if the settings are as they were, and their record reaches all nodes. */
@@ -209,7 +209,9 @@ export class ServiceChanges {
     }
     const reason = target?.isLive ? unfitness(target, plan.size.where, [...plan.authors, self]) : "is off";
     if (reason !== undefined) refuse(`${target?.name ?? to} ${reason}`);
-    if (!leavesData && plan.reports.get(from)?.status.hasData) refuse(DATA_STAYS);
+    if (!leavesData && plan.reports.get(from)?.status.hasData) {
+      refuse(`${DATA_STAYS}. --leave-data starts it ${filesAtTargetText(plan, to)}`);
+    }
     const movesId = this.newId();
     const sharesWith = (moves: SizeRecord["moves"]) =>
       planOf({ ...plan, size: { ...plan.size, id: movesId, moves, movesId } }, context).ownShares;
@@ -230,7 +232,9 @@ export class ServiceChanges {
     const held = this.held();
     this.#assertDrainable(held);
     const withData = leavesData ? [] : held.filter(hasData);
-    if (withData.length > 0) throw refusal(`draining ${self.name}: ${withData.join(", ")}: ${DATA_STAYS}`);
+    if (withData.length > 0) {
+      throw refusal(`draining ${self.name}: ${withData.join(", ")}: ${this.#dataStaysText(withData, [self])}`);
+    }
     return { ...self.spec!, isDrained: true };
   }
 
@@ -291,6 +295,15 @@ export class ServiceChanges {
     ).map(({ node }) => node).toArray();
   }
 
+  /** Why services may not leave the nodes `left`, and what `--leave-data` does. Placement chooses where they go. */
+  #dataStaysText(services: readonly string[], left: readonly MemberNode[]): string {
+    const names = services.flatMap((service) => [...reportsOf(service, this.core.context).values()])
+      .filter(({ node, status }) => status.hasData && !left.includes(node)).map(({ node }) => node.name);
+    const nodes = [...new Set(names)].sort().join(" or ");
+    const exception = nodes === "" ? "" : `. If it goes to ${nodes}, it uses the other files there`;
+    return `${DATA_STAYS}. --leave-data starts it without them${exception}`;
+  }
+
   /** See `SizeRecord.isNeverOnWire`. A record without the flag would make nodes of an earlier release start the service at once. */
   #size(service: string, before: SizeRecord | undefined, sizing: Sizing, id: VersionId): SizeRecord {
     const { context } = this.core;
@@ -329,7 +342,7 @@ export class ServiceChanges {
   }
 }
 
-const DATA_STAYS = "it has files in data/, and data stays on its node. --leave-data starts it without them";
+const DATA_STAYS = "it has files in data/, and data stays on its node";
 
 function refusal(message: string): CellError {
   return new CellError("FAILED_PRECONDITION", message, { data: { started: false } });

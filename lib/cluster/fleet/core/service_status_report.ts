@@ -67,7 +67,7 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
     ...(plan.dataNode !== undefined && filesWaitMs(size) === Infinity && { waitsFor: plan.dataNode.name }),
     fileProblems: [...wait === undefined ? [] : [wait], ...forks],
     problems: [...problemsOf(facts, plan), ...forks],
-    notes: [...notesOf(facts, plan), ...misfitNotesOf(plan), ...orphanNotesOf(plan, context)],
+    notes: [...notesOf(facts, plan, context), ...misfitNotesOf(plan), ...orphanNotesOf(plan, context)],
   };
   return { service, isSettled: !isComing && !isGoing };
 }
@@ -91,7 +91,14 @@ export function waitText(plan: Plan, context: PlanContext): string | undefined {
   const command = other === undefined
     ? `cell deploy FILE --name ${service} --where LABEL=VALUE`
     : `cell move ${service} ${dataNode.name} ${context.membership.get(other)!.name}`;
-  return `${wait} for ${dataNode.name}, which is away and has its files. To start it without them: ${command} --leave-data`;
+  const files = filesAtTargetText(plan, other);
+  return `${wait} for ${dataNode.name}, which is away and has its files. To start it ${files}: ${command} --leave-data`;
+}
+
+/** Ends a sentence about a service that leaves its files: it starts "without them", or with those that `target` has already. */
+export function filesAtTargetText({ reports }: Plan, target: string | undefined): string {
+  const report = target === undefined ? undefined : reports.get(target);
+  return report?.status.hasData ? `with the other files that ${report.node.name} has` : "without them";
 }
 
 function forkProblemsOf(plan: Plan): string[] {
@@ -203,13 +210,23 @@ function problemsOf(
   return isRollingOut ? [`release ${release} rolls out`, ...lines] : lines;
 }
 
-function notesOf({ undone, release, conflicts, holders, byHand }: Facts, plan: Plan): string[] {
+function notesOf(
+  { undone, release, conflicts, holders, byHand }: Facts,
+  plan: Plan,
+  { membership }: PlanContext,
+): string[] {
   const all = [...plan.reports.values()].sort((one, other) => (one.node.name < other.node.name ? -1 : 1));
   const forked = forkedNodesOf(plan);
   const unused = all.filter(({ status }) => !status.isHeld && status.hasData && !status.isByHand && release !== null)
     .filter(({ node }) => !plan.shares.has(node.id) && !forked.includes(node)).map(({ node }) => node.name);
   const byHandText = release === null ? "not kept, but still deployed by hand" : "taken over from a deployment by hand";
-  const empty = all.filter(({ node, status }) => node.isLive && status.emptyAfter !== "");
+  // A user has deleted the files if their node lives and reports none. The files of a removed node stay worth a note.
+  const isDeletedOn = (name: string): boolean =>
+    membership.values().some((node) => node.isLive && node.name === name) &&
+    !all.some(({ node, status }) => node.name === name && status.hasData);
+  const empty = all.filter(({ node, status }) =>
+    node.isLive && status.emptyAfter !== "" && !isDeletedOn(status.emptyAfter)
+  );
   return [
     ...(undone === null || (release === null && byHand.length === 0)
       ? []
