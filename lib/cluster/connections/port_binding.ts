@@ -37,7 +37,7 @@ export async function listenAtOnePort(
 
 /**
  * The numbers to listen at, best first: the one of the settings alone; else, or where that is 0, the one that was listened at
- * last, because others remember it; then `usual`, then any. With `isPinned`, only the last one.
+ * last, because others remember it; then `usual`, then any. With `isPinned`, only the port that was listened at last.
  */
 export function portsToTry(configured: number | undefined, last: number, usual: number, isPinned = false): number[] {
   if (configured !== undefined && configured !== 0) return [configured];

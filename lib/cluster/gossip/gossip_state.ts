@@ -222,7 +222,7 @@ export class GossipState implements ExchangeState {
   isKnown({ nodeId, incarnation, startedAtMs }: NodeRecord): boolean {
     const member = this.membership.member(nodeId);
     if (member === undefined || !isLive(member) || member.incarnation < incarnation) return false;
-    // The verifier's record would not do here: it is replaced by any record of the same incarnation that was just read.
+    // The verifier may hold the very record in question, because reading a record of the same incarnation replaces its copy.
     return decodeRecord(new ByteReader(member.record), member.record).facts.startedAtMs === startedAtMs;
   }
 

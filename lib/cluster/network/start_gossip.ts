@@ -24,7 +24,7 @@ export interface AgentGossipOptions {
   readonly addresses: readonly string[];
   /** UDP and TCP. */
   readonly nodePort: number;
-  /** Whether only the gossip port of last time will do. */
+  /** Whether the node has to listen at the gossip port of its last run. */
   readonly isPortPinned: boolean;
   readonly settings: NodeSettings;
   readonly version: string;

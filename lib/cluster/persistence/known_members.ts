@@ -93,7 +93,7 @@ export class KnownMembers {
     return [...this.#members.values(), ...this.#recentlyDeparted()];
   }
 
-  /** Whether a node that may come back is behind a router. It could not be told if this node listened at other ports. */
+  /** Whether a member, or a node that has left recently, is behind a router. This node cannot tell it of new ports. */
   get hasNodeBehindRouter(): boolean {
     return [...this.#members.values(), ...this.#recentlyDeparted()].some(({ listensAt }) => listensAt === null);
   }

@@ -110,7 +110,7 @@ export class RemoteNodes {
     return this.gossip().members().filter(({ isSelf, state }) => !isSelf && states.includes(state)).map(({ id }) => id);
   }
 
-  /** A provider may translate this node's public address, which then leads nowhere from the machine itself. */
+  /** Callers reach this node's own relay at `localHost`: a public address that the provider translates does not work from inside. */
   #relaysForCallers(node: string): NodeRecord[] {
     return this.relaysOf(node).map((relay) =>
       relay.nodeId === this.gossip().id ? { ...relay, addresses: [this.localHost] } : relay
