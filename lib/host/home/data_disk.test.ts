@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
-import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { MINUTE } from "../../base/mod.ts";
 import { eachInHome, thrownBy } from "../../base/testing/mod.ts";
 import { checkDataDisk } from "./data_disk.ts";
 import { dataDirectory, home } from "./home_paths.ts";
@@ -34,4 +35,12 @@ test("files that were moved to the home's disk end the wait", () => {
   writeFileSync(join(dataDirectory("notes"), "notes.db"), "");
   checkDataDisk("notes");
   expect(existsSync(record)).toBe(false);
+});
+
+test("older files under the mount point do not end the wait", () => {
+  writeFileSync(join(dataDirectory("notes"), "notes.db"), "");
+  const record = recordDisk();
+  const later = new Date(Date.now() + MINUTE);
+  utimesSync(record, later, later);
+  expect(thrownBy(() => checkDataDisk("notes")).message).toContain("not mounted");
 });

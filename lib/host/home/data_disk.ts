@@ -20,14 +20,14 @@ import { home } from "./home_paths.ts";
 
 /**
  * Records on which disk a service's folder lies, before an instance starts. Throws UNAVAILABLE if the disk of the last start is not
- * mounted and the folder is empty. A folder with files was moved on purpose.
+ * mounted, unless a user has moved the files to the folder since.
  */
 export function checkDataDisk(service: string): void {
   const realHome = realpathSync(home());
   const folder = join(realHome, "data", service);
   const record = join(realHome, "mounts", service);
   const recorded = recordedMountPoint(service);
-  if (isUnmounted(recorded, folder)) {
+  if (isUnmounted(service, folder)) {
     throw new CellError(
       "UNAVAILABLE",
       `its files are on ${recorded}, which is not mounted. Mount it, or to start without them: rm ${record}`,
@@ -45,15 +45,16 @@ export function checkDataDisk(service: string): void {
 export function isDataDiskMissing(service: string): boolean {
   const folder = join(home(), "data", service);
   if (!existsSync(folder) && succeeds(() => readlinkSync(folder))) return true;
-  return isUnmounted(recordedMountPoint(service), folder);
+  return isUnmounted(service, folder);
 }
 
 function recordedMountPoint(service: string): string | undefined {
   return orElse(() => resolve(realpathSync(home()), readFileSync(join(home(), "mounts", service), "utf8")), undefined);
 }
 
-function isUnmounted(recorded: string | undefined, folder: string): boolean {
-  return recorded !== undefined && mountPointOf(recorded) !== recorded && isEmpty(folder);
+function isUnmounted(service: string, folder: string): boolean {
+  const recorded = recordedMountPoint(service);
+  return recorded !== undefined && mountPointOf(recorded) !== recorded && !hasNewerFiles(service, folder);
 }
 
 /** The top folder of the file system that has `path`, or the nearest existing folder above it. */
@@ -65,6 +66,8 @@ function mountPointOf(path: string): string {
   return top;
 }
 
-function isEmpty(folder: string): boolean {
-  return orElse(() => readdirSync(folder).length === 0, true);
+/** Whether the folder has got files since its disk was recorded. Older ones are the originals of a copy, which the mount has hidden. */
+function hasNewerFiles(service: string, folder: string): boolean {
+  const recordedAtMs = () => statSync(join(home(), "mounts", service)).mtimeMs;
+  return orElse(() => readdirSync(folder).length > 0 && statSync(folder).ctimeMs >= recordedAtMs(), false);
 }
