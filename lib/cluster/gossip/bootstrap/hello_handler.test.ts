@@ -37,6 +37,16 @@ test("a newcomer that became known meanwhile is left alone, before the answer an
   expect(action.take(9000)).toEqual([]);
 });
 
+test("a known node that repeats its hello does not know us, and is connected to", () => {
+  const action = helloHandler();
+  known.add("ada");
+  const kindsAt = (nowMs: number): string[] => {
+    action.hear(heard("ada", { wantsAnswer: false, isMulticast: false }), 2, nowMs);
+    return action.take(nowMs).map(({ kind }) => kind);
+  };
+  expect([0, 60_000, 61_000].map(kindsAt)).toEqual([[], [], ["connect"]]);
+});
+
 test("the wait is bounded however many members there are", () => {
   const action = helloHandler();
   action.hear(heard("ada"), 10_000, 0);
