@@ -1,13 +1,13 @@
 /** The steps that `cell rollback` and `cell secret` share for a service that is not kept. */
 import type { KeepAnswer, KeptRelease } from "../../lib/service/agent_api/mod.ts";
-import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { CellError, counted, didYouMean } from "../../lib/base/mod.ts";
 import { sayingWhere } from "../cluster/service_elsewhere_hints.ts";
 import { onNode, onOption } from "../options/on_node_option.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { keptNames, unlessTooOld } from "./kept/fleet_queries.ts";
+import { keptNames } from "./kept/fleet_queries.ts";
 import { warnOfPorts } from "./lost_port_warnings.ts";
 
 /** The options of a command that makes a release. */

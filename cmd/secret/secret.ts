@@ -1,10 +1,10 @@
 import type { SecretSetting, SecretStatus } from "../../lib/service/agent_api/mod.ts";
-import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../cli/command.ts";
 import { formatDuration } from "../options/duration.ts";
-import { connectFleet, findKept, meansCluster, unlessTooOld } from "../deploy/kept/fleet_queries.ts";
+import { connectFleet, findKept, meansCluster } from "../deploy/kept/fleet_queries.ts";
 import { settleRelease } from "../deploy/kept/follow_rollout.ts";
 import { upText } from "../deploy/kept/status_text.ts";
 import { requireReleases, settleOnNode, type SettleOptions, tooOldFor } from "../deploy/node_release.ts";
