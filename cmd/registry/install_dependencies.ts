@@ -3,7 +3,7 @@ import { dirname, resolve } from "node:path";
 import { CellError, tolerating } from "../../lib/base/mod.ts";
 import { serviceNameOf } from "../../lib/host/home/mod.ts";
 import {
-  CONFIG_FILE,
+  configFile,
   configIn,
   configOf,
   readServiceConfig,
@@ -59,7 +59,7 @@ export async function installOfFolder(options: Omit<Options, "install">): Promis
   if (configIn(process.cwd()).dependencies === undefined) {
     const { emptyLock } = await import("../../lib/registry/mod.ts");
     // `configIn` also has none for a file that other users may write.
-    const hasNone = existsSync(CONFIG_FILE) && readServiceConfig(".").dependencies === undefined;
+    const hasNone = existsSync(configFile(".")) && readServiceConfig(".").dependencies === undefined;
     if (hasNone && emptyLock(process.cwd())) return [];
     throw new UsageError("which service? No cell.toml with dependencies is here. Name one: cell registry install NAME");
   }
@@ -85,5 +85,10 @@ async function provideAndTell(source: Source, options: Options): Promise<Readonl
 /** The registry is loaded only for a file with dependencies. */
 async function provide({ config: { dependencies = {} }, ...source }: Source, options: Options) {
   const { provideDependencies } = await import("../../lib/registry/mod.ts");
-  return await provideDependencies({ ...source, dependencies }, { ...options, warn: (line) => warn([line]) });
+  const { installReview } = await import("../deploy/change_summary.ts");
+  return await provideDependencies({ ...source, dependencies }, {
+    ...options,
+    review: installReview(false),
+    warn: (line) => warn([line]),
+  });
 }

@@ -3,6 +3,7 @@ import type {
   AgentApi,
   Capacity,
   DeployAnswer,
+  DeployPreview,
   DeployRequest,
   Health,
   Heartbeat,
@@ -37,16 +38,18 @@ import {
 } from "../supervisor/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import {
+  type Code,
   codeOf,
   deploy,
   healthOf,
   type LocalServices,
+  previewDeploy,
   type ReleaseRequest,
   staysStopped,
   withError,
 } from "../services/mod.ts";
 import { ClosedGatewayPorts, diskProblems, storeProblems } from "../health/mod.ts";
-import { assertCount, assertTogether, unknownServiceError } from "../deployed/mod.ts";
+import { assertCount, assertTogether, scalingModeOf, unknownServiceError } from "../deployed/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 import { claimInstanceName } from "./claim_instance_name.ts";
 
@@ -119,16 +122,8 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     return this.deploy({ ...request, canary: share });
   }
 
-  async deploy(request: ReleaseRequest): Promise<DeployAnswer> {
-    const { service, mode } = request;
-    this.local.assertOpen(`deploying ${service}`);
-    assertUserServiceName(service);
-    const code = await codeOf(request);
-    // Two deploys of one service come after each other: the second one sees what the first one stored.
-    return await this.local.withLock(service, async () => {
-      const before = this.#deployed.get(service);
-      if (before === undefined) this.#assertNew(service, mode);
-      await this.local.roles.assertFits(request, before);
+  deploy(request: ReleaseRequest): Promise<DeployAnswer> {
+    return this.#withCode(request, async (code) => {
       const answer = await deploy(request, code, this.local.store, this.#supervisor);
       this.local.prune();
       await this.local.announce();
@@ -136,13 +131,17 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     });
   }
 
+  /** See `PreviewApi.previewDeploy`. */
+  preview(request: ReleaseRequest): Promise<DeployPreview> {
+    return this.#withCode(request, (code) => previewDeploy(request, code, this.#supervisor));
+  }
+
   async scale(service: string, replicas: number): Promise<void> {
     assertCount(`scaling ${service}`, replicas);
     await this.#change(`scaling ${service}`, service, (stored) => {
       assertTogether({ ...stored, replicas });
-      const { rules } = this.#supervisor.scaled;
-      if (rules.modeOf(stored) === "auto") rules.set(service, rules.rulesOf(stored), stored.replicas);
-      this.local.store.configure(service, { replicas, stopped: staysStopped(stored) });
+      const fixedAfter = scalingModeOf(stored) === "auto" ? stored.replicas : stored.fixedAfter;
+      this.local.store.configure(service, { replicas, fixedAfter, stopped: staysStopped(stored) });
     });
     this.#supervisor.rescale(service);
   }
@@ -217,8 +216,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
 
   async endsForPort(service: string): Promise<boolean> {
     const stored = this.#find(`asking how ${service} is replaced`, service);
-    const { swapModes, core } = this.#supervisor;
-    return await endsForPort(stored, swapModes.of(service), core.instances());
+    return await endsForPort(stored, stored.swap, this.#supervisor.core.instances());
   }
 
   async portNews(service: string): Promise<string | null> {
@@ -268,6 +266,20 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
 
   get #deployed() {
     return this.local.supervisor.deployed;
+  }
+
+  /** Checks a request and its package. Two deploys of one service come after each other: the second sees what the first stored. */
+  async #withCode<T>(request: ReleaseRequest, work: (code: Code) => Promise<T>): Promise<T> {
+    const { service, mode } = request;
+    this.local.assertOpen(`deploying ${service}`);
+    assertUserServiceName(service);
+    const code = await codeOf(request);
+    return await this.local.withLock(service, async () => {
+      const before = this.#deployed.get(service);
+      if (before === undefined) this.#assertNew(service, mode);
+      await this.local.roles.assertFits(request, before);
+      return await work(code);
+    });
   }
 
   /** Changes what is wanted of a service that exists: `store` makes it durable or throws. */

@@ -1,16 +1,7 @@
-import { type NodeStatus, SANDBOX_METHODS } from "../../service/agent_api/mod.ts";
+import { METHOD_LISTS, type NodeStatus } from "../../service/agent_api/mod.ts";
 import { answerWithin, CellError, counted, SECOND, toCellError } from "../../base/mod.ts";
 import { AuthorityService, Cluster, ClusterService } from "../../cluster/mod.ts";
-import {
-  home,
-  initHome,
-  type InitResult,
-  keysDirectory,
-  restrictSecretFiles,
-  scalingFile,
-  stateFile,
-  swapsFile,
-} from "../../host/home/mod.ts";
+import { home, initHome, type InitResult, keysDirectory, restrictSecretFiles, stateFile } from "../../host/home/mod.ts";
 import { BridgeProcesses, ReachRpcHandler } from "../socket_bridge/mod.ts";
 import type { Role, RoleHost } from "../../service/role/mod.ts";
 import { findWorkers, Supervisor } from "../supervisor/mod.ts";
@@ -18,25 +9,28 @@ import { EventHubAdapter } from "./event_hub_adapter.ts";
 import { FleetWiring, heldBackOf } from "../fleet_adapter/mod.ts";
 import { PeerAgentAdapter } from "./peer_agent_adapter.ts";
 import { assertRestoreFinished, recoverRestore } from "../backup/mod.ts";
-import { START_TIMEOUT_MS } from "../core/mod.ts";
 import { AgentService, RegistryInstallService } from "../api/mod.ts";
 import { autodeployGateway } from "./gateway_autodeploy.ts";
 import { LocalRoles, LocalServices } from "../services/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
-import { evictStaleAgents, reapInheritedChildren, ReleaseSandboxes, sweepSandboxes } from "../process/mod.ts";
-import { RuleStore } from "../autoscaler/mod.ts";
+import {
+  evictStaleAgents,
+  extraDrainMs,
+  reapInheritedChildren,
+  ReleaseSandboxes,
+  sweepSandboxes,
+} from "../process/mod.ts";
 import { StateStore } from "../state/mod.ts";
-import { SwapModeStore } from "../deployed/mod.ts";
 import { assertAtHome, checkBinary, executeAgain, isResumed } from "./binary_upgrade.ts";
 
-/** Container runtimes and service managers lose patience at some time; a drain of 12 s fits in. */
+/** Container runtimes and service managers lose patience at some time; the default drain of 12 s fits in. */
 const SHUTDOWN_MS_MAX = 15 * SECOND;
 /** The answer to whoever asked for it leaves before the program that sends it is replaced. */
 const EXECUTE_DELAY_MS = 50;
 
 /** The node's agent: keeps what was deployed running. */
 export class Agent implements Role {
-  readonly forSandboxes = SANDBOX_METHODS;
+  readonly forSandboxes = new Set(METHOD_LISTS.sandboxed);
   readonly startedAt = new Date();
   readonly #startedAtMs = performance.now();
   #leaving: readonly Promise<void>[] = [];
@@ -76,23 +70,20 @@ export class Agent implements Role {
     if (settled !== undefined) log(`a restore of this home had been interrupted: it is ${settled.outcome}`);
     assertRestoreFinished();
     this.#home = initHome();
-    const store = StateStore.open(stateFile());
+    const store = StateStore.open(stateFile(), { log });
     for (const path of restrictSecretFiles()) {
       log(`warn: other users could read ${path}, now closed: renew its secrets if one may have`);
     }
-    const swapModes = new SwapModeStore(swapsFile(), log);
     const { heartbeatMs } = this;
     const roles = new LocalRoles(this.options);
     const sandboxes = sweepSandboxes();
-    const { workers, leaving } = findWorkers(home(), START_TIMEOUT_MS);
+    const { workers, leaving } = findWorkers(home());
     const heldBack = heldBackOf(store.services(), workers.map(({ id }) => id.service));
     const supervisor = new Supervisor({
       store,
-      swapModes,
-      rules: new RuleStore(scalingFile(), log),
       inProcessRoles: roles.inProcess,
       isOff: (service) => roles.isOff(service) || heldBack.has(service.name),
-      environmentOf: (service, stored) => this.#kept!.environmentOf(service, stored),
+      environmentOf: (service, release) => this.#kept!.environmentOf(service, release),
       onEvent: (service) => this.#kept?.fleet.requestReconcile(service),
       onApplied: () => this.#events?.scheduleRefresh(),
       workerCommand,
@@ -122,12 +113,16 @@ export class Agent implements Role {
       log,
     });
     const dependencies = { local: this.services, node: this.#service, cluster: this.#cluster, settings: this.#home! };
-    node.kept = this.#kept = new FleetWiring({ ...dependencies, heldBack, log });
+    this.#kept = new FleetWiring({ ...dependencies, heldBack, log });
+    node.fleet = this.#kept.fleet;
+    node.answerOn(this.#cluster);
     parts.push(new RegistryInstallService({ ...dependencies, isKept: (service) => this.#kept!.fleet.isKept(service) }));
-    const events = node.events = this.#events = new EventHubAdapter(this.services, this.#cluster, log);
+    const events = this.#events = new EventHubAdapter(this.services, this.#cluster, log);
     this.services.announce = () => events.announce();
-    parts.unshift(...this.#kept.parts, events);
     parts.push(
+      ...this.#kept.parts,
+      events,
+      events.methods,
       new ClusterService(this.#cluster),
       new AuthorityService(this.#cluster),
       new ReachRpcHandler(this.#bridges),
@@ -165,11 +160,13 @@ export class Agent implements Role {
     if (!this.#isServing) return store.close();
     if (lost?.code === "ALREADY_EXISTS") return await this.#giveWay(lost);
     this.options.log(`${lost === undefined ? "" : `error: ${lost.message}. `}nucleus is going down: services drain`);
+    const packages = supervisor.deployed.all().flatMap(({ releases }) => releases.map((release) => release.package));
+    const limitMs = SHUTDOWN_MS_MAX + extraDrainMs(packages);
     try {
       await Promise.all([
         this.#kept!.end(),
-        this.#kept!.leases.end((service) => supervisor.endEarly(service), () => supervisor.end(SHUTDOWN_MS_MAX)),
-        answerWithin(Promise.all(this.#leaving), SHUTDOWN_MS_MAX),
+        this.#kept!.leases.end((service) => supervisor.endEarly(service), () => supervisor.end(limitMs)),
+        answerWithin(Promise.all(this.#leaving), limitMs),
       ]);
       if (this.#leaving.length > 0) sweepSandboxes();
       await this.#kept!.fleet.handOver();

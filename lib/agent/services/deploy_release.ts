@@ -1,12 +1,12 @@
 import { realpathSync } from "node:fs";
-import type { DeployAnswer, DeployRequest } from "../../service/agent_api/mod.ts";
-import { isScaling, rulesAfterDeploy } from "../../service/scaling_rules/mod.ts";
+import type { DeployAnswer, DeployPreview, DeployRequest } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { home, nameOwners } from "../../host/home/mod.ts";
 import { assertRunsHere, openPackage, packageSchema, roleOf } from "../../project/package/mod.ts";
 import { whyUnloadable } from "../../host/sys/mod.ts";
 import { isStopped, type Supervisor } from "../supervisor/mod.ts";
 import { type Code, type DeployPlan, planDeploy, type ReleaseRequest } from "./deploy_plan.ts";
+import { previewOf } from "./deploy_changes.ts";
 import { assertRulesFit } from "../autoscaler/mod.ts";
 import type { StateStore, StoredService } from "../state/mod.ts";
 
@@ -25,7 +25,7 @@ export async function codeOf({ service, package: sha256 }: DeployRequest): Promi
   if (why !== undefined) {
     throw new CellError("FAILED_PRECONDITION", `deploying ${service}: ${why}. Set CELL_HOME to another folder.`);
   }
-  return { sha256, species: schema.species, schema, swap: manifest.swap };
+  return { sha256, species: schema.species, schema, swap: manifest.swap, hasCapsid: manifest.capsid !== undefined };
 }
 
 /** Plans a deploy, stores what it comes to, and has it done. */
@@ -36,44 +36,49 @@ export async function deploy(
   supervisor: Supervisor,
 ): Promise<DeployAnswer> {
   const { service } = request;
-  refuseTaken(service);
-  // A version that has never answered has no callers that another one could break.
-  const asked = supervisor.mayHaveCallers(service) ? request : { ...request, force: true };
-  const before = supervisor.deployed.get(service);
-  const plan = await planDeploy(before, asked, code, packageSchema);
-  const sandboxWarnings = supervisor.sandboxes?.choose({ package: code.sha256, env: plan.env })?.warnings ?? [];
-  const hasOtherRules = storeRules(request, code, plan, supervisor);
-  if (code.swap !== undefined) supervisor.swapModes.set(service, code.swap);
+  const { before, plan, sandboxWarnings } = await checkedPlan(request, code, supervisor);
   const release = storePlan(store, request, code, plan, before);
   // Also where nothing has changed: how the deploy before ended says nothing about this one.
   supervisor.reload(service);
   if (request.replicas !== undefined) supervisor.rescale(service);
   // A deploy of the same release makes the agent start a crash-looping service at once.
   if (plan.action === "unchanged" && supervisor.core.service(service)?.state === "down") supervisor.restart(service);
-  const action = plan.action === "unchanged" && hasOtherRules ? "configured" : plan.action;
   return {
     service,
     release,
-    action,
+    action: plan.action,
     species: code.species,
     ...sandboxWarnings.length > 0 && { sandboxWarnings: [...sandboxWarnings] },
   };
 }
 
-/** Checks and stores the scaling rules that hold after a deploy. Says whether they have changed. */
-function storeRules(
+/** Says what `deploy` would change, and throws what it would refuse. */
+export async function previewDeploy(
   request: ReleaseRequest,
-  { schema }: Code,
-  plan: DeployPlan,
-  { scaled, deployed }: Supervisor,
-): boolean {
+  code: Code,
+  supervisor: Supervisor,
+): Promise<DeployPreview> {
+  const { before, plan } = await checkedPlan(request, code, supervisor);
+  const previous = before && plan.previous && { ...plan.previous, settings: before };
+  return previewOf(request.service, previous, { ...plan, package: code.sha256 });
+}
+
+async function checkedPlan(
+  request: ReleaseRequest,
+  code: Code,
+  supervisor: Supervisor,
+): Promise<{ before: StoredService | undefined; plan: DeployPlan; sandboxWarnings: readonly string[] }> {
   const { service } = request;
-  const before = deployed.get(service);
-  const rules = rulesAfterDeploy(before === undefined ? {} : scaled.rules.rulesOf(before), request);
-  const idleMemoryBytes = plan.release === undefined ? undefined : scaled.idleMemoryBytes(service);
-  assertRulesFit(rules, { schema, maxReplicas: plan.settings.maxReplicas, idleMemoryBytes });
-  const isFreed = before === undefined || request.replicas !== undefined || !isScaling(rules);
-  return scaled.rules.set(service, rules, isFreed ? undefined : scaled.rules.fixedAfter(before));
+  refuseTaken(service);
+  // A version that has never answered has no callers that another one could break.
+  const asked = supervisor.mayHaveCallers(service) ? request : { ...request, force: true };
+  const before = supervisor.deployed.get(service);
+  const plan = await planDeploy(before, asked, code, packageSchema);
+  const sandboxWarnings = supervisor.sandboxes?.choose({ package: code.sha256, marks: plan.marks })?.warnings ?? [];
+  const { rules, maxReplicas } = plan.settings;
+  const idleMemoryBytes = plan.release === undefined ? undefined : supervisor.scaled.idleMemoryBytes(service);
+  assertRulesFit(rules, { schema: code.schema, maxReplicas, idleMemoryBytes });
+  return { before, plan, sandboxWarnings };
 }
 
 /** Makes a plan durable; returns the number of the release that it is about. */
@@ -84,20 +89,22 @@ function storePlan(
   plan: DeployPlan,
   before: StoredService | undefined,
 ): number {
-  const { action, settings, env, parallel, observeMs, release } = plan;
+  const { action, settings, env, marks, parallel, observeMs, release } = plan;
+  const code = { package: sha256, species, env, marks };
   switch (action) {
     case "created":
-      store.create({ name: service, ...settings }, { package: sha256, species, env });
+      store.create(service, { ...settings, stopped: false }, code);
       return store.service(service)!.releases[0]!.number;
     case "swapping":
       return store.atomically(() => {
-        store.configure(service, settings);
-        const number = store.addCandidate(service, { package: sha256, species, env, parallel, observeMs });
+        const number = store.addCandidate(service, { ...code, parallel, observeMs });
+        store.configureTrial(service, settings);
         if (isUntried) store.promote(service, number);
         return number;
       });
     case "configured":
-      store.configure(service, { ...settings, stopped: before !== undefined && staysStopped(before) });
+      if (release!.role === "candidate") store.configureTrial(service, settings);
+      else store.configure(service, { ...settings, stopped: staysStopped(before!) });
       return release!.number;
     case "unchanged":
       return release!.number;

@@ -29,7 +29,7 @@ import { captureOutput } from "./capture_output.ts";
 import { startHeartbeat } from "./heartbeat.ts";
 import { withSandboxAdvice } from "./sandbox_error_advice.ts";
 import { claimThroughAgent } from "./sandboxed_name_claim.ts";
-import { DRAIN_MS_MAX, handleSignals } from "./worker_signals.ts";
+import { handleSignals } from "./worker_signals.ts";
 import { parseWorkerArguments, type WorkerArguments } from "./worker_arguments.ts";
 
 /** What a worker is started with. */
@@ -75,7 +75,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const heartbeat = startHeartbeat(service, worker, log, handlers);
   await service.stopped;
   heartbeat.stop();
-  await endProcess(DRAIN_MS_MAX, note);
+  await endProcess(service.drainTimeoutMs, note);
 }
 
 /** When the code of the service may run. */
@@ -129,6 +129,7 @@ async function start(
     aliases: installed?.aliases,
     publishes: manifest.events?.publishes,
   });
+  const settings = manifest.settings && (await import("./lazy_release_settings.ts")).releaseSettings(manifest);
   await untilAllowed(schema.species);
   prepareTree(opened, threadPreload);
   linkFiles(opened, release, note);
@@ -136,6 +137,7 @@ async function start(
     allow: manifest.allow,
     isPublic: manifest.isPublic,
     routing: manifest.routing,
+    drainTimeoutMs: settings?.drainTimeoutMs,
     shedsLoad: true,
     isTraced: true,
     canary,

@@ -5,7 +5,7 @@
  *     run/          a lock and a socket for each name that is served         service_names/
  *     keys/         the user's secret and the node's identity                local_secret.ts
  *     mounts/       the disks that the folders of services lie on            data_disk.ts
- *     packages/ logs/ data/ cache/ state.db swaps.json scaling.json          home_paths.ts has the paths
+ *     packages/ logs/ data/ cache/ state.db                                  home_paths.ts has the paths
  *
  * **A name is a lock.** A process that serves NAME holds a lock (flock) on `run/NAME.lock`. The kernel gives it to exactly
  * one of any number of processes that start at the same instant, and takes it back from a process that dies in any way.
@@ -64,23 +64,28 @@ export {
   home,
   keysDirectory,
   logsDirectory,
+  nodeFile,
   ownAuthorFile,
   packagesDirectory,
   recordsFile,
   registryDirectory,
   runDirectory,
-  scalingFile,
   sealedFolder,
   stateFile,
-  swapsFile,
-  takeoversFile,
 } from "./home_paths.ts";
 export {
+  EVERY_NODE,
   GATEWAY_DEFAULTS,
-  GATEWAY_KEYS,
   type GatewaySettings,
-  type ListenAddress,
-} from "./node_config/gateway_settings.ts";
+  GOSSIP_PORT,
+  NETWORK_DEFAULTS,
+  type NetworkSettings,
+  NODE_KEYS,
+  NODE_PORT,
+  REGISTRY_DEFAULTS,
+  type RegistrySettings,
+} from "./node_config/node_keys.ts";
+export type { ListenAddress } from "./node_config/node_value_types.ts";
 export { isHost, meaningsOf, parseHostPort } from "./node_config/host_port.ts";
 export { initHome, type InitResult, isHomeReadOnly, nodeIdOfHost } from "./init_home.ts";
 export {
@@ -100,21 +105,12 @@ export {
   NUCLEUS,
   serviceNameOf,
 } from "./service_names/name_validation.ts";
-export {
-  EVERY_NODE,
-  GOSSIP_PORT,
-  NETWORK_DEFAULTS,
-  NETWORK_KEYS,
-  type NetworkSettings,
-  NODE_PORT,
-} from "./node_config/network_settings.ts";
 export { openLocked } from "./service_names/name_lock.ts";
 export { type NodeSettings, readNodeFile } from "./node_config/node_file.ts";
+export { readNodeWeight } from "./node_config/node_weight.ts";
 export { type Permit, PermitFile } from "./singleton_permit_file.ts";
 export { markProcess } from "./service_names/process_instance_marker.ts";
-export { REGISTRY_DEFAULTS, type RegistrySettings } from "./node_config/registry_settings.ts";
 export { systemHomes } from "./system_agent_homes.ts";
-export { isTable, TomlFile, type TomlTable } from "./node_config/toml_file.ts";
 export { LocklessOwners } from "./service_names/lockless_owner_lookup.ts";
 export {
   hideSocket,

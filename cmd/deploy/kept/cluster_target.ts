@@ -1,0 +1,140 @@
+import type { DeployChange, KeepRequest, KeptService } from "../../../lib/service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
+import { orElse } from "../../../lib/base/mod.ts";
+import { type ServiceConfig, sourceEntry } from "../../../lib/project/package/mod.ts";
+import { stderrStyle } from "../../terminal/color.ts";
+import type { ReleaseOptions } from "../deploy_options.ts";
+import { nameList } from "../../terminal/name_list.ts";
+import { warnOfNodes } from "../node_warnings.ts";
+import type { Prepared, Release, Target } from "../pipeline.ts";
+import { namingBreaks } from "../build_and_upload.ts";
+import { isAbsent } from "../../node/agent_status_probe.ts";
+import { withScalingWarnings } from "../scaling_warnings.ts";
+import { say } from "../../terminal/stderr.ts";
+import { UsageError } from "../../cli/usage_error.ts";
+import { warn } from "../../terminal/warn.ts";
+import { connectFleet, findKept, meansCluster } from "./fleet_queries.ts";
+import { warnOfFiles } from "./file_warnings.ts";
+import { settleRelease } from "./follow_rollout.ts";
+import { type KeepOptions, sizeOf } from "./keep_options.ts";
+import { upText } from "./status_text.ts";
+
+const ADVICE = "--force replaces it all the same";
+
+type ClusterOptions = KeepOptions & ReleaseOptions & { leaveData?: true };
+
+/** Whether a deploy goes to the cluster: by `--keep`, because the name is kept already, or by its cell.toml. */
+export async function isForCluster(release: Release, options: KeepOptions & ReleaseOptions): Promise<boolean> {
+  if (options.keep !== undefined) return true;
+  const entry = entryOf(release);
+  if (entry === undefined) return false;
+  const { name, config: { cluster } } = entry;
+  if (await isKeptAlready(name, options.on)) return true;
+  if (cluster === undefined) return false;
+  if (cluster.keep !== undefined && options.on === undefined) return true;
+  const why = options.on === undefined ? "it has no keep" : "--on names the node";
+  warn([`[cell.cluster] of cell.toml is not used, because ${why}: the cluster does not keep ${name}`]);
+  return false;
+}
+
+/** The cluster, which places the replicas and rolls the release out. Throws UsageError for options that it cannot follow. */
+export function clusterTarget(release: Release, options: ClusterOptions): Target {
+  const { source } = release;
+  assertOneRelease(options);
+  if (typeof source !== "string" && source.dismiss !== undefined) {
+    throw new UsageError(`${source.name} chooses its members itself, and cannot be kept. Give --instances COUNT`);
+  }
+  const config = entryOf(release)?.config;
+  const size = sizeOf(options, config?.cluster);
+  assertWithinBounds(
+    size.keep ?? size.replicas,
+    options.min ?? config?.minReplicas,
+    options.max ?? config?.maxReplicas,
+  );
+  const requestOf = ({ request }: Prepared): KeepRequest => ({
+    ...request,
+    ...size,
+    ...options.leaveData && { leaveData: true },
+  });
+  return {
+    reach: "cluster",
+    connect: () => connectFleet(),
+    async preview(agent, prepared) {
+      const preview = () => unlessTooOld(agent.previewKeep(requestOf(prepared)));
+      return [{ preview: await namingBreaks(prepared.built.service, preview, ADVICE) }];
+    },
+    apply: (agent, prepared, changes) => keep(agent, requestOf(prepared), changes, options),
+  };
+}
+
+async function keep(
+  agent: AgentClient,
+  request: KeepRequest,
+  changes: readonly DeployChange[],
+  options: ClusterOptions,
+): Promise<boolean> {
+  const { service } = request;
+  const before = await findKept(agent, service);
+  const record = () => namingBreaks(service, () => agent.keep(request), ADVICE);
+  const answer = { ...await withScalingWarnings(agent, request, undefined, record), changes };
+  const { action, release } = answer;
+  if (action === "swapping") say(`${service}: release ${release} rolls out`);
+  if (action === "configured") say(`${service} has this code already: release ${release} gets its new settings`);
+  if (action === "unchanged") say(`${service} has this code and these settings already`);
+  if (options.keep === undefined && request.keep !== undefined && before !== null && before.keep !== request.keep) {
+    say(`${service}: keep goes from ${before.keep} to ${request.keep}, as cell.toml says`);
+  }
+  await warnOfFiles(agent, service, before);
+  const kept = await settleRelease(agent, answer, options, before);
+  const holders = options.detach ? [] : (kept ?? await findKept(agent, service))?.holders ?? [];
+  await warnOfNodes(agent, service, holders.filter(({ state }) => state === "up"));
+  if (kept === undefined) return false;
+  const style = stderrStyle();
+  say(`${style.bold(style.green(service))} is kept: release ${release}, ${upText(kept)}`);
+  if (action === "created" && request.env === undefined) await warnOfLostVariables(agent, kept);
+  return action === "created";
+}
+
+/** A take-over reads the variables of this node's deployment only: no node tells another its own. */
+async function warnOfLostVariables(agent: AgentClient, { name, byHand }: KeptService): Promise<void> {
+  if (byHand.length === 0 || byHand.includes((await agent.cluster()).node)) return;
+  warn([`if ${name} had variables on ${nameList(byHand)}, they were not taken over: deploy it again with --env`]);
+}
+
+/** False without an agent: the deploy tells its wrong usage first, and then that none runs. Throws like `meansCluster`. */
+async function isKeptAlready(service: string, on: string | undefined): Promise<boolean> {
+  try {
+    await using agent = await connectToAgent();
+    return await meansCluster(agent, service, on);
+  } catch (error) {
+    if (isAbsent(error)) return false;
+    throw error;
+  }
+}
+
+/** The name and the cell.toml of a source; undefined if they cannot be read. The build then says why. */
+function entryOf({ source, name }: Release): { name: string; config: ServiceConfig } | undefined {
+  if (typeof source !== "string") return { name: name ?? source.name, config: {} };
+  return orElse(() => sourceEntry(source, name), name === undefined ? undefined : { name, config: {} });
+}
+
+function assertOneRelease({ parallel, canary }: ReleaseOptions): void {
+  if (parallel) {
+    throw new UsageError("--parallel: a kept service has one release. Deploy the new species under another --name");
+  }
+  if (canary === undefined) return;
+  throw new UsageError("--canary: a kept service tries each release on one node first. --observe makes that longer");
+}
+
+function assertWithinBounds(keep: KeepOptions["keep"], min: number | undefined, max: number | undefined): void {
+  if (keep === "exactly-one" && Math.max(min ?? 1, max ?? 1) > 1) {
+    throw new UsageError("--keep exactly-one allows no minimum or maximum above 1");
+  }
+  if (typeof keep !== "number") return;
+  if (min !== undefined && keep < min) {
+    throw new UsageError(
+      `--keep ${keep} is less than the minimum, ${min}, of --min or of min_replicas in cell.toml: give --keep ${min}`,
+    );
+  }
+  if (max !== undefined && keep > max) throw new UsageError(`--keep ${keep} is more than the maximum, ${max}`);
+}

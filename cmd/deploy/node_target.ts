@@ -1,0 +1,151 @@
+import type { DeployAnswer, DeployChange, Progress, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { CellError, counted } from "../../lib/base/mod.ts";
+import { stderrStyle } from "../terminal/color.ts";
+import type { ReleaseOptions } from "./deploy_options.ts";
+import { followProgress } from "./follow_progress.ts";
+import { downtimeNote, downtimeOf } from "./downtime_note.ts";
+import { onNode, onOption } from "../options/on_node_option.ts";
+import { warnOfPorts } from "./lost_port_warnings.ts";
+import { ProgressLine } from "../terminal/progress_line.ts";
+import { deployPackage, previewPackage, sendPackage } from "./build_and_upload.ts";
+import type { Prepared, Release, Target } from "./pipeline.ts";
+import { withScalingWarnings } from "./scaling_warnings.ts";
+import { decommissionSurplus, settleRole } from "./role_deploy_hooks.ts";
+import { warnOfFilesElsewhere } from "./kept/file_warnings.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson } from "../terminal/stdout.ts";
+import { warn } from "../terminal/warn.ts";
+
+/** This node, or the one of `--on`. */
+export function nodeTarget(options: ReleaseOptions): Target {
+  const { on } = options;
+  return {
+    reach: on === undefined ? "here" : "elsewhere",
+    connect: () => connectToAgent({ node: on }),
+    async preview(agent, { source, built, request }) {
+      if (on !== undefined) {
+        const line = new ProgressLine();
+        line.update(`sending ${built.service} to ${on}`);
+        await sendPackage(agent, built).finally(() => line.clear());
+      }
+      if (typeof source === "string") await warnOfFilesElsewhere(agent, built.service);
+      return [{ preview: await previewPackage(agent, request) }];
+    },
+    apply: (agent, prepared, changes) => deployOnNode(agent, prepared, changes, options),
+  };
+}
+
+async function deployOnNode(
+  agent: AgentClient,
+  { mode, source, built, request }: Prepared,
+  changes: readonly DeployChange[],
+  options: ReleaseOptions,
+): Promise<boolean> {
+  const { on } = options;
+  await decommissionSurplus(agent, source, built.service, options);
+  const answer = await withScalingWarnings(agent, request, on, () => deployPackage(agent, request, options));
+  const { service, release, species } = answer;
+  warn(answer.sandboxWarnings?.map((line) => `${service}: ${line}`) ?? []);
+  announce(answer, mode, options);
+  const last = options.detach ? undefined : await settle(agent, answer, on);
+  const others = last === undefined ? [] : await othersBeside(agent, answer);
+  const isReplaced = last !== undefined && answer.action === "swapping";
+  const downtimeMs = isReplaced ? await downtimeOf(agent, service) : null;
+  if (isReplaced || (last !== undefined && typeof source !== "string")) await warnOfPorts(agent, service);
+  if (last !== undefined) await settleRole(source, service, last.up);
+  if (options.json) {
+    await printJson({ ...answer, package: built.sha256, up: last?.up ?? null, gapMs: downtimeMs, changes });
+  }
+  if (options.json || last === undefined) return false;
+  const style = stderrStyle();
+  say(
+    `${style.bold(style.green(service))} is deployed${onNode(on)}: release ${release}, ${
+      counted(last.up, "instance")
+    } up, species ${species}${await downtimeNote(agent, service, downtimeMs)}`,
+  );
+  for (const other of others) {
+    const end = `cell rm ${service} --species ${other.species}${onOption(on)}`;
+    say(`release ${other.number} goes on beside it, for the callers of its own types. To end it: ${end}`);
+  }
+  return true;
+}
+
+/** Follows the service; what failed is said with what is left of it. */
+async function settle(
+  agent: AgentClient,
+  answer: DeployAnswer,
+  on: string | undefined,
+): Promise<Progress | undefined> {
+  try {
+    return await followProgress(agent, answer.service);
+  } catch (error) {
+    const left = await whatIsLeft(agent, answer, on).catch(() => undefined);
+    if (left !== undefined) say(left);
+    throw error;
+  }
+}
+
+async function whatIsLeft(
+  agent: AgentClient,
+  { service, release }: DeployAnswer,
+  on: string | undefined,
+): Promise<string | undefined> {
+  const { services } = await agent.status();
+  const found = services.find(({ name }) => name === service);
+  const active = found?.releases.filter(({ role }) => role === "active") ?? [];
+  const latest = active.at(-1);
+  if (latest === undefined) return undefined;
+  if (active.some(({ number }) => number === release)) {
+    if (found?.state === "up") return `${service}: release ${release} is up`;
+    return `${service} stays deployed: deploy it again when that is mended, or forget it with cell rm ${service}${
+      onOption(on)
+    }`;
+  }
+  const state = found?.state === "stopped" ? "stays stopped" : found?.state === "down" ? "is down" : "goes on";
+  return `${service}: release ${release} is rolled back; release ${latest.number} ${state}`;
+}
+
+/**
+ * The other releases that are active beside the one that has settled. Throws ABORTED when that is not active: somebody else
+ * deployed another one meanwhile.
+ */
+async function othersBeside(
+  agent: AgentClient,
+  { service, release }: DeployAnswer,
+): Promise<ServiceStatus["releases"]> {
+  const { services } = await agent.status();
+  const active = services.find(({ name }) => name === service)?.releases.filter(({ role }) => role === "active") ?? [];
+  const others = active.filter(({ number }) => number !== release);
+  if (others.length < active.length) return others;
+  const successor = active.at(-1);
+  const found = successor === undefined
+    ? "the service was removed meanwhile"
+    : `release ${successor.number}, deployed meanwhile, has taken its place`;
+  throw new CellError("ABORTED", `deploying release ${release} of ${service}: ${found}`);
+}
+
+/** What the agent has done with the request, where that is not what the command's name says. */
+function announce(
+  { service, release, action }: DeployAnswer,
+  mode: Release["mode"],
+  { detach, parallel, canary, on }: ReleaseOptions,
+): void {
+  const later = detach
+    ? `; see cell status${onOption(on)}, cell logs ${on === undefined ? "" : `${on}/`}${service}`
+    : "";
+  if (action === "swapping") {
+    const share = `gets ${
+      Number((100 * (canary ?? 0)).toPrecision(3))
+    } % of the calls, then takes over unless they fail`;
+    const how = parallel ? "runs beside it" : canary === undefined ? "takes over" : share;
+    const what = mode === "swap" ? `: release ${release}` : ` is deployed already: this is release ${release}, which`;
+    say(`${service}${what} ${how}${later}`);
+  }
+  if (action === "configured") {
+    say(`${service} has this code already: release ${release} gets its new settings${later}`);
+  }
+  if (action === "unchanged") say(`${service} has this code and these settings already: release ${release}${later}`);
+  if (action === "created" && canary !== undefined) say(`${service} has no release yet, so this one is no canary`);
+  if (action === "created" && detach) say(`${service} is being started: release ${release}${later}`);
+}
