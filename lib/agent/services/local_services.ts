@@ -1,5 +1,5 @@
 import type { InstanceStatus, ServiceStatus } from "../../service/agent_api/mod.ts";
-import { toCellError } from "../../base/mod.ts";
+import { KeyedMutex, toCellError } from "../../base/mod.ts";
 import { prunePackages, trimOffered } from "../../project/package/mod.ts";
 import type { LocalRoles } from "./local_roles.ts";
 import { scalingModeOf } from "../deployed/mod.ts";
@@ -13,7 +13,7 @@ export class LocalServices {
   sparedPackages: () => readonly string[] | undefined = () => [];
   /** Resolves when the other nodes know the event handlers that are deployed here. */
   announce: () => Promise<void> = () => Promise.resolve();
-  readonly #queues = new Map<string, Promise<unknown>>();
+  readonly #changes = new KeyedMutex();
   #isEnding = false;
 
   constructor(
@@ -39,17 +39,12 @@ export class LocalServices {
 
   /** Runs changes of one service one after the other. */
   withLock<T>(service: string, change: () => Promise<T>): Promise<T> {
-    const result = (this.#queues.get(service) ?? Promise.resolve()).then(change, change);
-    const done = result.catch(() => {}).then(() => {
-      if (this.#queues.get(service) === done) this.#queues.delete(service);
-    });
-    this.#queues.set(service, done);
-    return result;
+    return this.#changes.run(service, change);
   }
 
   /** Resolves when the changes that have begun are done. */
-  async changesDone(): Promise<void> {
-    await Promise.all(this.#queues.values());
+  changesDone(): Promise<void> {
+    return this.#changes.settled();
   }
 
   /** Begins to remove packages that no release needs. A failure is logged: it must not fail the change that called this. */

@@ -1,5 +1,5 @@
 import type { KeepAnswer, KeepRequest, ScalingChange } from "../../service/agent_api/mod.ts";
-import { CellError, SECOND } from "../../base/mod.ts";
+import { CellError, KeyedMutex, SECOND } from "../../base/mod.ts";
 import type { Change, Release, SecretChange, Sizing } from "./core/mod.ts";
 import type { Fleet } from "./fleet.ts";
 import type { FleetSession } from "./core_io_session.ts";
@@ -25,7 +25,7 @@ export interface EditorOptions {
  * brought to other nodes, and its records are on the disk before the caller or any node hears of it.
  */
 export class DesiredStateEditor {
-  readonly #queues = new Map<string, Promise<unknown>>();
+  readonly #changes = new KeyedMutex();
 
   constructor(private readonly options: EditorOptions) {}
 
@@ -228,16 +228,10 @@ export class DesiredStateEditor {
 
   #serialized<T>(service: string, work: (session: FleetSession) => Promise<T>, source?: string): Promise<T> {
     const open = () => this.options.fleet.opened(`changing ${service}`);
-    const begin = async () => {
+    return this.#changes.run(service, async () => {
       await readRepair((await open()).core, service, source);
       return await work(await open());
-    };
-    const queued = (this.#queues.get(service) ?? Promise.resolve()).then(begin);
-    const done: Promise<unknown> = queued.catch(() => {}).then(() =>
-      this.#queues.get(service) === done && this.#queues.delete(service)
-    );
-    this.#queues.set(service, done);
-    return queued;
+    });
   }
 
   /** The settings were sealed on top of `current`. A release that has come since may have a secret that they lack. */

@@ -1,4 +1,4 @@
-import { CellError, Notifier, SECOND } from "../../base/mod.ts";
+import { CellError, KeyedMutex, Notifier, SECOND } from "../../base/mod.ts";
 import { type KeyPair, readPrivateKey } from "../../net/identity/mod.ts";
 import { KeyAuthorList } from "./key_author_list.ts";
 import { type Binary, type Item, type MutableItem, nextSeq, toBinary, toHex, type WriteResult } from "../core/mod.ts";
@@ -22,8 +22,8 @@ interface Written<Root> {
 export class ValueWriter {
   /** Notified after each write. */
   readonly changes = new Notifier();
-  /** By name: the end of the last write that was begun. Writes of one value take turns. */
-  readonly #lastWrites = new Map<string, Promise<unknown>>();
+  /** Writes of one value take turns. */
+  readonly #writes = new KeyedMutex();
 
   constructor(
     private readonly network: MultihomedDht,
@@ -126,15 +126,8 @@ export class ValueWriter {
     return pem === undefined ? this.ownKey : readPrivateKey(pem);
   }
 
-  async #serialize<T>(name: string, write: () => Promise<T>): Promise<T> {
-    const queued = (this.#lastWrites.get(name) ?? Promise.resolve()).then(write, write);
-    this.#lastWrites.set(name, queued);
-    try {
-      return await queued;
-    } finally {
-      if (this.#lastWrites.get(name) === queued) this.#lastWrites.delete(name);
-      this.changes.notify();
-    }
+  #serialize<T>(name: string, write: () => Promise<T>): Promise<T> {
+    return this.#writes.run(name, write).finally(() => this.changes.notify());
   }
 }
 
