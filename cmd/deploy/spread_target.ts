@@ -1,6 +1,6 @@
 import type { DeployChange, Member, ScaledDeployRequest, Spread } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, mapConcurrent } from "../../lib/base/mod.ts";
 import { askNodes, NODES_AT_ONCE_MAX } from "../observe/ask_nodes.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
@@ -108,22 +108,16 @@ export class SpreadTarget implements Target {
   }
 
   /** Works on a few shares at a time, under one line of progress. */
-  async #eachShare<T>(work: (share: Share, tell: (text: string) => void) => Promise<T>): Promise<T[]> {
+  #eachShare<T>(work: (share: Share, tell: (text: string) => void) => Promise<T>): Promise<T[]> {
     const line = new ProgressLine();
-    const results: T[] = [];
-    const waiting = [...this.#shares.entries()];
     let done = 0;
-    const workOnNext = async (): Promise<void> => {
-      for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-        const [index, share] = next;
-        const tell = (text: string): void =>
-          line.update(`${done} of ${this.#shares.length} nodes done; ${share.member.name}: ${text}`);
-        results[index] = await work(share, tell);
-        done++;
-      }
-    };
-    await Promise.all(Array.from({ length: NODES_AT_ONCE_MAX }, workOnNext)).finally(() => line.clear());
-    return results;
+    return mapConcurrent(this.#shares, NODES_AT_ONCE_MAX, async (share) => {
+      const tell = (text: string): void =>
+        line.update(`${done} of ${this.#shares.length} nodes done; ${share.member.name}: ${text}`);
+      const result = await work(share, tell);
+      done++;
+      return result;
+    }).finally(() => line.clear());
   }
 
   async #deploy(

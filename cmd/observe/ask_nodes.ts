@@ -1,6 +1,6 @@
 import type { Member } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, SECOND, toCellError } from "../../lib/base/mod.ts";
+import { CellError, mapConcurrent, SECOND, toCellError } from "../../lib/base/mod.ts";
 import { Deadline } from "../options/deadline.ts";
 import { say } from "../terminal/stderr.ts";
 
@@ -23,22 +23,13 @@ export function answeringMembers(members: readonly Member[]): Member[] {
  * Asks every one of `members` at once, up to a bound, through its own agent. In their order; one that fails or takes longer
  * than `timeoutMs` has an error for an answer, and nothing is thrown.
  */
-export async function askNodes<T>(
+export function askNodes<T>(
   members: readonly Member[],
   ask: (agent: AgentClient, member: Member) => Promise<T>,
   timeoutMs: number = ANSWER_MS_MAX,
   connect: (node: string) => Promise<AgentClient> = (node) => connectToAgent({ node, timeoutMs }),
 ): Promise<NodeAnswer<T>[]> {
-  const answers: NodeAnswer<T>[] = [];
-  const waiting = [...members.entries()];
-  const askNext = async (): Promise<void> => {
-    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-      const [index, member] = next;
-      answers[index] = await askOne(member, ask, timeoutMs, connect);
-    }
-  };
-  await Promise.all(Array.from({ length: Math.min(NODES_AT_ONCE_MAX, members.length) }, askNext));
-  return answers;
+  return mapConcurrent(members, NODES_AT_ONCE_MAX, (member) => askOne(member, ask, timeoutMs, connect));
 }
 
 /** Says on stderr which nodes have not answered and why; false when there is one. */

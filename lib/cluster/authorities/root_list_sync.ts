@@ -1,4 +1,4 @@
-import { answerWithin, SECOND } from "../../base/mod.ts";
+import { answerWithin, mapConcurrent, SECOND } from "../../base/mod.ts";
 import { shortId, type SignedRootList } from "../../net/identity/mod.ts";
 import type { PeerApi, PeerValue } from "../peer_api/mod.ts";
 
@@ -53,11 +53,8 @@ export class RootListSync {
 
   /** Tells all members. Resolves when they have answered, or after a few seconds; the telling goes on. */
   async tellAll(): Promise<void> {
-    const waiting = this.options.listeners();
-    const work = async () => {
-      for (let node = waiting.pop(); node !== undefined; node = waiting.pop()) await this.#tell(node);
-    };
-    await answerWithin(Promise.all(Array.from({ length: TOLD_AT_ONCE }, work)), TELL_ALL_MS_MAX);
+    const telling = mapConcurrent(this.options.listeners().toReversed(), TOLD_AT_ONCE, (node) => this.#tell(node));
+    await answerWithin(telling, TELL_ALL_MS_MAX);
   }
 
   async #tell(node: string): Promise<void> {

@@ -1,4 +1,4 @@
-import { CellError, formatPublicKey, parsePublicKey } from "../../base/mod.ts";
+import { CellError, formatPublicKey, mapConcurrent, parsePublicKey } from "../../base/mod.ts";
 import { KeyAuthorList } from "./key_author_list.ts";
 import { type Binary, fromHex, type Id, type Item, targetOf, toBinary, toBytes, toHex } from "../core/mod.ts";
 import { CRYPTOGRAPHY, cutOff, type MultihomedDht, type Search, utf8Of } from "../network/mod.ts";
@@ -6,7 +6,7 @@ import type { Found, Wanted } from "../role_api.ts";
 import { decodeValue, TOMBSTONE } from "./value_encoding.ts";
 
 /** Lookups for the chunks or authors of one value that run at once. */
-const LOOKUPS_AT_ONCE = 8;
+export const LOOKUPS_AT_ONCE = 8;
 /** Authors that an error names. */
 const AUTHORS_SHOWN_MAX = 5;
 
@@ -34,17 +34,6 @@ export function locationOf({ key, hash, author, plain_salt }: Wanted, self: Bina
     ? `expected a hash of 40 hexadecimal digits, found ${JSON.stringify(hash.slice(0, 80))}`
     : `expected a key or a hash, found ${hash === undefined ? "neither" : "both"}`;
   throw new CellError("INVALID_ARGUMENT", why);
-}
-
-/** Does something for each element, a few at a time. The results keep their order. */
-export async function fewAtOnce<T, Result>(all: readonly T[], act: (one: T) => Promise<Result>): Promise<Result[]> {
-  const results: Result[] = [];
-  let next = 0;
-  const work = async (): Promise<void> => {
-    for (let at = next++; at < all.length; at = next++) results[at] = await act(all[at]!);
-  };
-  await Promise.all(Array.from({ length: LOOKUPS_AT_ONCE }, work));
-  return results;
 }
 
 /** Finds values by key or hash. */
@@ -78,13 +67,14 @@ export class ValueReader {
       if (isInconclusive) throw cutOff();
       return item?.value;
     };
-    const value = root && await decodeValue(root.value, (hashes) => fewAtOnce(hashes, chunkAt));
+    const value = root && await decodeValue(root.value, (hashes) => mapConcurrent(hashes, LOOKUPS_AT_ONCE, chunkAt));
     return value === undefined ? null : { value, hash: toHex(targetOf(root!, CRYPTOGRAPHY)), ...authorOf(root!) };
   }
 
   async #readListed(key: string, salt: Binary): Promise<Search[]> {
     const authors = (await new KeyAuthorList(this.network, key).read()).filter((author) => author !== this.self);
-    return await fewAtOnce(authors, (author) => this.#read({ target: CRYPTOGRAPHY.sha1(author + salt), salt }));
+    const read = (author: Binary) => this.#read({ target: CRYPTOGRAPHY.sha1(author + salt), salt });
+    return await mapConcurrent(authors, LOOKUPS_AT_ONCE, read);
   }
 
   #read(location: ItemLocation): Promise<Search> {

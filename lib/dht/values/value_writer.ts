@@ -1,4 +1,4 @@
-import { CellError, KeyedMutex, Notifier, SECOND } from "../../base/mod.ts";
+import { CellError, KeyedMutex, mapConcurrent, Notifier, SECOND } from "../../base/mod.ts";
 import { type KeyPair, readPrivateKey } from "../../net/identity/mod.ts";
 import { KeyAuthorList } from "./key_author_list.ts";
 import { type Binary, type Item, type MutableItem, nextSeq, toBinary, toHex, type WriteResult } from "../core/mod.ts";
@@ -6,7 +6,7 @@ import { CRYPTOGRAPHY, cutOff, type MultihomedDht, signItem } from "../network/m
 import { type RepublishList, TOMBSTONE_MS } from "./republish_list.ts";
 import type { Stored, StoreRequest, Wanted } from "../role_api.ts";
 import { encodeValue, TOMBSTONE } from "./value_encoding.ts";
-import { authorOf, fewAtOnce, type ItemLocation, locationOf } from "./value_reader.ts";
+import { authorOf, type ItemLocation, locationOf, LOOKUPS_AT_ONCE } from "./value_reader.ts";
 
 /** A write that meets another one of the same key tries so often. */
 const ATTEMPTS_MAX = 3;
@@ -50,7 +50,7 @@ export class ValueWriter {
     return await this.#serialize(hash, async () => {
       this.publications.assertHeadroom(hash, chunks.length + 2);
       // Chunks come first, so that no reader finds an index without them.
-      const parts = await fewAtOnce(chunks, (chunk) => this.#putImmutable(chunk));
+      const parts = await mapConcurrent(chunks, LOOKUPS_AT_ONCE, (chunk) => this.#putImmutable(chunk));
       const [{ root, copies }, list] = await Promise.all([
         key === undefined ? this.#putImmutable(value) : this.#putMutable(author, location, value, cas),
         key === undefined || unlisted ? [] : this.#list(key, author),

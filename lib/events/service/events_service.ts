@@ -8,7 +8,7 @@ import type {
   Published,
   PublishOutcome,
 } from "../../service/agent_api/mod.ts";
-import { CellError, Notifier, toCellError } from "../../base/mod.ts";
+import { CellError, mapConcurrent, Notifier, toCellError } from "../../base/mod.ts";
 import { parseInstanceId } from "../../host/home/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import { type ServiceEvents, unknownCodec } from "../../schema/mod.ts";
@@ -18,6 +18,8 @@ import { type EventCluster, QUESTIONS, type Questions } from "../peers/mod.ts";
 import { StoredEventQueries, type StoreQuestion } from "./stored_event_queries.ts";
 
 const ID_PATTERN = /^[\w-]{8,64}$/;
+/** Members that are asked at the same time. */
+const ASKED_AT_ONCE = 16;
 const ANY_VALUE = unknownCodec("event");
 
 /** Answers the agent's methods for events. */
@@ -164,16 +166,14 @@ export class EventsService implements EventsApi {
     const answers = [{ node: this.cluster.name(), answer: await this.queries.ask(question, argument) }];
     if (link === undefined) return { answers, silent: [] };
     const silent = link.failedNames();
-    await Promise.all(
-      link.liveMembers().map(async ({ id }) => {
-        try {
-          const bytes = await link.ask(id, question, argumentCodec.encode(argument));
-          if (bytes !== undefined) answers.push({ node: link.nameOf(id), answer: answerCodec.decode(bytes) });
-        } catch {
-          silent.push(link.nameOf(id));
-        }
-      }),
-    );
+    await mapConcurrent(link.liveMembers(), ASKED_AT_ONCE, async ({ id }) => {
+      try {
+        const bytes = await link.ask(id, question, argumentCodec.encode(argument));
+        if (bytes !== undefined) answers.push({ node: link.nameOf(id), answer: answerCodec.decode(bytes) });
+      } catch {
+        silent.push(link.nameOf(id));
+      }
+    });
     return { answers, silent: silent.sort() };
   }
 
