@@ -1,6 +1,8 @@
+import { KeyedMutex } from "../../base/mod.ts";
+
 /** Changes that come one after the other, until they are closed: then what is under way ends, and nothing else begins. */
 export class SerialQueue {
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #mutex = new KeyedMutex();
   #closing = new AbortController();
   #isOver = false;
 
@@ -11,7 +13,7 @@ export class SerialQueue {
 
   /** Runs a change when those before it are over. Throws the reason once this is closed. */
   run<T>(change: () => Promise<T>): Promise<T> {
-    return this.#after(() => {
+    return this.#mutex.run("change", () => {
       this.closing.throwIfAborted();
       return change();
     });
@@ -20,7 +22,7 @@ export class SerialQueue {
   /** Closes, with a reason, and runs one last change when what is under way is over. */
   close(reason: Error, last: () => Promise<void>): Promise<void> {
     this.#closing.abort(reason);
-    return this.#after(last);
+    return this.#mutex.run("change", last);
   }
 
   /** The same, for good. */
@@ -33,11 +35,5 @@ export class SerialQueue {
   reopen(): boolean {
     if (!this.#isOver) this.#closing = new AbortController();
     return !this.#isOver;
-  }
-
-  #after<T>(change: () => Promise<T>): Promise<T> {
-    const result = this.#last.then(change);
-    this.#last = result.catch(() => {});
-    return result;
   }
 }
