@@ -1,7 +1,7 @@
 import { LOCK_VARIABLE, PROCESS_TITLE } from "../../service/agent_client/mod.ts";
 import { CellError, SECOND } from "../../base/mod.ts";
 import { type Claim, home, NUCLEUS, resumeClaim } from "../../host/home/mod.ts";
-import { execute, inheritable } from "../../host/sys/mod.ts";
+import { execute, inheritable, runChild } from "../../host/sys/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 
 /** Whoever wants the agent to end while its program is replaced is heard by the next one. */
@@ -18,27 +18,14 @@ let resumedLockFd: number | undefined;
  */
 export async function checkBinary({ versionCommand }: AgentOptions): Promise<string> {
   const [path = ""] = versionCommand;
-  let output: string;
-  let exitCode: number | null;
-  try {
-    const child = Bun.spawn([...versionCommand], {
-      cwd: home(),
-      env: process.env,
-      stdin: "ignore",
-      stdout: "pipe",
-      stderr: "pipe",
-      timeout: VERSION_MS_MAX,
-      killSignal: "SIGKILL",
-    });
-    const [stdout, stderr] = await Promise.all([child.stdout.text(), child.stderr.text(), child.exited]);
-    output = (stdout + stderr).trim();
-    exitCode = child.exitCode;
-  } catch (error) {
-    throw refused(path, (error as Error).message, error);
-  }
+  const options = { cwd: home(), timeout: VERSION_MS_MAX, killSignal: "SIGKILL" } as const;
+  const { stdout, stderr, exitCode, signalCode } = await runChild(versionCommand, options).catch((error: Error) => {
+    throw refused(path, error.message, error);
+  });
+  const output = (stdout + stderr).trim();
   const [, version] = /^cell (\S+)$/.exec(output) ?? [];
   if (exitCode === 0 && version !== undefined) return version;
-  const end = exitCode === null ? `it did not end within ${VERSION_MS_MAX} ms` : `it ended with code ${exitCode}`;
+  const end = signalCode !== null ? `it did not end within ${VERSION_MS_MAX} ms` : `it ended with code ${exitCode}`;
   throw refused(path, `${end}, and said: ${output.slice(0, COMPLAINT_LENGTH_MAX)}`);
 }
 

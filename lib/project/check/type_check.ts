@@ -2,7 +2,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { cacheDirectory } from "../../host/home/mod.ts";
-import { textIfReadable } from "../../host/sys/mod.ts";
+import { runChild, textIfReadable } from "../../host/sys/mod.ts";
 import { checkerOptions, isOutdatedOption, usesTypeScript5 } from "./checker_options.ts";
 import {
   hasInstalledRuntimeTypes,
@@ -58,20 +58,10 @@ export async function typeCheck(
   }
 }
 
-async function runChecker(configuration: string, project: string) {
+function runChecker(configuration: string, project: string) {
   const { GITHUB_ACTIONS: _, ...environment } = process.env;
-  const checker = Bun.spawn(
-    [process.execPath, "check", "--no-script", "--no-pretty", "--all", "-p", configuration],
-    {
-      cwd: project,
-      env: { ...environment, BUN_BE_BUN: "1", NO_COLOR: "1" },
-      stdin: "ignore",
-      stdout: "pipe",
-      stderr: "pipe",
-    },
-  );
-  const [stdout, stderr, exitCode] = await Promise.all([checker.stdout.text(), checker.stderr.text(), checker.exited]);
-  return { stdout, stderr, exitCode };
+  const command = [process.execPath, "check", "--no-script", "--no-pretty", "--all", "-p", configuration];
+  return runChild(command, { cwd: project, env: { ...environment, BUN_BE_BUN: "1", NO_COLOR: "1" } });
 }
 
 /** The configuration lies in `.cell`, so that packages are found as from the project's own. */

@@ -1,6 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { runChild } from "../../host/sys/mod.ts";
 import { CellError, type Code, MINUTE, toCellError } from "../../base/mod.ts";
 import type { GitFiles } from "../git/mod.ts";
 import { packageFiles } from "../../project/package/mod.ts";
@@ -46,17 +47,14 @@ export async function buildIsolated(
   try {
     if ("files" in from) writeFileSync(join(folder, SOURCE_FILE), sourceBytes(from));
     const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !HEEDED_VARIABLE.test(name)));
-    const child = Bun.spawn([...command], {
+    const child = await runChild(command, {
       env: { ...env, CELL_HOME: join(folder, HOME_FOLDER) },
       stdin: Buffer.from(JSON.stringify("files" in from ? null : from)),
-      stdout: "ignore",
-      stderr: "pipe",
       timeout: BUILD_MS_MAX,
     });
-    const [complaint] = await Promise.all([child.stderr.text(), child.exited]);
     if (!existsSync(join(folder, ANSWER_FILE))) {
       const how = child.signalCode ?? `exit code ${child.exitCode}`;
-      throw new CellError("ABORTED", `building: the process ended with ${how}. ${complaint.trim()}`.trim());
+      throw new CellError("ABORTED", `building: the process ended with ${how}. ${child.stderr.trim()}`.trim());
     }
     // The layout is gone when somebody reads a message.
     const text = readFileSync(join(folder, ANSWER_FILE), "utf8").replaceAll(`${join(folder, LAYOUT_FOLDER)}/`, "");

@@ -1,3 +1,4 @@
+import { runChild } from "../../host/sys/mod.ts";
 import { MINUTE, toCellError } from "../../base/mod.ts";
 import { isAliveDue } from "./amend_history.ts";
 import { keysInForce } from "../core/mod.ts";
@@ -15,19 +16,9 @@ export async function signAliveIfDue(command: readonly string[], log: (line: str
     const author = ownAuthor();
     const history = author && storedHistory(author.authority);
     if (history === undefined || keysInForce(history).keys.length === 0 || !isAliveDue(history, Date.now())) return;
-    const child = Bun.spawn([...command], {
-      stdin: "ignore",
-      stdout: "ignore",
-      stderr: "pipe",
-      env: process.env,
-      timeout: SIGNING_MS_MAX,
-    });
-    const said = (await child.stderr.text()).trim().replaceAll("\n", "; ");
-    log(
-      await child.exited === 0
-        ? `registry: ${said}`
-        : `warn: signing alive for the registry: ${said || "it was ended"}`,
-    );
+    const { stderr, exitCode } = await runChild(command, { timeout: SIGNING_MS_MAX });
+    const said = stderr.trim().replaceAll("\n", "; ");
+    log(exitCode === 0 ? `registry: ${said}` : `warn: signing alive for the registry: ${said || "it was ended"}`);
   } catch (error) {
     log(`warn: signing alive for the registry: ${toCellError(error).message}`);
   }

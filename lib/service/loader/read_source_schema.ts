@@ -1,4 +1,5 @@
-import { CellError, type Code, toCellError } from "../../base/mod.ts";
+import { runChild } from "../../host/sys/mod.ts";
+import { CellError, type Code, MINUTE, toCellError } from "../../base/mod.ts";
 import { cacheDirectory } from "../../host/home/mod.ts";
 import { declareModule } from "../../schema/mod.ts";
 import {
@@ -14,6 +15,8 @@ import { assertTextsReadable } from "./text_import_encoding.ts";
 
 /** How a child ends whose program could not be executed, as shells and posix_spawn have it. */
 const NOT_EXECUTABLE_EXIT = 127;
+/** Some types keep the compiler busy for ever. A small board reads the largest packages in far less. */
+const READ_MS_MAX = 15 * MINUTE;
 
 /**
  * Settings of the JavaScript engine for a child that reads types. It collects garbage as on a small machine, and leaves
@@ -79,15 +82,18 @@ async function remoteDeclarations(
 
 /** Undefined where this program cannot start itself: under an emulator its path is not what the kernel can execute. */
 async function readInChild(command: string[]): Promise<ReadResult | undefined> {
-  const child = Bun.spawn(command, {
-    env: { ...process.env, ...LOW_MEMORY_SETTINGS },
-    stdin: "ignore",
-    stdout: "pipe",
-    stderr: "pipe",
+  const env = { ...process.env, ...LOW_MEMORY_SETTINGS };
+  const endMs = performance.now() + READ_MS_MAX;
+  const { stdout, stderr, exitCode, signalCode } = await runChild(command, {
+    env,
+    timeout: READ_MS_MAX,
+    killSignal: "SIGKILL",
   });
-  const [output, stderr, exitCode] = await Promise.all([child.stdout.text(), child.stderr.text(), child.exited]);
-  if (exitCode === NOT_EXECUTABLE_EXIT && output === "") return undefined;
-  if (child.signalCode === "SIGKILL") {
+  if (exitCode === NOT_EXECUTABLE_EXIT && stdout === "") return undefined;
+  if (signalCode === "SIGKILL" && performance.now() >= endMs) {
+    throw new CellError("DEADLINE_EXCEEDED", `reading types: it did not end within ${READ_MS_MAX / MINUTE} minutes`);
+  }
+  if (signalCode === "SIGKILL") {
     throw new CellError(
       "RESOURCE_EXHAUSTED",
       "reading types: the kernel ended it, since memory was short. Stop something, or deploy the file from a machine with " +
@@ -96,13 +102,10 @@ async function readInChild(command: string[]): Promise<ReadResult | undefined> {
   }
   let answer: ChildAnswer;
   try {
-    answer = JSON.parse(output);
+    answer = JSON.parse(stdout);
   } catch (error) {
-    throw new CellError(
-      "INTERNAL",
-      `reading types: ${command.join(" ")} ended with exit code ${exitCode} and without an answer. ${stderr.trim()}`,
-      { cause: error },
-    );
+    const how = `exit code ${exitCode} and without an answer. ${stderr.trim()}`;
+    throw new CellError("INTERNAL", `reading types: ${command.join(" ")} ended with ${how}`, { cause: error });
   }
   if ("result" in answer) return answer.result;
   if ("problems" in answer) throw new SchemaErrors(answer.problems);
