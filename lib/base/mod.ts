@@ -9,7 +9,7 @@
  *     bytes        `GrowableBuffer`, the buffer of frames; `ByteWriter` and `ByteReader` for records; `SpareBuffer`
  *     text         `decodeText` for users' files; `escapeControl` and `jsonText` for terminals; `compareText`, `hashText`,
  *                  `ipText`; `counted` and `shortened` for messages
- *     waiting      `DeadlineTimer`, `Notifier`, `answerWithin`, `KeyedMutex`, `mapConcurrent`
+ *     waiting      `DeadlineTimer`, `Notifier`, `answerWithin`, `KeyedMutex`, `mapConcurrent`, `backoffMs`
  *     limits       `TokenBucket`, `ConnectionQuota`, `setBounded`, `validateOptions`
  *     collections  `MinHeap`, `sum`
  *     names        the patterns of the names of services and nodes; the labels of nodes, and conditions on them
@@ -66,3 +66,4 @@ export { GrowableBuffer } from "./growable_buffer.ts";
 export { ConnectionQuota } from "./connection_quota.ts";
 export { KeyedMutex } from "./keyed_mutex.ts";
 export { mapConcurrent } from "./map_concurrent.ts";
+export { backoffMs } from "./backoff.ts";

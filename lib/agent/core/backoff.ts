@@ -1,4 +1,4 @@
-import { MS, SECOND } from "../../base/mod.ts";
+import { backoffMs, MS, SECOND } from "../../base/mod.ts";
 
 /** The first wait: most that fails once does not fail twice, and callers wait for it. */
 export const BACKOFF_MS_MIN = 100 * MS;
@@ -11,7 +11,6 @@ export const BACKOFF_MS_MAX = 30 * SECOND;
  *
  * @param random a number in [0, 1)
  */
-export function backoffMs(failures: number, random: number): number {
-  const wholeMs = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN * 2 ** (failures - 1));
-  return wholeMs * (0.5 + random / 2);
+export function restartWaitMs(failures: number, random: number): number {
+  return backoffMs(failures, BACKOFF_MS_MIN, BACKOFF_MS_MAX) * (0.5 + random / 2);
 }

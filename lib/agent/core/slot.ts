@@ -1,5 +1,5 @@
 import { MINUTE, SECOND } from "../../base/mod.ts";
-import { backoffMs } from "./backoff.ts";
+import { restartWaitMs } from "./backoff.ts";
 import { failuresAfter, isCrashLoop } from "./crash_loop.ts";
 import type { InstanceId } from "./effect.ts";
 import type { CallCounts } from "./error_rate.ts";
@@ -187,7 +187,7 @@ export class Slot {
     const extraStartMs = Math.max(0, this.timeouts.startTimeoutMs - DEFAULT_TIMEOUTS.startTimeoutMs);
     const startMs = (this.upSince ?? now) - this.#startedAt;
     this.failures = failuresAfter(this.failures, now - this.#startedAt - Math.min(startMs, extraStartMs));
-    this.#wait(backoffMs(Math.max(1, this.failures), random()), now);
+    this.#wait(restartWaitMs(Math.max(1, this.failures), random()), now);
     if (isCrashLoop(this.failures)) this.#enter("crash-looping", now);
   }
 
@@ -198,7 +198,7 @@ export class Slot {
   failSpawn(reason: string, { now, random }: StepContext): void {
     this.reason = reason;
     this.#spawnFailures++;
-    this.#wait(backoffMs(this.#spawnFailures, random()), now);
+    this.#wait(restartWaitMs(this.#spawnFailures, random()), now);
   }
 
   /** Why it will not be up soon, if so: it keeps failing, or the machine cannot start it. */

@@ -1,4 +1,4 @@
-import { MINUTE, SECOND } from "../../base/mod.ts";
+import { backoffMs, MINUTE, SECOND } from "../../base/mod.ts";
 import type { Handling } from "../../schema/mod.ts";
 import { LOCAL } from "./peer_channel_messages.ts";
 
@@ -132,7 +132,7 @@ export class HandlerRegistry {
     if (exchange === undefined) return;
     exchange.isOpen = false;
     if (hasSucceeded) exchange.failures = 0;
-    else exchange.dueMs = nowMs + Math.min(AGAIN_MS_MAX, AGAIN_MS_FIRST * 2 ** exchange.failures++);
+    else exchange.dueMs = nowMs + backoffMs(++exchange.failures, AGAIN_MS_FIRST, AGAIN_MS_MAX);
   }
 
   /** Whether an exchange is open with a member that has answered the one before. */

@@ -1,4 +1,4 @@
-import { CellError, MIB, MinHeap } from "../../base/mod.ts";
+import { backoffMs, CellError, MIB, MinHeap } from "../../base/mod.ts";
 import { RETRIES } from "../../schema/mod.ts";
 import { Backlog, type Job, type OpenEvent } from "./backlog.ts";
 import type { EventHost, StoreChange, StoredJob, WaitingEvent } from "./driver_interfaces.ts";
@@ -34,7 +34,7 @@ type Then = (error?: CellError) => void;
 
 /** The wait before the retry that follows the `failures`-th failure. `chance` is in [0, 1). */
 export function retryDelayMs(failures: number, chance: number): number {
-  const plainMs = Math.min(RETRY_MS_MAX, RETRY_MS_FIRST * 2 ** (failures - 1));
+  const plainMs = backoffMs(failures, RETRY_MS_FIRST, RETRY_MS_MAX);
   return Math.min(RETRY_MS_MAX, plainMs * (1 + JITTER * (2 * chance - 1)));
 }
 

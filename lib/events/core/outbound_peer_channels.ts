@@ -1,4 +1,4 @@
-import { MINUTE, SECOND } from "../../base/mod.ts";
+import { backoffMs, MINUTE, SECOND } from "../../base/mod.ts";
 import { SILENCE_MS_MAX } from "./event_limits.ts";
 import type { EventHost } from "./driver_interfaces.ts";
 import type { KnownHandler } from "./handler_registry.ts";
@@ -67,10 +67,7 @@ export class OutboundPeerChannels {
         );
       }
       channel.neededMs = nowMs;
-      if (
-        !channel.isDialed &&
-        nowMs - channel.sinceMs >= Math.min(REDIAL_MS_MAX, REDIAL_MS_FIRST * 2 ** (channel.losses - 1))
-      ) {
+      if (!channel.isDialed && nowMs - channel.sinceMs >= backoffMs(channel.losses, REDIAL_MS_FIRST, REDIAL_MS_MAX)) {
         channel.isDialed = true;
         channel.sinceMs = nowMs;
         this.host.dial(node);

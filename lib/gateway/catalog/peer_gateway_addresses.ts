@@ -1,5 +1,5 @@
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
-import { CellError, MINUTE, SECOND } from "../../base/mod.ts";
+import { backoffMs, CellError, MINUTE, SECOND } from "../../base/mod.ts";
 import { type ListenAddress, parseHostPort } from "../../host/home/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
 import type { Directory } from "../../rpc/routing/mod.ts";
@@ -18,7 +18,7 @@ const RETRY_MS_MAX = 1 * MINUTE;
 interface Other {
   readonly instance: CatalogInstance;
   address?: ListenAddress | undefined;
-  retryMs: number;
+  failures: number;
 }
 
 /**
@@ -49,7 +49,7 @@ export class PeerGateways {
     for (const instance of instances) {
       if (instance.service !== this.gateway.name || instance.nodeId === self.id) continue;
       const key = [instance.nodeId, instance.instance, ...instance.endpoints.toSorted()].join(" ");
-      this.#known.set(key, before.get(key) ?? { instance, retryMs: RETRY_MS_MIN });
+      this.#known.set(key, before.get(key) ?? { instance, failures: 0 });
       if (!before.has(key)) this.#schedule(key);
     }
   }
@@ -70,8 +70,7 @@ export class PeerGateways {
         this.onLearned();
       } catch {
         // Meanwhile its node's services are listed under this gateway.
-        setTimeout(() => this.#schedule(key), other.retryMs).unref();
-        other.retryMs = Math.min(2 * other.retryMs, RETRY_MS_MAX);
+        setTimeout(() => this.#schedule(key), backoffMs(++other.failures, RETRY_MS_MIN, RETRY_MS_MAX)).unref();
       }
     }
     this.#asking--;

@@ -1,4 +1,4 @@
-import { type CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { backoffMs, type CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { AgentStream, NodeAgent } from "./local_agent_client.ts";
 
@@ -31,7 +31,7 @@ export interface ReconnectingStreamOptions<T> {
 export class ReconnectingStream<T> {
   #items: AgentStream<T> | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #waitMs = REOPEN_FIRST_MS;
+  #failures = 0;
   #isClosed = false;
 
   constructor(private readonly options: ReconnectingStreamOptions<T>) {
@@ -59,7 +59,7 @@ export class ReconnectingStream<T> {
       this.#items = this.options.open();
       for await (const item of this.#items) {
         if (this.#isClosed) return;
-        this.#waitMs = REOPEN_FIRST_MS;
+        this.#failures = 0;
         this.options.onItem(item);
       }
     } catch (error) {
@@ -72,8 +72,7 @@ export class ReconnectingStream<T> {
 
   #openSoon(): void {
     // All processes of a node lose their streams at the same moment.
-    this.#openLater(this.#waitMs * (0.5 + Math.random() / 2));
-    this.#waitMs = Math.min(2 * this.#waitMs, REOPEN_MS_MAX);
+    this.#openLater(backoffMs(++this.#failures, REOPEN_FIRST_MS, REOPEN_MS_MAX) * (0.5 + Math.random() / 2));
   }
 
   #openLater(waitMs: number): void {

@@ -1,4 +1,4 @@
-import { MS, SECOND } from "../../base/mod.ts";
+import { backoffMs, MS, SECOND } from "../../base/mod.ts";
 import type { Change, Keys } from "../role_api.ts";
 import { isSilence, type StoreClient } from "./store_client.ts";
 
@@ -28,7 +28,7 @@ export async function* watchKeys(
   /** So many changes of `revision` were given. */
   let given = 0;
   const isOver = () => signal?.aborted === true;
-  let pauseMs = PAUSE_MS;
+  let failures = 0;
   while (!isOver()) {
     let known = given;
     try {
@@ -40,7 +40,7 @@ export async function* watchKeys(
         if (known > 0) known--;
         else {
           given++;
-          pauseMs = PAUSE_MS;
+          failures = 0;
           yield change;
         }
       }
@@ -48,7 +48,6 @@ export async function* watchKeys(
       if (isOver()) return;
       if (!isSilence(error)) throw error;
     }
-    await Bun.sleep(pauseMs);
-    pauseMs = Math.min(PAUSE_MS_MAX, 2 * pauseMs);
+    await Bun.sleep(backoffMs(++failures, PAUSE_MS, PAUSE_MS_MAX));
   }
 }

@@ -1,4 +1,4 @@
-import { MINUTE, SECOND, toCellError } from "../../../base/mod.ts";
+import { backoffMs, MINUTE, SECOND, toCellError } from "../../../base/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import { rankSources, SOURCE_COUNT } from "./source_ranking.ts";
 import type { ClusterPort, KeptArtifactSet } from "./cluster_interface.ts";
@@ -28,7 +28,7 @@ export class Prefetcher {
   #running: Promise<void> | undefined;
   #isDue = false;
   #isStopped = false;
-  #retryMs = RETRY_MS_MIN;
+  #failures = 0;
   #retry: Timer | undefined;
   #prunedAtMs = performance.now();
 
@@ -58,9 +58,8 @@ export class Prefetcher {
     } while (this.#isDue && !this.#isStopped);
     this.#running = undefined;
     clearTimeout(this.#retry);
-    if (isComplete || this.#isStopped) return void (this.#retryMs = RETRY_MS_MIN);
-    this.#retry = setTimeout(() => this.wake(), this.#retryMs).unref();
-    this.#retryMs = Math.min(2 * this.#retryMs, RETRY_MS_MAX);
+    if (isComplete || this.#isStopped) return void (this.#failures = 0);
+    this.#retry = setTimeout(() => this.wake(), backoffMs(++this.#failures, RETRY_MS_MIN, RETRY_MS_MAX)).unref();
   }
 
   /** Returns whether nothing is missing. */
@@ -73,7 +72,7 @@ export class Prefetcher {
         done.add(task);
       } catch (error) {
         // The first failure is usual: the other nodes may not have the record yet.
-        const shouldLog = this.#retryMs > RETRY_MS_MIN && !this.#told.has(task);
+        const shouldLog = this.#failures > 0 && !this.#told.has(task);
         if (shouldLog) this.cluster.log(`warn: ${toCellError(error).message}; trying again`);
         if (shouldLog) this.#told.add(task);
         failed.add(task);

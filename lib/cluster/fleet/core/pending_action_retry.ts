@@ -1,4 +1,4 @@
-import { SECOND } from "../../../base/mod.ts";
+import { backoffMs, SECOND } from "../../../base/mod.ts";
 
 /** A node tries again after this time, which doubles with each failure. */
 const RETRY_MS_MIN = 5 * SECOND;
@@ -56,7 +56,7 @@ export class PendingAction {
   fail(failure: ActionFailure): void {
     if (this.retryAtMs !== Infinity) return;
     this.failure = failure;
-    this.retryAtMs = this.steadyMs() + Math.min(RETRY_MS_MIN * 2 ** this.#failures++, RETRY_MS_MAX);
+    this.retryAtMs = this.steadyMs() + backoffMs(++this.#failures, RETRY_MS_MIN, RETRY_MS_MAX);
   }
 
   /** The goal is reached, or is one no more. */

@@ -1,4 +1,4 @@
-import { formatAddress, SECOND } from "../../../base/mod.ts";
+import { backoffMs, formatAddress, SECOND } from "../../../base/mod.ts";
 import type { NodeId } from "../../../net/identity/mod.ts";
 import type { StreamTarget } from "../push_pull/stream_target.ts";
 import type { SocketAddress } from "../transport/socket_address.ts";
@@ -78,6 +78,6 @@ export class AbsentMemberDialer {
 
   #waitMs(tries: number, absentMs: number): number {
     const usualMs = Math.max(DIAL_MS, absentMs * ABSENCE_SHARE);
-    return Math.min(FIRST_DIAL_MS * 2 ** (tries - 1), usualMs) * Math.ceil(this.deps.live() / DIALERS);
+    return backoffMs(tries, FIRST_DIAL_MS, usualMs) * Math.ceil(this.deps.live() / DIALERS);
   }
 }

@@ -1,4 +1,4 @@
-import { formatAddress, MINUTE, SECOND, setBounded } from "../../../base/mod.ts";
+import { backoffMs, formatAddress, MINUTE, SECOND, setBounded } from "../../../base/mod.ts";
 import { type Contact, formatContact, parseContact } from "./contact_address.ts";
 
 /** Nodes that are remembered for the next start. */
@@ -16,7 +16,7 @@ const JITTER = 0.2;
  * every minute for seeds that it does not see among the others.
  */
 export function dialDelayMs(tries: number, isAlone: boolean, chance: number): number {
-  const delayMs = isAlone ? Math.min(FIRST_DIAL_MS * 2 ** Math.min(tries - 1, 16), DIAL_ALONE_MS) : DIAL_MS;
+  const delayMs = isAlone ? backoffMs(tries, FIRST_DIAL_MS, DIAL_ALONE_MS) : DIAL_MS;
   return delayMs * (1 - JITTER / 2 + JITTER * chance);
 }
 

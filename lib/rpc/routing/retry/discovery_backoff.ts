@@ -1,4 +1,4 @@
-import { CellError, MS, SECOND } from "../../../base/mod.ts";
+import { backoffMs, CellError, MS, SECOND } from "../../../base/mod.ts";
 import { isBrokenFile } from "../errors/broken_service_source.ts";
 import { isServiceNotFound } from "../errors/service_not_found.ts";
 
@@ -26,7 +26,6 @@ export interface DiscoveryBackoffBounds {
 /** Decides when a call looks again for a service that has no instance for it. Knows no clock: elapsed time comes in, waits go out. */
 export class DiscoveryBackoff {
   #count = 1;
-  #waitMs = WAIT_FIRST_MS;
 
   constructor(private readonly bounds: DiscoveryBackoffBounds) {}
 
@@ -51,9 +50,6 @@ export class DiscoveryBackoff {
         },
       );
     }
-    const waitMs = Math.min(this.#waitMs * random, remainingMs);
-    this.#count++;
-    this.#waitMs = Math.min(2 * this.#waitMs, WAIT_MS_MAX);
-    return waitMs;
+    return Math.min(backoffMs(this.#count++, WAIT_FIRST_MS, WAIT_MS_MAX) * random, remainingMs);
   }
 }
