@@ -1,5 +1,4 @@
-import { readFileSync } from "node:fs";
-import { replaceFile } from "../../host/sys/mod.ts";
+import { jsonIfReadable, replaceFile } from "../../host/sys/mod.ts";
 import type { Binary } from "../core/mod.ts";
 import type { MultihomedDht } from "../network/mod.ts";
 
@@ -11,16 +10,14 @@ type Document = Record<string, [receiver: Binary, restedAtMs: number][]>;
  * full burst would get the machine banned.
  */
 export function restoreQueryRate(path: string, { sockets }: MultihomedDht): void {
-  try {
-    const saved = JSON.parse(readFileSync(path, "utf8")) as Document;
+  // The first command has no file, and a damaged one would count for seconds only.
+  jsonIfReadable(path, (saved: Document) => {
     for (const { host, node } of sockets) {
       for (const [receiver, atMs] of saved[host] ?? []) {
         if (atMs > Date.now()) node.rateLimiter.owe(receiver, atMs - Date.now(), performance.now());
       }
     }
-  } catch {
-    // The first command has no file, and a damaged one would count for seconds only.
-  }
+  });
 }
 
 /** For `restoreQueryRate`. Never throws. */

@@ -1,5 +1,4 @@
-import { readFileSync } from "node:fs";
-import { replaceFile } from "../../host/sys/mod.ts";
+import { jsonIfReadable, replaceFile } from "../../host/sys/mod.ts";
 import { addressText, toHex } from "../core/mod.ts";
 import type { FormerSockets, MultihomedDht } from "../network/mod.ts";
 import { hashIn } from "../values/mod.ts";
@@ -29,15 +28,12 @@ interface Document {
  * on asking at its port, and the first one to be heard would draw it back in.
  */
 export function readSavedTable(path: string, isPublic: boolean): SavedTable | undefined {
-  try {
-    const saved = JSON.parse(readFileSync(path, "utf8")) as Document;
+  return jsonIfReadable(path, (saved: Document) => {
     if (saved.format !== FORMAT || !Number.isInteger(saved.port) || saved.port >> 16 !== 0) return undefined;
     if (saved.isPublic && !isPublic) return { port: 0, ids: new Map(), nodes: [], hasLeftPublic: true };
     const ids = Object.entries(saved.ids).flatMap(([host, hex]) => hashIn(hex) ? [[host, hashIn(hex)!] as const] : []);
     return { port: saved.port, ids: new Map(ids), nodes: saved.nodes.map(String), hasLeftPublic: false };
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 /** A node that knows nobody keeps the nodes of `before`. Returns those that it has saved. Throws as `replaceFile`. */

@@ -1,9 +1,9 @@
 import { hash, randomBytes } from "node:crypto";
-import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { home, keysDirectory } from "../../host/home/mod.ts";
-import { createFile, syncPath } from "../../host/sys/mod.ts";
+import { createFile, jsonIfReadable, syncPath } from "../../host/sys/mod.ts";
 
 /** The prefix lets scanners for secrets find a token. The id follows, then 256 random bits. */
 const TOKEN = /^cellgw_([0-9a-f]{8})_[0-9a-f]{64}$/;
@@ -63,16 +63,13 @@ export function revokeToken(idOrToken: string): string {
 
 /** Undefined if the file is missing or damaged: such a token allows nothing. */
 export function readToken(id: string): TokenRecord | undefined {
-  try {
-    const record = JSON.parse(readFileSync(tokenPath(id), "utf8")) as TokenRecord;
+  return jsonIfReadable(tokenPath(id), (record: TokenRecord) => {
     const { sha256, services, observes, rate, expiresAtMs, name } = record;
     const isWhole = record.id === id && typeof sha256 === "string" && typeof name === "string" &&
       Array.isArray(services) && typeof observes === "boolean" && rate >= 1 &&
       (expiresAtMs === null || Number.isFinite(expiresAtMs));
     return isWhole ? record : undefined;
-  } catch {
-    return undefined;
-  }
+  });
 }
 
 /** Undefined for text that is no token. */

@@ -1,4 +1,5 @@
-import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { renameSync, writeFileSync } from "node:fs";
+import { jsonIfReadable } from "../../host/sys/mod.ts";
 import { ServiceTotals, type TotalsState } from "./service_totals.ts";
 
 /** A file of another format is a cache like any other: the totals begin again. */
@@ -6,19 +7,12 @@ const FORMAT = 1;
 
 /** The totals in the file. A missing or damaged file gives empty totals. */
 export function readTotals(path: string, nowMs: number): ServiceTotals {
-  try {
-    const { format, hash, text } = JSON.parse(readFileSync(path, "utf8")) as {
-      format: number;
-      hash: number;
-      text: string;
-    };
-    if (format === FORMAT && hash === Bun.hash.crc32(text)) {
-      return new ServiceTotals(nowMs, JSON.parse(text) as TotalsState);
-    }
-  } catch {
-    // Prometheus sees counters that begin again, as after the restart of any program.
-  }
-  return new ServiceTotals(nowMs);
+  const read = ({ format, hash, text }: { format: number; hash: number; text: string }) =>
+    format === FORMAT && hash === Bun.hash.crc32(text)
+      ? new ServiceTotals(nowMs, JSON.parse(text) as TotalsState)
+      : undefined;
+  // Prometheus sees counters that begin again, as after the restart of any program.
+  return jsonIfReadable(path, read) ?? new ServiceTotals(nowMs);
 }
 
 /** Not synced, since that would stall the calls of the gateway. Throws the errors of the file system. */

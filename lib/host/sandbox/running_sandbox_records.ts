@@ -5,7 +5,6 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
-  readFileSync,
   renameSync,
   rmdirSync,
   rmSync,
@@ -14,7 +13,7 @@ import {
 import { basename, join } from "node:path";
 import { tolerating } from "../../base/mod.ts";
 import { home, ownLock, runDirectory } from "../home/mod.ts";
-import { textIfReadable } from "../sys/mod.ts";
+import { jsonIfReadable, textIfReadable } from "../sys/mod.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
 
 /** In `run/`, because the socket in an own folder gets a hard link there. */
@@ -76,17 +75,10 @@ export function removeSandbox(ownFolder: string): void {
  */
 export function storedSandboxes(): StoredSandbox[] {
   const thisBoot = bootId();
-  return entries("run").filter((path) => path.endsWith(EXTENSION)).flatMap((path) => {
-    try {
-      const { boot = thisBoot, ...sandbox } = JSON.parse(readFileSync(path, "utf8")) as StoredSandbox & {
-        boot?: string;
-      };
-      return boot === thisBoot ? [sandbox] : [];
-    } catch {
-      // The instance has just ended, or a loss of power has cut the file.
-      return [];
-    }
-  });
+  const read = ({ boot = thisBoot, ...sandbox }: StoredSandbox & { boot?: string }) =>
+    boot === thisBoot ? [sandbox] : [];
+  // An instance may just have ended, or a loss of power may have cut its file.
+  return entries("run").filter((path) => path.endsWith(EXTENSION)).flatMap((path) => jsonIfReadable(path, read) ?? []);
 }
 
 /** Removes all folders and records but those of `kept`. A path that cannot be removed stays, and is logged on stderr. */

@@ -78,7 +78,7 @@ export {
 } from "./memory/shared_memory.ts";
 export { execute, inheritable, releaseSignals } from "./process/execve.ts";
 export { isHungUp, isReadableWithin } from "./files/poll_descriptor.ts";
-export { namesIfReadable, textIfReadable } from "./files/read_if_readable.ts";
+export { jsonIfReadable, namesIfReadable, textIfReadable } from "./files/read_if_readable.ts";
 export { inheritedMark, markWithDescendants } from "./process/inherited_rlimit_mark.ts";
 export { reapChild, reapChildren } from "./process/reap_children.ts";
 export { leadSession } from "./process/session_leader.ts";

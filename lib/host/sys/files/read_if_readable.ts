@@ -10,3 +10,8 @@ export function textIfReadable(path: string, encoding: BufferEncoding = "utf8"):
 export function namesIfReadable(folder: string): string[] {
   return orElse(() => readdirSync(folder), []);
 }
+
+/** What `read` makes of a JSON file; undefined if the file is missing or damaged, or if `read` throws. */
+export function jsonIfReadable<Json, T>(path: string, read: (json: Json) => T): T | undefined {
+  return orElse(() => read(JSON.parse(readFileSync(path, "utf8"))), undefined);
+}

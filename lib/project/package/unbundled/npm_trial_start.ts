@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../../base/mod.ts";
-import { makeTemporaryFolder } from "../../../host/sys/mod.ts";
+import { jsonIfReadable, makeTemporaryFolder } from "../../../host/sys/mod.ts";
 import { releaseSettings } from "../config/release_settings.ts";
 import type { ServiceConfig } from "../config/service_config.ts";
 import { killProcessGroup } from "../kill_process_group.ts";
@@ -41,19 +41,12 @@ export async function trialStart(
     });
     await child.exited;
     killProcessGroup(child.pid);
-    const report = reportIn(folder);
+    const report = jsonIfReadable(join(folder, "report.json"), (written: TrialReport) => written) ??
+      { failures: [], opened: [], libraries: [] };
     if (report.failures.length === request.imports.length) return report;
     return { ...report, failures: [...report.failures, failureOfEnd(child, readFileSync(complaints, "utf8"))] };
   } finally {
     rmSync(folder, { recursive: true, force: true });
-  }
-}
-
-function reportIn(folder: string): TrialReport {
-  try {
-    return JSON.parse(readFileSync(join(folder, "report.json"), "utf8"));
-  } catch {
-    return { failures: [], opened: [], libraries: [] };
   }
 }
 
