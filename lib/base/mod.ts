@@ -10,7 +10,7 @@
  *     text         `decodeText` for users' files; `escapeControl` and `jsonText` for terminals; `compareText`, `hashText`,
  *                  `ipText`; `counted` and `shortened` for messages
  *     waiting      `DeadlineTimer`, `Notifier`, `answerWithin`, `KeyedMutex`, `mapConcurrent`, `backoffMs`
- *     limits       `TokenBucket`, `ConnectionQuota`, `setBounded`, `validateOptions`
+ *     limits       `TokenBucket`, `ConnectionQuota`, `LineQuota`, `setBounded`, `validateOptions`
  *     collections  `MinHeap`, `sum`
  *     names        the patterns of the names of services and nodes; the labels of nodes, and conditions on them
  *     randomness   `seededRandom`
@@ -67,3 +67,4 @@ export { ConnectionQuota } from "./connection_quota.ts";
 export { KeyedMutex } from "./keyed_mutex.ts";
 export { mapConcurrent } from "./map_concurrent.ts";
 export { backoffMs } from "./backoff.ts";
+export { LineQuota } from "./line_quota.ts";

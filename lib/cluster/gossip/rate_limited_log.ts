@@ -1,4 +1,4 @@
-import { MINUTE } from "../../base/mod.ts";
+import { LineQuota, MINUTE } from "../../base/mod.ts";
 import { Cooldown } from "./per_key_cooldown.ts";
 
 /** The same is said again after this. */
@@ -11,21 +11,15 @@ export const LINES_MAX = 60;
 /** A log that others could fill: one line a minute about each subject, and a bounded number about all. */
 export class RateLimitedLog {
   readonly #cooldown = new Cooldown(LOG_INTERVAL_MS, SUBJECTS_MAX);
-  #fromMs = -Infinity;
-  #lines = 0;
+  readonly #lines = new LineQuota(LINES_MAX, LOG_INTERVAL_MS);
 
   constructor(private readonly write: (line: string) => void) {}
 
   say(subject: string, nowMs: number, line: () => string): void {
     if (!this.#cooldown.pass(subject, nowMs)) return;
-    if (nowMs - this.#fromMs >= LOG_INTERVAL_MS) this.#beginMinute(nowMs);
-    if (++this.#lines <= LINES_MAX) this.write(line());
-  }
-
-  #beginMinute(nowMs: number): void {
-    const leftOut = this.#lines - LINES_MAX;
+    const leftOut = this.#lines.take(nowMs);
+    if (leftOut === undefined) return;
     if (leftOut > 0) this.write(`${leftOut} lines about other nodes were left out`);
-    this.#fromMs = nowMs;
-    this.#lines = 0;
+    this.write(line());
   }
 }

@@ -1,4 +1,4 @@
-import { MINUTE, setBounded } from "../../base/mod.ts";
+import { LineQuota, MINUTE, setBounded } from "../../base/mod.ts";
 import { networkOf } from "../../net/tls/mod.ts";
 
 /** Networks that are remembered; one more makes the one that was heard of first forgotten. */
@@ -21,8 +21,7 @@ interface Tally {
  */
 export class InvalidTokenLog {
   readonly #tallies = new Map<string, Tally>();
-  #minuteBeganMs = -Infinity;
-  #lines = 0;
+  readonly #lines = new LineQuota(LINES_MAX, MINUTE);
 
   constructor(private readonly log: (line: string) => void) {}
 
@@ -36,7 +35,7 @@ export class InvalidTokenLog {
     const network = describeNetwork(address);
     const tally = this.#tallyOf(network);
     tally.count++;
-    if (tally.count < tally.nextLineAt || !this.#hasLine()) return;
+    if (tally.count < tally.nextLineAt || this.#lines.take(performance.now()) === undefined) return;
     while (tally.nextLineAt <= tally.count) tally.nextLineAt *= LINE_FACTOR;
     const tokens = tally.count === 1 ? "a join token" : `${tally.count} join tokens`;
     this.log(`warn: ${tokens} that cannot be used came from ${network}, the last one from ${address}`);
@@ -48,15 +47,6 @@ export class InvalidTokenLog {
       setBounded(this.#tallies, network, tally = { count: 0, nextLineAt: 1 }, NETWORKS_MAX);
     }
     return tally;
-  }
-
-  #hasLine(): boolean {
-    const nowMs = performance.now();
-    if (nowMs - this.#minuteBeganMs >= MINUTE) {
-      this.#minuteBeganMs = nowMs;
-      this.#lines = 0;
-    }
-    return this.#lines++ < LINES_MAX;
   }
 }
 

@@ -1,4 +1,4 @@
-import { CellError, SECOND } from "../../base/mod.ts";
+import { CellError, LineQuota, SECOND } from "../../base/mod.ts";
 
 /** Refusals that are told in one REPORT_WINDOW_MS; the rest is counted. A flood of a port must not flood the log as well. */
 export const REPORTS_MAX = 10;
@@ -6,26 +6,13 @@ const REPORT_WINDOW_MS = 1 * SECOND;
 
 /** Tells of refused connections, no faster than a person can read. */
 export class RefusalLog {
-  private windowBeganMs = -Infinity;
-  private told = 0;
-  private unlogged = 0;
+  private readonly lines = new LineQuota(REPORTS_MAX, REPORT_WINDOW_MS);
 
   constructor(private readonly tell: (error: CellError) => void) {}
 
   report(error: CellError): void {
-    const nowMs = performance.now();
-    if (nowMs - this.windowBeganMs >= REPORT_WINDOW_MS) {
-      this.windowBeganMs = nowMs;
-      this.told = 0;
-    }
-    if (this.told >= REPORTS_MAX) {
-      this.unlogged++;
-      return;
-    }
-    this.told++;
-    const { unlogged: untold } = this;
-    this.unlogged = 0;
-    this.tell(untold === 0 ? error : withOthers(error, untold));
+    const untold = this.lines.take(performance.now());
+    if (untold !== undefined) this.tell(untold === 0 ? error : withOthers(error, untold));
   }
 }
 
