@@ -1,5 +1,11 @@
 import { join } from "node:path";
-import { CANARY_VARIABLE, DELAYED_START_VARIABLE, FENCE_VARIABLE, originIn } from "../../service/agent_api/mod.ts";
+import {
+  CANARY_VARIABLE,
+  DELAYED_START_VARIABLE,
+  FENCE_VARIABLE,
+  type Origin,
+  originIn,
+} from "../../service/agent_api/mod.ts";
 import { answerWithin } from "../../base/mod.ts";
 import { claimInstance, markDescendants, markSandboxed, ownFolder, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
 import { LogFile } from "../../host/logs/mod.ts";
@@ -24,7 +30,6 @@ import {
 } from "../../service/mod.ts";
 import { scopeOwnSignals } from "../../host/sys/mod.ts";
 import { awaitStartPermission, mayFinish } from "./agent_link.ts";
-import { installedPackage } from "./installed_package_overrides.ts";
 import { captureOutput } from "./capture_output.ts";
 import { startHeartbeat } from "./heartbeat.ts";
 import { withSandboxAdvice } from "./sandbox_error_advice.ts";
@@ -163,4 +168,14 @@ function prepareTree({ path, manifest }: Package, threadPreload: string): void {
   setRuntimeOptions(withPaths(manifest.tree.options, (name) => join(path, name)));
   const own = Object.keys(manifest.files).filter((name) => /(?<!\/node_modules\/.*)\.[cm]?[jt]sx?$/.test(name));
   passModulesToThreads(threadPreload, own.map((name) => join(path, name)));
+}
+
+/**
+ * A package as it counts on this node. An installed one has the name that it was installed under, and is not public: only the
+ * node's owner opens it to other clusters.
+ */
+function installedPackage(opened: Package, name: string, origin: Origin | undefined): Package {
+  if (origin === undefined) return opened;
+  const { isPublic: _, ...manifest } = opened.manifest;
+  return { ...opened, manifest: { ...manifest, service: name }, schema: { ...opened.schema, name } };
 }

@@ -9,7 +9,6 @@ import { finishRoute } from "./compression.ts";
 import { allowOrigin, preflightResponse } from "./cors.ts";
 import { CallHandler } from "./call_handler.ts";
 import { Outage } from "./outage_errors.ts";
-import { probeResponse } from "./health_probes.ts";
 import { ServiceClients } from "./service_clients.ts";
 import { SOCKET_HANDLER, type WebSocketCall } from "./websocket_call.ts";
 
@@ -122,4 +121,16 @@ function decoded(segment: string): string {
 
 function noSuchPath(path: string, form: string): Error {
   return refusal("NOT_FOUND", `there is nothing at ${quoted(path)}: calls go to ${form}`);
+}
+
+/** `/healthz` says that the process answers, `/readyz` that a call has a chance here. Neither names a service or a node. */
+function probeResponse(path: "/healthz" | "/readyz", gateway: Gateway): Response {
+  const problem = path === "/readyz" ? readinessProblem(gateway) : undefined;
+  const headers = { "Cache-Control": "no-store" };
+  return new Response(`${problem ?? "ok"}\n`, { status: problem === undefined ? 200 : 503, headers });
+}
+
+function readinessProblem({ stopping, view, services }: Gateway): string | undefined {
+  if (stopping.aborted) return "the gateway is stopping";
+  return view.state.hasAgent || services.names.size > 0 ? undefined : "no agent and no service run on this node";
 }

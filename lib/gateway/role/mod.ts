@@ -1,5 +1,5 @@
 /**
  * The role itself. `GatewayRole` reads its settings (`gateway_settings.ts`), follows the agent (`ClusterView`) and starts the
- * serving parts in the order of `part_start_order.ts`. `serve_monitoring.ts` starts `/metrics` and the dashboard with one poller.
+ * serving parts in the order of `part_start_order.ts`. `serveMonitoring` starts `/metrics` and the dashboard with one poller.
  */
 export { GatewayRole } from "./gateway_role.ts";

@@ -1,7 +1,9 @@
 import { serveCatalog } from "../catalog/mod.ts";
-import type { GatewayPart } from "../context/mod.ts";
+import type { Gateway, GatewayPart, StartedPart } from "../context/mod.ts";
+import { serveDashboard } from "../dashboard/mod.ts";
 import { serveHttp } from "../http/mod.ts";
-import { serveMonitoring } from "./serve_monitoring.ts";
+import { serveMetrics } from "../metrics/mod.ts";
+import { ClusterPoller } from "../poller/mod.ts";
 
 /** The parts in the order of their start. `serveHttp` is the last: routes cannot be added after the first request. */
 export const GATEWAY_PARTS: readonly GatewayPart[] = [
@@ -9,3 +11,12 @@ export const GATEWAY_PARTS: readonly GatewayPart[] = [
   serveMonitoring,
   serveHttp,
 ];
+
+/** The part that serves `/metrics` and the dashboard. Both read one poller, so their figures agree. */
+function serveMonitoring(gateway: Gateway): StartedPart {
+  const poller = new ClusterPoller(gateway.view, gateway.stopping);
+  const metrics = serveMetrics(gateway, poller);
+  serveDashboard(gateway, poller);
+  poller.begin();
+  return metrics;
+}

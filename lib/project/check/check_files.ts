@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { basename } from "node:path";
 import { CellError, orElse, SECOND } from "../../base/mod.ts";
 import { cacheDirectory, serviceNameOf } from "../../host/home/mod.ts";
 import { declareModule, type Schema } from "../../schema/mod.ts";
@@ -17,7 +18,6 @@ import {
   writeTestDeclaration,
 } from "../editor_setup/mod.ts";
 import { explainMissing } from "./explain_missing_service.ts";
-import { importedFiles } from "./asset_imports.ts";
 import { excerptOf, type Problem, sortedProblems } from "./problem.ts";
 import { typeCheck } from "./type_check.ts";
 
@@ -25,6 +25,8 @@ import { typeCheck } from "./type_check.ts";
 const CONNECT_TIMEOUT_MS = 5 * SECOND;
 /** What a file is called whose own name is not valid: a script need not have one. */
 const NAMELESS = "script";
+/** Import types whose default export is text: the content of a file, or the path of its copy. */
+const TEXTS: ReadonlySet<string> = new Set(["text", "file"]);
 
 /** How files are checked. */
 export interface CheckOptions {
@@ -185,4 +187,13 @@ function withExcerpt(problem: Problem): Problem {
   } catch {
     return problem;
   }
+}
+
+/**
+ * The files that sources, and what they import by relative paths, import with a `type`: the type of the default export by
+ * file name. A type checker knows no such file. One that is not there is left out, so that the checker reports it.
+ */
+function importedFiles(sources: readonly string[]): Map<string, "string" | "any"> {
+  const types = sources.flatMap((source) => [...scanImports(source).types]);
+  return new Map(types.map(([path, type]) => [basename(path), TEXTS.has(type) ? "string" : "any"]));
 }

@@ -1,10 +1,12 @@
+import { CellError } from "../../base/mod.ts";
 import type { Definitions, Type } from "../types/mod.ts";
 import { nilMeaning } from "../unions/mod.ts";
 import { isDate, isDecimal } from "./scalar_formats.ts";
-import { mismatch } from "./mismatch_error.ts";
 
 /** Far more than 64 bits need. Converting a million digits takes seconds. */
 const DIGITS_MAX = 100;
+/** Text beyond this is cut in messages. */
+const SHOWN_CHARACTERS_MAX = 60;
 
 /**
  * Whether JSON says that an optional element or argument is absent. Before others it has to say null, because JSON has no
@@ -50,4 +52,18 @@ export function readBytes(json: unknown, path: string): unknown {
   } catch {
     throw mismatch(path, "bytes in base64", json);
   }
+}
+
+/** An INVALID_ARGUMENT in the words of the codecs: `args[0].at: expected a date ..., found string "soon"`. */
+function mismatch(path: string, expected: string, json: unknown): CellError {
+  return new CellError("INVALID_ARGUMENT", `${path}: expected ${expected}, found ${describe(json)}`);
+}
+
+function describe(json: unknown): string {
+  if (json === undefined) return "nothing";
+  if (json === null) return "null";
+  if (Array.isArray(json)) return `an array of ${json.length}`;
+  if (typeof json === "object") return "an object";
+  const text = typeof json === "string" ? JSON.stringify(json) : String(json);
+  return `${typeof json} ${text.length > SHOWN_CHARACTERS_MAX ? `${text.slice(0, SHOWN_CHARACTERS_MAX)}..."` : text}`;
 }

@@ -28,7 +28,7 @@
  *
  * **Bun's and Node's declarations are loaded only when they matter**, because they have a megabyte. A first reading
  * takes everything that they declare as `any`. `any` in a signature is an error, so if there is none, none of them
- * mattered. Otherwise, or when a type might be made from `any` without being `any` (`program/hidden_any.ts`), a second reading
+ * mattered. Otherwise, or when a type might be made from `any` without being `any` (`turnsAnyIntoMore`), a second reading
  * has them. The binary carries them, so `Bun.file(path).text()` is a string on a machine with nothing installed.
  *
  * **A file with a tag `@expand` brings its declaration along** (`program/macro_declaration_path.ts`). No import leads

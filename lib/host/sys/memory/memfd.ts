@@ -4,8 +4,16 @@ import { attempt, errnoName, lastError } from "../ffi/errno.ts";
 import { MappedMemory } from "./mapped_memory.ts";
 import { memoryFunctions } from "./libc_bindings.ts";
 import type { Credentials } from "../sockets/peer_credentials.ts";
-import { currentPlatform, DUPLICATE_CLOSING, MEMFD_FLAGS, MEMFD_NOT_EXECUTABLE } from "../ffi/platform_table.ts";
-import { isSizeSealed, sealSize } from "./memfd_seals.ts";
+import {
+  ADD_SEALS,
+  currentPlatform,
+  DUPLICATE_CLOSING,
+  GET_SEALS,
+  MEMFD_FLAGS,
+  MEMFD_NOT_EXECUTABLE,
+  SEAL_SEALS,
+  SEAL_SIZE,
+} from "../ffi/platform_table.ts";
 import { refusal, verifyOpen, verifyStats } from "./backing_file.ts";
 import type { SharedMemory } from "./shared_memory.ts";
 
@@ -92,4 +100,21 @@ function orClose<T>(fd: number, use: () => T): T {
     closeSync(fd);
     throw error;
   }
+}
+
+/**
+ * Fixes the size of a memfd for ever (fcntl(2), F_SEAL_SHRINK and F_SEAL_GROW). Whoever could cut the file off would end
+ * every process that has it mapped with SIGBUS.
+ */
+function sealSize(fd: number): void {
+  const { fcntl, errno } = memoryFunctions();
+  if (fcntl(fd, ADD_SEALS, SEAL_SIZE | SEAL_SEALS) === -1) {
+    throw lastError("sealing the size of shared memory", errno());
+  }
+}
+
+/** Whether the size of an open file is fixed for ever. Files other than a memfd cannot be sealed. */
+function isSizeSealed(fd: number): boolean {
+  const seals = memoryFunctions().fcntl(fd, GET_SEALS, 0);
+  return seals !== -1 && (seals & SEAL_SIZE) === SEAL_SIZE;
 }

@@ -1,6 +1,6 @@
 import type ts from "typescript";
+import { symbolOf } from "../convert/source_type_nodes.ts";
 import type { TextChecks, Type } from "../../types/mod.ts";
-import { hasComputedTypes } from "./detect_computed_types.ts";
 import { constrained, isConstraint } from "../constraints/apply_constraints.ts";
 import type { Place, ReadContext } from "../read_context.ts";
 import { CONSTRAINT_TAGS, type Doc, docOf } from "../constraints/jsdoc.ts";
@@ -154,4 +154,21 @@ function textChecksOf(type: Type): TextChecks {
   const { kind: _, pattern, checks: { patterns = [], ...checks } = {}, ...lengths } = type;
   const all = [...(pattern === undefined ? [] : [pattern]), ...patterns];
   return { ...lengths, ...checks, ...(all.length === 0 ? {} : { patterns: all }) };
+}
+
+/**
+ * Whether a file has types that the checker computes, such as `Partial<Post>`, `Post["title"]` or `typeof post.title`:
+ * only there it can forget what a comment says of a property.
+ */
+function hasComputedTypes(context: ReadContext, file: ts.SourceFile): boolean {
+  const { compiler } = context;
+  const isAlias = (name: ts.Node): boolean =>
+    ((symbolOf(context, name)?.flags ?? 0) & compiler.SymbolFlags.TypeAlias) !== 0;
+  const isComputed = (node: ts.Node): boolean =>
+    compiler.isIndexedAccessTypeNode(node) || compiler.isMappedTypeNode(node) || compiler.isConditionalTypeNode(node) ||
+    compiler.isIntersectionTypeNode(node) || compiler.isTypeQueryNode(node) ||
+    (compiler.isTypeReferenceNode(node) && node.typeArguments !== undefined && isAlias(node.typeName)) ||
+    (compiler.isExpressionWithTypeArguments(node) && node.typeArguments !== undefined && isAlias(node.expression)) ||
+    compiler.forEachChild(node, isComputed) === true;
+  return isComputed(file);
 }

@@ -4,7 +4,6 @@ import { mayHaveTags } from "./macro_declaration_path.ts";
 import type { RecordingFileSystem } from "./recording_file_system.ts";
 import type { Library } from "../declarations/standard_library.ts";
 import { MentionedNames } from "../declarations/mentioned_names.ts";
-import { turnsAnyIntoMore } from "./hidden_any.ts";
 import { type ForeignImport, ModuleResolution, type UnresolvedImport } from "./module_resolution.ts";
 import { sdkDeclaration } from "../declarations/sdk_declaration.ts";
 import type { Settings } from "./compiler_settings.ts";
@@ -158,4 +157,17 @@ function isOwn({ fileName, isDeclarationFile }: ts.SourceFile): boolean {
 
 function runtimeTypeText({ runtimeTypes }: ProgramParts, path: string): string | undefined {
   return runtimeTypes?.get(path.slice(RUNTIME_TYPES_FOLDER.length + 1));
+}
+
+/**
+ * Whether a file has types that are not `any` although they are made from `any`: a conditional type takes both its
+ * branches then, and `Parameters<any>` is `unknown[]`. Everything else that is made from `any` is `any`.
+ */
+function turnsAnyIntoMore(compiler: typeof ts, file: ts.SourceFile): boolean {
+  if (/\b(Constructor)?Parameters\s*</.test(file.text)) return true;
+  // Most files need no look at their tree.
+  if (!/\bextends\b[^]*\?/.test(file.text)) return false;
+  const hasConditional = (node: ts.Node): boolean =>
+    compiler.isConditionalTypeNode(node) || compiler.forEachChild(node, hasConditional) === true;
+  return hasConditional(file);
 }
