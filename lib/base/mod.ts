@@ -9,8 +9,8 @@
  *     bytes        `GrowableBuffer`, the buffer of frames; `ByteWriter` and `ByteReader` for records; `SpareBuffer`
  *     text         `decodeText` for users' files; `escapeControl` and `jsonText` for terminals; `compareText`, `hashText`,
  *                  `ipText`; `counted` and `shortened` for messages
- *     waiting      `DeadlineTimer`, `Notifier`, `answerWithin`
- *     limits       `TokenBucket`, `ConnectionQuota`, `setBounded`, `validateOptions`
+ *     waiting      `DeadlineTimer`, `Notifier`, `answerWithin`, `KeyedMutex`, `mapConcurrent`, `backoffMs`
+ *     limits       `TokenBucket`, `ConnectionQuota`, `LineQuota`, `setBounded`, `validateOptions`
  *     collections  `MinHeap`, `sum`
  *     names        the patterns of the names of services and nodes; the labels of nodes, and conditions on them
  *     randomness   `seededRandom`
@@ -64,3 +64,7 @@ export { DAY, GIB, HOUR, KIB, MIB, MINUTE, MS, SECOND } from "./unit_constants.t
 export { counted, shortened } from "./pluralize_and_truncate.ts";
 export { GrowableBuffer } from "./growable_buffer.ts";
 export { ConnectionQuota } from "./connection_quota.ts";
+export { KeyedMutex } from "./keyed_mutex.ts";
+export { mapConcurrent } from "./map_concurrent.ts";
+export { backoffMs } from "./backoff.ts";
+export { LineQuota } from "./line_quota.ts";

@@ -78,7 +78,7 @@ export {
 } from "./memory/shared_memory.ts";
 export { execute, inheritable, releaseSignals } from "./process/execve.ts";
 export { isHungUp, isReadableWithin } from "./files/poll_descriptor.ts";
-export { namesIfReadable, textIfReadable } from "./files/read_if_readable.ts";
+export { jsonIfReadable, namesIfReadable, textIfReadable } from "./files/read_if_readable.ts";
 export { inheritedMark, markWithDescendants } from "./process/inherited_rlimit_mark.ts";
 export { reapChild, reapChildren } from "./process/reap_children.ts";
 export { leadSession } from "./process/session_leader.ts";
@@ -119,3 +119,4 @@ export { hasMarkOf, markStart } from "./process/child_rlimit_mark.ts";
 export { displayPath } from "./files/display_path.ts";
 export { whyUnloadable } from "./files/unloadable_module_path.ts";
 export { makeTemporaryFolder } from "./files/make_temporary_folder.ts";
+export { runChild } from "./process/run_child.ts";
