@@ -88,16 +88,22 @@ function variableNames(changes: readonly Change[], verb: "adds" | "changes" | "r
 }
 
 function warningsOf(service: string, changes: readonly Change[]): string[] {
-  const removed = variableNames(changes, "removes");
-  const isOpened = changes.some(({ key, after }) => key === "access.allow" && after === null);
-  const isUnconfined = changes.some(({ key, before }) => key === "sandbox" && before === "own files");
+  const removed = variableNames(changes, "removes").join(", ");
+  const why = "--env, --env-file and [cell.env] together replace all that it had";
   return [
-    isOpened && `${service} opens to every caller: the release before has [cell.access], and this one has not`,
-    isUnconfined &&
+    ...openingWarnings(service, {
+      access: changes.some(({ key, after }) => key === "access.allow" && after === null),
+      sandbox: changes.some(({ key, before }) => key === "sandbox" && before === "own files"),
+    }),
+    ...removed === "" ? [] : [`${service} loses variables: ${removed}. ${why}`],
+  ];
+}
+
+/** The warnings for a release that lifts guards of the release before. */
+export function openingWarnings(service: string, lifted: { access: boolean; sandbox: boolean }): string[] {
+  return [
+    lifted.access && `${service} opens to every caller: the release before has [cell.access], and this one has not`,
+    lifted.sandbox &&
     `${service} gets to see the whole machine, and the release before saw only its own files. See [cell.capsid]`,
-    removed.length > 0 &&
-    `${service} loses variables: ${
-      removed.join(", ")
-    }. --env, --env-file and [cell.env] together replace all that it had`,
   ].filter((line) => line !== false);
 }

@@ -50,6 +50,9 @@ test.concurrent.each(TARGETS)("a service on the target %s is never opened in sil
       { key: "env.URL", after: null },
     ]);
   }
+
+  expect((await machine.ok(["rollback", name])).stderr).not.toContain("opens to every caller");
+  expect((await machine.ok(["rollback", name])).stderr).toContain("opens to every caller");
 });
 
 test.concurrent("a dry run deploys nothing, and fails where the deploy would be refused", async () => {
