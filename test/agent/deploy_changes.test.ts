@@ -1,6 +1,9 @@
 /** A deploy says what it changes, opens nothing in silence, and takes its settings back if it fails. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import type { DeployChange, ScalingReport } from "../../lib/service/agent_api/mod.ts";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { DeployChange, InstanceStatus, ScalingReport } from "../../lib/service/agent_api/mod.ts";
+import { until } from "../harness/mod.ts";
 import { NodeMachine } from "./harness/mod.ts";
 
 const source = (answer: number): string => `export const balance = (): number => ${answer};`;
@@ -73,4 +76,16 @@ test.concurrent("a release that fails takes its scaling rules and its numbers ba
   const report = await machine.json<ScalingReport>(["scale", "scaled", "--why", "--json"]);
   expect(report).toMatchObject({ min: 1, max: 4 });
   expect(report.rules).toEqual({ rpsTarget: 50 });
+});
+
+test.concurrent("the old release keeps its number of instances while the new one is on trial", async () => {
+  const noting = `import { appendFileSync } from "node:fs";\nappendFileSync("starts", "x");\n${source(1)}`;
+  await machine.ok(deployOf("single", noting));
+  await machine.ok([...deployOf("single", source(2)), "-i", "3", "--observe", "5m", "--detach"]);
+  const upOf = async (release: number) =>
+    (await machine.json<InstanceStatus[]>(["call", "nucleus", "instances"]))
+      .filter((one) => one.instance.startsWith("single@") && one.release === release && one.state === "up").length;
+  await until(async () => await upOf(2) === 3, "the new release to be up");
+  expect(await upOf(1)).toBe(1);
+  expect(readFileSync(join(machine.home, "data/single/starts"), "utf8")).toBe("x");
 });

@@ -118,7 +118,9 @@ export class DesiredState {
   /** How many instances of a release there shall be. A candidate is tried also where nothing runs. */
   of(release: ReleaseSpec): number {
     if (this.isNothing) return 0;
-    if (release.role === "active") return this.isStopped ? 0 : this.target;
-    return Math.max(1, this.target);
+    if (release.role === "candidate") return Math.max(1, this.target);
+    if (this.isStopped || this.target === 0) return 0;
+    // A caller may be waiting, also for a service that was scaled to 0.
+    return Math.max(1, this.spec?.replicasBeforeTrial ?? this.target);
   }
 }

@@ -11,6 +11,8 @@ export interface ServiceSpec {
   readonly name: string;
   /** How many instances of each active release `cell scale` asked for. */
   readonly replicas: number;
+  /** The number that the active releases keep while a candidate that came with another number is on trial. */
+  readonly replicasBeforeTrial?: number | undefined;
   /** Idle instances above this many stop; never more than `replicas`. */
   readonly minReplicas: number;
   /** How long an instance above the minimum may have nothing to do. */

@@ -368,7 +368,17 @@ export class Supervisor {
     });
     const mode = scalingModeOf(service);
     const minReplicas = Math.min(mode === "fixed" ? Infinity : service.minReplicas, service.replicas);
-    return { ...service, releases, minReplicas, isScaled: mode === "auto" };
+    const isScaled = mode === "auto";
+    const { beforeTrial } = service.earlier;
+    const isOtherNumber = beforeTrial !== undefined && scalingModeOf(beforeTrial) !== "auto" &&
+      (isScaled || beforeTrial.replicas !== service.replicas);
+    return {
+      ...service,
+      releases,
+      minReplicas,
+      isScaled,
+      replicasBeforeTrial: isOtherNumber ? beforeTrial.replicas : undefined,
+    };
   }
 
   /** Nothing is kept of a service that was removed and whose last instance has ended, but its data. */
