@@ -12,7 +12,8 @@ export function beginTakeover(store: StateStore, service: StoredService): void {
   const releases = activeOf(service).map(({ number, package: sha256, species, env, marks }) => (
     { number, package: sha256, species, env, marks }
   ));
-  store.setBeforeTakeover(service.name, { settings: settingsOf(service), releases });
+  // The kept release drops a candidate that was deployed by hand, so the settings of that candidate must not come back.
+  store.setBeforeTakeover(service.name, { settings: settingsOf(service.earlier.beforeTrial ?? service), releases });
 }
 
 /** Puts the deployment by hand back, unless a newer one has replaced it. The caller reloads the service. */
