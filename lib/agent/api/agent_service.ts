@@ -140,8 +140,12 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     assertCount(`scaling ${service}`, replicas);
     await this.#change(`scaling ${service}`, service, (stored) => {
       assertTogether({ ...stored, replicas });
-      const fixedAfter = scalingModeOf(stored) === "auto" ? stored.replicas : stored.fixedAfter;
-      this.local.store.configure(service, { replicas, fixedAfter, stopped: staysStopped(stored) });
+      this.local.store.adjust(service, (before) => ({
+        // The release before a trial may have a lower maximum.
+        replicas: Math.min(replicas, before.maxReplicas ?? replicas),
+        fixedAfter: scalingModeOf(before) === "auto" ? before.replicas : before.fixedAfter,
+        stopped: staysStopped(stored),
+      }));
     });
     this.#supervisor.rescale(service);
   }

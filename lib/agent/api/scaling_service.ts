@@ -6,7 +6,7 @@ import { parseInstanceId } from "../../host/home/mod.ts";
 import { assertOwnSandbox } from "../../service/mod.ts";
 import { packageSchema, roleOf } from "../../project/package/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
-import { checkBounds, settingsAfter, unknownServiceError } from "../deployed/mod.ts";
+import { checkBounds, type Settings, settingsAfter, unknownServiceError } from "../deployed/mod.ts";
 import { assertRulesFit } from "../autoscaler/mod.ts";
 
 /** The cluster as far as the methods need it. */
@@ -79,17 +79,17 @@ export class ScalingService implements ScalingApi {
       const { package: sha256 } = stored.releases.at(-1)!;
       if (roleOf(sha256) !== undefined) throw new CellError("FAILED_PRECONDITION", `${what}: it is a role`);
       const { rules: given, ...bounds } = change;
-      const rules = rulesAfter(stored.rules, given);
-      assertTarget(what, rules);
-      const replicas = stored.fixedAfter ?? stored.replicas;
-      const settings = settingsAfter({ ...stored, replicas }, { service, package: sha256, mode: "deploy", ...bounds });
-      const idleMemoryBytes = given.memoryTargetBytes === undefined ? undefined : scaled.idleMemoryBytes(service);
-      assertRulesFit(rules, {
-        schema: await packageSchema(sha256),
-        maxReplicas: settings.maxReplicas,
-        idleMemoryBytes,
+      assertTarget(what, rulesAfter(stored.rules, given));
+      const request = { service, package: sha256, mode: "deploy", ...bounds } as const;
+      const freed = (before: Settings): Settings => ({
+        ...settingsAfter({ ...before, replicas: before.fixedAfter ?? before.replicas }, request),
+        rules: rulesAfter(before.rules, given),
+        fixedAfter: undefined,
       });
-      local.store.configure(service, { ...settings, rules, fixedAfter: undefined });
+      const { rules, maxReplicas } = freed(stored);
+      const idleMemoryBytes = given.memoryTargetBytes === undefined ? undefined : scaled.idleMemoryBytes(service);
+      assertRulesFit(rules, { schema: await packageSchema(sha256), maxReplicas, idleMemoryBytes });
+      local.store.adjust(service, freed);
       local.supervisor.reload(service);
     });
   }

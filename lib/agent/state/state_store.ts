@@ -110,10 +110,16 @@ export class StateStore implements Disposable {
 
   /** Changes the settings that are given; one that is given as undefined is unset. The change outlasts a candidate that fails. */
   configure(name: string, settings: Partial<StoredSettings>): void {
+    this.adjust(name, () => settings);
+  }
+
+  /** As `configure`, for a change that depends on the settings. It also gets those that hold again if the candidate fails. */
+  adjust(name: string, change: (before: StoredSettings) => Partial<StoredSettings>): void {
+    const changed = (before: StoredSettings): StoredSettings => settingsOf({ ...before, ...change(before) });
     this.#write(`configuring ${name}`, () =>
-      this.#change(name, ({ earlier }) => ({
-        ...settings,
-        earlier: { ...earlier, beforeTrial: earlier.beforeTrial && { ...earlier.beforeTrial, ...settings } },
+      this.#change(name, ({ earlier, ...service }) => ({
+        ...changed(service),
+        earlier: { ...earlier, beforeTrial: earlier.beforeTrial && changed(earlier.beforeTrial) },
       })));
   }
 
