@@ -66,7 +66,9 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
   /** The deployment by hand that a first kept release continues: this node's, or else another one's. */
   async #takenOver({ service, env }: KeepRequest): Promise<ServiceDescription | undefined> {
     const { settings: other } = await this.parts.takeover.fetch(service, env !== undefined);
-    if (other !== undefined) return { package: other.package, env: other.env, marks: {}, settings: {} };
+    if (other !== undefined) {
+      return { package: other.package, manifest: other.manifest, env: other.env, marks: other.marks, settings: {} };
+    }
     const here = this.#deployedHere(service);
     return here && { ...here, env: await this.local.sealed.variablesOf(service, here) };
   }

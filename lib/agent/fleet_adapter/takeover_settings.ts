@@ -3,15 +3,20 @@ import { CellError, toCellError } from "../../base/mod.ts";
 import { Envelope, type Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import { type Fleet, obeys } from "../../cluster/fleet/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import type { LocalServices } from "../services/mod.ts";
+import { type ComparedManifest, comparedManifest, type LocalServices } from "../services/mod.ts";
+import type { ReleaseMarks } from "../state/mod.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 import { hasKeptActive } from "./takeover.ts";
 
-/** The newest release of a deployment by hand. Between agents it is JSON in an envelope, and no disk gets that. */
+/** The newest release of a deployment by hand. Agents send it as JSON in an envelope, and do not store the envelope. */
 export interface HandedSettings {
   readonly package: string;
   readonly env: Variables;
   readonly secrets: Variables;
+  /** For the preview, since the package stays on its node. Undefined if that node cannot read it. */
+  readonly manifest: ComparedManifest | undefined;
+  /** The marks that decide its sandbox. */
+  readonly marks: Pick<ReleaseMarks, "origin" | "predatesSandbox">;
 }
 
 /** What a take-over gets from other nodes. */
@@ -34,8 +39,8 @@ export class TakeoverSettings {
   }
 
   /**
-   * Asks the other nodes, unless this one has the name. Throws FAILED_PRECONDITION if their settings differ, or if those of
-   * one cannot be had. With `hasVariables` only the secrets count, and a node that does not tell them is a warning.
+   * Asks the other nodes, unless this one has the name. Throws FAILED_PRECONDITION if their settings differ, or if a node
+   * does not send them. With `hasVariables` only the secrets count, and such a node is only a warning.
    */
   async fetch(service: string, hasVariables: boolean): Promise<TakenSettings> {
     const own = this.local.store.service(service);
@@ -57,9 +62,9 @@ export class TakeoverSettings {
     const names = found.map(({ name }) => name).sort().join(", ");
     if (differ("secrets")) throw refused(service, `it has different secrets on ${names}. `, false);
     if (!hasVariables && differ("env")) throw refused(service, `it has different variables on ${names}. `, true);
-    const warnings = lost === ""
-      ? []
-      : [`${service}: secrets that it may have on these nodes are not taken over:${lost}`];
+    const warnings = lost === "" ? [] : [
+      `${service}: any secrets, [cell.access] and [cell.capsid] that it has on these nodes are not taken over:${lost}`,
+    ];
     return { settings: found[0]?.settings, warnings };
   }
 
@@ -100,10 +105,15 @@ export class TakeoverSettings {
     if (reader?.spec === undefined) {
       throw new CellError("UNAVAILABLE", "it does not know the key of this node yet", { retryable: true });
     }
-    const { sealed } = release.marks;
+    const { sealed, origin, predatesSandbox } = release.marks;
     const opened = sealed === undefined ? undefined : this.parts.artifacts.manager.settings.openApart(service, sealed);
-    const env = { ...release.env, ...opened?.env };
-    const handed: HandedSettings = { package: release.package, env, secrets: opened?.secrets ?? {} };
+    const handed: HandedSettings = {
+      package: release.package,
+      env: { ...release.env, ...opened?.env },
+      secrets: opened?.secrets ?? {},
+      manifest: comparedManifest(release.package),
+      marks: { origin, predatesSandbox },
+    };
     return (await Envelope.seal(service, JSON.stringify(handed), [{ ...reader, sealKey: reader.spec.sealKey }]))
       .encode();
   }

@@ -1,19 +1,41 @@
 /** Compares a service before a deploy with the service after it. */
 import type { DeployChange, DeployPreview } from "../../service/agent_api/mod.ts";
 import { orElse } from "../../base/mod.ts";
-import type { CapsidSettings } from "../../host/sandbox/mod.ts";
 import { packageManifest, releaseSettings, settingTexts, type SettingValues } from "../../project/package/mod.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT, type Settings } from "../deployed/mod.ts";
 import type { ReleaseCode, ReleaseMarks } from "../state/mod.ts";
 
 /** Stands for the value of a variable. */
 const HIDDEN = "(hidden)";
+/** Stands for a guard of a release whose package cannot be read. The release may have had one. */
+const UNKNOWN = "(unknown)";
+
+/** The part of a package's manifest that a preview compares. */
+export type ComparedManifest = Partial<
+  Pick<ReturnType<typeof packageManifest>, "isPublic" | "settings" | "allow" | "routing" | "capsid">
+>;
 
 /** One side of the comparison. */
 export interface ServiceDescription extends Omit<ReleaseCode, "species"> {
   readonly settings: Partial<Settings>;
   /** Of a kept service, in the fields of `[cell.cluster]`. */
   readonly cluster?: SettingValues["cluster"];
+  /** Set if the package is on another node. */
+  readonly manifest?: ComparedManifest | undefined;
+}
+
+/** Undefined if the package cannot be read. A deploy repairs a damaged package, so its preview must not fail for one. */
+export function comparedManifest(sha256: string): ComparedManifest | undefined {
+  const manifest = orElse(() => packageManifest(sha256), undefined);
+  if (manifest === undefined) return undefined;
+  const { isPublic, settings, allow, routing, capsid } = manifest;
+  return {
+    ...isPublic && { isPublic },
+    ...settings && { settings },
+    ...allow && { allow },
+    ...routing && { routing },
+    ...capsid && { capsid },
+  };
 }
 
 /** The preview of a deploy. `before` is undefined for a new service. */
@@ -41,10 +63,9 @@ function differences(before: ReadonlyMap<string, string>, after: ReadonlyMap<str
     .filter((change) => change.before !== change.after);
 }
 
-function textsOf({ package: sha256, marks, settings, cluster }: ServiceDescription): Map<string, string> {
+function textsOf(description: ServiceDescription): Map<string, string> {
+  const { package: sha256, marks, settings, cluster, manifest = comparedManifest(sha256) } = description;
   const { replicas, minReplicas, maxReplicas, idleMs, rules, swap } = settings;
-  // A deploy is the cure for a damaged package, so it must not fail for one.
-  const manifest = orElse(() => packageManifest(sha256), undefined);
   const texts = settingTexts({
     service: {
       swap: swap === "auto" ? undefined : swap,
@@ -55,7 +76,7 @@ function textsOf({ package: sha256, marks, settings, cluster }: ServiceDescripti
     },
     settings: releaseSettings(manifest ?? {}),
     scaling: rules,
-    access: { allow: manifest?.allow },
+    access: { allow: manifest === undefined ? UNKNOWN : manifest.allow },
     routing: manifest?.routing?.own,
     overload: manifest?.routing,
     capsid: manifest?.capsid,
@@ -65,14 +86,16 @@ function textsOf({ package: sha256, marks, settings, cluster }: ServiceDescripti
   return new Map([
     ["package", sha256],
     ...replicas === undefined ? [] : [["instances", String(replicas)] as const],
-    ["sandbox", sandboxText(manifest?.capsid, marks)],
+    ["sandbox", sandboxText(manifest, marks)],
     ...texts,
   ]);
 }
 
 /** What the sandbox shows a release. The package of an installed one cannot turn it off. */
-function sandboxText(capsid: CapsidSettings | undefined, { origin, predatesSandbox }: ReleaseMarks): string {
+function sandboxText(manifest: ComparedManifest | undefined, { origin, predatesSandbox }: ReleaseMarks): string {
   if (origin !== undefined) return "own files";
+  if (manifest === undefined) return UNKNOWN;
+  const { capsid } = manifest;
   if (capsid === undefined) return predatesSandbox ? "none" : "whole machine";
   return capsid.sandbox === "off" ? "none" : "own files";
 }

@@ -8,7 +8,7 @@
  * `service_status.ts` turns the core's views into the answers that callers of the agent see.
  */
 export type { Code, ReleaseRequest } from "./deploy_plan.ts";
-export { previewOf, type ServiceDescription } from "./deploy_changes.ts";
+export { type ComparedManifest, comparedManifest, previewOf, type ServiceDescription } from "./deploy_changes.ts";
 export { codeOf, deploy, previewDeploy, refuseTaken, staysStopped } from "./deploy_release.ts";
 export { LocalRoles, type RolesOptions } from "./local_roles.ts";
 export { LocalServices } from "./local_services.ts";
