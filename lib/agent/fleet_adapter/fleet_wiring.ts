@@ -118,8 +118,16 @@ export class FleetWiring {
     });
     const isHeldBack = (name: string) => heldBack.has(name);
     const isHere = (name: string) => deployed.get(name) !== undefined;
-    const others = cluster;
-    const routing = new LocalCommandRedirect({ node, others, fleet, editor, service, failover, isHeldBack, isHere });
+    const routing = new LocalCommandRedirect({
+      node,
+      others: cluster,
+      fleet,
+      editor,
+      service,
+      failover,
+      isHeldBack,
+      isHere,
+    });
     this.takeover = new TakeoverSettings(local, cluster, this);
     this.parts = [
       scaling,
@@ -160,7 +168,7 @@ export class FleetWiring {
     });
   }
 
-  /** See `keptWorkerVariables`. */
+  /** See `workerVariables`. */
   environmentOf(service: string, release: ReleaseCode): Variables {
     return workerVariables(service, release, {
       open: (name, settings) => this.artifacts.manager.settings.open(name, settings),

@@ -9,7 +9,7 @@ import type { FleetArtifacts } from "./fleet_artifacts.ts";
 /** Stands for variables that this node cannot read. */
 export const UNREADABLE: Variables = { "*": "" };
 
-/** Seals settings for this node alone. It touches `artifacts` only where there are settings, since that makes the node's key. */
+/** Seals settings for this node alone. The first use of `artifacts` makes the node's key, so it waits until there are settings. */
 export class LocalSealedSettings implements SealedPort {
   constructor(private readonly parts: { readonly fleet: Fleet; readonly artifacts: FleetArtifacts }) {}
 
@@ -30,7 +30,7 @@ export class LocalSealedSettings implements SealedPort {
     return await this.#seal({ service, before: setOf(service, sealed), envOf: setOf(service, variablesOf) });
   }
 
-  /** Setting secrets anew is the cure for settings whose files are lost. */
+  /** If the files of `sealed` are lost, the result has only the new secrets. That is how a user repairs the service. */
   withSecrets(service: string, sealed: string | undefined, secrets: SecretValues): Promise<string | undefined> {
     const isThere = sealed !== undefined && this.parts.artifacts.manager.settings.has(sealed);
     return this.#seal({ service, before: setOf(service, isThere ? sealed : undefined), secrets });

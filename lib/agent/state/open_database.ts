@@ -24,7 +24,7 @@ export interface OpenOptions {
   pagesMax?: number;
   /** How long a lock of somebody else is waited for. @default 5_000 */
   busyMs?: number;
-  /** Hears of what a migration has left out. */
+  /** Gets a warning for each side file that a migration cannot read. */
   log?(line: string): void;
 }
 

@@ -1,6 +1,6 @@
 import type { ReleaseCode, RememberedRelease, StoredRelease, StoredService } from "./stored_types.ts";
 
-/** With the release that runs these are five, as in the cluster. */
+/** With the running release, a node remembers five releases, as the cluster does. */
 const REPLACED_MAX = 4;
 
 /**

@@ -17,11 +17,12 @@
  * by then the readers may be gone. Readers are never taken off the list, which is how `cell secret ls` knows what a
  * removed node could read.
  *
- * **Services that are not kept** have their secrets in the same files, with their node as the only reader.
+ * **Services that are not kept** have their secrets in the same files, with their node as the only listed reader. A manager
+ * that takes such a service over gets a copy (`PeerApi.takeoverSettings`), and is not listed for that.
  *
- * **Invariants.** A plaintext is in memory only. The key of a stored envelope is wrapped only for the X25519 key in the signed record of a node that
- * the current conditions allow, and only if this node obeys the writers of those conditions. A later reader gets no secret
- * that was replaced or removed. A node stores a new reader before it hands out the key.
+ * **Invariants.** A plaintext is in memory only. The key of a stored envelope is wrapped only for the X25519 key in the signed
+ * record of a node that the current conditions allow, and only if this node obeys the writers of those conditions. A later
+ * reader gets no secret that was replaced or removed. A node stores a new reader before it hands out the key.
  *
  * **Turned down** (docs/decisions/0067, 0068): one key for the whole cluster; secrets in the Raft store; every package on
  * every node.
