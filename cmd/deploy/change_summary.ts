@@ -16,6 +16,8 @@ export interface NodePreview {
 type Change = DeployChange & { nodes?: string[] };
 
 const VARIABLE_PREFIX = "env.";
+/** The value of a setting that stands in a package which the agent cannot read. */
+const UNKNOWN = "(unknown)";
 
 /**
  * Says the changes of one service on stderr, warns of those that open it or take a variable away, and returns them. Only a dry run
@@ -90,9 +92,13 @@ function variableNames(changes: readonly Change[], verb: "adds" | "changes" | "r
 function warningsOf(service: string, changes: readonly Change[]): string[] {
   const removed = variableNames(changes, "removes").join(", ");
   const why = "--env, --env-file and [cell.env] together replace all that it had";
+  const isUnknown = changes.some(({ before }) => before === UNKNOWN);
   return [
+    ...isUnknown
+      ? [`${service} may lose [cell.access] and [cell.capsid]: the package of the release before cannot be read`]
+      : [],
     ...openingWarnings(service, {
-      access: changes.some(({ key, after }) => key === "access.allow" && after === null),
+      access: !isUnknown && changes.some(({ key, after }) => key === "access.allow" && after === null),
       sandbox: changes.some(({ key, before }) => key === "sandbox" && before === "own files"),
     }),
     ...removed === "" ? [] : [`${service} loses variables: ${removed}. ${why}`],

@@ -1,7 +1,9 @@
 import type { ServiceGuards } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { orElse } from "../../lib/base/mod.ts";
+import { packageManifest } from "../../lib/project/package/mod.ts";
 import { say } from "../terminal/stderr.ts";
-import { whereaboutsOf } from "./kept/fleet_queries.ts";
+import { findKept, whereaboutsOf } from "./kept/fleet_queries.ts";
 
 /**
  * The access list and the sandbox that a source without a cell.toml takes over from the release before. With `asksOthers`, a
@@ -12,10 +14,24 @@ export async function inheritedGuards(
   service: string,
   asksOthers: boolean,
 ): Promise<ServiceGuards> {
-  const guards = await unlessTooOld(agent.guards(service)) ?? (asksOthers ? await guardsElsewhere(agent, service) : {});
+  const known = await unlessTooOld(agent.guards(service));
+  const here = known === undefined ? await guardsOfOldAgent(agent, service) : known;
+  const guards = here ?? (asksOthers ? await guardsElsewhere(agent, service) : {});
   const tables = [...guards.allow ? ["[cell.access]"] : [], ...guards.capsid ? ["[cell.capsid]"] : []];
   if (tables.length > 0) say(`${service} has no cell.toml, and keeps ${tables.join(" and ")} of the release before`);
   return guards;
+}
+
+/** An agent of an earlier release only names the package. This machine has that package if it runs or has built it. */
+async function guardsOfOldAgent(agent: AgentClient, service: string): Promise<ServiceGuards | undefined> {
+  const release = (await findKept(agent, service))?.releases[0] ??
+    (await agent.status()).services.find(({ name }) => name === service)?.releases.at(-1);
+  const origins = await unlessTooOld(agent.origins()) ?? [];
+  if (release === undefined || origins.some(({ name, origin }) => name === service && origin !== null)) {
+    return undefined;
+  }
+  const { allow, capsid } = orElse(() => packageManifest(release.package), undefined) ?? {};
+  return { ...allow && { allow }, ...capsid && { capsid } };
 }
 
 async function guardsElsewhere(agent: AgentClient, service: string): Promise<ServiceGuards> {

@@ -17,6 +17,7 @@ import { spread } from "./spread_placement.ts";
 import { assertAll, assertNoneSkipped, type Outcome, outcomeLines } from "./spread_outcome.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
+import { warn } from "../terminal/warn.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
 /** How a release is spread. */
@@ -41,8 +42,8 @@ export class SpreadTarget implements Target {
   readonly reach = "cluster";
   #shares: readonly Share[] = [];
   #away: readonly Member[] = [];
-  /** The nodes that have got the package. */
-  readonly #supplied = new Set<Member>();
+  /** The nodes that have got the package, and have answered the preview. */
+  readonly #previewed = new Set<Member>();
 
   constructor(private readonly spreading: Spreading, private readonly options: ReleaseOptions) {}
 
@@ -58,9 +59,10 @@ export class SpreadTarget implements Target {
       try {
         await using other = await connectToAgent({ node: share.member.id });
         await sendPackage(other, built);
-        this.#supplied.add(share.member);
         const quiet = this.options.dryRun ? undefined : () => {};
-        return [{ node: share.member.name, preview: await previewPackage(other, requestFor(request, share), quiet) }];
+        const preview = await previewPackage(other, requestFor(request, share), quiet);
+        this.#previewed.add(share.member);
+        return [{ node: share.member.name, preview }];
       } catch (error) {
         if (this.options.dryRun || !(error instanceof CellError)) throw error;
         return [];
@@ -131,11 +133,12 @@ export class SpreadTarget implements Target {
     const outcome: Outcome = { node: name, nodeId: id, region, zone, replicas, ...unknown };
     try {
       await using agent = await connectToAgent({ node: id });
-      if (!this.#supplied.has(share.member)) await sendPackage(agent, built);
+      if (!this.#previewed.has(share.member)) await sendPackage(agent, built);
       const request = requestFor(whole, share);
       const deploy = () => deployPackage(agent, request, this.options, sayOnce);
       // All nodes get the same rules, so the warnings of one are enough.
       const answer = await (share === this.#shares[0] ? withScalingWarnings(agent, request, name, deploy) : deploy());
+      if (!this.#previewed.has(share.member)) warn([`${name} has taken the release, and did not say what it changes`]);
       outcome.release = answer.release;
       outcome.action = answer.action;
       if (!this.options.detach) outcome.up = await settle(agent, answer.service, tell);

@@ -78,14 +78,15 @@ export function earlierRelease(service: StoredService, to: number | undefined): 
 async function repeat(
   local: LocalServices,
   name: string,
-  { number: again, package: sha256, species, env, marks: { origin, predatesSandbox }, rules, swap }: RememberedRelease,
+  { number: again, package: sha256, species, env, marks, rules, swap }: RememberedRelease,
   sealed: string | undefined,
   observeMs: number,
 ): Promise<KeepAnswer> {
   const { store, supervisor } = local;
   const service = find(local, name);
   refuseTaken(name);
-  const code = { package: sha256, species, env, marks: { origin, predatesSandbox, sealed, again } };
+  const { origin, predatesSandbox, isLeased } = marks;
+  const code = { package: sha256, species, env, marks: { origin, predatesSandbox, isLeased, sealed, again } };
   const warnings = supervisor.sandboxes?.choose(code)?.warnings.map((line) => `${name}: ${line}`) ?? [];
   const release = store.atomically(() => {
     const number = store.addCandidate(name, { ...code, parallel: false, observeMs });

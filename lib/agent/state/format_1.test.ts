@@ -1,7 +1,7 @@
 /** `test/release/previous` upgrades homes that the released binaries have written themselves. */
 import { Database } from "bun:sqlite";
 import { expect, test } from "bun:test";
-import { readdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { withChecksum } from "./checksum.ts";
 import { StateStore } from "./mod.ts";
@@ -120,4 +120,14 @@ test("a damaged side file is named in the log, and the rest is migrated", () => 
   const lines: string[] = [];
   expect(folder.open({ log: (line) => lines.push(line) }).service("kept")!.swap).toBe("after");
   expect(lines).toEqual([expect.stringContaining("scaling.json")]);
+});
+
+test("a side file that the disk does not give stops the migration, and nothing changes", () => {
+  using folder = format1();
+  rmSync(join(folder.folder, "scaling.json"));
+  mkdirSync(join(folder.folder, "scaling.json"));
+  expect(() => folder.open()).toThrow("EISDIR");
+  rmSync(join(folder.folder, "scaling.json"), { recursive: true });
+  expect(sideFilesIn(folder)).toHaveLength(2);
+  expect(folder.open().service("kept")!.swap).toBe("after");
 });

@@ -130,6 +130,8 @@ function readSideFile<Entry, Result>(
     return new Map(Object.entries(file.services ?? {}).map(([name, entry]) => [name, convert(entry)]));
   } catch (error) {
     if (errorCode(error) === "ENOENT") return new Map();
+    // The disk may give the file at the next attempt, and a migration would delete it.
+    if (errorCode(error) !== undefined) throw error;
     log(`warn: reading ${path}: ${(error as Error).message}. Deploy the services again to restore what it said.`);
     return new Map();
   }

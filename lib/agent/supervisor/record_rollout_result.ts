@@ -30,6 +30,7 @@ function recordLimit({ service, replicas }: Limit, store: StateStore): boolean {
   const stored = store.service(service);
   if (stored === undefined || stored.replicas < replicas) return false;
   const minReplicas = stored.minReplicas === ALWAYS_ALL ? ALWAYS_ALL : Math.min(stored.minReplicas, replicas);
-  store.configure(service, { replicas, minReplicas });
+  if (stored.earlier.beforeTrial === undefined) store.configure(service, { replicas, minReplicas });
+  else store.configureTrial(service, { replicas, minReplicas });
   return true;
 }

@@ -1,0 +1,25 @@
+/** Between the new binary's installation and `cell restart nucleus`, this version's commands talk to an older agent. */
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { BINARY, TestCluster } from "../../harness/mod.ts";
+import { BUILD_MS_MAX, RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+
+setDefaultTimeout(BUILD_MS_MAX);
+
+for (const commit of RELEASED_COMMITS) {
+  const title = `a source without a cell.toml keeps its access list under an agent of ${commit}`;
+  test.skipIf(whyNoReleasedBinary(commit) !== undefined)(title, async () => {
+    await using cluster = TestCluster.ofHomes({ pi: { command: [await releasedBinary(commit)] } });
+    const node = cluster.nodes[0]!;
+    await node.up();
+    node.write("closed/cell.toml", '[cell.access]\nallow = ["teller"]\n');
+    await node.ok(["deploy", node.write("closed/bank.ts", "export const balance = (): number => 1;")]);
+    node.command = [BINARY];
+    const deploy = ["deploy", node.write("bare/bank.ts", "export const balance = (): number => 2;"), "--observe", "0"];
+    expect(await node.cell([...deploy, "--dry-run"])).toMatchObject({
+      exit: 1,
+      stderr: expect.stringContaining("too old"),
+    });
+    expect((await node.ok(deploy)).stderr).toContain("keeps [cell.access]");
+    expect((await node.cell(["call", "bank", "balance"])).stderr).toContain("PERMISSION_DENIED");
+  });
+}
