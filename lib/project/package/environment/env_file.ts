@@ -99,10 +99,8 @@ class EnvFileParser {
     const end = this.#lineEnd();
     const rest = this.text.slice(closing, end);
     if (!NOTHING_MORE.test(rest)) {
-      throw this.#refused(
-        closing,
-        `something follows the closing ${quote} of ${name}. Write \\${quote} inside of "..."`,
-      );
+      const how = quote === '"' ? 'and write \\" for a " in it' : "where a ' needs no escape";
+      throw this.#refused(closing, `something follows the closing ${quote} of ${name}. Put the value in "...", ${how}`);
     }
     this.#offset = end + 1;
     return value;

@@ -85,6 +85,8 @@ test.each([
   ['A=1\nB="open\n\n', 'prod.env:2: the value of B has no closing "'],
   ["B='open\n\n", "prod.env:1: the value of B has no closing '"],
   ['B="a" b\n', 'prod.env:1: something follows the closing " of B'],
+  [`B="a"b"\n`, `of B. Put the value in "...", and write \\" for a " in it`],
+  [`B='it's'\n`, `of B. Put the value in "...", where a ' needs no escape`],
   ['A="x\ny" z\n', 'prod.env:2: something follows the closing " of A'],
   ["export CELL_INSTANCE=x", 'prod.env:1: "CELL_INSTANCE": names that begin with CELL_'],
 ])("a file with a mistake is refused with its line: %j", (text, message) => {
