@@ -88,7 +88,7 @@ export const CELL_KEYS = {
       option: "deploy --name",
       doc: "The service's name.",
     }),
-    entry: key("cell.entry", text("text in quotes"), {
+    entry: key("cell.entry", text("a path in quotes"), {
       unset: "index, main or mod",
       doc: "The source file, relative to the folder. The settings then count for no other file.",
     }),

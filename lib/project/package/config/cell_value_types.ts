@@ -22,7 +22,7 @@ const KEEP_MODES = ["every-node", "exactly-one"] as const;
 
 /** A name that a user's service may have. */
 export const SERVICE_NAME: ValueType<string> = refined(
-  text("text in quotes"),
+  text("a name in quotes"),
   (name) => (assertUserServiceName(name), name),
 );
 
