@@ -81,7 +81,8 @@ test("a file with Windows line ends means the same", () => {
 test.each([
   ["A=1\nsecret value\n", 'prod.env:2: expected NAME=VALUE, found no "="'],
   ["A=1\n\n=x\n", "prod.env:3: a variable without a name"],
-  ["A B=1\n", 'prod.env:1: "A B" is no name of a variable'],
+  ["A B=1\n", 'prod.env:1: the text before "=" is no name of a variable'],
+  ["KEY=abc\nMIIE+/secret==\n", 'prod.env:2: the text before "=" is no name of a variable'],
   ['A=1\nB="open\n\n', 'prod.env:2: the value of B has no closing "'],
   ["B='open\n\n", "prod.env:1: the value of B has no closing '"],
   ['B="a" b\n', 'prod.env:1: something follows the closing " of B'],

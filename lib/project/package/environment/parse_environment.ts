@@ -29,7 +29,7 @@ export function parseEnvironment(
   warn: (line: string) => void = () => {},
 ): Record<string, string> {
   const variables = new Map<string, string>(
-    envFileText === undefined ? [] : parseEnvFile(envFileText, envFileName, nameProblem, warn),
+    envFileText === undefined ? [] : parseEnvFile(envFileText, envFileName, nameProblemInFile, warn),
   );
   for (const assignment of assignments) {
     const [name, value] = parseAssignment(assignment);
@@ -90,6 +90,12 @@ function nameProblem(name: string): string | undefined {
   }
   if (name === RUNTIME_SWITCH) return `${name} would keep the service from starting: it makes cell another program`;
   return undefined;
+}
+
+/** As `nameProblem`. A wrong name in a file is often a line of a secret that lacks its quotes, so it is not shown. */
+function nameProblemInFile(name: string): string | undefined {
+  if (name === "" || NAME_PATTERN.test(name)) return nameProblem(name);
+  return `the text before "=" is no name of a variable: expected ${NAME_RULE}`;
 }
 
 function show(text: string): string {
