@@ -93,6 +93,9 @@ async function whatIsLeft(
 ): Promise<string | undefined> {
   const { services } = await agent.status();
   const found = services.find(({ name }) => name === service);
+  if (found?.releases.some(({ number, role }) => number === release && role === "candidate")) {
+    return `${service}: the trial of release ${release} has not ended. See cell status${onOption(on)}`;
+  }
   const active = found?.releases.filter(({ role }) => role === "active") ?? [];
   const latest = active.at(-1);
   if (latest === undefined) return undefined;

@@ -1,3 +1,4 @@
+import { createReadStream } from "node:fs";
 import { CellError, decodeText, KIB } from "../../lib/base/mod.ts";
 import { parseEnvironment } from "../../lib/project/package/mod.ts";
 import { prompt, say } from "../terminal/stderr.ts";
@@ -45,7 +46,9 @@ export async function readSecretsFile(path: string): Promise<{ name: string; val
   }
   const source = path === "-" ? "stdin" : path;
   try {
-    const bytes = await readInput(path === "-" ? Bun.stdin : Bun.file(path), FILE_BYTES_MAX, "the file is too long");
+    // The stream of `Bun.file` fails on /dev/null.
+    const input = path === "-" ? Bun.stdin.stream() : createReadStream(path);
+    const bytes = await readInput(input, FILE_BYTES_MAX, "the file is too long");
     return secretsIn(decodeText(bytes, source), source);
   } catch (error) {
     // A wrong name is often a line of a key that lacks its quotes.
@@ -65,13 +68,13 @@ export function secretsIn(text: string, source: string): { name: string; value: 
 }
 
 async function readInput(
-  file: Blob = Bun.stdin,
+  input: AsyncIterable<Uint8Array> = Bun.stdin.stream(),
   bytesMax = INPUT_BYTES_MAX,
   tooLong = "the value is too long: expected at most 128 KiB",
 ): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let byteCount = 0;
-  for await (const chunk of file.stream()) {
+  for await (const chunk of input) {
     chunks.push(chunk);
     byteCount += chunk.length;
     if (byteCount > bytesMax) throw new CellError("INVALID_ARGUMENT", tooLong);

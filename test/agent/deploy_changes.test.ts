@@ -1,6 +1,7 @@
 /** A deploy says what it changes, opens nothing in silence, and takes its settings back if it fails. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import type { DeployChange, ScalingReport } from "../../lib/service/agent_api/mod.ts";
+import { until } from "../harness/mod.ts";
 import { NodeMachine } from "./harness/mod.ts";
 
 const source = (answer: number): string => `export const balance = (): number => ${answer};`;
@@ -73,4 +74,20 @@ test.concurrent("a release that fails takes its scaling rules and its numbers ba
   const report = await machine.json<ScalingReport>(["scale", "scaled", "--why", "--json"]);
   expect(report).toMatchObject({ min: 1, max: 4 });
   expect(report.rules).toEqual({ rpsTarget: 50 });
+});
+
+test.concurrent("a deploy whose agent goes down does not call its release rolled back", async () => {
+  await using own = await NodeMachine.up();
+  await own.deploy("tried", source(1));
+  const deploy = own.cell(["deploy", own.write("next.ts", source(2)), "--name", "tried", "--observe", "10m"]);
+  await until(async () => (await own.instances("tried")).length === 2, "the trial to begin");
+  await own.ok(["down"]);
+  const { stderr } = await deploy;
+  expect(stderr).not.toContain("rolled back");
+  expect(stderr).toContain("the trial of release 2 has not ended");
+});
+
+test.concurrent("secrets from /dev/null are refused as an empty file", async () => {
+  const { stderr } = await machine.cell(["secret", "set", "empty", "--new", "--env-file", "/dev/null"]);
+  expect(stderr).toContain("/dev/null has no line NAME=VALUE");
 });
