@@ -15,7 +15,8 @@ export interface NodePreview {
 /** A change, and the nodes that it concerns where several are asked. */
 type Change = DeployChange & { nodes?: string[] };
 
-const VARIABLE_PREFIX = "env.";
+/** The key of a change of a variable is this and its name. */
+export const VARIABLE_PREFIX = "env.";
 
 /**
  * Says the changes of one service on stderr, warns of those that open it or take a variable away, and returns them. Only a dry run

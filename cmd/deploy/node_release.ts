@@ -9,6 +9,7 @@ import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { keptNames } from "./kept/fleet_queries.ts";
 import { warnOfPorts } from "./lost_port_warnings.ts";
+import { warnOfUnchangedNodes } from "./other_deployments.ts";
 
 /** The options of a command that makes a release. */
 export interface SettleOptions {
@@ -51,6 +52,7 @@ export async function settleOnNode(
   const { service, release } = answer;
   const { othersBeside, settle } = await import("./node_target.ts");
   warn(answer.warnings);
+  if (on === undefined) await warnOfUnchangedNodes(agent, service);
   const sha256 = (await agent.releases(service)).find(({ number }) => number === release)?.package ?? null;
   const print = async (up: number | null, undone: object | null) =>
     json && await printJson({ ...answer, package: sha256, up, undone });

@@ -10,6 +10,7 @@ import { ProgressLine } from "../terminal/progress_line.ts";
 import { deployPackage, previewPackage, sendPackage } from "./build_and_upload.ts";
 import type { NodePreview } from "./change_summary.ts";
 import { warnOfNodes } from "./node_warnings.ts";
+import { warnOfBareNodes } from "./other_deployments.ts";
 import type { Prepared, Target } from "./pipeline.ts";
 import { settleRole } from "./role_deploy_hooks.ts";
 import { withScalingWarnings } from "./scaling_warnings.ts";
@@ -66,7 +67,9 @@ export class SpreadTarget implements Target {
         return [];
       }
     });
-    return answers.flat();
+    const previews = answers.flat();
+    await warnOfBareNodes(agent, request, previews.filter(({ preview }) => preview?.isNew).map(({ node }) => node));
+    return previews;
   }
 
   async apply(agent: AgentClient, prepared: Prepared, changes: readonly DeployChange[]): Promise<boolean> {

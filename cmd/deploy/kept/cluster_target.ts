@@ -5,6 +5,7 @@ import { type ServiceConfig, sourceEntry } from "../../../lib/project/package/mo
 import { stderrStyle } from "../../terminal/color.ts";
 import type { ReleaseOptions } from "../deploy_options.ts";
 import { warnOfNodes } from "../node_warnings.ts";
+import { warnOfTakeoverLosses } from "../other_deployments.ts";
 import type { Prepared, Release, Target } from "../pipeline.ts";
 import { namingBreaks } from "../build_and_upload.ts";
 import { isAbsent } from "../../node/agent_status_probe.ts";
@@ -59,8 +60,10 @@ export function clusterTarget(release: Release, options: ClusterOptions): Target
     reach: "cluster",
     connect: () => connectFleet(),
     async preview(agent, prepared) {
-      const preview = () => unlessTooOld(agent.previewKeep(requestOf(prepared)));
-      return [{ preview: await namingBreaks(prepared.built.service, preview, ADVICE) }];
+      const request = requestOf(prepared);
+      const preview = await namingBreaks(request.service, () => unlessTooOld(agent.previewKeep(request)), ADVICE);
+      if (await findKept(agent, request.service) === null) await warnOfTakeoverLosses(agent, request);
+      return [{ preview }];
     },
     apply: (agent, prepared, changes) => keep(agent, requestOf(prepared), changes, options),
   };

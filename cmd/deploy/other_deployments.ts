@@ -1,0 +1,79 @@
+/** Warnings for a service that is deployed by hand on several nodes. Each node has variables, secrets and releases of its own. */
+import type { DeployRequest } from "../../lib/service/agent_api/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { askNodes } from "../observe/ask_nodes.ts";
+import { nameList } from "../terminal/name_list.ts";
+import { warn } from "../terminal/warn.ts";
+import { VARIABLE_PREFIX } from "./change_summary.ts";
+import { whereaboutsOf } from "./kept/fleet_queries.ts";
+
+/** The names in a service's environment on one node. */
+interface Environment {
+  readonly node: string;
+  readonly isDeployed: boolean;
+  readonly variables: readonly string[];
+  readonly secrets: readonly string[];
+}
+
+/** After a change on the node of `agent` alone: names the other nodes that have the service. */
+export async function warnOfUnchangedNodes(agent: AgentClient, service: string): Promise<void> {
+  const { deployedOn } = await whereaboutsOf(agent, service);
+  if (deployedOn.length === 0) return;
+  const advice = `To change it there, add --on ${deployedOn[0]}`;
+  warn([`${service} is also deployed on ${nameList(deployedOn)}, where nothing changes. ${advice}`]);
+}
+
+/** Before a spread: names the variables and secrets that `newNodes` do not get from the nodes that have the service. */
+export async function warnOfBareNodes(
+  agent: AgentClient,
+  { service, env }: DeployRequest,
+  newNodes: readonly string[],
+): Promise<void> {
+  if (newNodes.length === 0) return;
+  const { deployedOn } = await whereaboutsOf(agent, service);
+  const all = await environmentsOn(agent, service, [...deployedOn, ...newNodes]);
+  // Variables of the command replace those of every node.
+  const others = all.filter(({ isDeployed }) => isDeployed).map((one) => env ? { ...one, variables: [] } : one);
+  const gaps = all.filter(({ node }) => newNodes.includes(node))
+    .map(({ node, secrets }) => ({ node, lacking: namesBeyond(others, [...secrets, ...Object.keys(env ?? {})]) }));
+  for (const [lacking, same] of Map.groupBy(gaps, (gap) => gap.lacking)) {
+    if (lacking === undefined) continue;
+    const advice = "--spread copies no variables or secrets: give them with --env and cell secret set, or use --keep";
+    warn([`${service} starts on ${nameList(same.map(({ node }) => node))} without ${lacking}. ${advice}`]);
+  }
+}
+
+/** Before a take-over from a node that has the service: names the variables and secrets that only other nodes have. */
+export async function warnOfTakeoverLosses(agent: AgentClient, { service, env }: DeployRequest): Promise<void> {
+  const { deployedOn } = await whereaboutsOf(agent, service);
+  if (deployedOn.length === 0) return;
+  const all = await environmentsOn(agent, service, deployedOn);
+  const own = all.find(({ node }) => !deployedOn.includes(node));
+  if (!own?.isDeployed) return;
+  const lost = namesBeyond(all, [...own.variables, ...own.secrets, ...Object.keys(env ?? {})]);
+  if (lost !== undefined) warn([`${service} loses ${lost}. The cluster gets the variables and secrets of ${own.node}`]);
+}
+
+/** `A and B, which it has on bob`; undefined if the environments have only `known` names. */
+function namesBeyond(environments: readonly Environment[], known: readonly string[]): string | undefined {
+  const found = environments.flatMap(({ node, variables, secrets }) =>
+    [...variables, ...secrets].filter((name) => !known.includes(name)).map((name) => ({ node, name }))
+  );
+  if (found.length === 0) return undefined;
+  const listOf = (part: "node" | "name") => nameList([...new Set(found.map((one) => one[part]))].sort());
+  return `${listOf("name")}, which it has on ${listOf("node")}`;
+}
+
+/** Asks this node and `nodes`. A deploy does not fail for want of a warning, so nodes that do not answer are left out. */
+async function environmentsOn(agent: AgentClient, service: string, nodes: readonly string[]): Promise<Environment[]> {
+  const members = (await agent.members()).filter(({ name, isSelf }) => isSelf || nodes.includes(name));
+  const answers = await askNodes(members, async (other, { name: node }): Promise<Environment> => {
+    const [[release], secrets] = await Promise.all([other.releases(service), other.secrets(service)]);
+    // A deploy of the same code without variables would remove each of them.
+    const preview = release && await other.previewDeploy({ service, package: release.package, mode: "swap", env: {} });
+    const keys = preview?.changes.map(({ key }) => key).filter((key) => key.startsWith(VARIABLE_PREFIX)) ?? [];
+    const variables = keys.map((key) => key.slice(VARIABLE_PREFIX.length)).filter((name) => name !== "*");
+    return { node, isDeployed: release !== undefined, variables, secrets: secrets.map(({ name }) => name) };
+  });
+  return answers.flatMap(({ value }) => value ?? []);
+}

@@ -1,0 +1,48 @@
+/** Each node has its own variables and secrets of a service that is not kept, and commands say what follows from that. */
+import { afterAll, beforeAll, expect, test } from "bun:test";
+import type { Whereabouts } from "../../lib/service/agent_api/mod.ts";
+import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
+
+const SOURCE = "export const one = (): number => 1;\n";
+const DEPLOY = ["deploy", "shop.ts", "--observe", "0"];
+const SPREAD = [...DEPLOY, "--spread", "node", "--instances", "2"];
+
+let cluster: TestCluster;
+let ann: ClusterNode, bob: ClusterNode;
+
+beforeAll(async () => {
+  cluster = await TestCluster.start({ ann: {}, bob: {} });
+  [ann, bob] = cluster.nodes as [ClusterNode, ClusterNode];
+  ann.write("shop.ts", SOURCE);
+  await bob.ok(["secret", "set", "shop", "PASSWORD", "--new"], { stdin: "hunter2" });
+  await bob.deploy("shop", SOURCE, ["--env", "URL=db"]);
+  await untilKnown(ann, "bob");
+});
+
+afterAll(() => cluster?.[Symbol.asyncDispose]());
+
+function untilKnown(node: ClusterNode, other: string): Promise<unknown> {
+  const isKnown = async () => (await node.ask<Whereabouts>("whereabouts", "shop")).deployedOn.includes(other);
+  return until(isKnown, `a node to know that ${other} has shop`);
+}
+
+test("a spread names the variables and secrets that a further node does not get", async () => {
+  const given = await ann.ok([...SPREAD, "--env", "URL=db", "--dry-run"]);
+  expect(given.stderr).toContain("shop starts on ann without PASSWORD, which it has on bob");
+  expect((await ann.ok(SPREAD)).stderr).toContain("shop starts on ann without PASSWORD and URL, which it has on bob");
+  await untilKnown(bob, "ann");
+});
+
+test("a take-over names the variables and secrets that another node loses", async () => {
+  const keep = [...DEPLOY, "--keep", "2", "--dry-run"];
+  expect((await ann.ok(keep)).stderr).toContain("shop loses PASSWORD and URL, which it has on bob");
+  bob.write("shop.ts", SOURCE);
+  expect((await bob.ok(keep)).stderr).not.toContain("loses");
+});
+
+test("a secret and a rollback name the nodes that they do not reach", async () => {
+  const warning = "shop is also deployed on bob, where nothing changes. To change it there, add --on bob";
+  await ann.ok([...DEPLOY, "--env", "URL=other"]);
+  expect((await ann.ok(["rollback", "shop"])).stderr).toContain(warning);
+  expect((await ann.ok(["secret", "set", "shop", "KEY", "--detach"], { stdin: "k" })).stderr).toContain(warning);
+});
