@@ -89,3 +89,19 @@ test.concurrent("the old release keeps its number of instances while the new one
   expect(await upOf(1)).toBe(1);
   expect(readFileSync(join(machine.home, "data/single/starts"), "utf8")).toBe("x");
 });
+
+test.concurrent("a deploy whose agent goes down does not call its release rolled back", async () => {
+  await using own = await NodeMachine.up();
+  await own.deploy("tried", source(1));
+  const deploy = own.cell(["deploy", own.write("next.ts", source(2)), "--name", "tried", "--observe", "10m"]);
+  await until(async () => (await own.instances("tried")).length === 2, "the trial to begin");
+  await own.ok(["down"]);
+  const { stderr } = await deploy;
+  expect(stderr).not.toContain("rolled back");
+  expect(stderr).toContain("the trial of release 2 has not ended");
+});
+
+test.concurrent("secrets from /dev/null are refused as an empty file", async () => {
+  const { stderr } = await machine.cell(["secret", "set", "empty", "--new", "--env-file", "/dev/null"]);
+  expect(stderr).toContain("/dev/null has no line NAME=VALUE");
+});
