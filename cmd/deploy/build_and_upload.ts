@@ -116,9 +116,10 @@ export function deployPackage(
 export function previewPackage(
   agent: AgentClient,
   request: ScaledDeployRequest,
+  { canary }: Pick<ReleaseOptions, "canary">,
   tell?: (lines: readonly string[]) => void,
 ): Promise<DeployPreview | undefined> {
-  return namingBreaks(request.service, () => unlessTooOld(agent.previewDeploy(request)), NODE_ADVICE, tell);
+  return namingBreaks(request.service, () => unlessTooOld(agent.previewDeploy(request, canary)), NODE_ADVICE, tell);
 }
 
 /** Runs `deploy`. A refusal because of breaking changes gives their list to `tell`, and is thrown again with `advice`. */
@@ -203,9 +204,12 @@ async function build(
 /** What the command line says of the environment; undefined when it says nothing. */
 function environmentOf({ env, envFile }: ReleaseOptions): Record<string, string> | undefined {
   if (env === undefined && envFile === undefined) return undefined;
-  const text = envFile === undefined ? undefined : readEnvironmentFile(envFile);
+  const tell = (line: string): void => warn([line]);
   try {
-    return parseEnvironment(env ?? [], text, envFile, (line) => warn([line]));
+    const files = (envFile ?? []).map((path) => parseEnvironment([], readEnvironmentFile(path), path, tell));
+    return Object.fromEntries(
+      [...files, parseEnvironment(env ?? [], undefined, undefined, tell)].flatMap(Object.entries),
+    );
   } catch (error) {
     throw error instanceof CellError ? new UsageError(error.message) : error;
   }

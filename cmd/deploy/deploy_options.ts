@@ -6,6 +6,7 @@ import type { AnyCommand } from "../cli/command.ts";
 import { parseCount, parseInstances } from "../options/parse_count.ts";
 import { durationWithin } from "../options/duration.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
+import { collect } from "../options/repeatable.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
 /** What `cell deploy` and `cell swap` are told beside the file. */
@@ -15,7 +16,7 @@ export interface ReleaseOptions {
   max?: number;
   idle?: number;
   env?: string[];
-  envFile?: string;
+  envFile?: string[];
   parallel?: true;
   force?: true;
   observe?: number;
@@ -38,7 +39,7 @@ export function addReleaseOptions<Command extends AnyCommand>(command: Command):
     .addOption(
       new Option("-e, --env <name=value>", "its environment, instead of the one before; repeatable").argParser(collect),
     )
-    .option("--env-file <file>", "the same, NAME=VALUE lines of a file; --env wins")
+    .option("--env-file <file>", "the same, NAME=VALUE lines of a file; repeatable; --env wins", collect)
     .option("--min <count>", "keep this many when nobody calls (HTTP requests are no calls); 0 lets it sleep", parseMin)
     .option("--max <count>", "never run more than this many", parseMax)
     .option("--idle <duration>", "end what is above the minimum after so long unused", parseIdle)
@@ -55,10 +56,6 @@ export function addReleaseOptions<Command extends AnyCommand>(command: Command):
     .option("--on <node>", ON_NODE)
     .option("--json", "print { service, release, action, changes, ... }");
   return command;
-}
-
-function collect(value: string, before: string[] | undefined): string[] {
-  return [...(before ?? []), value];
 }
 
 function parseMin(text: string): number {

@@ -30,7 +30,7 @@ export function nodeTarget(options: ReleaseOptions): Target {
         await sendPackage(agent, built).finally(() => line.clear());
       }
       if (typeof source === "string") await warnOfFilesElsewhere(agent, built.service);
-      return [{ preview: await previewPackage(agent, request) }];
+      return [{ preview: await previewPackage(agent, request, options) }];
     },
     apply: (agent, prepared, changes) => deployOnNode(agent, prepared, changes, options),
   };

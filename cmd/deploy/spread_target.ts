@@ -61,7 +61,7 @@ export class SpreadTarget implements Target {
         await using other = await connectToAgent({ node: share.member.id });
         await sendPackage(other, built);
         const quiet = this.options.dryRun ? undefined : () => {};
-        const preview = await previewPackage(other, requestFor(request, share), quiet);
+        const preview = await previewPackage(other, requestFor(request, share), this.options, quiet);
         this.#previewed.add(share.member);
         return [{ node: share.member.name, preview }];
       } catch (error) {

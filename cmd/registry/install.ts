@@ -1,6 +1,7 @@
 import type { DeployPreview } from "../../lib/service/agent_api/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
+import { collect } from "../options/repeatable.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
@@ -26,7 +27,7 @@ export function installCommand(): AnyCommand {
     .option("--as <name>", "its name on this node", parseServiceName)
     .addOption(mirrorOption("one more git repository to ask"))
     .option("-e, --env <name=value>", "its environment, instead of the one before; repeatable", collect)
-    .option("--env-file <file>", "the same, NAME=VALUE lines of a file; --env wins")
+    .option("--env-file <file>", "the same, NAME=VALUE lines of a file; repeatable; --env wins", collect)
     .option("--update", "choose this folder's dependencies anew")
     .option("--force", "install it even if its event types do not fit")
     .option("--dry-run", "only say what would change")
@@ -70,8 +71,4 @@ export function installCommand(): AnyCommand {
           : installed.map((one) => ({ ...one, changes: changesOf(one.name) })),
       );
     });
-}
-
-function collect(value: string, before: string[] | undefined): string[] {
-  return [...before ?? [], value];
 }

@@ -39,8 +39,13 @@ export function valueIn(bytes: Uint8Array): string {
   return line.includes("\n") ? text : line;
 }
 
-/** The secrets of a file of variables; "-" is stdin. Throws UsageError. */
-export async function readSecretsFile(path: string): Promise<{ name: string; value: string }[]> {
+/** The secrets of files of variables; "-" is stdin, and a later file wins. Throws UsageError. */
+export async function readSecretsFiles(paths: readonly string[]): Promise<{ name: string; value: string }[]> {
+  const secrets = (await Promise.all(paths.map(readSecretsFile))).flat();
+  return [...new Map(secrets.map((secret) => [secret.name, secret])).values()];
+}
+
+async function readSecretsFile(path: string): Promise<{ name: string; value: string }[]> {
   if (path === "-" && process.stdin.isTTY) {
     throw new UsageError("--env-file -: a terminal would show the values. Use a pipe");
   }
@@ -51,9 +56,7 @@ export async function readSecretsFile(path: string): Promise<{ name: string; val
     const bytes = await readInput(input, FILE_BYTES_MAX, "the file is too long");
     return secretsIn(decodeText(bytes, source), source);
   } catch (error) {
-    // A wrong name is often a line of a key that lacks its quotes.
-    const message = (error as Error).message.replace(/".*" is no name/, 'the text before "=" is no name');
-    throw new UsageError(`--env-file: ${message}`);
+    throw new UsageError(`--env-file: ${(error as Error).message}`);
   }
 }
 

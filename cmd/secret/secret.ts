@@ -10,13 +10,14 @@ import { upText } from "../deploy/kept/status_text.ts";
 import { requireReleases, settleOnNode, type SettleOptions, tooOldFor } from "../deploy/node_release.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
 import { nameList } from "../terminal/name_list.ts";
+import { collect } from "../options/repeatable.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { ensureAgent } from "../node/start_agent.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { UsageError } from "../cli/usage_error.ts";
-import { readSecret, readSecretsFile } from "./read_secret_value.ts";
+import { readSecret, readSecretsFiles } from "./read_secret_value.ts";
 
 const COLUMNS: readonly Column[] = ["NAME", "SET", "BY", "READERS", "NOTE"].map((title) => ({ title, align: "left" }));
 /** A row names so many readers, and counts more. */
@@ -54,7 +55,7 @@ function setCommand(): AnyCommand {
     .argument("<service>", SERVICE, parseDeployedName)
     .argument("[name]", "the name of its environment variable")
     .allowExcessArguments()
-    .option("--env-file <file>", "set all NAME=VALUE lines in one release; - for stdin")
+    .option("--env-file <file>", "set all NAME=VALUE lines in one release; - for stdin; repeatable", collect)
     .option("--new", "also for a service that this node deploys within an hour")
     .option("--detach", DETACH)
     .option("--json", "print the outcome, as cell deploy does")
@@ -79,7 +80,7 @@ function setCommand(): AnyCommand {
         throw error;
       });
       const secrets = name === undefined
-        ? await readSecretsFile(options.envFile!)
+        ? await readSecretsFiles(options.envFile!)
         : [{ name, value: await readSecret(name) }];
       await change(agent, service, place, secrets, options);
     });

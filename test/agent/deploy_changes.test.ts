@@ -66,6 +66,8 @@ test.concurrent("a dry run deploys nothing, and fails where the deploy would be 
   expect((await machine.ok([...first, "--dry-run"])).stderr).toContain("has this code and these settings already");
   const breaking = await machine.cell([...deployOf("dry", 'export const balance = (): string => "";'), "--dry-run"]);
   expect(breaking).toMatchObject({ exit: 1, stderr: expect.stringContaining("1 change breaks") });
+  const canary = [...deployOf("dry", source(2), '[cell]\nswap = "after"\n'), "--canary", "5%", "--dry-run"];
+  expect((await machine.cell(canary)).stderr).toContain("never runs beside the release before");
 });
 
 test.concurrent("a release that fails takes its scaling rules and its numbers back", async () => {
@@ -104,4 +106,22 @@ test.concurrent("a deploy whose agent goes down does not call its release rolled
 test.concurrent("secrets from /dev/null are refused as an empty file", async () => {
   const { stderr } = await machine.cell(["secret", "set", "empty", "--new", "--env-file", "/dev/null"]);
   expect(stderr).toContain("/dev/null has no line NAME=VALUE");
+});
+
+test.concurrent("a release that has passed is not blamed for the next one, which waited for it", async () => {
+  await machine.ok(deployOf("queued", source(1)));
+  machine.write("one.env", "A=1\n");
+  const secret = machine.cell(["secret", "set", "queued", "--env-file", "one.env"]);
+  await until(async () => (await machine.instances("queued")).length === 2, "the trial of the secret to begin");
+  expect((await machine.cell(deployOf("queued", `${source(2)}\nthrow new Error("broken");`))).exit).toBe(1);
+  expect(await secret).toMatchObject({ exit: 0 });
+});
+
+test.concurrent("several files of variables count together, and the last one wins", async () => {
+  const files = ["A=1\nB=1\n", "B=2\n"].flatMap((text, index) => ["--env-file", machine.write(`${index}.env`, text)]);
+  const code = "export const all = (): string => `${process.env.A} ${process.env.B}`;";
+  await machine.ok([...deployOf("files", code), ...files]);
+  await machine.ok(deployOf("hidden", code));
+  await machine.ok(["secret", "set", "hidden", ...files]);
+  for (const name of ["files", "hidden"]) expect(await machine.json<string>(["call", name, "all"])).toBe("1 2");
 });

@@ -190,8 +190,11 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
   }
 
   async *follow(service: string): AsyncGenerator<Progress, void, void> {
-    this.#find(`following ${service}`, service);
-    yield* this.#supervisor.followers.follow(service, () => this.#progressOf(service));
+    const tried = this.#find(`following ${service}`, service).releases.find(({ role }) => role === "candidate")?.number;
+    yield* this.#supervisor.followers.follow(
+      service,
+      () => this.#endOfTrial(service, tried) ?? this.#progressOf(service),
+    );
   }
 
   async shutdown(): Promise<void> {
@@ -308,6 +311,16 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
       throw new CellError("FAILED_PRECONDITION", `registering pid ${pid} as ${formatInstanceId(id)}: ${found}`);
     }
     return id;
+  }
+
+  /** The last step of a release that has passed, once the next one is on trial: the outcome of that one is another's. */
+  #endOfTrial(service: string, tried: number | undefined): ServiceProgress | undefined {
+    const hasPassed = this.#deployed.get(service)?.releases.some(({ number, role }) =>
+      number === tried && role === "active"
+    );
+    if (!hasPassed || !this.#deployed.hasCandidate(service)) return undefined;
+    const { up = 0, wanted = 0 } = this.#supervisor.core.service(service) ?? {};
+    return { progress: { phase: "settled", up, wanted }, isSettled: true, failure: undefined };
   }
 
   #progressOf(service: string): ServiceProgress {

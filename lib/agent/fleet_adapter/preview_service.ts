@@ -32,10 +32,10 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
     private readonly parts: PreviewParts,
   ) {}
 
-  async previewDeploy(request: ScaledDeployRequest): Promise<DeployPreview> {
+  async previewDeploy(request: ScaledDeployRequest, canary?: number): Promise<DeployPreview> {
     return await (await this.parts.fleet.isKept(request.service)
       ? this.previewKeep(request)
-      : this.node.preview(request));
+      : this.node.preview({ ...request, ...canary !== undefined && { canary } }));
   }
 
   async previewKeep(request: KeepRequest): Promise<DeployPreview> {

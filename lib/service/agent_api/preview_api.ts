@@ -29,7 +29,7 @@ export interface ServiceGuards {
 
 /** Each preview throws what the deploy would throw before it changes anything. The package is in `packages/` of the node. */
 export interface PreviewApi {
-  previewDeploy(request: ScaledDeployRequest): Promise<DeployPreview>; // @remote @idempotent
+  previewDeploy(request: ScaledDeployRequest, canaryShare?: number): Promise<DeployPreview>; // @remote @idempotent
   previewKeep(request: KeepRequest): Promise<DeployPreview>; // @remote @idempotent
   previewInstall(requests: InstallRequest[]): Promise<DeployPreview[]>; // @remote @idempotent
   /** The guards of the newest release of a service that is kept, or deployed here from files; null for any other name. */
