@@ -1,5 +1,5 @@
 /** Says what a deploy changes, before it does. */
-import type { DeployChange, DeployPreview } from "../../lib/service/agent_api/mod.ts";
+import type { DeployChange, DeployPreview, ServiceGuards } from "../../lib/service/agent_api/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { nameList } from "../terminal/name_list.ts";
 import { say } from "../terminal/stderr.ts";
@@ -100,8 +100,15 @@ function warningsOf(service: string, changes: readonly Change[]): string[] {
   ];
 }
 
-/** The warnings for a release that lifts guards of the release before. */
-export function openingWarnings(service: string, lifted: { access: boolean; sandbox: boolean }): string[] {
+/** The warnings for a release that lifts guards of the release before; none if either side is unknown. */
+export function guardWarnings(service: string, before?: ServiceGuards | null, after?: ServiceGuards | null): string[] {
+  if (!before || !after) return [];
+  const isConfined = ({ capsid }: ServiceGuards): boolean => capsid !== undefined && capsid.sandbox !== "off";
+  const access = before.allow !== undefined && after.allow === undefined;
+  return openingWarnings(service, { access, sandbox: isConfined(before) && !isConfined(after) });
+}
+
+function openingWarnings(service: string, lifted: { access: boolean; sandbox: boolean }): string[] {
   return [
     lifted.access && `${service} opens to every caller: the release before has [cell.access], and this one has not`,
     lifted.sandbox &&

@@ -1,18 +1,19 @@
 /** Warnings for a service that is deployed by hand on several nodes. Each node has variables, secrets and releases of its own. */
-import type { DeployRequest } from "../../lib/service/agent_api/mod.ts";
+import type { DeployRequest, ServiceGuards } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { askNodes } from "../observe/ask_nodes.ts";
 import { nameList } from "../terminal/name_list.ts";
 import { warn } from "../terminal/warn.ts";
-import { VARIABLE_PREFIX } from "./change_summary.ts";
+import { guardWarnings, VARIABLE_PREFIX } from "./change_summary.ts";
 import { whereaboutsOf } from "./kept/fleet_queries.ts";
 
-/** The names in a service's environment on one node. */
-interface Environment {
+/** The names in a service's environment on one node, and its guards there. */
+interface Deployment {
   readonly node: string;
   readonly isDeployed: boolean;
   readonly variables: readonly string[];
   readonly secrets: readonly string[];
+  readonly guards: ServiceGuards | null;
 }
 
 /** After a change on the node of `agent` alone: names the other nodes that have the service. */
@@ -31,7 +32,7 @@ export async function warnOfBareNodes(
 ): Promise<void> {
   if (newNodes.length === 0) return;
   const { deployedOn } = await whereaboutsOf(agent, service);
-  const all = await environmentsOn(agent, service, [...deployedOn, ...newNodes]);
+  const all = await deploymentsOn(agent, service, [...deployedOn, ...newNodes]);
   // Variables of the command replace those of every node.
   const others = all.filter(({ isDeployed }) => isDeployed).map((one) => env ? { ...one, variables: [] } : one);
   const gaps = all.filter(({ node }) => newNodes.includes(node))
@@ -43,20 +44,26 @@ export async function warnOfBareNodes(
   }
 }
 
-/** Before a take-over from a node that has the service: names the variables and secrets that only other nodes have. */
-export async function warnOfTakeoverLosses(agent: AgentClient, { service, env }: DeployRequest): Promise<void> {
+/** Before a take-over from a node that has the service: names the variables, secrets and guards that only other nodes have. */
+export async function warnOfTakeoverLosses(
+  agent: AgentClient,
+  { service, env }: DeployRequest,
+  after: ServiceGuards,
+): Promise<void> {
   const { deployedOn } = await whereaboutsOf(agent, service);
   if (deployedOn.length === 0) return;
-  const all = await environmentsOn(agent, service, deployedOn);
+  const all = await deploymentsOn(agent, service, deployedOn);
   const own = all.find(({ node }) => !deployedOn.includes(node));
   if (!own?.isDeployed) return;
+  // The summary of changes names the guards that this node loses.
+  for (const { node, guards } of all) warn(guardWarnings(`${service} on ${node}`, guards, { ...after, ...own.guards }));
   const lost = namesBeyond(all, [...own.variables, ...own.secrets, ...Object.keys(env ?? {})]);
   if (lost !== undefined) warn([`${service} loses ${lost}. The cluster gets the variables and secrets of ${own.node}`]);
 }
 
-/** `A and B, which it has on bob`; undefined if the environments have only `known` names. */
-function namesBeyond(environments: readonly Environment[], known: readonly string[]): string | undefined {
-  const found = environments.flatMap(({ node, variables, secrets }) =>
+/** `A and B, which it has on bob`; undefined if the deployments have only `known` names. */
+function namesBeyond(deployments: readonly Deployment[], known: readonly string[]): string | undefined {
+  const found = deployments.flatMap(({ node, variables, secrets }) =>
     [...variables, ...secrets].filter((name) => !known.includes(name)).map((name) => ({ node, name }))
   );
   if (found.length === 0) return undefined;
@@ -65,15 +72,19 @@ function namesBeyond(environments: readonly Environment[], known: readonly strin
 }
 
 /** Asks this node and `nodes`. A deploy does not fail for want of a warning, so nodes that do not answer are left out. */
-async function environmentsOn(agent: AgentClient, service: string, nodes: readonly string[]): Promise<Environment[]> {
+async function deploymentsOn(agent: AgentClient, service: string, nodes: readonly string[]): Promise<Deployment[]> {
   const members = (await agent.members()).filter(({ name, isSelf }) => isSelf || nodes.includes(name));
-  const answers = await askNodes(members, async (other, { name: node }): Promise<Environment> => {
-    const [[release], secrets] = await Promise.all([other.releases(service), other.secrets(service)]);
+  const answers = await askNodes(members, async (other, { name: node }): Promise<Deployment> => {
+    const [[release], secrets, guards] = await Promise.all([
+      other.releases(service),
+      other.secrets(service),
+      other.guards(service),
+    ]);
     // A deploy of the same code without variables would remove each of them.
     const preview = release && await other.previewDeploy({ service, package: release.package, mode: "swap", env: {} });
     const keys = preview?.changes.map(({ key }) => key).filter((key) => key.startsWith(VARIABLE_PREFIX)) ?? [];
     const variables = keys.map((key) => key.slice(VARIABLE_PREFIX.length)).filter((name) => name !== "*");
-    return { node, isDeployed: release !== undefined, variables, secrets: secrets.map(({ name }) => name) };
+    return { node, isDeployed: release !== undefined, variables, secrets: secrets.map(({ name }) => name), guards };
   });
   return answers.flatMap(({ value }) => value ?? []);
 }

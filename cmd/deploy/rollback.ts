@@ -1,4 +1,4 @@
-import type { KeptRelease, KeptService, ServiceGuards } from "../../lib/service/agent_api/mod.ts";
+import type { KeptRelease, KeptService } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
@@ -11,7 +11,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { UsageError } from "../cli/usage_error.ts";
-import { openingWarnings } from "./change_summary.ts";
+import { guardWarnings } from "./change_summary.ts";
 import { meansCluster, requireKept } from "./kept/fleet_queries.ts";
 import { settleRelease } from "./kept/follow_rollout.ts";
 import { upText } from "./kept/status_text.ts";
@@ -73,14 +73,6 @@ export function command(): AnyCommand {
       const what = answer.action === "unchanged" ? "runs already" : `is release ${answer.again} again`;
       say(`${service}: release ${answer.release} ${what}, ${up}`);
     });
-}
-
-/** An earlier release may be more open than the one that runs. */
-function guardWarnings(service: string, before?: ServiceGuards | null, after?: ServiceGuards | null): string[] {
-  if (!before || !after) return [];
-  const isConfined = ({ capsid }: ServiceGuards): boolean => capsid !== undefined && capsid.sandbox !== "off";
-  const access = before.allow !== undefined && after.allow === undefined;
-  return openingWarnings(service, { access, sandbox: isConfined(before) && !isConfined(after) });
 }
 
 async function historyOnNode(agent: AgentClient, service: string, on: string | undefined): Promise<History> {

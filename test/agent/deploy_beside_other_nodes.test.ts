@@ -40,6 +40,13 @@ test("a take-over names the variables and secrets that another node loses", asyn
   expect((await bob.ok(keep)).stderr).not.toContain("loses");
 });
 
+test("a take-over warns if it opens the service on another node", async () => {
+  bob.write("closed/cell.toml", '[cell.access]\nallow = ["teller"]\n');
+  await bob.ok(["deploy", bob.write("closed/shop.ts", SOURCE), "--observe", "0"]);
+  const { stderr } = await ann.ok([...DEPLOY, "--keep", "2", "--dry-run"]);
+  expect(stderr).toContain("shop on bob opens to every caller");
+});
+
 test("a secret and a rollback name the nodes that they do not reach", async () => {
   const warning = "shop is also deployed on bob, where nothing changes. To change it there, add --on bob";
   await ann.ok([...DEPLOY, "--env", "URL=other"]);

@@ -1,7 +1,7 @@
 import type { DeployChange, KeepRequest } from "../../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
 import { orElse } from "../../../lib/base/mod.ts";
-import { type ServiceConfig, sourceEntry } from "../../../lib/project/package/mod.ts";
+import { packageManifest, type ServiceConfig, sourceEntry } from "../../../lib/project/package/mod.ts";
 import { stderrStyle } from "../../terminal/color.ts";
 import type { ReleaseOptions } from "../deploy_options.ts";
 import { warnOfNodes } from "../node_warnings.ts";
@@ -62,7 +62,10 @@ export function clusterTarget(release: Release, options: ClusterOptions): Target
     async preview(agent, prepared) {
       const request = requestOf(prepared);
       const preview = await namingBreaks(request.service, () => unlessTooOld(agent.previewKeep(request)), ADVICE);
-      if (await findKept(agent, request.service) === null) await warnOfTakeoverLosses(agent, request);
+      if (await findKept(agent, request.service) === null) {
+        const { allow, capsid } = packageManifest(request.package);
+        await warnOfTakeoverLosses(agent, request, { ...allow && { allow }, ...capsid && { capsid } });
+      }
       return [{ preview }];
     },
     apply: (agent, prepared, changes) => keep(agent, requestOf(prepared), changes, options),
