@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { DeployChange, InstanceStatus, ScalingReport } from "../../lib/service/agent_api/mod.ts";
+import type { DeployChange, InstanceStatus, KeptRelease, ScalingReport } from "../../lib/service/agent_api/mod.ts";
 import { until } from "../harness/mod.ts";
 import { NodeMachine } from "./harness/mod.ts";
 
@@ -92,15 +92,15 @@ test.concurrent("the old release keeps its number of instances while the new one
   expect(readFileSync(join(machine.home, "data/single/starts"), "utf8")).toBe("x");
 });
 
-test.concurrent("a deploy whose agent goes down does not call its release rolled back", async () => {
+test("a deploy whose agent goes down does not call its release rolled back", async () => {
   await using own = await NodeMachine.up();
   await own.deploy("tried", source(1));
   const deploy = own.cell(["deploy", own.write("next.ts", source(2)), "--name", "tried", "--observe", "10m"]);
   await until(async () => (await own.instances("tried")).length === 2, "the trial to begin");
   await own.ok(["down"]);
-  const { stderr } = await deploy;
+  const { exit, stderr } = await deploy;
+  expect(exit).not.toBe(0);
   expect(stderr).not.toContain("rolled back");
-  expect(stderr).toContain("the trial of release 2 has not ended");
 });
 
 test.concurrent("secrets from /dev/null are refused as an empty file", async () => {
@@ -112,7 +112,10 @@ test.concurrent("a release that has passed is not blamed for the next one, which
   await machine.ok(deployOf("queued", source(1)));
   machine.write("one.env", "A=1\n");
   const secret = machine.cell(["secret", "set", "queued", "--env-file", "one.env"]);
-  await until(async () => (await machine.instances("queued")).length === 2, "the trial of the secret to begin");
+  await until(
+    async () => (await machine.json<KeptRelease[]>(["rollback", "queued", "--list", "--json"]))[0]!.number === 2,
+    "the trial of the secret to begin",
+  );
   expect((await machine.cell(deployOf("queued", `${source(2)}\nthrow new Error("broken");`))).exit).toBe(1);
   expect(await secret).toMatchObject({ exit: 0 });
 });

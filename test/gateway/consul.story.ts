@@ -35,7 +35,12 @@ test("each entry leads to a gateway that answers the service by its Host", async
   expect([...hello, ...lonely].map(addressOf)).toEqual([pi.status.http!, vps.status.http!, pi.status.http!]);
   for (const [service, entry] of [["hello", hello[1]!], ["lonely", lonely[0]!]] as const) {
     const init = { method: "POST", headers: { Host: service }, body: '{"name":"World"}' };
-    expect(await (await fetch(`http://${addressOf(entry)}/greet`, init)).json()).toEqual({ greeting: "Hello, World!" });
+    // Each gateway polls for its own list of names, so the one that is listed may be behind the one that lists it.
+    const response = await until(async () => {
+      const answer = await fetch(`http://${addressOf(entry)}/greet`, init);
+      return answer.status !== 403 && answer;
+    }, `the gateway to know ${service}`);
+    expect(await response.json()).toEqual({ greeting: "Hello, World!" });
   }
 });
 

@@ -21,7 +21,9 @@ export function dueOf(slot: Slot, context: StepContext): Due {
   const { startTimeoutMs, drainTimeoutMs } = slot.timeouts;
   switch (slot.phase) {
     case "starting":
-      return slot.hasMissedStart(now) ? kill(`failed to start: not ready after ${seconds(startTimeoutMs)}`) : NOTHING;
+      return slot.hasMissedStart(now)
+        ? kill(`failed to start: not ready after ${seconds(startTimeoutMs)} (start_timeout)`)
+        : NOTHING;
     case "draining":
       return kill(`did not end within ${seconds(drainTimeoutMs + EXIT_MS_MAX)}`);
     case "killing":

@@ -144,7 +144,7 @@ test("a process that never registers is killed, and that is why it is down", () 
   expect(harness.wait(30 * SECOND)).toEqual([]);
   expect(harness.wait(FINAL_CHECK_MS)).toEqual(["kill 1"]);
   harness.exit(1, { code: null, signal: "SIGKILL" });
-  expect(harness.instances).toEqual(["1 down: failed to start: not ready after 30 s"]);
+  expect(harness.instances).toEqual(["1 down: failed to start: not ready after 30 s (start_timeout)"]);
 });
 
 test("a registration that waited for the agent, and comes just after the time for the start, counts", () => {

@@ -64,7 +64,7 @@ export async function installByName(text: string, options: InstallOptions): Prom
     options,
   );
   for (const other of namesBehind(root!, present)) {
-    if (installed.some((one) => one.name === other)) continue;
+    if (other === name || installed.some((one) => one.name === other)) continue;
     const on = node === undefined ? "" : ` --on ${node}`;
     warn(`${other} is an earlier release of this service. To update it: cell registry install ${other}${on}`);
   }

@@ -239,7 +239,7 @@ export function notSealedHere(service: string): CellError {
   return new CellError(
     "FAILED_PRECONDITION",
     `the settings of ${service} are not sealed for this node yet: a node that can read them has to answer. If none is ` +
-      `left, set them anew with cell secret set and cell deploy --env`,
+      `left, set them anew: all secrets at once with cell secret set --env-file, and the variables with cell deploy --env`,
     { retryable: true },
   );
 }
