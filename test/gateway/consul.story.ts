@@ -38,7 +38,7 @@ test("each entry leads to a gateway that answers the service by its Host", async
     // Each gateway polls for its own list of names, so the one that is listed may be behind the one that lists it.
     const response = await until(async () => {
       const answer = await fetch(`http://${addressOf(entry)}/greet`, init);
-      return answer.status !== 403 && answer;
+      return answer.status === 403 ? undefined : answer;
     }, `the gateway to know ${service}`);
     expect(await response.json()).toEqual({ greeting: "Hello, World!" });
   }
