@@ -15,14 +15,14 @@ export interface NodePreview {
 /** A change, and the nodes that it concerns where several are asked. */
 type Change = DeployChange & { nodes?: string[] };
 
-/** The key of a change of a variable is this and its name. */
+/** The key of a changed variable is this prefix and the variable's name. */
 export const VARIABLE_PREFIX = "env.";
 /** The value of a setting that stands in a package which the agent cannot read. */
 const UNKNOWN = "(unknown)";
 
 /**
  * Says the changes of one service on stderr, warns of those that open it or take a variable away, and returns them. Only a dry run
- * speaks of a first release and of the code. Throws FAILED_PRECONDITION for a dry run if an agent is too old to tell.
+ * lists a first release's settings, and a change of code. Throws FAILED_PRECONDITION for a dry run if an agent is too old to tell.
  */
 export function sayChanges(answers: readonly NodePreview[], isDryRun: boolean): Change[] {
   const old = answers.filter(({ preview }) => preview === undefined);

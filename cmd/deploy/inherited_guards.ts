@@ -22,7 +22,7 @@ export async function inheritedGuards(
   return guards;
 }
 
-/** An agent of an earlier release only names the package. This machine has that package if it runs or has built it. */
+/** An older agent has no `guards`, so they are read from the release's package. Empty if this machine lacks the package. */
 async function guardsOfOldAgent(agent: AgentClient, service: string): Promise<ServiceGuards | undefined> {
   const release = (await findKept(agent, service))?.releases[0] ??
     (await agent.status()).services.find(({ name }) => name === service)?.releases.at(-1);

@@ -71,7 +71,7 @@ function namesBeyond(deployments: readonly Deployment[], known: readonly string[
   return `${listOf("name")}, which it has on ${listOf("node")}`;
 }
 
-/** Asks this node and `nodes`. A deploy does not fail for want of a warning, so nodes that do not answer are left out. */
+/** Asks this node and `nodes`. Nodes that do not answer are left out, because a warning must not make a deploy fail. */
 async function deploymentsOn(agent: AgentClient, service: string, nodes: readonly string[]): Promise<Deployment[]> {
   const members = (await agent.members()).filter(({ name, isSelf }) => isSelf || nodes.includes(name));
   const answers = await askNodes(members, async (other, { name: node }): Promise<Deployment> => {

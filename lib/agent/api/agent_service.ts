@@ -313,7 +313,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     return id;
   }
 
-  /** The last step of a release that has passed, once the next one is on trial: the outcome of that one is another's. */
+  /** Ends the stream if release `tried` has passed and a later one is on trial, whose failure must not count against it. */
   #endOfTrial(service: string, tried: number | undefined): ServiceProgress | undefined {
     const hasPassed = this.#deployed.get(service)?.releases.some(({ number, role }) =>
       number === tried && role === "active"

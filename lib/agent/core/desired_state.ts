@@ -120,7 +120,7 @@ export class DesiredState {
     if (this.isNothing) return 0;
     if (release.role === "candidate") return Math.max(1, this.target);
     if (this.isStopped || this.target === 0) return 0;
-    // A caller may be waiting, also for a service that was scaled to 0.
+    // At least one, even if `replicasBeforeTrial` is 0: a caller may be waiting.
     return Math.max(1, this.spec?.replicasBeforeTrial ?? this.target);
   }
 }

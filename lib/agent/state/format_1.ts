@@ -130,7 +130,7 @@ function readSideFile<Entry, Result>(
     return new Map(Object.entries(file.services ?? {}).map(([name, entry]) => [name, convert(entry)]));
   } catch (error) {
     if (errorCode(error) === "ENOENT") return new Map();
-    // The disk may give the file at the next attempt, and a migration would delete it.
+    // An I/O error may be temporary, and a migration that went on would delete the unread file.
     if (errorCode(error) !== undefined) throw error;
     log(`warn: reading ${path}: ${(error as Error).message}. Deploy the services again to restore what it said.`);
     return new Map();

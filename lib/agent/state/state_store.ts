@@ -113,7 +113,7 @@ export class StateStore implements Disposable {
     this.adjust(name, () => settings);
   }
 
-  /** As `configure`, for a change that depends on the settings. It also gets those that hold again if the candidate fails. */
+  /** As `configure`, for a change that depends on the settings. During a trial, `change` also runs on those from before it. */
   adjust(name: string, change: (before: StoredSettings) => Partial<StoredSettings>): void {
     const changed = (before: StoredSettings): StoredSettings => settingsOf({ ...before, ...change(before) });
     this.#write(`configuring ${name}`, () =>

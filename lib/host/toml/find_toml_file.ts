@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { orElse } from "../../base/mod.ts";
 
-/** The path of the file `name` in a folder, in any letter case. `name` itself wins, and is the answer where there is none. */
+/** The path of the file `name` in a folder, in any letter case. The exact spelling wins, and is also returned if no file exists. */
 export function findTomlFile(folder: string, name: string): string {
   const path = join(folder, name);
   return existsSync(path) ? path : spellingsOf(folder, name)[0] ?? path;

@@ -34,7 +34,7 @@ export class KeyReader {
     throw this.errorAt(keys, `expected a table [${keys.join(".")}], found ${showValue(value)}`);
   }
 
-  /** Throws for the first key of the table at `keys`, or of one in it, that none of `paths` leads to. */
+  /** Throws for the first unknown key in the table at `keys` or in a table below it. `paths` are the known keys there. */
   refuseUnknown(keys: string[] = [], paths = rowsOf(this.format.keys).map(({ path }) => path.split("."))): void {
     for (const [name, value] of Object.entries(this.table(...keys) ?? {})) {
       const below = paths.filter(([first]) => first === name).map((path) => path.slice(1));

@@ -4,7 +4,7 @@ import { parseToml } from "./parse_toml.ts";
 /** A table of a parsed TOML file. */
 export type TomlTable = { [key: string]: unknown };
 
-/** A statement of more lines ends the search for a line: each of its lines costs a parse of all before. */
+/** The search for an error's line gives up after this many lines, because each line parses all earlier ones again. */
 const STATEMENT_LINES_MAX = 1000;
 /** A share, a duration or a size without quotes. */
 const UNQUOTED = /^\s*(\w+)\s*=\s*([\d.]+ *(?:%|(?:ms|[smhd]|[kmg]i?b?)\b))/i;
@@ -54,7 +54,7 @@ export class TomlFile {
     return index === -1 ? this.path : `${this.path}:${index + 1}`;
   }
 
-  /** The line behind the longest beginning that is a document; -1 when looking for it would take long. */
+  /** The index of the first line after the longest prefix that is valid TOML; -1 if the file is too long to search. */
   #brokenIndex(): number {
     if (this.#lines.length > STATEMENT_LINES_MAX) return -1;
     return this.#lines.findLastIndex((_, count) => documentOf(this.#lines.slice(0, count)) !== undefined);

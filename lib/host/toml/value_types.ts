@@ -1,7 +1,7 @@
 import { didYouMean, parseDurationMs, shortened } from "../../base/mod.ts";
 import { isTable } from "./toml_file.ts";
 
-/** More characters of a value help nobody. */
+/** An error shows at most this many characters of a value. */
 const SHOWN_LENGTH_MAX = 80;
 
 /** The values that a key takes, and their parser. */
