@@ -1,5 +1,10 @@
 /** Says what a deploy changes, before it does. */
-import type { DeployChange, DeployPreview, ServiceGuards } from "../../lib/service/agent_api/mod.ts";
+import {
+  type DeployChange,
+  type DeployPreview,
+  type ServiceGuards,
+  UNKNOWN_VALUE,
+} from "../../lib/service/agent_api/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { nameList } from "../terminal/name_list.ts";
 import { say } from "../terminal/stderr.ts";
@@ -17,8 +22,6 @@ type Change = DeployChange & { nodes?: string[] };
 
 /** The key of a changed variable is this prefix and the variable's name. */
 export const VARIABLE_PREFIX = "env.";
-/** The value of a setting that stands in a package which the agent cannot read. */
-const UNKNOWN = "(unknown)";
 
 /**
  * Says the changes of one service on stderr, warns of those that open it or take a variable away, and returns them. Only a dry run
@@ -93,11 +96,9 @@ function variableNames(changes: readonly Change[], verb: "adds" | "changes" | "r
 function warningsOf(service: string, changes: readonly Change[]): string[] {
   const removed = variableNames(changes, "removes").join(", ");
   const why = "--env, --env-file and [cell.env] together replace all that it had";
-  const isUnknown = changes.some(({ before }) => before === UNKNOWN);
+  const isUnknown = changes.some(({ before }) => before === UNKNOWN_VALUE);
   return [
-    ...isUnknown
-      ? [`${service} may lose [cell.access] and [cell.capsid]: the package of the release before cannot be read`]
-      : [],
+    ...isUnknown ? [unknownGuardsWarning(service)] : [],
     ...openingWarnings(service, {
       access: !isUnknown && changes.some(({ key, after }) => key === "access.allow" && after === null),
       sandbox: changes.some(({ key, before }) => key === "sandbox" && before === "own files"),
@@ -120,4 +121,9 @@ function openingWarnings(service: string, lifted: { access: boolean; sandbox: bo
     lifted.sandbox &&
     `${service} gets to see the whole machine, and the release before saw only its own files. See [cell.capsid]`,
   ].filter((line) => line !== false);
+}
+
+/** The warning for a deploy over a release whose guards are not known. */
+export function unknownGuardsWarning(service: string): string {
+  return `${service} may lose [cell.access] and [cell.capsid]: the package of the release before cannot be read`;
 }

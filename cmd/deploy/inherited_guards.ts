@@ -3,6 +3,8 @@ import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/servic
 import { orElse } from "../../lib/base/mod.ts";
 import { packageManifest } from "../../lib/project/package/mod.ts";
 import { say } from "../terminal/stderr.ts";
+import { warn } from "../terminal/warn.ts";
+import { unknownGuardsWarning } from "./change_summary.ts";
 import { findKept, whereaboutsOf } from "./kept/fleet_queries.ts";
 
 /**
@@ -30,7 +32,9 @@ async function guardsOfOldAgent(agent: AgentClient, service: string): Promise<Se
   if (release === undefined || origins.some(({ name, origin }) => name === service && origin !== null)) {
     return undefined;
   }
-  const { allow, capsid } = orElse(() => packageManifest(release.package), undefined) ?? {};
+  const manifest = orElse(() => packageManifest(release.package), undefined);
+  if (manifest === undefined) warn([unknownGuardsWarning(service)]);
+  const { allow, capsid } = manifest ?? {};
   return { ...allow && { allow }, ...capsid && { capsid } };
 }
 

@@ -44,7 +44,7 @@ export async function warnOfBareNodes(
   }
 }
 
-/** Before a take-over from a node that has the service: names the variables, secrets and guards that only other nodes have. */
+/** Before a take-over: names the variables, secrets and guards that only other nodes have. */
 export async function warnOfTakeoverLosses(
   agent: AgentClient,
   { service, env }: DeployRequest,
@@ -54,9 +54,19 @@ export async function warnOfTakeoverLosses(
   if (deployedOn.length === 0) return;
   const all = await deploymentsOn(agent, service, deployedOn);
   const own = all.find(({ node }) => !deployedOn.includes(node));
+  // The summary of changes names the guards that this node loses, or else the only other one.
+  if (own?.isDeployed || deployedOn.length > 1) {
+    for (const { node, guards } of all) {
+      warn(guardWarnings(`${service} on ${node}`, guards, { ...after, ...own?.guards }));
+    }
+  }
+  // Without a deployment of its own the agent fetches the settings of the others, and refuses if it cannot.
   if (!own?.isDeployed) return;
-  // The summary of changes names the guards that this node loses.
-  for (const { node, guards } of all) warn(guardWarnings(`${service} on ${node}`, guards, { ...after, ...own.guards }));
+  const silent = deployedOn.filter((name) => !all.some(({ node }) => node === name));
+  if (silent.length > 0) {
+    const what = "variables, secrets, [cell.access] and [cell.capsid]";
+    warn([`${service} loses any ${what} that it has only on ${nameList(silent)}, which did not tell them`]);
+  }
   const lost = namesBeyond(all, [...own.variables, ...own.secrets, ...Object.keys(env ?? {})]);
   if (lost !== undefined) warn([`${service} loses ${lost}. The cluster gets the variables and secrets of ${own.node}`]);
 }

@@ -89,3 +89,7 @@ test("one crash is no crash loop, two quick ones are", () => {
   expect([crash(), crash()]).toEqual([false, true]);
   expect(harness.core.scaling("hello", harness.now + 60_000)?.isCrashLooping).toBe(false);
 });
+
+test("a release that the load has grown keeps its instances while one with a fixed number is on trial", () => {
+  expect(threeUp().spec({ isScaled: false, replicas: 1, releases: [active(1), candidate(2)] })).toEqual(["spawn 4"]);
+});

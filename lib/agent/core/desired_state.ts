@@ -10,6 +10,8 @@ export class DesiredState {
   /** The autoscaler's bound on idleness. */
   #least = 0;
   #isClosed = false;
+  /** The target from before a candidate that came with another number. The active releases keep it during the trial. */
+  #targetBeforeTrial: number | undefined;
 
   /** Nothing is wanted any more, whatever the spec says. */
   close(): void {
@@ -64,6 +66,7 @@ export class DesiredState {
     const before = this.spec;
     this.spec = spec;
     if (spec === undefined) return;
+    this.#holdTarget(before, spec);
     const isResumed = before?.stopped === true && !spec.stopped;
     if (spec.isScaled !== true || isResumed) this.#least = 0;
     if (before?.releases.at(-1)?.number !== spec.releases.at(-1)?.number) this.ceiling = Infinity;
@@ -121,6 +124,20 @@ export class DesiredState {
     if (release.role === "candidate") return Math.max(1, this.target);
     if (this.isStopped || this.target === 0) return 0;
     // At least one, even if `replicasBeforeTrial` is 0: a caller may be waiting.
-    return Math.max(1, this.spec?.replicasBeforeTrial ?? this.target);
+    return Math.max(1, this.heldCount ?? this.target);
+  }
+
+  /** The number that the active releases keep during a trial; undefined where they follow the target. */
+  get heldCount(): number | undefined {
+    return this.#targetBeforeTrial ?? this.spec?.replicasBeforeTrial;
+  }
+
+  #holdTarget(before: ServiceSpec | undefined, spec: ServiceSpec): void {
+    const wasOnTrial = before?.releases.some(({ role }) => role === "candidate") === true;
+    const isOtherNumber = spec.replicasBeforeTrial !== undefined || (before?.isScaled === true && !spec.isScaled);
+    // `cell scale` during a trial counts for the active releases, too.
+    const isScaledByHand = wasOnTrial && before!.replicas !== spec.replicas;
+    if (this.candidate === undefined || isScaledByHand) this.#targetBeforeTrial = undefined;
+    else if (before !== undefined && !wasOnTrial && isOtherNumber) this.#targetBeforeTrial = this.target;
   }
 }

@@ -326,6 +326,8 @@ export class ServiceReconciler {
    * other. Then no more are wanted from now on.
    */
   #isTooMany(slot: Slot, reason: string, context: StepContext): boolean {
+    // A limit would not change the number that an old release keeps during a trial.
+    if (!this.trial.isOf(slot) && this.desired.heldCount !== undefined) return false;
     const replicas = this.#replicaLimit.without(slot, this.slots);
     if (slot.isLeaving || replicas >= this.trial.wantedOfNumber(slot.release)) return false;
     this.desired.limit(replicas);

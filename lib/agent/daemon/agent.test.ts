@@ -109,9 +109,13 @@ test("a change that cannot be stored is an error and changes nothing that runs",
   const before = await everything(test);
   const full = new CellError("RESOURCE_EXHAUSTED", "writing state.db: no space left on device");
   const { store } = test.agent.services;
-  store.configure = store.remove = store.removeSpecies = () => {
-    throw full;
-  };
+  store.configure =
+    store.adjust =
+    store.remove =
+    store.removeSpecies =
+      () => {
+        throw full;
+      };
   const { client } = test;
   const changes = [() => client.scale("hello", 1), () => client.stop("hello"), () => client.remove("hello")];
   for (const change of changes) await expect(change()).rejects.toMatchObject({ code: "RESOURCE_EXHAUSTED" });

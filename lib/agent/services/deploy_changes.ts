@@ -1,5 +1,5 @@
 /** Compares a service before a deploy with the service after it. */
-import type { DeployChange, DeployPreview } from "../../service/agent_api/mod.ts";
+import { type DeployChange, type DeployPreview, UNKNOWN_VALUE } from "../../service/agent_api/mod.ts";
 import { orElse } from "../../base/mod.ts";
 import { packageManifest, releaseSettings, settingTexts, type SettingValues } from "../../project/package/mod.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT, type Settings } from "../deployed/mod.ts";
@@ -7,8 +7,6 @@ import type { ReleaseCode, ReleaseMarks } from "../state/mod.ts";
 
 /** Stands for the value of a variable. */
 const HIDDEN = "(hidden)";
-/** Stands for a guard of a release whose package cannot be read. The release may have had one. */
-const UNKNOWN = "(unknown)";
 
 /** The part of a package's manifest that a preview compares. */
 export type ComparedManifest = Partial<
@@ -76,7 +74,7 @@ function textsOf(description: ServiceDescription): Map<string, string> {
     },
     settings: releaseSettings(manifest ?? {}),
     scaling: rules,
-    access: { allow: manifest === undefined ? UNKNOWN : manifest.allow },
+    access: { allow: manifest === undefined ? UNKNOWN_VALUE : manifest.allow },
     routing: manifest?.routing?.own,
     overload: manifest?.routing,
     capsid: manifest?.capsid,
@@ -94,7 +92,7 @@ function textsOf(description: ServiceDescription): Map<string, string> {
 /** What the sandbox shows a release. The package of an installed one cannot turn it off. */
 function sandboxText(manifest: ComparedManifest | undefined, { origin, predatesSandbox }: ReleaseMarks): string {
   if (origin !== undefined) return "own files";
-  if (manifest === undefined) return UNKNOWN;
+  if (manifest === undefined) return UNKNOWN_VALUE;
   const { capsid } = manifest;
   if (capsid === undefined) return predatesSandbox ? "none" : "whole machine";
   return capsid.sandbox === "off" ? "none" : "own files";

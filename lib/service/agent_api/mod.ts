@@ -24,7 +24,7 @@ export * from "./supervision_api.ts";
 export * from "./cluster_api.ts";
 export type * from "./events_api.ts";
 export type * from "./fleet_api.ts";
-export type * from "./preview_api.ts";
+export * from "./preview_api.ts";
 export type * from "./process_counters_api.ts";
 export type * from "./sandbox_api.ts";
 export * from "./scaling_api.ts";

@@ -4,6 +4,9 @@ import type { KeepRequest } from "./fleet_api.ts";
 import type { InstallRequest } from "./registry_api.ts";
 import type { ScaledDeployRequest } from "./supervision_api.ts";
 
+/** Stands in a `DeployChange` for a setting of a package that the agent cannot read. */
+export const UNKNOWN_VALUE = "(unknown)";
+
 /** One thing that a deploy changes. */
 export interface DeployChange {
   /** "package", "instances", "sandbox", "env.NAME", or a key of cell.toml below `[cell]`, such as "access.allow". */

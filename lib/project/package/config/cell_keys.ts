@@ -113,10 +113,10 @@ export const CELL_KEYS = {
     minReplicas: key("cell.biology.min_replicas", wholeNumber(0, INSTANCES_MAX), {
       unset: "`--instances`, or 1",
       option: "deploy --min",
-      doc: "So many instances stay when nobody calls. 0 lets the service sleep.",
+      doc: "The number of instances that stay when nobody calls. 0 lets the service sleep.",
     }),
     maxReplicas: key("cell.biology.max_replicas", wholeNumber(1, INSTANCES_MAX), {
-      unset: "with a target 10, or the minimum if greater",
+      unset: "with a scaling target: 10, or `min_replicas` if that is greater",
       option: "deploy --max",
       doc: "The maximum number of instances: in the cluster for a kept service, else on each node.",
     }),
@@ -140,7 +140,7 @@ export const CELL_KEYS = {
   },
   scaling: {
     cpuTarget: key("cell.biology.cpu_target", CPU_TARGET, {
-      doc: "Up to 100 % times the node's cores, for a service with threads.",
+      doc: "The CPU use of one instance, as a share of one core. A service with threads may exceed 100 %.",
     }),
     inFlightTarget: key("cell.biology.in_flight_target", scalingRule("inFlightTarget", numberIn), {
       doc: "Calls at once, waiting ones included.",
@@ -188,7 +188,7 @@ export const CELL_KEYS = {
     }),
     attempts: key("cell.routing.attempts", routingOption("attempts", Number), {
       unset: "`3`",
-      doc: "1 turns retries and hedges off.",
+      doc: "How often a call is tried at most. 1 turns retries and hedges off.",
     }),
     hedge: key("cell.routing.hedge", BOOLEAN, {
       unset: "`true`",
