@@ -19,7 +19,7 @@ export interface HandedSettings {
   readonly marks: Pick<ReleaseMarks, "origin" | "predatesSandbox">;
 }
 
-/** What a take-over gets from other nodes. */
+/** The settings and warnings that a take-over gets from other nodes. */
 export interface TakenSettings {
   /** Undefined if no other node has told of such a deployment. */
   readonly settings: HandedSettings | undefined;

@@ -89,7 +89,7 @@ function textsOf(description: ServiceDescription): Map<string, string> {
   ]);
 }
 
-/** What the sandbox shows a release. The package of an installed one cannot turn it off. */
+/** Names the files that a release sees. The package of an installed release cannot turn its sandbox off. */
 function sandboxText(manifest: ComparedManifest | undefined, { origin, predatesSandbox }: ReleaseMarks): string {
   if (origin !== undefined) return "own files";
   if (manifest === undefined) return UNKNOWN_VALUE;

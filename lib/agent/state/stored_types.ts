@@ -49,7 +49,7 @@ export interface Deployment {
   readonly releases: readonly (ReleaseCode & { readonly number: number })[];
 }
 
-/** What a release runs. */
+/** The package, variables and marks of a release. */
 export interface ReleaseCode {
   /** The SHA-256 of the package. */
   readonly package: string;
@@ -59,7 +59,7 @@ export interface ReleaseCode {
   readonly marks: ReleaseMarks;
 }
 
-/** What the agent knows of a release beside its code and its variables. */
+/** The facts that the agent stores with a release, beside its code and its variables. */
 export interface ReleaseMarks {
   /**
    * The cluster's number and id of a kept release. The node's own numbers only grow, so they differ from the cluster's after an

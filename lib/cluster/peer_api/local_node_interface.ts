@@ -10,7 +10,7 @@ export interface Condition {
   readonly release?: number;
 }
 
-/** What the cluster needs of this node's agent. */
+/** The parts of the local agent that the cluster uses. */
 export interface LocalNode {
   /** Takes the broadcast records of kept services, unchecked. */
   readonly fleet?: { onRecord(bytes: Uint8Array): void } | undefined;

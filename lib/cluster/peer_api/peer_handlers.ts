@@ -21,7 +21,7 @@ export type PeerAnswers = {
   ) => PeerResult<Name, PeerValue<Name> | Promise<PeerValue<Name>>>;
 };
 
-/** Who may manage this node. */
+/** Decides which callers may manage this node. */
 export interface Managers {
   isManager(node: string): boolean;
   /** As its certificate says; undefined of a node that is not known. */
