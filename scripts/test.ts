@@ -1,5 +1,6 @@
 /**
  * Runs tests, and ends with one line that counts them: `N passed, N failed`. It exits with 0 if some test passed and none failed.
+ * Before that line it repeats each failure, in a line that begins with `FAILED`.
  *
  *     bun scripts/test.ts short [PATH...]    every `*.test.ts`; without a path, the checks of types, format and lint as well
  *     bun scripts/test.ts long [PATH...]     every `*.story.ts`, and the further seeds of the simulations
@@ -55,7 +56,8 @@ try {
   rmSync(reports, { recursive: true, force: true });
 }
 
-const { passed, failed, skipped } = total(outcomes);
+const { passed, failed, skipped, failures } = total(outcomes);
+for (const failure of failures) console.log(`FAILED ${failure}`);
 console.log(`${skipped} skipped, ${((performance.now() - startedAtMs) / 1000).toFixed(0)} s`);
 console.log(`${passed} passed, ${failed} failed`);
 process.exit(failed === 0 && passed > 0 ? 0 : 1);

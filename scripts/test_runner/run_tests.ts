@@ -2,6 +2,7 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { HOUR, MINUTE } from "../../lib/base/mod.ts";
+import { outcomeOf } from "./junit_report.ts";
 import type { Outcome } from "./pass_fail_counts.ts";
 
 /** The number of files that run at a time: two for each core, since many tests wait for processes of their own. */
@@ -25,16 +26,8 @@ export function runTests(files: readonly string[], folder: string, environment: 
     env: { ...process.env, ...environment, BUN_RUNTIME_TRANSPILER_CACHE_PATH: "0" },
     stdio: ["ignore", "inherit", "inherit"],
   });
-  if (!existsSync(report)) return { passed: 0, failed: 1, skipped: 0 };
-  const outcome = outcomeOf(readFileSync(report, "utf8"));
+  const outcome = outcomeOf(existsSync(report) ? readFileSync(report, "utf8") : "");
+  if (outcome.failed > 0 || (run.success && existsSync(report))) return outcome;
   // A runner that died, or failed outside of any test, must not look like a pass.
-  return run.success ? outcome : { ...outcome, failed: Math.max(1, outcome.failed) };
-}
-
-function outcomeOf(junit: string): Outcome {
-  const totals = junit.match(/<testsuites\b[^>]*>/)?.[0] ?? "";
-  const count = (name: string): number => Number(totals.match(new RegExp(`\\b${name}="(\\d+)"`))?.[1] ?? 0);
-  const failed = count("failures") + count("errors");
-  const skipped = count("skipped");
-  return { passed: count("tests") - failed - skipped, failed, skipped };
+  return { ...outcome, failed: 1, failures: [`the run that begins with ${files[0]} failed outside of any test`] };
 }

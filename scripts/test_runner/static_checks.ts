@@ -31,8 +31,9 @@ export function runCheck({ title, command }: Check): Outcome {
     return { passed: 0, failed: 0, skipped: 1 };
   }
   console.log(`${success ? "ok  " : "FAIL"} ${title}`);
-  if (!success) console.log(`${stdout}${stderr}`);
-  return { passed: success ? 1 : 0, failed: success ? 0 : 1, skipped: 0 };
+  if (success) return { passed: 1, failed: 0, skipped: 0 };
+  console.log(`${stdout}${stderr}`);
+  return { passed: 0, failed: 1, skipped: 0, failures: [title] };
 }
 
 if (import.meta.main) process.exit(CHECKS.map(runCheck).some(({ failed }) => failed > 0) ? 1 : 0);

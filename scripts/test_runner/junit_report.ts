@@ -1,0 +1,28 @@
+/** Reads the JUnit report that Bun's test runner writes. */
+import type { Outcome } from "./pass_fail_counts.ts";
+
+/** The most characters of a failure's message that the summary of a run repeats. */
+const MESSAGE_LENGTH_MAX = 240;
+
+const ENTITIES: Readonly<Record<string, string>> = { lt: "<", gt: ">", amp: "&", quot: '"', apos: "'" };
+
+/** The counts of a report, and one line for each failed test: its place, its title and the start of its message. */
+export function outcomeOf(junit: string): Outcome {
+  const totals = junit.match(/<testsuites\b[^>]*>/)?.[0] ?? "";
+  const count = (name: string): number => Number(attribute(totals, name));
+  const failed = count("failures") + count("errors");
+  const skipped = count("skipped");
+  const failures = [...junit.matchAll(/(<testcase\b[^>]*>)\s*(<(?:failure|error)\b[^>]*>)/g)].map(
+    ([, test, failure]) => {
+      const place = `${attribute(test!, "file")}:${attribute(test!, "line")}`;
+      return `${place} ${attribute(test!, "name")}: ${attribute(failure!, "message").slice(0, MESSAGE_LENGTH_MAX)}`;
+    },
+  );
+  return { passed: count("tests") - failed - skipped, failed, skipped, failures };
+}
+
+/** The value of an attribute of an XML tag, on one line; empty if the tag lacks it. */
+function attribute(tag: string, name: string): string {
+  const value = tag.match(new RegExp(`\\s${name}="([^"]*)"`))?.[1] ?? "";
+  return value.replace(/&(#?\w+);/g, (_, entity: string) => ENTITIES[entity] ?? " ").replace(/\s+/g, " ").trim();
+}
