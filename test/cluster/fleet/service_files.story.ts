@@ -39,8 +39,10 @@ async function comeBack(node: ClusterNode): Promise<void> {
   await cluster.untilAgreed();
 }
 
-test("after a power cut behind its first file the service waits, and callers and health say for what", async () => {
+test("after a power cut of the node with its files the service waits, and callers and health say for what", async () => {
   await home.call("hello", "add", "first");
+  // The agent reports the file after the call was answered. The simulation checks how soon (`data_placement.test.ts`).
+  await untilKept(other, ({ holders }) => holders[0]?.hasData === true, "the first file");
   await home.kill();
   await untilKept(other, ({ holders }) => holders[0]?.state === "missing", "that it waits");
   const wait = `it waits for ${home.name}, which is away and has its files. ` +
