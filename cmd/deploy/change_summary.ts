@@ -24,7 +24,7 @@ type Change = DeployChange & { nodes?: string[] };
 export const VARIABLE_PREFIX = "env.";
 
 /**
- * Says the changes of one service on stderr, warns of those that open it or take a variable away, and returns them. Only a dry run
+ * Says the changes of each service on stderr, warns of those that open it or take a variable away, and returns them. Only a dry run
  * lists a first release's settings, and a change of code. Throws FAILED_PRECONDITION for a dry run if an agent is too old to tell.
  */
 export function sayChanges(answers: readonly NodePreview[], isDryRun: boolean): Change[] {
@@ -37,29 +37,21 @@ export function sayChanges(answers: readonly NodePreview[], isDryRun: boolean): 
     if (isDryRun) throw new CellError("FAILED_PRECONDITION", `${line}. Upgrade it, or leave out --dry-run`);
     say(line);
   }
-  const previews = answers.flatMap(({ preview }) => preview ?? []);
-  if (previews.length === 0) return [];
-  const { service } = previews[0]!;
-  const shown = merged(answers.filter(({ preview }) => isDryRun || !preview?.isNew));
-  const lines = changeLines(shown.filter(({ key }) => isDryRun || key !== "package"), answers.length);
-  if (isDryRun && previews.every(({ isNew }) => isNew)) say(`${service} would be deployed for the first time:`);
-  else if (lines.length > 0) say(`${service} ${isDryRun ? "would change" : "changes"}:`);
-  else if (isDryRun) say(`${service} has this code and these settings already`);
-  for (const line of lines) say(`  ${line}`);
-  warn(warningsOf(service, shown));
+  for (const [service, own] of Map.groupBy(answers, ({ preview }) => preview?.service)) {
+    if (service !== undefined) sayChangesOf(service, own, answers.length, isDryRun);
+  }
   return merged(answers);
 }
 
-/** Says the changes of each service of an installation, and lets it go on unless it is a dry run. `heard` gets the previews. */
-export function installReview(
-  isDryRun: boolean,
-  heard: DeployPreview[] = [],
-): (previews: readonly DeployPreview[] | undefined) => boolean {
-  return (previews) => {
-    for (const preview of previews ?? [undefined]) sayChanges([{ preview }], isDryRun);
-    heard.push(...previews ?? []);
-    return !isDryRun;
-  };
+function sayChangesOf(service: string, answers: readonly NodePreview[], nodeCount: number, isDryRun: boolean): void {
+  const shown = merged(answers.filter(({ preview }) => isDryRun || !preview?.isNew));
+  const lines = changeLines(shown.filter(({ key }) => isDryRun || key !== "package"), nodeCount);
+  if (isDryRun && answers.every(({ preview }) => preview?.isNew)) {
+    say(`${service} would be deployed for the first time:`);
+  } else if (lines.length > 0) say(`${service} ${isDryRun ? "would change" : "changes"}:`);
+  else if (isDryRun) say(`${service} has this code and these settings already`);
+  for (const line of lines) say(`  ${line}`);
+  warn(warningsOf(service, shown));
 }
 
 function merged(answers: readonly NodePreview[]): Change[] {

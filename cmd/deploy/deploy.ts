@@ -7,7 +7,7 @@ import { deploySource } from "./deploy_source.ts";
 import { addKeepOptions, assertKeepable, assertNoKeepOptions, type KeepOptions } from "./kept/keep_options.ts";
 import { addRoleOptions, withRoleVariables } from "../options/role_options.ts";
 import { parseServiceName } from "../options/service_name.ts";
-import type { Release, Target } from "./pipeline.ts";
+import type { Release, SourceTarget } from "./pipeline.ts";
 import { SPREADS } from "./spread_placement.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
@@ -49,17 +49,17 @@ export function command({ roles }: Program): AnyCommand {
       const counted = { ...options, ...options.replicas !== undefined && { instances: options.replicas } };
       assertKeepable(counted);
       const release = { mode: "deploy", source: deploySource(path, roles), name } as const;
-      const { deployTo } = await import("./pipeline.ts");
+      const { buildAndDeploy } = await import("./pipeline.ts");
       const { clusterTarget, isForCluster } = await import("./kept/cluster_target.ts");
       const target = await isForCluster(release, options)
         ? clusterTarget(release, counted)
         : await nodesOf(release, options);
-      await deployTo(target, release, counted);
+      await buildAndDeploy(target, release, counted);
     });
 }
 
 /** The target of a service that the cluster does not keep: one node, or a share for each. */
-async function nodesOf({ source, name }: Release, options: DeployOptions): Promise<Target> {
+async function nodesOf({ source, name }: Release, options: DeployOptions): Promise<SourceTarget> {
   const { spread, instances, on } = options;
   assertNoKeepOptions(options);
   if (options.leaveData) throw new UsageError("--leave-data is for a service that the cluster keeps");

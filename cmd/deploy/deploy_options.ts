@@ -23,8 +23,8 @@ export interface ReleaseOptions {
   canary?: number;
   dryRun?: true;
   detach?: true;
-  on?: string;
-  json?: true;
+  on?: string | undefined;
+  json?: true | undefined;
 }
 
 /** Longer than this nobody watches two releases side by side with a command. */

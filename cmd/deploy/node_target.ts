@@ -9,7 +9,7 @@ import { onNode, onOption } from "../options/on_node_option.ts";
 import { warnOfPorts } from "./lost_port_warnings.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { deployPackage, previewPackage, sendPackage } from "./build_and_upload.ts";
-import type { Prepared, Release, Target } from "./pipeline.ts";
+import type { Prepared, Release, SourceTarget } from "./pipeline.ts";
 import { withScalingWarnings } from "./scaling_warnings.ts";
 import { decommissionSurplus, settleRole } from "./role_deploy_hooks.ts";
 import { warnOfFilesElsewhere } from "./kept/file_warnings.ts";
@@ -18,7 +18,7 @@ import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 
 /** This node, or the one of `--on`. */
-export function nodeTarget(options: ReleaseOptions): Target {
+export function nodeTarget(options: ReleaseOptions): SourceTarget {
   const { on } = options;
   return {
     reach: on === undefined ? "here" : "elsewhere",
@@ -45,30 +45,52 @@ async function deployOnNode(
   const { on } = options;
   await decommissionSurplus(agent, source, built.service, options);
   const answer = await withScalingWarnings(agent, request, on, () => deployPackage(agent, request, options));
-  const { service, release, species } = answer;
-  warn(answer.sandboxWarnings?.map((line) => `${service}: ${line}`) ?? []);
-  announce(answer, mode, options);
-  const last = options.detach ? undefined : await settle(agent, answer, on);
+  const { service } = answer;
+  const last = await followAnswer(agent, answer, mode, options);
   const others = last === undefined ? [] : await othersBeside(agent, answer);
-  const isReplaced = last !== undefined && answer.action === "swapping";
-  const downtimeMs = isReplaced ? await downtimeOf(agent, service) : null;
-  if (isReplaced || (last !== undefined && typeof source !== "string")) await warnOfPorts(agent, service);
-  if (last !== undefined) await settleRole(source, service, last.up);
+  if (last !== undefined) {
+    if (typeof source !== "string" && answer.action !== "swapping") await warnOfPorts(agent, service);
+    await settleRole(source, service, last.up);
+  }
+  const downtimeMs = last === undefined ? null : await reportOnNode(agent, answer, last.up, options);
   if (options.json) {
     await printJson({ ...answer, package: built.sha256, up: last?.up ?? null, gapMs: downtimeMs, changes });
   }
   if (options.json || last === undefined) return false;
-  const style = stderrStyle();
-  say(
-    `${style.bold(style.green(service))} is deployed${onNode(on)}: release ${release}, ${
-      counted(last.up, "instance")
-    } up, species ${species}${await downtimeNote(agent, service, downtimeMs)}`,
-  );
   for (const other of others) {
     const end = `cell rm ${service} --species ${other.species}${onOption(on)}`;
     say(`release ${other.number} goes on beside it, for the callers of its own types. To end it: ${end}`);
   }
   return true;
+}
+
+/** Says a node's answer and its warnings, and follows the release unless `--detach` is given. Throws like `settle`. */
+export async function followAnswer(
+  agent: AgentClient,
+  answer: DeployAnswer,
+  mode: Release["mode"],
+  options: ReleaseOptions,
+): Promise<Progress | undefined> {
+  warn(answer.sandboxWarnings?.map((line) => `${answer.service}: ${line}`) ?? []);
+  announce(answer, mode, options);
+  return options.detach ? undefined : await settle(agent, answer, options.on);
+}
+
+/** Reports a release that has settled, and warns of lost ports. Returns the downtime in milliseconds, or null. */
+export async function reportOnNode(
+  agent: AgentClient,
+  { service, release, species, action }: DeployAnswer,
+  up: number,
+  { on, json }: ReleaseOptions,
+): Promise<number | null> {
+  const downtimeMs = action === "swapping" ? await downtimeOf(agent, service) : null;
+  if (action === "swapping") await warnOfPorts(agent, service);
+  if (json) return downtimeMs;
+  const style = stderrStyle();
+  const facts = `release ${release}, ${counted(up, "instance")} up, species ${species}`;
+  const note = await downtimeNote(agent, service, downtimeMs);
+  say(`${style.bold(style.green(service))} is deployed${onNode(on)}: ${facts}${note}`);
+  return downtimeMs;
 }
 
 /** Follows the service; what failed is said with what is left of it. */

@@ -1,6 +1,7 @@
 /**
- * Every deploy takes these steps: build a package, say what it changes, hand it to a target, and report. The targets are one node
- * (`node_target.ts`), a share for every node (`spread_target.ts`), and the cluster (`kept/cluster_target.ts`).
+ * Every deploy takes these steps: say what its packages change, hand them to a target, and report. The targets are one node
+ * (`node_target.ts`), a share for every node (`spread_target.ts`), the cluster (`kept/cluster_target.ts`), and one node for the
+ * packages of the registry (`install_target.ts`).
  */
 import type { DeployChange, DeployRequest, ScaledDeployRequest } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
@@ -33,20 +34,39 @@ export interface Prepared extends Release {
   readonly request: ScaledDeployRequest;
 }
 
-/** The place that a release goes to. */
-export interface Target {
+/** The place that packages go to. */
+export interface Target<Request, Report> {
+  /** Brings the packages to the agents that judge them, and asks those what would change. */
+  preview(agent: AgentClient, request: Request): Promise<NodePreview[]>;
+  /** Deploys, follows the roll-out and reports it. */
+  apply(agent: AgentClient, request: Request, changes: readonly DeployChange[]): Promise<Report>;
+}
+
+/** The target of a source. Its `apply` returns whether an example call should follow. */
+export interface SourceTarget extends Target<Prepared, boolean> {
   /** "here": this node alone. "elsewhere": the node of `--on`. "cluster": any nodes. */
   readonly reach: "here" | "elsewhere" | "cluster";
   /** The agent that knows the current release. The pipeline closes it. */
   connect(): Promise<AgentClient>;
-  /** Brings the package to the agents that judge it, and asks them what it changes. */
-  preview(agent: AgentClient, prepared: Prepared): Promise<NodePreview[]>;
-  /** Deploys, follows the roll-out and reports it. Returns whether an example call should follow. */
-  apply(agent: AgentClient, prepared: Prepared, changes: readonly DeployChange[]): Promise<boolean>;
 }
 
-/** Deploys a release to a target; with `--dry-run` it stops after saying what would change. */
-export async function deployTo(target: Target, release: Release, options: ReleaseOptions): Promise<void> {
+/** Deploys the packages of a request. With `--dry-run` it only says what would change, and has no report. */
+export async function deployTo<Request, Report>(
+  target: Target<Request, Report>,
+  agent: AgentClient,
+  request: Request,
+  packages: readonly Pick<BuiltPackage, "service" | "schema">[],
+  { dryRun }: Pick<ReleaseOptions, "dryRun">,
+): Promise<{ changes: DeployChange[]; report?: Report }> {
+  const changes = sayChanges(await target.preview(agent, request), dryRun === true);
+  for (const one of packages) {
+    for (const change of await validationChanges(agent, one)) say(`  ${schemaChangeLine(change, stderrStyle())}`);
+  }
+  return dryRun ? { changes } : { changes, report: await target.apply(agent, request, changes) };
+}
+
+/** Builds a release, and deploys it to a target. */
+export async function buildAndDeploy(target: SourceTarget, release: Release, options: ReleaseOptions): Promise<void> {
   const env = environmentFor(options);
   // Whether there is an agent is known sooner than whether the source can be built.
   await using agent = await target.connect();
@@ -57,13 +77,9 @@ export async function deployTo(target: Target, release: Release, options: Releas
   // The agent checks the paths, too, but does not know their lines.
   if (target.reach === "here" && folder !== undefined && config.capsid) assertCapsidPaths(folder, config.capsid);
   const prepared = { ...release, built, request: requestOf(release.mode, built, env, options) };
-  const changes = sayChanges(await target.preview(agent, prepared), options.dryRun === true);
-  for (const change of await validationChanges(agent, built)) say(`  ${schemaChangeLine(change, stderrStyle())}`);
-  if (options.dryRun) {
-    if (options.json) await printJson({ service, species, package: sha256, dryRun: true, changes });
-    return;
-  }
-  if (!await target.apply(agent, prepared, changes)) return;
+  const { changes, report: wantsExample } = await deployTo(target, agent, prepared, [built], options);
+  if (options.dryRun && options.json) await printJson({ service, species, package: sha256, dryRun: true, changes });
+  if (!wantsExample) return;
   const example = firstExample(service, schema, typeof release.source === "string" ? config : { role: release.source });
   if (example !== undefined) say(stderrStyle().dim(`Try: ${example}`));
 }

@@ -11,7 +11,7 @@ import { deployPackage, previewPackage, sendPackage } from "./build_and_upload.t
 import type { NodePreview } from "./change_summary.ts";
 import { warnOfNodes } from "./node_warnings.ts";
 import { warnOfBareNodes } from "./other_deployments.ts";
-import type { Prepared, Target } from "./pipeline.ts";
+import type { Prepared, SourceTarget } from "./pipeline.ts";
 import { settleRole } from "./role_deploy_hooks.ts";
 import { withScalingWarnings } from "./scaling_warnings.ts";
 import { spread } from "./spread_placement.ts";
@@ -39,7 +39,7 @@ interface Share {
 }
 
 /** Every node that is alive gets its share of the replicas. If one fails, the others keep the release. */
-export class SpreadTarget implements Target {
+export class SpreadTarget implements SourceTarget {
   readonly reach = "cluster";
   #shares: readonly Share[] = [];
   #away: readonly Member[] = [];

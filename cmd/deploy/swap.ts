@@ -19,10 +19,10 @@ export function command(): AnyCommand {
     .argument("<path>");
   return addReleaseOptions(swap).action(async (name: string, path: string, options: ReleaseOptions) => {
     const release = { mode: "swap", source: path, name } as const;
-    const { deployTo } = await import("./pipeline.ts");
+    const { buildAndDeploy } = await import("./pipeline.ts");
     const { clusterTarget, isForCluster } = await import("./kept/cluster_target.ts");
     const { nodeTarget } = await import("./node_target.ts");
-    await deployTo(
+    await buildAndDeploy(
       await isForCluster(release, options) ? clusterTarget(release, options) : nodeTarget(options),
       release,
       options,

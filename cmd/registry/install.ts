@@ -38,7 +38,7 @@ export function installCommand(): AnyCommand {
       if (service === undefined) {
         if (Object.keys(given).length > 0) throw new UsageError("which service? Name it: cell registry install NAME");
         const { installOfFolder } = await import("./install_dependencies.ts");
-        const installed = await installOfFolder({ node: on, isUpdate: update, isForced: force });
+        const installed = await installOfFolder({ node: on, isUpdate: update, isForced: force, json });
         if (json) return await printJson(installed);
         return await printLines(
           installed.length === 0
@@ -50,16 +50,16 @@ export function installCommand(): AnyCommand {
         throw new UsageError("--update is for the dependencies of a folder; a named service is always updated");
       }
       const { installByName, mirrorText } = await import("../../lib/registry/mod.ts");
-      const hasVariables = given.env !== undefined || given.envFile !== undefined;
-      const { installReview } = await import("../deploy/change_summary.ts");
+      const { environmentFor } = await import("../deploy/build_and_upload.ts");
+      const { installer } = await import("../deploy/install_target.ts");
       const previews: DeployPreview[] = [];
       const installed = await installByName(service, {
         name: given.as,
         mirrors: (given.mirror ?? []).map((mirror) => mirrorText(mirror)),
-        env: hasVariables ? (await import("../deploy/build_and_upload.ts")).environmentFor(given) : undefined,
+        env: environmentFor(given),
         node: on,
         isForced: force,
-        review: installReview(given.dryRun === true, previews),
+        deploy: installer({ ...given, on, json }, previews),
         warn: (line) => warn([line]),
       });
       const changesOf = (name: string) => previews.find((preview) => preview.service === name)?.changes ?? [];

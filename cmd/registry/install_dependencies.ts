@@ -16,7 +16,7 @@ import { say } from "../terminal/stderr.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 
-type Options = Omit<DependencyOptions, "warn">;
+type Options = Omit<DependencyOptions, "warn" | "deploy"> & { readonly json?: true | undefined };
 
 /** Provides the dependencies in the `cell.toml` beside a file, and says what was installed. Resolves to their schemas. */
 export function dependenciesOfFile(
@@ -85,10 +85,10 @@ async function provideAndTell(source: Source, options: Options): Promise<Readonl
 /** The registry is loaded only for a file with dependencies. */
 async function provide({ config: { dependencies = {} }, ...source }: Source, options: Options) {
   const { provideDependencies } = await import("../../lib/registry/mod.ts");
-  const { installReview } = await import("../deploy/change_summary.ts");
+  const { installer } = await import("../deploy/install_target.ts");
   return await provideDependencies({ ...source, dependencies }, {
     ...options,
-    review: installReview(false),
+    deploy: installer({ on: options.node, json: options.json }),
     warn: (line) => warn([line]),
   });
 }

@@ -86,6 +86,7 @@ export { GitMirror, mirrorText, type PushedHistory } from "./mirror/mod.ts";
 export { verifyRelease } from "./verify_release.ts";
 export {
   type DependencyOptions,
+  type DeployReleases,
   emptyLock,
   installByName,
   type InstallOutcome,

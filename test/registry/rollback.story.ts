@@ -26,7 +26,9 @@ test.skipIf(lacksTools("git"))(
     expect(await reader.json<object[]>(["secret", "ls", "books", "--json"])).toEqual([]);
     await reader.ok(["secret", "set", "books", "KEY"], { stdin: "k" });
     await release("v2");
-    await reader.ok(["registry", "install", "books"]);
+    expect((await reader.ok(["registry", "install", "books"])).stderr).toMatch(
+      /^books is deployed: release 3, \d instances? up, species /m,
+    );
     await reader.ok(["rollback", "books"]);
     expect(await state()).toEqual(["v1,k", 1]);
     await reader.ok(["registry", "install", "books"]);

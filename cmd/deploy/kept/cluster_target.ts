@@ -6,7 +6,7 @@ import { stderrStyle } from "../../terminal/color.ts";
 import type { ReleaseOptions } from "../deploy_options.ts";
 import { warnOfNodes } from "../node_warnings.ts";
 import { warnOfTakeoverLosses } from "../other_deployments.ts";
-import type { Prepared, Release, Target } from "../pipeline.ts";
+import type { Prepared, Release, SourceTarget } from "../pipeline.ts";
 import { namingBreaks } from "../build_and_upload.ts";
 import { isAbsent } from "../../node/agent_status_probe.ts";
 import { withScalingWarnings } from "../scaling_warnings.ts";
@@ -38,7 +38,7 @@ export async function isForCluster(release: Release, options: KeepOptions & Rele
 }
 
 /** The cluster, which places the replicas and rolls the release out. Throws UsageError for options that it cannot follow. */
-export function clusterTarget(release: Release, options: ClusterOptions): Target {
+export function clusterTarget(release: Release, options: ClusterOptions): SourceTarget {
   const { source } = release;
   assertOneRelease(options);
   if (typeof source !== "string" && source.dismiss !== undefined) {

@@ -11,7 +11,7 @@ import {
   skimHistory,
 } from "../core/mod.ts";
 import { clusterAuthors, clusterHistorySources } from "../peers/mod.ts";
-import { checkedInstall, type InstallOutcome, type InstallTerms } from "./event_type_checked_install.ts";
+import { type InstallOutcome, installReleases, type InstallTerms } from "./install_releases.ts";
 import { releasesAt, renamedService } from "./installed_releases.ts";
 import { RegistryFetcher } from "./registry_fetcher.ts";
 
@@ -31,7 +31,7 @@ export interface InstallOptions extends InstallTerms {
 
 /**
  * Installs the newest release of `exchange`, `alice/exchange`, `KEY/exchange` or a renamed service of the node, and all that it
- * needs. Throws as `findService`, `resolveReleases` and `checkedInstall`.
+ * needs. Throws as `findService`, `resolveReleases` and `installReleases`.
  */
 export async function installByName(text: string, options: InstallOptions): Promise<InstallOutcome[]> {
   const { mirrors, env, node, warn } = options;
@@ -58,11 +58,7 @@ export async function installByName(text: string, options: InstallOptions): Prom
   notes.forEach((line) => warn(line));
   const name = options.name ?? (renamed === undefined ? service : text.trim().toLowerCase());
   const roots = [{ name, release: root! }];
-  const installed = await checkedInstall(
-    { agent, isRemote: node !== undefined, roots, releases, env, isProvided: () => false },
-    fetcher,
-    options,
-  );
+  const installed = await installReleases({ agent, roots, releases, env, isProvided: () => false }, fetcher, options);
   for (const other of namesBehind(root!, present)) {
     if (other === name || installed.some((one) => one.name === other)) continue;
     const on = node === undefined ? "" : ` --on ${node}`;

@@ -1,27 +1,34 @@
-import type { DeployPreview, NamedRelease, Origin } from "../../service/agent_api/mod.ts";
-import { type AgentClient, isTooOld, unlessTooOld } from "../../service/agent_client/mod.ts";
+import type { DeployAnswer, InstallRequest, NamedRelease, Origin } from "../../service/agent_api/mod.ts";
+import { type AgentClient, isTooOld } from "../../service/agent_client/mod.ts";
 import { CellError } from "../../base/mod.ts";
-import { isOffered, packageSchema, readArchive } from "../../project/package/mod.ts";
+import { isOffered, packageSchema } from "../../project/package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { type PublishedRelease, releasesOf } from "../core/mod.ts";
 import { storedHistory } from "../authors/mod.ts";
+import { checkEventTypes } from "./event_type_check.ts";
 import { originOf, type PlanInput, planInstall, type PlanStep } from "./install_plan.ts";
 import type { RegistryFetcher } from "./registry_fetcher.ts";
 
 /** The releases to install, and where. */
 export interface Installation extends Pick<PlanInput, "roots" | "releases" | "isProvided"> {
   readonly agent: AgentClient;
-  /** The agent is another node's, and has to be sent the packages. */
-  readonly isRemote: boolean;
   /** The environment of the roots, instead of the one before. */
   readonly env?: Record<string, string> | undefined;
 }
 
-/** Hears what an installation changes, before it does; undefined if the agent is too old to tell. False stops the installation. */
-export type Review = (previews: readonly DeployPreview[] | undefined) => boolean;
+/** Hands releases to the agent, and follows them. Resolves to the agent's answers, or to undefined in a dry run. */
+export type DeployReleases = (agent: AgentClient, requests: InstallRequest[]) => Promise<DeployAnswer[] | undefined>;
+
+/** The caller's part in an installation. */
+export interface InstallTerms {
+  readonly deploy: DeployReleases;
+  /** Events that do not fit are a warning, and no refusal. @default false */
+  readonly isForced?: boolean | undefined;
+  warn(line: string): void;
+}
 
 /** The outcome for one release. */
-export interface InstalledService {
+export interface InstallOutcome {
   /** Its name on the node. */
   readonly name: string;
   readonly service: string;
@@ -37,6 +44,8 @@ export interface InstalledService {
   readonly from: string | null;
   /** False for a dependency of another one. */
   readonly isRoot: boolean;
+  /** The numbers of the releases whose place it took. */
+  readonly replaced: readonly number[];
 }
 
 /** The steps that an installation would take now. Its packages are on this machine. Throws as `planInstall`. */
@@ -52,26 +61,24 @@ export async function stepsFor({ agent, env, ...wanted }: Installation): Promise
 }
 
 /**
- * Fetches the packages and has the agent install them. No code of theirs runs, unless a service is awake and is swapped. Throws as
- * `fetchPackage` and `RegistryApi.install`, and ABORTED if a swap is rolled back.
+ * Fetches the packages, compares their event types, and deploys them. No code of theirs runs, unless a service is awake and is
+ * swapped. Throws as `fetchPackage`, `checkEventTypes` and `deploy`.
  */
 export async function installReleases(
   installation: Installation,
   fetcher: RegistryFetcher,
-  review?: Review,
-): Promise<InstalledService[]> {
-  const { agent, isRemote, releases } = installation;
+  terms: InstallTerms,
+): Promise<InstallOutcome[]> {
+  const { agent, releases } = installation;
   await fetcher.packages(releases);
   const steps = await stepsFor(installation);
   const requests = steps.flatMap(({ request }) => request ?? []);
-  for (const { package: sha256 } of isRemote ? requests : []) await agent.storePackage(sha256, readArchive(sha256));
-  if (review?.(requests.length === 0 ? [] : await unlessTooOld(agent.previewInstall(requests))) === false) return [];
-  const answers = requests.length === 0 ? [] : await agent.install(requests);
-  for (const { service, sandboxWarnings = [] } of answers) {
-    for (const line of sandboxWarnings) fetcher.warn(`${service}: ${line}`);
-  }
-  for (const { service, action } of answers) if (action === "swapping") await Array.fromAsync(agent.follow(service));
-  return await Promise.all(steps.map(async (step): Promise<InstalledService> => {
+  const before = await agent.origins();
+  await checkEventTypes(agent, without(requests, before), terms);
+  const answers = requests.length === 0 ? [] : await terms.deploy(agent, requests);
+  if (answers === undefined) return [];
+  const gone = without(before, await agent.origins());
+  return await Promise.all(steps.map(async (step): Promise<InstallOutcome> => {
     const { name, request, successor, release: { service, authority, release, package: sha256, species } } = step;
     const isChanged = request !== undefined && answers[requests.indexOf(request)]!.action !== "unchanged";
     const untouched = successor === undefined ? "unchanged" : "superseded";
@@ -86,8 +93,15 @@ export async function installReleases(
       successor: successor ?? null,
       from: await fetcher.package(step.release) ?? null,
       isRoot: isRoot(step, installation),
+      replaced: gone.flatMap((old) => isChanged && old.name === name ? old.origin?.release ?? [] : []),
     };
   }));
+}
+
+type Named = Pick<NamedRelease, "name" | "package">;
+
+function without<One extends Named>(releases: readonly One[], others: readonly Named[]): One[] {
+  return releases.filter((one) => !others.some((other) => other.name === one.name && other.package === one.package));
 }
 
 function isRoot({ name, release }: PlanStep, { roots }: Pick<Installation, "roots">): boolean {

@@ -3,10 +3,10 @@
  * `lock_file.ts`).
  *
  * Installing resolves, fetches (`registry_fetcher.ts`), plans names and species (`install_plan.ts`), and compares event types
- * (`event_type_checked_install.ts`). Then it hands the result to the agent (`install_releases.ts`), which marks each
- * release for the sandbox.
+ * (`event_type_check.ts`). Then it hands the result to the caller's deploy (`install_releases.ts`). The agent marks each release
+ * for the sandbox.
  */
-export type { InstallOutcome } from "./event_type_checked_install.ts";
+export type { DeployReleases, InstallOutcome } from "./install_releases.ts";
 export { installByName } from "./install_by_name.ts";
 export { ownReleases, renamedService } from "./installed_releases.ts";
 export { emptyLock } from "./lock_file.ts";

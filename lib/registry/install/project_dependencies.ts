@@ -15,10 +15,15 @@ import {
 import { mirrorText } from "../mirror/mod.ts";
 import { ownAuthor, registrySettings, storedHistory } from "../authors/mod.ts";
 import { hasAgent } from "../peers/mod.ts";
-import { checkedInstall, type InstallOutcome, type InstallTerms } from "./event_type_checked_install.ts";
 import { withoutDependencies } from "./omit_dependencies.ts";
 import type { NamedRoot } from "./install_plan.ts";
-import { type Installation, stepsFor } from "./install_releases.ts";
+import {
+  type Installation,
+  type InstallOutcome,
+  installReleases,
+  type InstallTerms,
+  stepsFor,
+} from "./install_releases.ts";
 import { LOCK_FILE, lockText, readLock, writeLock } from "./lock_file.ts";
 import { RegistryFetcher } from "./registry_fetcher.ts";
 
@@ -36,7 +41,9 @@ export interface DependentProject {
 }
 
 /** How far dependencies are provided. */
-export interface DependencyOptions extends InstallTerms {
+export interface DependencyOptions extends Omit<InstallTerms, "deploy"> {
+  /** Needed unless `install` is "no". */
+  readonly deploy?: InstallTerms["deploy"];
   /** "if-up" leaves them uninstalled where no agent runs, and "no" always does. */
   readonly install: "yes" | "if-up" | "no";
   /** @default this node */
@@ -63,20 +70,20 @@ interface Choice {
 
 /**
  * Chooses, fetches and installs the dependencies of a project, and writes `cell.lock` and their types. If everything that is locked
- * is there, no other machine is asked. Throws as `resolveReleases` and `checkedInstall`; the lock file is then unchanged. An
+ * is there, no other machine is asked. Throws as `resolveReleases` and `installReleases`; the lock file is then unchanged. An
  * update also throws if it cannot write.
  */
 export async function provideDependencies(
   listing: DependentProject,
   options: DependencyOptions,
 ): Promise<ProvidedDependencies> {
-  const { install, node, isUpdate, isPublishing, warn } = options;
+  const { install, deploy, node, isUpdate, isPublishing, warn } = options;
   const project = withoutItself(listing);
   if (Object.keys(project.dependencies).length === 0) return { schemas: new Map(), installed: [] };
   const isInstalling = install === "yes" || (install === "if-up" && hasAgent());
   await using agent = isInstalling ? await connectAgent(project, node) : undefined;
   const isProvided = await providerOf(agent, node !== undefined);
-  const target = agent && { agent, isRemote: node !== undefined, isProvided };
+  const target = agent && { agent, isProvided };
   const locked = isUpdate ? [] : readLock(project.folder);
   const settled = await settledChoice(project, locked, target);
   let choice: Choice | undefined = settled;
@@ -89,9 +96,9 @@ export async function provideDependencies(
     choice = await choose(project, isUpdate ? undefined : locked, fetcher, isUnpublished);
     if (target === undefined) await fetcher.packages(choice.releases);
   }
-  const installed = target === undefined || settled?.isExact
+  const installed = target === undefined || deploy === undefined || settled?.isExact
     ? []
-    : await checkedInstall({ ...target, ...choice }, fetcher, options);
+    : await installReleases({ ...target, ...choice }, fetcher, { ...options, deploy });
   choice.notes.forEach((line) => warn(line));
   return { schemas: await record(project, choice, { isUpdate, warn }), installed };
 }
