@@ -65,7 +65,7 @@ function entryOf(row: Key): string {
   const facts = {
     Value: row.type.expected.replace(/\{.*\}|\[.*\]|\(\) => number|"[^"]*"/g, "`$&`"),
     Default: row.isRequired ? "none; the table needs this key" : row.unset ?? writtenDefault(row),
-    Option: row.option && `\`cell ${row.option}\``,
+    Option: row.option && `\`cell ${row.option.replace(/ <.*/, "")}\``,
   };
   const list = Object.entries(facts).filter(([, fact]) => fact).map(([name, fact]) => `- ${name}: ${fact}`);
   return `### \`${row.path.split(".").at(-1)}\`\n\n${row.doc}\n\n${list.join("\n")}`;

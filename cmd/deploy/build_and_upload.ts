@@ -79,9 +79,9 @@ export function requestOf(
 ): ScaledDeployRequest {
   const given = {
     replicas: options.instances,
-    minReplicas: options.min ?? config.minReplicas,
-    maxReplicas: options.max ?? config.maxReplicas,
-    idleMs: options.idle ?? config.idleMs,
+    minReplicas: options.minReplicas ?? config.minReplicas,
+    maxReplicas: options.maxReplicas ?? config.maxReplicas,
+    idleMs: options.idleMs ?? config.idleMs,
     cpuTarget: config.cpuTarget,
     scaling: config.scaling ?? (hasConfig ? {} : undefined),
     env: env === undefined ? config.env : { ...config.env, ...env },
@@ -224,7 +224,7 @@ function readEnvironmentFile(path: string): string {
   }
 }
 
-function assertBounds({ instances, min, max }: ReleaseOptions): void {
+function assertBounds({ instances, minReplicas: min, maxReplicas: max }: ReleaseOptions): void {
   if (min !== undefined && max !== undefined && min > max) {
     throw new UsageError(`--min ${min} is more than --max ${max}`);
   }

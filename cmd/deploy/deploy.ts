@@ -1,14 +1,14 @@
-import { Option } from "@commander-js/extra-typings";
 import { INSTANCES_MAX } from "../../lib/host/home/mod.ts";
+import { CELL_KEYS } from "../../lib/project/package/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
+import { addKeyOptions } from "../options/key_options.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { addReleaseOptions, type ReleaseOptions } from "./deploy_options.ts";
 import { deploySource } from "./deploy_source.ts";
-import { addKeepOptions, assertKeepable, assertNoKeepOptions, type KeepOptions } from "./kept/keep_options.ts";
+import { assertKeepable, assertNoKeepOptions, type KeepOptions } from "./kept/keep_options.ts";
 import { addRoleOptions, withRoleVariables } from "../options/role_options.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import type { Release, SourceTarget } from "./pipeline.ts";
-import { SPREADS } from "./spread_placement.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
 interface DeployOptions extends ReleaseOptions, KeepOptions {
@@ -38,11 +38,8 @@ export function command({ roles }: Program): AnyCommand {
     .argument("<path>")
     .option("-n, --name <name>", "the service's name (default: the file's)", parseServiceName);
   for (const role of roles) addRoleOptions(deploy, role, "hidden");
-  return addKeepOptions(addReleaseOptions(deploy))
+  return addKeyOptions(addReleaseOptions(deploy), CELL_KEYS.cluster)
     .option("--leave-data", "let --where take it off a node with its files in data/")
-    .addOption(
-      new Option("--spread <by>", "over the region, zone or node of the whole cluster").choices(SPREADS),
-    )
     .option("--replicas <count>", "with --spread: how many on all nodes together", parseReplicas)
     .action(async (path: string, { name, ...given }: DeployOptions) => {
       const options: DeployOptions = withRoleVariables(given, path, roles);

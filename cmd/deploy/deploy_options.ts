@@ -1,20 +1,16 @@
-import { Option } from "@commander-js/extra-typings";
-import { IDLE_MS_MIN } from "../../lib/service/agent_api/mod.ts";
-import { MINUTE, parsePercentage, TIMER_MS_MAX } from "../../lib/base/mod.ts";
-import { INSTANCES_MAX } from "../../lib/host/home/mod.ts";
+import { MINUTE, parsePercentage } from "../../lib/base/mod.ts";
+import { CELL_KEYS, type ServiceConfig } from "../../lib/project/package/mod.ts";
 import type { AnyCommand } from "../cli/command.ts";
-import { parseCount, parseInstances } from "../options/parse_count.ts";
+import { addKeyOptions } from "../options/key_options.ts";
+import { parseInstances } from "../options/parse_count.ts";
 import { durationWithin } from "../options/duration.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
 import { collect } from "../options/repeatable.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
 /** What `cell deploy` and `cell swap` are told beside the file. */
-export interface ReleaseOptions {
+export interface ReleaseOptions extends Pick<ServiceConfig, "minReplicas" | "maxReplicas" | "idleMs"> {
   instances?: number;
-  min?: number;
-  max?: number;
-  idle?: number;
   env?: string[];
   envFile?: string[];
   parallel?: true;
@@ -30,19 +26,11 @@ export interface ReleaseOptions {
 /** Longer than this nobody watches two releases side by side with a command. */
 const OBSERVE_MS_MAX = 10 * MINUTE;
 
-const parseIdle = durationWithin(IDLE_MS_MIN, TIMER_MS_MAX);
-
 /** Adds the options that `cell deploy` and `cell swap` share. */
 export function addReleaseOptions<Command extends AnyCommand>(command: Command): Command {
-  command
-    .option("-i, --instances <count>", "how many shall run (default: as before, else 1)", parseInstances)
-    .addOption(
-      new Option("-e, --env <name=value>", "its environment, instead of the one before; repeatable").argParser(collect),
-    )
-    .option("--env-file <file>", "the same, NAME=VALUE lines of a file; repeatable; --env wins", collect)
-    .option("--min <count>", "keep this many when nobody calls (HTTP requests are no calls); 0 lets it sleep", parseMin)
-    .option("--max <count>", "never run more than this many", parseMax)
-    .option("--idle <duration>", "end what is above the minimum after so long unused", parseIdle)
+  command.option("-i, --instances <count>", "how many shall run (default: as before, else 1)", parseInstances);
+  addKeyOptions(command, CELL_KEYS.service)
+    .option("--env-file <file>", "like --env: NAME=VALUE lines of a file; repeatable; --env wins", collect)
     .option("--parallel", "keep the old species running beside the new one")
     .option("--force", "replace it although callers of the old types break")
     .option("--observe <duration>", "watch both releases so long before the old goes", parseObserve)
@@ -56,14 +44,6 @@ export function addReleaseOptions<Command extends AnyCommand>(command: Command):
     .option("--on <node>", ON_NODE)
     .option("--json", "print { service, release, action, changes, ... }");
   return command;
-}
-
-function parseMin(text: string): number {
-  return parseCount(text, 0, INSTANCES_MAX);
-}
-
-function parseMax(text: string): number {
-  return parseCount(text, 1, INSTANCES_MAX);
 }
 
 function parseCanary(text: string): number {

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { type Place, spread, SPREADS } from "./spread_placement.ts";
+import { type Place, spread } from "./spread_placement.ts";
 
 /** Places from `region/zone/name`. */
 const places = (...paths: string[]): Place[] =>
@@ -49,7 +49,7 @@ test("nodes without regions are spread by name, and one node gets everything", (
 });
 
 test("shares add up to what is asked for, differ by one at most by node, and only grow with it", () => {
-  for (const by of SPREADS) {
+  for (const by of ["region", "zone", "node"] as const) {
     let before = spread(WORLD, by, 0);
     expect(before).toEqual(WORLD.map(() => 0));
     for (let count = 1; count <= 30; count++) {

@@ -1,8 +1,6 @@
 import type { Spread } from "../../lib/service/agent_api/mod.ts";
 import { compareText } from "../../lib/base/mod.ts";
 
-export const SPREADS: readonly Spread[] = ["region", "zone", "node"];
-
 /** Where a node is. */
 export interface Place {
   readonly name: string;

@@ -48,8 +48,8 @@ export function clusterTarget(release: Release, options: ClusterOptions): Source
   const size = sizeOf(options, config?.cluster);
   assertWithinBounds(
     size.keep ?? size.replicas,
-    options.min ?? config?.minReplicas,
-    options.max ?? config?.maxReplicas,
+    options.minReplicas ?? config?.minReplicas,
+    options.maxReplicas ?? config?.maxReplicas,
   );
   const requestOf = ({ request }: Prepared): KeepRequest => ({
     ...request,

@@ -1,38 +1,10 @@
-import type { Keep, KeepRequest, Spread } from "../../../lib/service/agent_api/mod.ts";
-import { parseConditions, toCellError } from "../../../lib/base/mod.ts";
-import { type ClusterConfig, parseKeep, parseReplaceAfter } from "../../../lib/project/package/mod.ts";
-import type { AnyCommand } from "../../cli/command.ts";
+import type { KeepRequest } from "../../../lib/service/agent_api/mod.ts";
+import type { ClusterConfig } from "../../../lib/project/package/mod.ts";
 import type { ReleaseOptions } from "../deploy_options.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 
 /** The options of `cell deploy` that say how the cluster keeps a service. */
-export interface KeepOptions {
-  keep?: Keep;
-  spread?: Spread;
-  where?: string[];
-  /** Milliseconds; Infinity for "never". */
-  replaceAfter?: number;
-}
-
-/** `--where any` takes the conditions of an earlier deploy away. */
-const NO_CONDITION = "any";
-
-/** Adds `--keep`, `--where` and `--replace-after`. */
-export function addKeepOptions<Command extends AnyCommand>(command: Command): Command {
-  command
-    .option(
-      "--keep <count|mode>",
-      "the cluster keeps this many running; or every-node, exactly-one",
-      asUsage(parseKeep),
-    )
-    .option("--where <label=value>", "keep it only on such nodes; also !=, or any; repeatable", asUsage(addConditions))
-    .option(
-      "--replace-after <duration>",
-      "wait so long for a missing node (default: 30s), or never",
-      asUsage(parseReplaceAfter),
-    );
-  return command;
-}
+export type KeepOptions = ClusterConfig;
 
 /** Throws UsageError for options that contradict `--keep`. */
 export function assertKeepable({ keep, on, instances }: KeepOptions & ReleaseOptions): void {
@@ -48,8 +20,8 @@ export function assertKeepable({ keep, on, instances }: KeepOptions & ReleaseOpt
 }
 
 /** Throws UsageError for options that mean nothing to a service which is not kept. */
-export function assertNoKeepOptions({ where, replaceAfter }: KeepOptions): void {
-  const stray = where !== undefined ? "--where" : replaceAfter !== undefined ? "--replace-after" : undefined;
+export function assertNoKeepOptions({ where, replaceAfterMs }: KeepOptions): void {
+  const stray = where !== undefined ? "--where" : replaceAfterMs !== undefined ? "--replace-after" : undefined;
   if (stray !== undefined) throw new UsageError(`${stray} is for a service that the cluster keeps: add --keep COUNT`);
 }
 
@@ -63,7 +35,7 @@ export function sizeOf(
       "--instances 0: a kept service has at least 1 replica. To run none for now: cell stop SERVICE",
     );
   }
-  const replaceAfterMs = options.replaceAfter ?? config.replaceAfterMs;
+  const replaceAfterMs = options.replaceAfterMs ?? config.replaceAfterMs;
   const size = {
     // The agent knows whether a number of instances would end the promise of exactly-one.
     keep: options.keep ?? (options.instances === undefined || config.keep === "exactly-one" ? config.keep : undefined),
@@ -73,18 +45,4 @@ export function sizeOf(
     replaceAfterMs: replaceAfterMs === Infinity ? null : replaceAfterMs,
   };
   return Object.fromEntries(Object.entries(size).filter(([, value]) => value !== undefined));
-}
-
-function addConditions(text: string, before: string[] | undefined): string[] {
-  return text.trim().toLowerCase() === NO_CONDITION ? [] : parseConditions([...before ?? [], text]);
-}
-
-function asUsage<T>(parse: (text: string, before: T | undefined) => T): (text: string, before: T | undefined) => T {
-  return (text, before) => {
-    try {
-      return parse(text, before);
-    } catch (error) {
-      throw new UsageError(toCellError(error).message);
-    }
-  };
 }

@@ -1,6 +1,18 @@
 import { orElse } from "../../base/mod.ts";
 import { parseValue, type ValueType } from "./value_types.ts";
 
+/** The help and the parser of an option that sets a key. */
+interface Flag {
+  /** Its line in `--help`. */
+  readonly help: string;
+  /** Such as "-e". */
+  readonly short?: string;
+  /** Whether `--help` and tab completion list the `names` of the key's type, which are its only values. */
+  readonly hasChoices?: true;
+  /** Reads the option's text. `before` is the value so far of a repeated option. @default the parser of the key's type */
+  parse?(text: string, before: never): unknown;
+}
+
 /** What a row says of its key beside the type. */
 interface KeyNotes<T> {
   /** The key's meaning in the reference, in Markdown. */
@@ -10,8 +22,10 @@ interface KeyNotes<T> {
   /** For the reference: what holds when the field is absent. */
   readonly unset?: string;
   readonly isRequired?: true;
-  /** The command and the option that set the same, such as "deploy --min". */
+  /** The command and the option that set the same, such as "deploy --min". With a `flag`: "deploy --min <count>". */
   readonly option?: string;
+  /** Makes the command take `option` from this row. */
+  readonly flag?: Flag;
   /** A value as it is written, for errors. */
   readonly example?: string;
 }

@@ -48,6 +48,7 @@
  * bundle, `unbundled/` a tree. `format/` has the manifest and its limits. `store/` writes, opens, sends and prunes the
  * packages of the home.
  */
+export { CELL_KEYS } from "./config/cell_keys.ts";
 export { readArchive, storeArchive } from "./store/archive.ts";
 export { ArchiveReader, PREFIX_BYTES } from "./store/archive_reader.ts";
 export { type BuildOptions, buildPackage, type BuiltPackage } from "./build_package.ts";
@@ -84,8 +85,6 @@ export {
   CONFIG_FILE,
   configFile,
   type DependencyConfig,
-  parseKeep,
-  parseReplaceAfter,
   readServiceConfig,
   type ServiceConfig,
 } from "./config/service_config.ts";

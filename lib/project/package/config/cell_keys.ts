@@ -19,6 +19,7 @@ import {
   listOf,
   numberIn,
   oneOf,
+  parseValue,
   refined,
   text,
   wholeNumber,
@@ -44,6 +45,12 @@ const IDLE_TIME = between(
   'a duration in quotes such as "30s", "5m" or "1h", from 100 ms to 24 days',
   fromText(parseDurationMs),
 );
+const parseIdleOption = (text: string): number => {
+  if (parseDurationMs(text)! < IDLE_MS_MIN) {
+    throw new RangeError(`expected at least ${IDLE_MS_MIN} ms, found "${text}"`);
+  }
+  return parseValue(IDLE_TIME, text);
+};
 /** More than one core needs the percent sign: a bare 60 is meant as 60 %. */
 const CPU_TARGET = scalingRule("cpuTarget", (value) => {
   const share = typeof value === "string" ? parsePercentage(value) : numberIn(value);
@@ -107,22 +114,31 @@ export const CELL_KEYS = {
       doc: "Patterns of files that a deploy takes along, relative to the folder.",
     }),
     env: key("cell.env", ENVIRONMENT, {
-      option: "deploy --env",
+      option: "deploy --env <name=value>",
+      flag: {
+        short: "-e",
+        help: "its environment, instead of the one before; repeatable",
+        // The deploy parses the texts, together with those of `--env-file`.
+        parse: (text, before: string[] = []) => [...before, text],
+      },
       doc: "Variables, also as the table `[cell.env]`. No package holds them.",
     }),
     minReplicas: key("cell.biology.min_replicas", wholeNumber(0, INSTANCES_MAX), {
       unset: "`--instances`, or 1",
-      option: "deploy --min",
+      option: "deploy --min <count>",
+      flag: { help: "keep this many when nobody calls (HTTP requests are no calls); 0 lets it sleep" },
       doc: "The number of instances that stay when nobody calls. 0 lets the service sleep.",
     }),
     maxReplicas: key("cell.biology.max_replicas", wholeNumber(1, INSTANCES_MAX), {
       unset: "with a scaling target: 10, or `min_replicas` if that is greater",
-      option: "deploy --max",
+      option: "deploy --max <count>",
+      flag: { help: "never run more than this many" },
       doc: "The maximum number of instances: in the cluster for a kept service, else on each node.",
     }),
     idleMs: key("cell.biology.idle_after", IDLE_TIME, {
       unset: '`"5m"`',
-      option: "deploy --idle",
+      option: "deploy --idle <duration>",
+      flag: { help: "end what is above the minimum after so long unused", parse: parseIdleOption },
       doc: "An instance above the minimum ends after so long without a call.",
     }),
   },
@@ -264,25 +280,33 @@ export const CELL_KEYS = {
   },
   cluster: {
     keep: key("cell.cluster.keep", KEEP, {
-      option: "deploy --keep",
+      option: "deploy --keep <count|mode>",
+      flag: { help: "the cluster keeps this many running; or every-node, exactly-one" },
       doc: "How many replicas the cluster keeps running.",
     }),
     spread: key("cell.cluster.spread", oneOf(["region", "zone", "node"]), {
       unset: '`"node"`',
-      option: "deploy --spread",
+      option: "deploy --spread <by>",
+      flag: { help: "over the region, zone or node of the whole cluster", hasChoices: true },
       doc: "Each region, zone or node gets a replica before any gets a second.",
     }),
     where: key(
       "cell.cluster.where",
       refined(listOf(text('a list such as ["disk=ssd"]', () => true)), parseConditions),
       {
-        option: "deploy --where",
+        option: "deploy --where <label=value>",
+        flag: {
+          help: "keep it only on such nodes; also !=, or any; repeatable",
+          parse: (text, before: string[] = []) =>
+            text.trim().toLowerCase() === "any" ? [] : parseConditions([...before, text]),
+        },
         doc: "Up to 8 conditions, `key=value` or `key!=value`. A node has to meet all. `--where any` clears them.",
       },
     ),
     replaceAfterMs: key("cell.cluster.replace_after", REPLACE_AFTER, {
       unset: '`"30s"`',
-      option: "deploy --replace-after",
+      option: "deploy --replace-after <duration>",
+      flag: { help: "wait so long for a missing node (default: 30s), or never" },
       doc:
         "How long the cluster waits for a missing node. Without it, a single replica waits for its [files](../fleet.md#files).",
     }),

@@ -3,15 +3,7 @@ import { ruleFlaw, RULES, type ScalingRules } from "../../../service/scaling_rul
 import { CellError, decodeText, publicKeyIn, toCellError } from "../../../base/mod.ts";
 import { assertUserServiceName, isServiceName } from "../../../host/home/mod.ts";
 import { type CapsidSettings, localPathProblem, writtenPathProblem } from "../../../host/sandbox/mod.ts";
-import {
-  findTomlFile,
-  isTable,
-  KeyReader,
-  parseValue,
-  rowsOf,
-  showValue,
-  type Values,
-} from "../../../host/toml/mod.ts";
+import { findTomlFile, isTable, KeyReader, rowsOf, showValue, type Values } from "../../../host/toml/mod.ts";
 import type { ServiceRouting } from "../../../service/mod.ts";
 import { CONFIG_BYTES_MAX } from "../format/package_limits.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
@@ -65,16 +57,6 @@ const ADVICE: readonly (readonly [path: RegExp, advice: string])[] = [
 /** The path of a folder's `cell.toml`, in any letter case. The file need not exist. */
 export function configFile(folder: string): string {
   return findTomlFile(folder, CONFIG_FILE);
-}
-
-/** Reads the value of `--keep`. Throws RangeError, which says what was expected. */
-export function parseKeep(text: string): NonNullable<ClusterConfig["keep"]> {
-  return parseValue(CELL_KEYS.cluster.keep.type, text);
-}
-
-/** Reads the value of `--replace-after`: milliseconds, Infinity for "never". Throws RangeError. */
-export function parseReplaceAfter(text: string): number {
-  return parseValue(CELL_KEYS.cluster.replaceAfterMs.type, text);
 }
 
 /**

@@ -1,0 +1,24 @@
+import { Option } from "@commander-js/extra-typings";
+import { toCellError } from "../../lib/base/mod.ts";
+import { type KeyGroup, parseValue } from "../../lib/host/toml/mod.ts";
+import type { AnyCommand } from "../cli/command.ts";
+import { UsageError } from "../cli/usage_error.ts";
+
+/** Adds an option for each row of a group that has a `flag`. The action gets the value under the name of the row's field. */
+export function addKeyOptions<Command extends AnyCommand>(command: Command, group: KeyGroup): Command {
+  for (const [field, { type, option: usage, flag }] of Object.entries(group)) {
+    if (usage === undefined || flag === undefined) continue;
+    const option = new Option(usage.replace(/^\S+ /, flag.short ? `${flag.short}, ` : ""), flag.help);
+    option.attributeName = () => field;
+    const parse = (text: string, before: unknown): unknown => {
+      try {
+        return flag.parse ? flag.parse(text, before as never) : parseValue(type, text);
+      } catch (error) {
+        // A command line needs no quotes.
+        throw new UsageError(toCellError(error).message.replace(" in quotes", ""));
+      }
+    };
+    command.addOption(flag.hasChoices ? option.choices(type.names!) : option.argParser(parse));
+  }
+  return command;
+}
