@@ -10,7 +10,7 @@
  *     text         `decodeText` for users' files; `escapeControl` and `jsonText` for terminals; `compareText`, `hashText`,
  *                  `ipText`; `counted` and `shortened` for messages
  *     waiting      `DeadlineTimer`, `Notifier`, `answerWithin`, `KeyedMutex`, `mapConcurrent`, `backoffMs`
- *     limits       `TokenBucket`, `ConnectionQuota`, `LineQuota`, `setBounded`, `validateOptions`
+ *     limits       `TokenBucket`, `KeyedBuckets`, `ConnectionQuota`, `LineQuota`, `setBounded`, `validateOptions`
  *     collections  `MinHeap`, `sum`
  *     names        the patterns of the names of services and nodes; the labels of nodes, and conditions on them
  *     randomness   `seededRandom`
@@ -58,6 +58,7 @@ export { parseSizeBytes } from "./parse_size.ts";
 export { SpareBuffer } from "./spare_buffer.ts";
 export { sum } from "./sum.ts";
 export { hashText, mixBits } from "./text_hash.ts";
+export { KeyedBuckets } from "./keyed_buckets.ts";
 export { TokenBucket } from "./token_bucket.ts";
 export { orElse, succeeds, tolerating } from "./tolerate_errors.ts";
 export { DAY, GIB, HOUR, KIB, MIB, MINUTE, MS, SECOND } from "./unit_constants.ts";

@@ -1,18 +1,11 @@
-import { assert, TokenBucket } from "../../base/mod.ts";
+import { assert, KeyedBuckets, TokenBucket } from "../../base/mod.ts";
 import type { TlsLimits } from "./unauthenticated_client_limits.ts";
 
 /**
- * Addresses that are remembered. When one more comes, the longest known of those without an unauthenticated peer inside
+ * Addresses that are remembered. When one more comes, the least recent of those without an unauthenticated peer inside
  * is forgotten; it may then be as fast as a new one, and whoever has so many addresses is held up by the rate for all.
  */
 export const ADDRESSES_MAX = 4096;
-
-/** The unauthenticated peers of one address. */
-interface AddressState {
-  /** Unauthenticated peers of it that are inside. */
-  inside: number;
-  readonly rate: TokenBucket;
-}
 
 /** Why somebody is not let in. */
 export type Refusal = "too many at once" | "too many of this address" | "too fast" | "too fast from this address";
@@ -23,12 +16,16 @@ export type Refusal = "too many at once" | "too many of this address" | "too fas
  * accept; whoever is let in must `leave` exactly once.
  */
 export class HandshakeLimiter {
-  private readonly byAddress = new Map<string, AddressState>();
+  /** The number of unauthenticated peers inside, for each network that has some. */
+  private readonly insideOf = new Map<string, number>();
+  private readonly byAddress: KeyedBuckets;
   private readonly rate: TokenBucket;
   private insideCount = 0;
 
   constructor(private readonly limits: TlsLimits) {
     this.rate = new TokenBucket(limits.connectionsPerSecond, limits.connectionsPerSecond, performance.now());
+    const perSecond = limits.connectionsPerSecondPerAddress;
+    this.byAddress = new KeyedBuckets(perSecond, perSecond, ADDRESSES_MAX, (network) => this.insideOf.has(network));
   }
 
   /** Unauthenticated peers inside. */
@@ -45,51 +42,30 @@ export class HandshakeLimiter {
   enter(address: string): Refusal | undefined {
     const { limits } = this;
     const nowMs = performance.now();
-    const state = this.stateOf(networkOf(address), nowMs);
+    const network = networkOf(address);
+    const ownRate = this.byAddress.of(network, nowMs);
+    const inside = this.insideOf.get(network) ?? 0;
     // One address must not use up what the others may do.
-    if (!state.rate.hasToken(nowMs)) return "too fast from this address";
+    if (!ownRate.hasToken(nowMs)) return "too fast from this address";
     if (!this.rate.hasToken(nowMs)) return "too fast";
     // Last: whoever hears one of these may come in when another has left.
-    if (state.inside >= limits.unauthenticatedPerAddressMax) return "too many of this address";
+    if (inside >= limits.unauthenticatedPerAddressMax) return "too many of this address";
     if (this.insideCount >= limits.unauthenticatedMax) return "too many at once";
-    state.rate.take(nowMs);
+    ownRate.take(nowMs);
     this.rate.take(nowMs);
-    state.inside++;
+    this.insideOf.set(network, inside + 1);
     this.insideCount++;
     return undefined;
   }
 
   /** A client of `address` that was let in is gone, or has proved who it is. */
   leave(address: string): void {
-    const state = this.byAddress.get(networkOf(address));
-    assert(state !== undefined && state.inside > 0, "whoever leaves has been let in");
-    state.inside--;
+    const network = networkOf(address);
+    const inside = this.insideOf.get(network);
+    assert(inside !== undefined, "whoever leaves has been let in");
+    if (inside > 1) this.insideOf.set(network, inside - 1);
+    else this.insideOf.delete(network);
     this.insideCount--;
-  }
-
-  private stateOf(network: string, nowMs: number): AddressState {
-    let state = this.byAddress.get(network);
-    if (state === undefined) {
-      if (this.byAddress.size >= ADDRESSES_MAX) this.forgetOldest();
-      const { connectionsPerSecondPerAddress: perSecond } = this.limits;
-      state = { inside: 0, rate: new TokenBucket(perSecond, perSecond, nowMs) };
-      this.byAddress.set(network, state);
-    }
-    return state;
-  }
-
-  /**
-   * Makes room for one address. Those with an unauthenticated peer inside stay, of which there are at most `unauthenticatedMax`.
-   */
-  private forgetOldest(): void {
-    for (let count = this.byAddress.size; count > 0; count--) {
-      const [oldest] = this.byAddress;
-      if (oldest === undefined) return;
-      const [network, state] = oldest;
-      this.byAddress.delete(network);
-      if (state.inside === 0) return;
-      this.byAddress.set(network, state);
-    }
   }
 }
 

@@ -1,4 +1,4 @@
-import { setBounded, TokenBucket } from "../../../base/mod.ts";
+import { KeyedBuckets, setBounded } from "../../../base/mod.ts";
 import { CLOCK_TOLERANCE_MS } from "../../../net/identity/mod.ts";
 import type { DatagramHeader } from "./datagram_format.ts";
 import { ReplayWindow } from "./replay_window.ts";
@@ -23,7 +23,6 @@ interface Sender {
   /** The latest that were heard. */
   bootMsMax: number;
   clockMsMax: number;
-  readonly rate: TokenBucket;
 }
 
 type SenderHeader = Pick<DatagramHeader, "sender" | "bootMs" | "sequence" | "clockMs">;
@@ -32,6 +31,7 @@ type SenderHeader = Pick<DatagramHeader, "sender" | "bootMs" | "sequence" | "clo
 export class SenderTable {
   /** The one heard least recently comes first. */
   readonly #senders = new Map<string, Sender>();
+  readonly #rates = new KeyedBuckets(SENDER_RATE_MAX, SENDER_BURST_MAX, SENDERS_MAX);
 
   get size(): number {
     return this.#senders.size;
@@ -41,7 +41,7 @@ export class SenderTable {
   accept({ sender: id, bootMs, sequence, clockMs }: SenderHeader, nowMs: number): SenderRefusal | undefined {
     const known = this.#known(id, nowMs);
     if (known !== undefined && !mayBegin(known, bootMs, clockMs)) return "old_boot";
-    const sender = known ?? newSender(bootMs, clockMs, nowMs);
+    const sender = known ?? { bootMs, window: new ReplayWindow(), bootMsMax: bootMs, clockMsMax: clockMs };
     if (bootMs !== sender.bootMs) {
       sender.bootMs = bootMs;
       sender.window = new ReplayWindow();
@@ -50,7 +50,8 @@ export class SenderTable {
     sender.bootMsMax = Math.max(sender.bootMsMax, bootMs);
     sender.clockMsMax = Math.max(sender.clockMsMax, clockMs);
     setBounded(this.#senders, id, sender, SENDERS_MAX);
-    return sender.rate.take(nowMs) ? undefined : "flood";
+    if (known === undefined) this.#rates.forget(id);
+    return this.#rates.of(id, nowMs).take(nowMs) ? undefined : "flood";
   }
 
   /** What was heard when the clock here was far ahead says nothing about now. */
@@ -59,11 +60,6 @@ export class SenderTable {
     if (known === undefined) return undefined;
     return Math.max(known.bootMsMax, known.clockMsMax) > nowMs + CLOCK_TOLERANCE_MS ? undefined : known;
   }
-}
-
-function newSender(bootMs: number, clockMs: number, nowMs: number): Sender {
-  const rate = new TokenBucket(SENDER_RATE_MAX, SENDER_BURST_MAX, nowMs);
-  return { bootMs, window: new ReplayWindow(), bootMsMax: bootMs, clockMsMax: clockMs, rate };
 }
 
 /**

@@ -1,4 +1,4 @@
-import { setBounded, TokenBucket } from "../../../base/mod.ts";
+import { KeyedBuckets, TokenBucket } from "../../../base/mod.ts";
 import type { NodeId } from "../../../net/identity/mod.ts";
 
 /** Exchanges that are answered, per second and at once: each may cost the check of many signatures. */
@@ -13,8 +13,7 @@ export const ANSWERED_CALLERS_MAX = 1024;
 /** How often exchanges are answered: for all callers together, and for each, so that none uses up what is there for all. */
 export class AnswerRateLimiter {
   readonly #all: TokenBucket;
-  /** The one heard least recently comes first. */
-  readonly #callers = new Map<NodeId, TokenBucket>();
+  readonly #callers = new KeyedBuckets(CALLER_ANSWERS_PER_SECOND_MAX, CALLER_ANSWERS_BURST_MAX, ANSWERED_CALLERS_MAX);
 
   constructor(nowMs: number) {
     this.#all = new TokenBucket(ANSWERS_PER_SECOND_MAX, ANSWERS_BURST_MAX, nowMs);
@@ -28,14 +27,7 @@ export class AnswerRateLimiter {
   /** Takes one answer for a caller. Undefined when it may be given, or the rate per second that is exceeded. */
   take(caller: NodeId, nowMs: number): number | undefined {
     // What a caller is refused for itself takes nothing from the others.
-    if (!this.#of(caller, nowMs).take(nowMs)) return CALLER_ANSWERS_PER_SECOND_MAX;
+    if (!this.#callers.of(caller, nowMs).take(nowMs)) return CALLER_ANSWERS_PER_SECOND_MAX;
     return this.#all.take(nowMs) ? undefined : ANSWERS_PER_SECOND_MAX;
-  }
-
-  #of(caller: NodeId, nowMs: number): TokenBucket {
-    const rate = this.#callers.get(caller) ??
-      new TokenBucket(CALLER_ANSWERS_PER_SECOND_MAX, CALLER_ANSWERS_BURST_MAX, nowMs);
-    setBounded(this.#callers, caller, rate, ANSWERED_CALLERS_MAX);
-    return rate;
   }
 }
