@@ -1,6 +1,5 @@
-import { readFileSync } from "node:fs";
-import { errorCode, toCellError } from "../../base/mod.ts";
-import { replaceFile } from "../../host/sys/mod.ts";
+import { toCellError } from "../../base/mod.ts";
+import { readJson, writeJson } from "../../host/home/mod.ts";
 import { type Coordinate, flawOf } from "../../vivaldi/mod.ts";
 
 const FORMAT = 1;
@@ -16,35 +15,32 @@ export class CoordinateFile {
 
   /** Undefined if there is none, or the file is damaged. Damage is logged. */
   read(): Coordinate | undefined {
-    try {
-      const saved = parse(readFileSync(this.path, "utf8"));
-      if (saved === undefined) this.log(`warn: ${this.path} is damaged; this node finds its coordinate afresh`);
-      return saved?.node === this.node ? saved.coordinate : undefined;
-    } catch (error) {
-      if (errorCode(error) !== "ENOENT") this.log(`warn: reading ${this.path}: ${toCellError(error).message}`);
-      return undefined;
-    }
+    const saved = readJson(this.path, checked, {
+      onDamage: ({ message }, isUnreadable) =>
+        this.log(
+          isUnreadable
+            ? `warn: reading ${this.path}: ${message}`
+            : `warn: ${this.path} is damaged; this node finds its coordinate afresh`,
+        ),
+    });
+    return saved?.node === this.node ? saved.coordinate : undefined;
   }
 
   /** A failure is logged. */
   write(coordinate: Coordinate): void {
     try {
-      replaceFile(this.path, `${JSON.stringify({ format: FORMAT, node: this.node, coordinate }, null, 2)}\n`);
+      writeJson(this.path, { format: FORMAT, node: this.node, coordinate }, { isIndented: true });
     } catch (error) {
       this.log(`warn: remembering this node's coordinate: ${toCellError(error).message}`);
     }
   }
 }
 
-/** Undefined unless the text has this format and a valid coordinate. */
-function parse(text: string): { node: unknown; coordinate: Coordinate } | undefined {
-  try {
-    const { format, node, coordinate: { vector, heightMs, adjustmentMs, error } } = JSON.parse(text);
-    const coordinate = { vector, heightMs, adjustmentMs, error };
-    const isWhole = [...vector, heightMs, adjustmentMs, error].every((value) => typeof value === "number");
-    const isValid = format === FORMAT && isWhole && flawOf(coordinate) === undefined;
-    return isValid ? { node, coordinate } : undefined;
-  } catch {
-    return undefined;
-  }
+/** Throws unless the file has this format and a valid coordinate. */
+function checked(saved: { format: unknown; node: unknown; coordinate: Coordinate }): typeof saved {
+  const { vector, heightMs, adjustmentMs, error } = saved.coordinate;
+  const coordinate = { vector, heightMs, adjustmentMs, error };
+  const isWhole = [...vector, heightMs, adjustmentMs, error].every((value) => typeof value === "number");
+  if (saved.format !== FORMAT || !isWhole || flawOf(coordinate) !== undefined) throw new Error("expected a coordinate");
+  return { ...saved, coordinate };
 }

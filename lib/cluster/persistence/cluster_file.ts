@@ -1,6 +1,6 @@
-import { readFileSync, statSync } from "node:fs";
-import { CellError, errorCode, SECOND, toCellError } from "../../base/mod.ts";
-import { replaceFile } from "../../host/sys/mod.ts";
+import { statSync } from "node:fs";
+import { CellError, orElse, SECOND, toCellError } from "../../base/mod.ts";
+import { readJson, writeJson } from "../../host/home/mod.ts";
 
 /** More is no file of ours. */
 const FILE_BYTES_MAX = 1024 * 1024;
@@ -130,7 +130,7 @@ export class ClusterFile {
 
   #write(document: Document): void {
     const { memory, next } = document;
-    replaceFile(this.path, `${JSON.stringify({ format: FORMAT, ...memory, ...(next && { next }) }, null, 2)}\n`);
+    writeJson(this.path, { format: FORMAT, ...memory, ...(next && { next }) }, { isIndented: true });
     this.#document = document;
     clearTimeout(this.#timer);
     this.#timer = undefined;
@@ -162,22 +162,17 @@ function settled(memory: ClusterMemory, next: ClusterMemory | undefined, cluster
 }
 
 function read(path: string): Document {
-  let text: string;
-  try {
-    if (statSync(path).size > FILE_BYTES_MAX) throw unusable(path, `expected at most ${FILE_BYTES_MAX} bytes`);
-    text = readFileSync(path, "utf8");
-  } catch (error) {
-    if (errorCode(error) === "ENOENT") return { memory: NOTHING, next: undefined };
-    throw error instanceof CellError ? error : unusable(path, String(error), error);
+  const onDamage = (error: Error): never => {
+    throw unusable(path, error.message, error);
+  };
+  if (orElse(() => statSync(path).size, 0) > FILE_BYTES_MAX) {
+    throw unusable(path, `expected at most ${FILE_BYTES_MAX} bytes`);
   }
-  try {
-    const document = JSON.parse(text) as { [key: string]: unknown };
+  return readJson(path, (document: { [key: string]: unknown }) => {
     const { format, next } = document;
     if (format !== FORMAT) throw new Error(`expected format ${FORMAT}, found ${JSON.stringify(format)}`);
     return { memory: checked(document), next: next === undefined ? undefined : checked(next) };
-  } catch (error) {
-    throw unusable(path, (error as Error).message, error);
-  }
+  }, { onDamage }) ?? { memory: NOTHING, next: undefined };
 }
 
 function checked(document: unknown): ClusterMemory {

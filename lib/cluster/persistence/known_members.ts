@@ -1,9 +1,7 @@
-import { readFileSync } from "node:fs";
 import type { Member } from "../../service/agent_api/mod.ts";
-import { errorCode, SECOND, setBounded, toCellError } from "../../base/mod.ts";
-import { GOSSIP_PORT, parseHostPort } from "../../host/home/mod.ts";
+import { SECOND, setBounded, toCellError } from "../../base/mod.ts";
+import { GOSSIP_PORT, parseHostPort, readJson, writeJson } from "../../host/home/mod.ts";
 import { NODE_LIFETIME_MS } from "../../net/identity/mod.ts";
-import { replaceFile } from "../../host/sys/mod.ts";
 import type { AbsentMember, NodeRecord } from "../gossip/mod.ts";
 
 const FORMAT = 1;
@@ -150,7 +148,7 @@ export class KnownMembers {
     this.#timer = undefined;
     try {
       const nodes = { members: [...this.#members.values()], departed: this.#recentlyDeparted() };
-      replaceFile(this.path, `${JSON.stringify({ format: FORMAT, cluster: this.cluster, ...nodes }, null, 2)}\n`);
+      writeJson(this.path, { format: FORMAT, cluster: this.cluster, ...nodes }, { isIndented: true });
     } catch (error) {
       this.log(`warn: remembering the members of the cluster: ${toCellError(error).message}`);
     }
@@ -172,14 +170,11 @@ export class KnownMembers {
   }
 
   #read(): { readonly members?: Known[]; readonly departed?: Departed[] } {
-    try {
-      const { format, cluster, members, departed = [] } = JSON.parse(readFileSync(this.path, "utf8"));
+    type Document = { format: unknown; cluster: unknown; members: unknown[]; departed?: unknown[] };
+    return readJson(this.path, ({ format, cluster, members, departed = [] }: Document) => {
       if (format !== FORMAT || cluster !== this.cluster) return {};
       return { members: members.filter(isKnown), departed: departed.filter(isDeparted) };
-    } catch (error) {
-      if (errorCode(error) !== "ENOENT") this.log(`warn: reading ${this.path}: ${toCellError(error).message}`);
-      return {};
-    }
+    }, { onDamage: ({ message }) => this.log(`warn: reading ${this.path}: ${message}`) }) ?? {};
   }
 }
 

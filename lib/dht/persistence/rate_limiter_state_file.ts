@@ -1,4 +1,4 @@
-import { jsonIfReadable, replaceFile } from "../../host/sys/mod.ts";
+import { readJson, writeJson } from "../../host/home/mod.ts";
 import type { Binary } from "../core/mod.ts";
 import type { MultihomedDht } from "../network/mod.ts";
 
@@ -11,7 +11,7 @@ type Document = Record<string, [receiver: Binary, restedAtMs: number][]>;
  */
 export function restoreQueryRate(path: string, { sockets }: MultihomedDht): void {
   // The first command has no file, and a damaged one would count for seconds only.
-  jsonIfReadable(path, (saved: Document) => {
+  readJson(path, (saved: Document) => {
     for (const { host, node } of sockets) {
       for (const [receiver, atMs] of saved[host] ?? []) {
         if (atMs > Date.now()) node.rateLimiter.owe(receiver, atMs - Date.now(), performance.now());
@@ -28,7 +28,7 @@ export function saveQueryRate(path: string, { sockets }: MultihomedDht): void {
     if (debts.length > 0) saved[host] = debts.map(([receiver, ms]) => [receiver, Date.now() + ms]);
   }
   try {
-    if (Object.keys(saved).length > 0) replaceFile(path, JSON.stringify(saved));
+    if (Object.keys(saved).length > 0) writeJson(path, saved);
   } catch {
     // The command has done its work.
   }

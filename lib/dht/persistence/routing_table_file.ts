@@ -1,4 +1,4 @@
-import { jsonIfReadable, replaceFile } from "../../host/sys/mod.ts";
+import { readJson, writeJson } from "../../host/home/mod.ts";
 import { addressText, toHex } from "../core/mod.ts";
 import type { FormerSockets, MultihomedDht } from "../network/mod.ts";
 import { hashIn } from "../values/mod.ts";
@@ -28,7 +28,7 @@ interface Document {
  * on asking at its port, and the first one to be heard would draw it back in.
  */
 export function readSavedTable(path: string, isPublic: boolean): SavedTable | undefined {
-  return jsonIfReadable(path, (saved: Document) => {
+  return readJson(path, (saved: Document) => {
     if (saved.format !== FORMAT || !Number.isInteger(saved.port) || saved.port >> 16 !== 0) return undefined;
     if (saved.isPublic && !isPublic) return { port: 0, ids: new Map(), nodes: [], hasLeftPublic: true };
     const ids = Object.entries(saved.ids).flatMap(([host, hex]) => hashIn(hex) ? [[host, hashIn(hex)!] as const] : []);
@@ -47,6 +47,6 @@ export function saveTable(
   const known = sockets.flatMap(({ node }) => node.table.closest(node.id, SAVED_NODES_MAX));
   const ids = Object.fromEntries(sockets.map(({ host, node }) => [host, toHex(node.id)]));
   const nodes = known.length > 0 ? known.map(({ address }) => addressText(address)) : before;
-  replaceFile(path, JSON.stringify({ format: FORMAT, port, isPublic, ids, nodes } satisfies Document));
+  writeJson(path, { format: FORMAT, port, isPublic, ids, nodes } satisfies Document);
   return nodes;
 }

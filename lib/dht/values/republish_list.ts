@@ -1,6 +1,6 @@
-import { readFileSync, renameSync, rmSync } from "node:fs";
-import { CellError, DeadlineTimer, errorCode, MINUTE, Notifier, SECOND, toCellError } from "../../base/mod.ts";
-import { replaceFile } from "../../host/sys/mod.ts";
+import { renameSync, rmSync } from "node:fs";
+import { CellError, DeadlineTimer, MINUTE, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { readJson, writeJson } from "../../host/home/mod.ts";
 import { isNewer, type Item, type MutableItem, type PublishedEntry, targetOf } from "../core/mod.ts";
 import { CRYPTOGRAPHY, type MultihomedDht } from "../network/mod.ts";
 
@@ -133,7 +133,7 @@ export class RepublishList {
     this.#saving = undefined;
     const withSeq = (key: string, value: unknown): unknown => key === "seq" ? String(value) : value;
     try {
-      replaceFile(this.path!, JSON.stringify({ format: FORMAT, publications: [...this.#all] }, withSeq));
+      writeJson(this.path!, { format: FORMAT, publications: [...this.#all] }, { replacer: withSeq });
       this.#unsaved = undefined;
       return true;
     } catch (thrown) {
@@ -161,18 +161,17 @@ export class RepublishList {
   #read(path: string): [string, Publication][] {
     const withSeq = (key: string, value: unknown): unknown =>
       key !== "seq" ? value : Number.isSafeInteger(Number(value)) ? Number(value) : BigInt(value as string);
-    try {
-      const { format, publications } = JSON.parse(readFileSync(path, "utf8"), withSeq);
-      const isWhole = format === FORMAT &&
-        (publications as [string, Publication][]).every(([, one]) => one.kept.every(isPublishedEntry));
-      if (!isWhole) throw new Error(`expected format ${FORMAT}`);
-      return publications;
-    } catch (error) {
-      if (errorCode(error) === "ENOENT") return [];
-      renameSync(path, `${path}.damaged`);
-      this.log(`warn: reading ${path}: ${(error as Error).message}. It is kept as .damaged, and not republished.`);
-      return [];
-    }
+    const checked = ({ format, publications }: { format: unknown; publications: [string, Publication][] }) => {
+      if (format === FORMAT && publications.every(([, one]) => one.kept.every(isPublishedEntry))) return publications;
+      throw new Error(`expected format ${FORMAT}`);
+    };
+    return readJson(path, checked, {
+      parse: (bytes) => JSON.parse(bytes.toString(), withSeq),
+      onDamage: ({ message }) => {
+        renameSync(path, `${path}.damaged`);
+        this.log(`warn: reading ${path}: ${message}. It is kept as .damaged, and not republished.`);
+      },
+    }) ?? [];
   }
 }
 

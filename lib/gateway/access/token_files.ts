@@ -2,8 +2,8 @@ import { hash, randomBytes } from "node:crypto";
 import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { home, keysDirectory } from "../../host/home/mod.ts";
-import { createFile, jsonIfReadable, syncPath } from "../../host/sys/mod.ts";
+import { home, keysDirectory, readJson } from "../../host/home/mod.ts";
+import { createFile, syncPath } from "../../host/sys/mod.ts";
 
 /** The prefix lets scanners for secrets find a token. The id follows, then 256 random bits. */
 const TOKEN = /^cellgw_([0-9a-f]{8})_[0-9a-f]{64}$/;
@@ -63,7 +63,7 @@ export function revokeToken(idOrToken: string): string {
 
 /** Undefined if the file is missing or damaged: such a token allows nothing. */
 export function readToken(id: string): TokenRecord | undefined {
-  return jsonIfReadable(tokenPath(id), (record: TokenRecord) => {
+  return readJson(tokenPath(id), (record: TokenRecord) => {
     const { sha256, services, observes, rate, expiresAtMs, name } = record;
     const isWhole = record.id === id && typeof sha256 === "string" && typeof name === "string" &&
       Array.isArray(services) && typeof observes === "boolean" && rate >= 1 &&

@@ -1,5 +1,4 @@
-import { renameSync, writeFileSync } from "node:fs";
-import { jsonIfReadable } from "../../host/sys/mod.ts";
+import { readJson, writeJson } from "../../host/home/mod.ts";
 import { ServiceTotals, type TotalsState } from "./service_totals.ts";
 
 /** A file of another format is a cache like any other: the totals begin again. */
@@ -12,12 +11,11 @@ export function readTotals(path: string, nowMs: number): ServiceTotals {
       ? new ServiceTotals(nowMs, JSON.parse(text) as TotalsState)
       : undefined;
   // Prometheus sees counters that begin again, as after the restart of any program.
-  return jsonIfReadable(path, read) ?? new ServiceTotals(nowMs);
+  return readJson(path, read) ?? new ServiceTotals(nowMs);
 }
 
 /** Not synced, since that would stall the calls of the gateway. Throws the errors of the file system. */
 export function writeTotals(path: string, totals: ServiceTotals): void {
   const text = JSON.stringify(totals.state);
-  writeFileSync(`${path}.new`, JSON.stringify({ format: FORMAT, hash: Bun.hash.crc32(text), text }), { mode: 0o600 });
-  renameSync(`${path}.new`, path);
+  writeJson(path, { format: FORMAT, hash: Bun.hash.crc32(text), text }, { isSynced: false });
 }

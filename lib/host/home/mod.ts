@@ -96,6 +96,7 @@ export {
   INSTANCES_MAX,
   parseInstanceId,
 } from "./service_names/instance_id.ts";
+export { readJson, writeJson } from "./json_file.ts";
 export { localSecret } from "./local_secret.ts";
 export { ClaimMonitor } from "./service_names/claim_monitor.ts";
 export {

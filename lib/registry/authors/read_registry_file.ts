@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { CellError, decodeText, errorCode, toCellError } from "../../base/mod.ts";
+import { readJson } from "../../host/home/mod.ts";
 
 /** The bytes of a file; undefined if there is none. Throws FAILED_PRECONDITION. */
 export function bytesIfThere(path: string): Uint8Array | undefined {
@@ -13,14 +14,11 @@ export function bytesIfThere(path: string): Uint8Array | undefined {
 
 /** Reads a JSON file through `read`; undefined if there is none. Throws FAILED_PRECONDITION, also when `read` throws. */
 export function readJsonFile<T>(path: string, read: (value: unknown) => T): T | undefined {
-  const bytes = bytesIfThere(path);
-  if (bytes === undefined) return undefined;
-  try {
-    return read(JSON.parse(decodeText(bytes, "its text")));
-  } catch (error) {
-    const why = toCellError(error).message;
-    throw new CellError("FAILED_PRECONDITION", `reading ${path}: ${why}. Repair it, or move it away.`, {
-      cause: error,
-    });
-  }
+  return readJson(path, read, {
+    parse: (bytes) => JSON.parse(decodeText(bytes, "its text")),
+    onDamage(cause, isUnreadable) {
+      const advice = isUnreadable ? "" : ". Repair it, or move it away.";
+      throw new CellError("FAILED_PRECONDITION", `reading ${path}: ${cause.message}${advice}`, { cause });
+    },
+  });
 }

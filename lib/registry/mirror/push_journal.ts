@@ -1,8 +1,7 @@
 import { closeSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, MINUTE, MS } from "../../base/mod.ts";
-import { openLocked, registryDirectory } from "../../host/home/mod.ts";
-import { replaceFile } from "../../host/sys/mod.ts";
+import { openLocked, registryDirectory, writeJson } from "../../host/home/mod.ts";
 import { readJsonFile, refreshHistory, storeHistory } from "../authors/mod.ts";
 import { compareHistories, type History, parseHistory, type PublicKey, recordText } from "../core/mod.ts";
 import { GitMirror } from "./git_mirror.ts";
@@ -59,7 +58,7 @@ export class PushJournal implements Disposable {
   begin(mirror: string, history: History): void {
     // The doubt about an earlier mirror remains.
     if (this.#open?.history === history) return;
-    replaceFile(this.#path, JSON.stringify({ mirror, history: Buffer.from(history.bytes).toString("base64") }));
+    writeJson(this.#path, { mirror, history: Buffer.from(history.bytes).toString("base64") });
     this.#open = { mirror, history };
   }
 

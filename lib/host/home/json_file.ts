@@ -1,0 +1,45 @@
+/** The small JSON files of a home. Each is read whole and replaced whole, and only its owner may read it. */
+import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { errorCode } from "../../base/mod.ts";
+import { replaceFile } from "../sys/mod.ts";
+
+/** How a file is read. */
+interface ReadOptions {
+  /** The file's rule for damage: it may log, move the file away or throw. @default the file counts as missing */
+  onDamage?(error: Error, isUnreadable: boolean): void;
+  /** @default JSON.parse of the bytes as UTF-8 */
+  parse?(bytes: Buffer): unknown;
+}
+
+/** How a file is written. */
+interface WriteOptions {
+  /** Indents the text and ends it with a newline, for a file that people read. @default false */
+  readonly isIndented?: boolean;
+  /** Without syncs, a loss of power may damage the file. @default true */
+  readonly isSynced?: boolean;
+  readonly replacer?: (key: string, value: unknown) => unknown;
+}
+
+/** What `read` makes of a file; undefined if it is missing or damaged. An error of `read` counts as damage. */
+export function readJson<Json, T>(path: string, read: (json: Json) => T, options: ReadOptions = {}): T | undefined {
+  let bytes: Buffer | undefined;
+  try {
+    bytes = readFileSync(path);
+    return read(options.parse ? options.parse(bytes) : JSON.parse(bytes.toString()));
+  } catch (error) {
+    if (errorCode(error) !== "ENOENT") options.onDamage?.(error as Error, bytes === undefined);
+    return undefined;
+  }
+}
+
+/** Replaces a file. Throws as `replaceFile`, or the errors of the file system if it is not synced. */
+export function writeJson(
+  path: string,
+  json: unknown,
+  { isIndented, isSynced = true, replacer }: WriteOptions = {},
+): void {
+  const text = isIndented ? `${JSON.stringify(json, replacer, 2)}\n` : JSON.stringify(json, replacer);
+  if (isSynced) return replaceFile(path, text);
+  writeFileSync(`${path}.new`, text, { mode: 0o600 });
+  renameSync(`${path}.new`, path);
+}
