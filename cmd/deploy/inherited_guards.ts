@@ -1,49 +1,68 @@
 import type { ServiceGuards } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
-import { orElse } from "../../lib/base/mod.ts";
-import { packageManifest } from "../../lib/project/package/mod.ts";
+import { CellError, orElse, toCellError } from "../../lib/base/mod.ts";
+import { type BuiltPackage, packageManifest } from "../../lib/project/package/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { unknownGuardsWarning } from "./change_summary.ts";
 import { findKept, whereaboutsOf } from "./kept/fleet_queries.ts";
 
-/**
- * The access list and the sandbox that a source without a cell.toml takes over from the release before. With `asksOthers`, a
- * name that this node does not have is looked for on the other nodes.
- */
-export async function inheritedGuards(
-  agent: AgentClient,
-  service: string,
-  asksOthers: boolean,
-): Promise<ServiceGuards> {
-  const known = await unlessTooOld(agent.guards(service));
-  const here = known === undefined ? await guardsOfOldAgent(agent, service) : known;
-  const guards = here ?? (asksOthers ? await guardsElsewhere(agent, service) : {});
-  const tables = [...guards.allow ? ["[cell.access]"] : [], ...guards.capsid ? ["[cell.capsid]"] : []];
-  if (tables.length > 0) say(`${service} has no cell.toml, and keeps ${tables.join(" and ")} of the release before`);
-  return guards;
-}
+/** Finds the access list and the sandbox that a source without a cell.toml takes over from the release before. */
+export class InheritedGuards {
+  /** The hashes of the current packages that cannot be read. */
+  readonly #unread: string[] = [];
 
-/** An older agent has no `guards`, so they are read from the release's package. Empty if this machine lacks the package. */
-async function guardsOfOldAgent(agent: AgentClient, service: string): Promise<ServiceGuards | undefined> {
-  const release = (await findKept(agent, service))?.releases[0] ??
-    (await agent.status()).services.find(({ name }) => name === service)?.releases.at(-1);
-  const origins = await unlessTooOld(agent.origins()) ?? [];
-  if (release === undefined || origins.some(({ name, origin }) => name === service && origin !== null)) {
-    return undefined;
-  }
-  const manifest = orElse(() => packageManifest(release.package), undefined);
-  if (manifest === undefined) warn([unknownGuardsWarning(service)]);
-  const { allow, capsid } = manifest ?? {};
-  return { ...allow && { allow }, ...capsid && { capsid } };
-}
+  /** With `asksOthers`, a name that this node does not have is looked for on the other nodes. */
+  constructor(private readonly agent: AgentClient, private readonly asksOthers: boolean) {}
 
-async function guardsElsewhere(agent: AgentClient, service: string): Promise<ServiceGuards> {
-  for (const node of (await whereaboutsOf(agent, service)).deployedOn) {
-    // A node that cannot be asked does not take the deploy either.
-    await using other = await connectToAgent({ node }).catch(() => undefined);
-    const guards = await other?.guards(service).catch(() => null);
-    if (guards) return guards;
+  /** Throws if a node that has the service does not answer. */
+  async of(service: string): Promise<ServiceGuards> {
+    const guards = await this.#on(this.agent, service) ?? (this.asksOthers ? await this.#elsewhere(service) : {});
+    const tables = [...guards.allow ? ["[cell.access]"] : [], ...guards.capsid ? ["[cell.capsid]"] : []];
+    if (tables.length > 0) say(`${service} has no cell.toml, and keeps ${tables.join(" and ")} of the release before`);
+    return guards;
   }
-  return {};
+
+  /** Throws FAILED_PRECONDITION if guards could not be read, unless the deploy brings the same package again or is forced. */
+  assertKept({ service, sha256 }: BuiltPackage, isForced: boolean): void {
+    if (this.#unread.every((unread) => unread === sha256)) return;
+    if (isForced) return warn([unknownGuardsWarning(service)]);
+    const advice =
+      "Put a cell.toml beside the source, with these tables or without them. --force deploys it without them";
+    throw new CellError("FAILED_PRECONDITION", `${unknownGuardsWarning(service)}. ${advice}`);
+  }
+
+  /** Undefined if the node has no such service from files. An agent that cannot tell names the package, which may be here. */
+  async #on(agent: AgentClient, service: string): Promise<ServiceGuards | undefined> {
+    const known = await unlessTooOld(agent.guards(service));
+    if (known) return known;
+    const release = (await findKept(agent, service))?.releases[0] ??
+      (await agent.status()).services.find(({ name }) => name === service)?.releases.at(-1);
+    if (release === undefined) return undefined;
+    const origins = await unlessTooOld(agent.origins()) ?? [];
+    if (origins.some(({ name, origin }) => name === service && origin !== null)) return undefined;
+    const manifest = orElse(() => packageManifest(release.package), undefined);
+    if (manifest === undefined) this.#unread.push(release.package);
+    const { allow, capsid } = manifest ?? {};
+    return { ...allow && { allow }, ...capsid && { capsid } };
+  }
+
+  /** Each table comes from the first node that has it. */
+  async #elsewhere(service: string): Promise<ServiceGuards> {
+    let guards: ServiceGuards = {};
+    for (const node of (await whereaboutsOf(this.agent, service)).deployedOn) {
+      try {
+        await using other = await connectToAgent({ node });
+        guards = { ...await this.#on(other, service), ...guards };
+      } catch (cause) {
+        const { code, message } = toCellError(cause);
+        const why =
+          `${service} has no cell.toml, and ${node} does not tell its [cell.access] and [cell.capsid]: ${message}`;
+        // A node that takes no commands from this one does not take the deploy either.
+        if (code === "PERMISSION_DENIED") warn([why]);
+        else throw new CellError(code, why, { cause });
+      }
+    }
+    return guards;
+  }
 }

@@ -16,7 +16,7 @@ import { buildRelease, environmentFor, requestOf } from "./build_and_upload.ts";
 import { type NodePreview, sayChanges } from "./change_summary.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
 import type { DeploySource } from "./deploy_source.ts";
-import { inheritedGuards } from "./inherited_guards.ts";
+import { InheritedGuards } from "./inherited_guards.ts";
 import { validationChanges } from "./input_validation_changes.ts";
 
 /** A source, and the name that it is deployed under. */
@@ -70,8 +70,10 @@ export async function buildAndDeploy(target: SourceTarget, release: Release, opt
   const env = environmentFor(options);
   // Whether there is an agent is known sooner than whether the source can be built.
   await using agent = await target.connect();
-  const guardsOf = (service: string) => inheritedGuards(agent, service, target.reach === "cluster");
+  const guards = new InheritedGuards(agent, target.reach === "cluster");
+  const guardsOf = (service: string) => guards.of(service);
   const built = await buildRelease(release, { ...options, hasVariables: env !== undefined, guardsOf });
+  guards.assertKept(built, options.force === true);
   const { service, species, schema, config, folder, sha256 } = built;
   await checkEvents(built, options);
   // The agent checks the paths, too, but does not know their lines.

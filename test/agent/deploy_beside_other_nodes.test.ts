@@ -1,5 +1,7 @@
 /** Each node has its own variables and secrets of a service that is not kept, and commands say what follows from that. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
 import type { Whereabouts } from "../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 
@@ -21,9 +23,9 @@ beforeAll(async () => {
 
 afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-function untilKnown(node: ClusterNode, other: string): Promise<unknown> {
-  const isKnown = async () => (await node.ask<Whereabouts>("whereabouts", "shop")).deployedOn.includes(other);
-  return until(isKnown, `a node to know that ${other} has shop`);
+function untilKnown(node: ClusterNode, other: string, service = "shop"): Promise<unknown> {
+  const isKnown = async () => (await node.ask<Whereabouts>("whereabouts", service)).deployedOn.includes(other);
+  return until(isKnown, `a node to know that ${other} has ${service}`);
 }
 
 test("a spread names the variables and secrets that a further node does not get", async () => {
@@ -52,4 +54,13 @@ test("a secret and a rollback name the nodes that they do not reach", async () =
   await ann.ok([...DEPLOY, "--env", "URL=other"]);
   expect((await ann.ok(["rollback", "shop"])).stderr).toContain(warning);
   expect((await ann.ok(["secret", "set", "shop", "KEY", "--detach"], { stdin: "k" })).stderr).toContain(warning);
+});
+
+test("a spread without a cell.toml is refused if the guards of another node cannot be read", async () => {
+  const closed = await bob.json<{ package: string }>(["deploy", "closed/shop.ts", "--name", "bank", "--json"]);
+  await untilKnown(ann, "bob", "bank");
+  const spread = [...SPREAD, "--name", "bank", "--dry-run"];
+  expect((await ann.ok(spread)).stderr).toContain("keeps [cell.access]");
+  for (const { home } of [ann, bob]) rmSync(join(home, "packages", closed.package), { recursive: true, force: true });
+  expect(await ann.cell(spread)).toMatchObject({ exit: 1, stderr: expect.stringContaining("cannot be read") });
 });
