@@ -92,9 +92,19 @@ function releaseLines(history: History, nowMs: number): string[] {
   return titledTable(COLUMNS, rows, stdoutStyle());
 }
 
-function noteOf({ number, again }: KeptRelease, { release, isRollingOut }: History): string {
-  return [
-    number === release && (isRollingOut ? "rolls out" : "current"),
-    again !== null && `release ${again} again`,
-  ].filter(Boolean).join(", ");
+function noteOf(one: KeptRelease, { releases, release, isRollingOut }: History): string {
+  const state = one.number === release && (isRollingOut ? "rolls out" : "current");
+  return [state, repeatText(one, releases)].filter(Boolean).join(", ");
+}
+
+/**
+ * A change of secrets repeats the release that ran just before it, and a rollback one from before that. The history does not
+ * show which it was if a failed release came between them, or if the repeated release is forgotten.
+ */
+function repeatText({ number, again }: KeptRelease, releases: readonly KeptRelease[]): string | undefined {
+  if (again === null) return undefined;
+  if (number === again + 1) return `release ${again} with other secrets`;
+  const isRollback = releases.some((one) => one.number === again) &&
+    releases.some((one) => one.number > again && one.number < number);
+  return isRollback ? `release ${again} again` : `the code of release ${again}`;
 }
