@@ -131,3 +131,20 @@ test("a side file that the disk does not give stops the migration, and nothing c
   expect(sideFilesIn(folder)).toHaveLength(2);
   expect(folder.open().service("kept")!.swap).toBe("after");
 });
+
+test.each([[0, true], [7, undefined]])(
+  "a copy of a state with the mark %d predates the sandbox: %p",
+  (mark, predates) => {
+    using folder = format1();
+    using target = new StateFolder();
+    {
+      using database = new Database(folder.path);
+      database.run(`PRAGMA user_version = ${mark}`);
+    }
+    StateStore.copy(folder.path, target.path);
+    // The home that a backup is restored to may have run sandboxed services.
+    mkdirSync(join(target.folder, "logs"));
+    writeFileSync(join(target.folder, "logs/other@1.log.1"), "");
+    expect(target.open().service("old")!.releases[0]!.marks.predatesSandbox).toBe(predates as true | undefined);
+  },
+);

@@ -16,6 +16,9 @@ import type { ReleaseRow } from "./tables.ts";
 /** The files beside a database of format 1. */
 export const SIDE_FILES = ["swaps.json", "scaling.json", "takeovers.json"] as const;
 
+/** The `user_version` of a copy that predates the sandbox. The logs of its home, which tell that, are in no backup. */
+export const PREDATES_SANDBOX_MARK = 0x5e40779;
+
 interface ServiceRow {
   name: string;
   replicas: number;
@@ -72,8 +75,9 @@ export function readFormat1(
  * Whether no agent after 5e40779 has run the services of a home. Each later one marks the database when it changes it, and
  * makes an empty old log for a worker in a sandbox.
  */
-function predatesSandbox(database: Database, folder: string): boolean {
-  if (database.query<{ user_version: number }, []>("PRAGMA user_version").get()!.user_version !== 0) return false;
+export function predatesSandbox(database: Database, folder: string): boolean {
+  const mark = database.query<{ user_version: number }, []>("PRAGMA user_version").get()!.user_version;
+  if (mark !== 0) return mark === PREDATES_SANDBOX_MARK;
   const logs = join(folder, "logs");
   const isEmptyOldLog = (name: string): boolean =>
     name.endsWith(".log.1") && statSync(join(logs, name), { throwIfNoEntry: false })?.size === 0;

@@ -3,7 +3,7 @@ import { closeSync, openSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { CellError, didYouMean } from "../../base/mod.ts";
 import { verified, withChecksum } from "./checksum.ts";
-import { readFormat1, SIDE_FILES } from "./format_1.ts";
+import { PREDATES_SANDBOX_MARK, predatesSandbox, readFormat1, SIDE_FILES } from "./format_1.ts";
 import { markChange } from "./wal_mismatch_check.ts";
 import { stateError } from "./state_errors.ts";
 import { replacedAfter, survivingReleases } from "./surviving_releases.ts";
@@ -78,6 +78,8 @@ export class StateStore implements Disposable {
     }
     using copy = new StateStore(target, openDatabase(target));
     copy.atomically(() => {});
+    if (formatOf(copy.#database) !== 1 || !predatesSandbox(original.#database, dirname(path))) return;
+    copy.#database.run(`PRAGMA user_version = ${PREDATES_SANDBOX_MARK}`);
   }
 
   /** All services, sorted by name. */
