@@ -76,7 +76,7 @@ export class NetworkContext {
   readonly links = new LinkRegistry();
   readonly transports = new TransportSelector((node) => this.#onTransport(node));
   readonly peers: PeerPool;
-  /** Those of `options`, and those of this network's components. */
+  /** Answers calls from other agents. It has the handlers of `options`, and this network's components add their own. */
   readonly handlers: PeerHandlers;
   readonly known: KnownMembers;
   readonly revocations: RevocationSet;

@@ -7,31 +7,32 @@ const secret: Type = { kind: "bytes", maxLength: 64 };
 const pem: Type = { kind: "string", maxLength: 16 * 1024 };
 
 /**
- * A machine says by this byte behind the secret that it understands several roots. The schema of joining cannot get a property
- * for it: unauthenticated peers do not negotiate, so machines of 5e40779 would no longer join.
+ * A joining machine appends this byte to the secret to say that it understands several roots. It cannot be a property of the
+ * request: unauthenticated peers do not negotiate schemas, so a changed schema would keep machines of 5e40779 from joining.
  */
 export const KNOWS_ROOTS = 1;
 
-/** Who wants to join, and why it may. */
+/** The request of a machine to join the cluster. */
 export interface JoinRequest {
-  /** Of the token, with KNOWS_ROOTS behind it where the cluster asks for that. */
+  /** The secret of the join token, followed by KNOWS_ROOTS if the cluster requires it. */
   secret: Uint8Array;
   /** The node's public key and name, and proof that it has the private key. */
   request: Uint8Array;
 }
 
-/** What a new member needs. */
+/** The credentials and contacts that a new member gets. */
 export interface JoinAnswer {
-  /** PEM: the node's with its lineage, and the founder's. */
+  /** The node's certificate with its lineage, as PEM. */
   certificate: string;
+  /** The founder's certificate, as PEM. */
   authority: string;
-  /** The keys that datagrams are sealed under, as the gossip module encodes them. */
+  /** The keys that encrypt gossip datagrams, in the encoding of the gossip module. */
   gossipKeys: Uint8Array;
   /** HOST:PORT of nodes that gossip. */
   contacts: string[];
 }
 
-/** What a node without a certificate may ask: to be let in. */
+/** The only method that a node without a certificate may call. */
 export const JOIN_SCHEMA: Schema = finishSchema({
   name: "join",
   methods: {

@@ -14,13 +14,13 @@ export interface PeerMethod extends Pick<Method, "params" | "result" | "resultSt
   readonly timeoutMs?: number;
   /** The released schema states `timeoutMs` for this method. New methods leave it out, so that their limit can change. */
   readonly isTimeoutInSchema?: true;
-  /** The handler does no work, so the duration of a call is a round trip. */
+  /** The handler answers at once, so the duration of a call measures the round trip. */
   readonly isInstant?: true;
 }
 
-/** One file of sealed settings. */
+/** The maximum size of one file of sealed settings. */
 export const SEALED_FILE_BYTES_MAX = 1 * MIB;
-/** Processes that an agent names as outdated. */
+/** The maximum number of processes in an answer to `outdated`. */
 export const OUTDATED_MAX = 16;
 
 const bytes = (maxLength: number) => ({ kind: "bytes", maxLength } as const);
@@ -37,7 +37,7 @@ const roots = {
 
 /** Every method between agents. An older agent answers NOT_FOUND to a method that it does not have. */
 export const PEER_METHODS = {
-  /** Takes what the caller knows of the cluster, and returns what this node knows that the caller does not. */
+  /** Merges the caller's gossip state, and returns the parts of this node's state that the caller lacks. */
   exchange: {
     from: "agent",
     params: [{ name: "request", type: bytes(EXCHANGE_BYTES_MAX) }],
@@ -45,7 +45,7 @@ export const PEER_METHODS = {
     idempotent: true,
     timeoutMs: EXCHANGE_TIMEOUT_MS,
   },
-  /** Whether this node lives: asked when datagrams got no answer. */
+  /** Confirms that this node is alive. An agent calls it when its datagrams get no answer. */
   probe: { from: "agent", params: [], result: boolean, idempotent: true, timeoutMs: 5 * SECOND, isInstant: true },
   /** The signed coordinates that this node knows, its own included. */
   coordinates: {
@@ -56,7 +56,7 @@ export const PEER_METHODS = {
     timeoutMs: 10 * SECOND,
   },
 
-  /** Whether a service of this name is deployed here, even if no instance runs now. FAILED_PRECONDITION: it is stopped. */
+  /** Whether a service is deployed here, even if no instance runs now. Throws FAILED_PRECONDITION if it is stopped. */
   has: {
     from: "agent",
     params: [{ name: "service", type: name }],
@@ -65,9 +65,9 @@ export const PEER_METHODS = {
     timeoutMs: 500 * MS,
     isInstant: true,
   },
-  /** Starts an instance of a service that is deployed here and sleeps; false when there is none of this name. */
+  /** Starts an instance of a sleeping service. Returns false if the service is not deployed here. */
   wake: { from: "agent", params: [{ name: "service", type: name }], result: boolean, idempotent: true },
-  /** A schema that this node has, as JSON; empty when it has none of this species. */
+  /** The schema of a species as JSON; empty if this node does not have it. */
   speciesSchema: {
     from: "agent",
     params: [{ name: "species", type: name }],
@@ -76,7 +76,7 @@ export const PEER_METHODS = {
     timeoutMs: 10 * SECOND,
   },
 
-  /** A new certificate for the calling node, which made the request: answered by authorities. PEM, with its lineage. */
+  /** An authority signs the calling node's request, and returns the new certificate with its lineage as PEM. */
   renew: {
     from: "agent",
     params: [{ name: "request", type: bytes(NODE_REQUEST_BYTES_MAX) }],
@@ -84,7 +84,7 @@ export const PEER_METHODS = {
     idempotent: true,
     timeoutMs: 10 * SECOND,
   },
-  /** Takes the statements of the caller's list of roots, and answers with this node's if the digests still differ. */
+  /** Merges the caller's list of roots. Returns this node's list if the digests still differ. */
   roots: {
     from: "agent",
     params: [{ name: "message", type: roots }],
@@ -111,19 +111,19 @@ export const PEER_METHODS = {
     idempotent: true,
     timeoutMs: 10 * SECOND,
   },
-  /** Fetches a release's package and settings from the calling node, and keeps them. `settings` is empty for none. */
+  /** Fetches a release's package and settings from the caller, and stores them. `settings` is empty if the release has none. */
   holdLoad: {
     from: "manager",
     params: [{ name: "service", type: name }, { name: "sha256", type: name }, { name: "settings", type: name }],
     result: { kind: "undefined" },
     idempotent: true,
-    // The largest package, over the uplink of a home.
+    // Long enough to send the largest package over a residential uplink.
     timeoutMs: 10 * MINUTE,
     isTimeoutInSchema: true,
   },
-  /** The archive of a kept service's package. NOT_FOUND: this node does not have it. */
+  /** The archive of a kept service's package. Throws NOT_FOUND if this node does not have it. */
   keptPackage: { from: "agent", params: [{ name: "sha256", type: name }], result: bytes(1 * MIB), resultStream: true },
-  /** A file of sealed settings; no bytes if this node does not have it. It is sealed for the caller, too, if that may read it. */
+  /** A file of sealed settings; empty if this node lacks it. If the caller may read the settings, the file is sealed for it too. */
   sealedFile: {
     from: "agent",
     params: [{ name: "id", type: name }],
@@ -140,17 +140,17 @@ export const PEER_METHODS = {
     idempotent: true,
     timeoutMs: 5 * SECOND,
   },
-  /** An item of the registry, such as "packages/HASH". NOT_FOUND: this node does not offer it. */
+  /** An item of the registry, such as "packages/HASH". Throws NOT_FOUND if this node does not offer it. */
   lend: { from: "agent", params: [{ name: "item", type: name }], result: piece, resultStream: true },
 
-  /** A question about events; `lib/events` knows the bytes, and answers questions about dead letters to managers only. */
+  /** A query about events. `lib/events` defines the encoding, and answers queries about dead letters to managers only. */
   askEvents: {
     from: "agent",
     params: [{ name: "question", type: text(32) }, { name: "argument", type: eventBytes }],
     result: eventBytes,
     timeoutMs: 5 * SECOND,
   },
-  /** Takes deliveries to the instances of this node, and returns their outcomes. */
+  /** Delivers a stream of events to the instances of this node, and returns the outcome of each. */
   eventLine: {
     from: "agent",
     params: [{ name: "requests", type: eventBytes, stream: true }],
@@ -158,19 +158,19 @@ export const PEER_METHODS = {
     resultStream: true,
   },
 
-  /** Bytes between the caller and an instance of this node, or its agent, which encrypt what they say. */
+  /** Forwards bytes between the caller and an instance or the agent of this node. The two ends encrypt them. */
   relay: { from: "member", params: [{ name: "instance", type: name }, pipe], result: piece, resultStream: true },
-  /** `relay` of another node, which has a reverse tunnel to this one. */
+  /** Forwards a `relay` call to a node that has a reverse tunnel to this one. */
   pass: {
     from: "member",
     params: [{ name: "node", type: name }, { name: "instance", type: name }, pipe],
     result: piece,
     resultStream: true,
   },
-  /** Whether the calling node cannot be reached at its own addresses, as seen from here. */
+  /** Whether this node fails to reach the caller at the caller's own addresses. */
   isBehindRouter: { from: "agent", params: [], result: boolean, idempotent: true, timeoutMs: 5 * SECOND },
-  /** A connection in the other direction: this agent calls the methods of the calling one over it. */
+  /** Opens a reverse tunnel, over which this agent calls the caller's methods. */
   tether: { from: "agent", params: [pipe], result: piece, resultStream: true },
-  /** A connection to this agent's own methods, for a command at the calling node. */
+  /** Connects a command on the calling node to this agent's methods, as for `--on`. */
   agent: { from: "manager", params: [pipe], result: piece, resultStream: true },
 } as const satisfies Record<string, PeerMethod>;
