@@ -6,6 +6,7 @@ import {
   UNKNOWN_VALUE,
 } from "../../lib/service/agent_api/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
+import { onNode } from "../options/on_node_option.ts";
 import { nameList } from "../terminal/name_list.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
@@ -51,7 +52,12 @@ function sayChangesOf(service: string, answers: readonly NodePreview[], nodeCoun
   } else if (lines.length > 0) say(`${service} ${isDryRun ? "would change" : "changes"}:`);
   else if (isDryRun) say(`${service} has this code and these settings already`);
   for (const line of lines) say(`  ${line}`);
-  warn(warningsOf(service, shown));
+  const ofAgents = answers.flatMap(({ preview }) => preview?.warnings ?? []);
+  // A real deploy says these once the node has taken the release.
+  const ofSandboxes = answers.flatMap(({ node, preview }) =>
+    preview?.sandboxWarnings?.map((line) => `${service}${onNode(node)}: ${line}`) ?? []
+  );
+  warn([...warningsOf(service, shown), ...new Set(ofAgents), ...isDryRun ? ofSandboxes : []]);
 }
 
 function merged(answers: readonly NodePreview[]): Change[] {

@@ -30,7 +30,11 @@ export function nodeTarget(options: ReleaseOptions): SourceTarget {
         await sendPackage(agent, built).finally(() => line.clear());
       }
       if (typeof source === "string") await warnOfFilesElsewhere(agent, built.service);
-      return [{ preview: await previewPackage(agent, request, options) }];
+      const preview = await previewPackage(agent, request, options);
+      if (options.dryRun && preview?.isSwap) {
+        say(`${built.service} is deployed already: a deploy makes a release which ${takeoverText(options)}`);
+      }
+      return [{ preview }];
     },
     apply: (agent, prepared, changes) => deployOnNode(agent, prepared, changes, options),
   };
@@ -154,18 +158,15 @@ export async function othersBeside(
 function announce(
   { service, release, action }: DeployAnswer,
   mode: Release["mode"],
-  { detach, parallel, canary, on }: ReleaseOptions,
+  options: ReleaseOptions,
 ): void {
+  const { detach, canary, on } = options;
   const later = detach
     ? `; see cell status${onOption(on)}, cell logs ${on === undefined ? "" : `${on}/`}${service}`
     : "";
   if (action === "swapping") {
-    const share = `gets ${
-      Number((100 * (canary ?? 0)).toPrecision(3))
-    } % of the calls, then takes over unless they fail`;
-    const how = parallel ? "runs beside it" : canary === undefined ? "takes over" : share;
     const what = mode === "swap" ? `: release ${release}` : ` is deployed already: this is release ${release}, which`;
-    say(`${service}${what} ${how}${later}`);
+    say(`${service}${what} ${takeoverText(options)}${later}`);
   }
   if (action === "configured") {
     say(`${service} has this code already: release ${release} gets its new settings${later}`);
@@ -173,4 +174,11 @@ function announce(
   if (action === "unchanged") say(`${service} has this code and these settings already: release ${release}${later}`);
   if (action === "created" && canary !== undefined) say(`${service} has no release yet, so this one is no canary`);
   if (action === "created" && detach) say(`${service} is being started: release ${release}${later}`);
+}
+
+/** How a new release meets the one that runs. */
+function takeoverText({ parallel, canary }: ReleaseOptions): string {
+  if (parallel) return "runs beside it";
+  if (canary === undefined) return "takes over";
+  return `gets ${Number((100 * canary).toPrecision(3))} % of the calls, then takes over unless they fail`;
 }

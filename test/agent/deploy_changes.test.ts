@@ -1,6 +1,6 @@
 /** A deploy says what it changes, opens nothing in silence, and takes its settings back if it fails. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { readFileSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { DeployChange, InstanceStatus, KeptRelease, ScalingReport } from "../../lib/service/agent_api/mod.ts";
 import { until } from "../harness/mod.ts";
@@ -127,4 +127,51 @@ test.concurrent("several files of variables count together, and the last one win
   await machine.ok(deployOf("hidden", code));
   await machine.ok(["secret", "set", "hidden", ...files]);
   for (const name of ["files", "hidden"]) expect(await machine.json<string>(["call", name, "all"])).toBe("1 2");
+});
+
+const seeing = (version: number): string => `export const seen = (): string => "v${version} " + process.env.KEY;`;
+const ONE_AND_KEPT = [["one", []], ["many", ["--keep", "1"]]] as const;
+
+test.concurrent.each(ONE_AND_KEPT)("a secret wins over a variable, and is no rollback (%s)", async (kind, flags) => {
+  const name = `secret-${kind}`;
+  const deploy = [...deployOf(name, seeing(1)), ...flags];
+  await machine.ok(deploy);
+  await machine.ok(["secret", "set", name, "KEY"], { stdin: "k" });
+  const { stderr } = await machine.ok([...deploy, "-e", "KEY=plain", "-e", "OTHER=1", "--dry-run"]);
+  expect([stderr, (await machine.ok(["rollback", name, "--list"])).stdout]).toEqual([
+    expect.stringMatching(/variables: adds OTHER\n.*the secret KEY wins over the variable/),
+    expect.stringContaining("current, release 1 with other secrets"),
+  ]);
+});
+
+test.concurrent.each(ONE_AND_KEPT)("a deploy takes no variables from a release on trial (%s)", async (kind, flags) => {
+  const name = `untried-${kind}`;
+  await machine.ok([...deployOf(name, seeing(1)), ...flags, "-e", "KEY=tried"]);
+  await machine.ok([...deployOf(name, seeing(2)), "-e", "KEY=untried", "--observe", "5m", "--detach"]);
+  const { stderr } = await machine.ok(deployOf(name, seeing(3)));
+  expect(await machine.json<string>(["call", name, "seen"])).toBe("v3 tried");
+  expect(stderr).toContain("does not get the variables of the release on trial");
+});
+
+test.concurrent("a dry run says how the release would take over", async () => {
+  await machine.ok(deployOf("handed", source(1)));
+  const dry = [...deployOf("handed", source(2)), "--dry-run"];
+  expect((await machine.ok(dry)).stderr).toContain(
+    "handed is deployed already: a deploy makes a release which takes over",
+  );
+  expect((await machine.ok([...dry, "--keep", "1"])).stderr).toContain("would be taken over from a deployment by hand");
+});
+
+test.concurrent("without a cell.toml, a deploy over an unreadable package may only repair it", async () => {
+  const damage = async (deploy: string[]): Promise<void> => {
+    const { package: sha256 } = await machine.json<{ package: string }>([...deploy, "--json"]);
+    rmSync(join(machine.home, "packages", sha256), { recursive: true });
+  };
+  await damage(deployOf("unread", source(1)));
+  await machine.ok(deployOf("unread", source(1)));
+  await damage(deployOf("unread", source(2), CLOSED));
+  expect(await machine.cell(deployOf("unread", source(2)))).toMatchObject({
+    exit: 1,
+    stderr: expect.stringContaining("the package of the release before cannot be read"),
+  });
 });

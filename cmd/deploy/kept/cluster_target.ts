@@ -63,6 +63,9 @@ export function clusterTarget(release: Release, options: ClusterOptions): Source
       const request = requestOf(prepared);
       const preview = await namingBreaks(request.service, () => unlessTooOld(agent.previewKeep(request)), ADVICE);
       if (await findKept(agent, request.service) === null) {
+        if (options.dryRun && preview?.isNew === false) {
+          say(`${request.service} would be taken over from a deployment by hand`);
+        }
         const { allow, capsid } = packageManifest(request.package);
         await warnOfTakeoverLosses(agent, request, { ...allow && { allow }, ...capsid && { capsid } });
       }

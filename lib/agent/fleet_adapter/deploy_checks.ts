@@ -62,7 +62,7 @@ export class DeployChecks implements DeployPort {
   }
 
   environmentOf(service: string): Readonly<Record<string, string>> | undefined {
-    const release = this.local.supervisor.deployed.get(service)?.releases.at(-1);
+    const release = this.local.supervisor.deployed.get(service)?.releases.findLast(({ role }) => role === "active");
     return Object.keys(release?.env ?? {}).length > 0 ? release!.env : undefined;
   }
 

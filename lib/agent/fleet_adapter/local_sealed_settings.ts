@@ -42,6 +42,12 @@ export class LocalSealedSettings implements SealedPort {
     return { ...env, ...await settings.variablesOf(setOf(service, marks.sealed)).catch(() => undefined) ?? UNREADABLE };
   }
 
+  async secretNames(service: string, sealed: string | undefined): Promise<string[]> {
+    if (sealed === undefined) return [];
+    const secrets = await this.parts.artifacts.manager.settings.listedSecrets(setOf(service, sealed)).catch(() => []);
+    return secrets.map(({ name }) => name);
+  }
+
   /** A node with records prunes when it knows which releases the cluster needs. */
   prune(): void {
     const { fleet } = this.parts;

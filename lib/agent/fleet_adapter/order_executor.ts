@@ -175,11 +175,12 @@ export class OrderExecutor implements SupervisorPort {
     const swapBefore = before && inheritedSwap(before, order);
     const swap = order.isLeased ? "after" : code.swap ?? swapBefore ?? "auto";
     const settings = { ...settingsOf(order), swap };
+    const predatesSandbox = code.hasCapsid ? undefined : before?.releases.at(-1)?.marks.predatesSandbox;
     const release = {
       package: code.sha256,
       species: code.species,
       env: {},
-      marks: { ...marks, swapBefore },
+      marks: { ...marks, swapBefore, predatesSandbox },
       numberMin: order.release.number,
     };
     const isTried = before?.stopped === false && !order.isStopped && !this.options.heldBack.has(service);

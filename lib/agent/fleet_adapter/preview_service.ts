@@ -24,6 +24,9 @@ export interface PreviewParts {
   readonly takeover: TakeoverSettings;
 }
 
+/** A service before a deploy, with the names of its secrets. */
+type Current = ServiceDescription & { readonly secrets: readonly string[] };
+
 /** Answers the methods of `PreviewApi` that concern deploys from files, to this node or to the cluster. */
 export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
   constructor(
@@ -40,13 +43,31 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
 
   async previewKeep(request: KeepRequest): Promise<DeployPreview> {
     const { service } = request;
-    const { size, sizing } = await this.parts.editor.check(request);
+    const { size, sizing, tried } = await this.parts.editor.check(request);
     const current = await this.#keptRelease(service);
-    const before = current === undefined || size === undefined
-      ? await this.#takenOver(request)
-      : { ...describeSize(size), package: current.package, env: await this.#variablesOf(current), marks: {} };
+    const here = this.#deployedHere(service);
+    // The mark belongs to this node's copy of the service.
+    const marks = { predatesSandbox: here?.marks.predatesSandbox };
+    const before: Current | undefined = current === undefined || size === undefined ? await this.#takenOver(request) : {
+      ...describeSize(size),
+      package: current.package,
+      marks,
+      env: await this.#variablesOf({ ...current, settings: tried?.settings }),
+      secrets: await this.local.sealed.secretNames(service, current.settings),
+    };
     const env = request.env ?? before?.env ?? {};
-    return previewOf(service, before, { ...describeSize(sizing), package: request.package, env, marks: {} });
+    const waiting = current === undefined && request.env ? await this.local.sealed.waiting(service) : undefined;
+    const after = { ...describeSize(sizing), package: request.package, env, marks };
+    const preview = previewOf(service, before, after, {
+      secrets: [
+        ...new Set([...before?.secrets ?? [], ...waiting ? await this.local.sealed.secretNames(service, waiting) : []]),
+      ],
+      dropsUntried: request.env === undefined && current !== undefined &&
+        !Bun.deepEquals(env, await this.#variablesOf(current)),
+    });
+    // Other nodes do not have the package yet, and this one may not get a replica.
+    const sandbox = here && orElse(() => this.local.supervisor.sandboxes?.choose(after), undefined);
+    return { ...preview, sandboxWarnings: [...sandbox?.warnings ?? []] };
   }
 
   async guards(service: string): Promise<ServiceGuards | null> {
@@ -64,13 +85,15 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
   }
 
   /** The deployment by hand that a first kept release continues: this node's, or else another one's. */
-  async #takenOver({ service, env }: KeepRequest): Promise<ServiceDescription | undefined> {
+  async #takenOver({ service, env }: KeepRequest): Promise<Current | undefined> {
     const { settings: other } = await this.parts.takeover.fetch(service, env !== undefined);
-    if (other !== undefined) {
-      return { package: other.package, manifest: other.manifest, env: other.env, marks: other.marks, settings: {} };
-    }
-    const here = this.#deployedHere(service);
-    return here && { ...here, env: await this.local.sealed.variablesOf(service, here) };
+    if (other !== undefined) return { ...other, secrets: Object.keys(other.secrets), settings: {} };
+    const active = this.local.store.service(service)?.releases.findLast(({ role }) => role === "active");
+    return active && {
+      ...this.#deployedHere(service)!,
+      env: await this.local.sealed.variablesOf(service, active),
+      secrets: await this.local.sealed.secretNames(service, active.marks.sealed),
+    };
   }
 
   #deployedHere(service: string): ServiceDescription | undefined {

@@ -22,6 +22,14 @@ export interface ServiceDescription extends Omit<ReleaseCode, "species"> {
   readonly manifest?: ComparedManifest | undefined;
 }
 
+/** The facts of a deploy that its preview warns of. */
+export interface PreviewNotes {
+  /** The names of the service's secrets after the deploy. */
+  readonly secrets?: readonly string[];
+  /** The deploy replaces a release on trial, whose variables differ from those that go on. */
+  readonly dropsUntried?: boolean;
+}
+
 /** Undefined if the package cannot be read. A deploy repairs a damaged package, so its preview must not fail for one. */
 export function comparedManifest(sha256: string): ComparedManifest | undefined {
   const manifest = orElse(() => packageManifest(sha256), undefined);
@@ -41,10 +49,20 @@ export function previewOf(
   service: string,
   before: ServiceDescription | undefined,
   after: ServiceDescription,
+  { secrets = [], dropsUntried }: PreviewNotes = {},
 ): DeployPreview {
+  const variablesOf = (env = {}) => new Map(Object.entries<string>(env).filter(([name]) => !secrets.includes(name)));
+  const warnings = [
+    ...secrets.filter((name) => Object.hasOwn(after.env, name)).map((name) =>
+      `${service}: the secret ${name} wins over the variable of that name. To use the variable: cell secret rm ${service} ${name}`
+    ),
+    ...dropsUntried
+      ? [`${service} does not get the variables of the release on trial, but those of the one before`]
+      : [],
+  ];
   const changes = [
     ...differences(before === undefined ? new Map() : textsOf(before), textsOf(after)),
-    ...differences(new Map(Object.entries(before?.env ?? {})), new Map(Object.entries(after.env))).map((change) => ({
+    ...differences(variablesOf(before?.env), variablesOf(after.env)).map((change) => ({
       key: `env.${change.key}`,
       before: change.before === null ? null : HIDDEN,
       after: change.after === null ? null : HIDDEN,
@@ -52,7 +70,7 @@ export function previewOf(
   ];
   // The number of a kept service is `cluster.keep`.
   const isShown = ({ key }: DeployChange): boolean => key !== "instances" || after.cluster === undefined;
-  return { service, isNew: before === undefined, changes: changes.filter(isShown) };
+  return { service, isNew: before === undefined, changes: changes.filter(isShown), warnings };
 }
 
 function differences(before: ReadonlyMap<string, string>, after: ReadonlyMap<string, string>): DeployChange[] {

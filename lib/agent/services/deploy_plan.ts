@@ -36,6 +36,8 @@ export interface DeployPlan {
   readonly observeMs: number;
   /** The release that the deploy continues. */
   readonly previous: StoredRelease | undefined;
+  /** The release whose variables go on: `previous`, unless that is another package on trial. */
+  readonly tried: StoredRelease | undefined;
   /** Of "configured" and "unchanged": what runs already. */
   readonly release: StoredRelease | undefined;
 }
@@ -63,16 +65,20 @@ export async function planDeploy(
   const previous = previousOf(existing?.releases ?? [], code);
   // A package stays marked as installed, whatever request deploys it again.
   const origin = request.origin ?? existing?.releases.find((one) => one.package === code.sha256)?.marks.origin;
-  const env = request.env ?? previous?.env ?? {};
-  const sealed = sealedAfter === undefined ? previous?.marks.sealed : await sealedAfter(previous?.marks.sealed);
+  // A rollback and a change of secrets repeat variables that have passed.
+  const isUntried = previous?.role === "candidate" && previous.package !== code.sha256 &&
+    previous.marks.again === undefined;
+  const active = existing?.releases.filter(({ role }) => role === "active") ?? [];
+  const tried = isUntried ? previousOf(active, code) : previous;
+  const env = request.env ?? tried?.env ?? {};
+  const sealed = sealedAfter === undefined ? tried?.marks.sealed : await sealedAfter(tried?.marks.sealed);
   const marks = { origin, sealed, predatesSandbox: code.hasCapsid ? undefined : previous?.marks.predatesSandbox };
-  const plan = { settings, env, marks, parallel, observeMs, previous, release: undefined };
+  const plan = { settings, env, marks, parallel, observeMs, previous, tried, release: undefined };
   if (existing === undefined) return { ...plan, action: "created" };
   if (previous?.package === code.sha256 && isSameRelease(previous, plan) && !isBeside) {
     const isSame = Bun.deepEquals(settingsOf(existing), { ...settings, stopped: false });
     return { ...plan, action: isSame ? "unchanged" : "configured", release: previous };
   }
-  const active = existing.releases.filter(({ role }) => role === "active");
   if (isBeside) refuseSameSpecies(request.service, active, code);
   else if (!force) await refuseBreaking(request.service, active, code, schemaOf);
   const { canary } = request;

@@ -10,7 +10,7 @@ import { previewOf } from "./deploy_changes.ts";
 import type { LocalServices } from "./local_services.ts";
 import { waitForSecretsTrial } from "./trial_wait.ts";
 import { assertRulesFit } from "../autoscaler/mod.ts";
-import type { StateStore, StoredService } from "../state/mod.ts";
+import type { StateStore, StoredRelease, StoredService } from "../state/mod.ts";
 
 /**
  * The package of a request, whole. Throws INVALID_ARGUMENT when it is of another service, FAILED_PRECONDITION when no code
@@ -62,11 +62,16 @@ export async function previewDeploy(
   code: Code,
   local: LocalServices,
 ): Promise<DeployPreview> {
-  const { before, plan } = await checkedPlan(request, code, local);
+  const { before, plan, sandboxWarnings } = await checkedPlan(request, code, local);
   const { service } = request;
-  const previous = before && plan.previous &&
-    { ...plan.previous, env: await local.sealed.variablesOf(service, plan.previous), settings: before };
-  return previewOf(service, previous, { ...plan, env: request.env ?? previous?.env ?? {}, package: code.sha256 });
+  const variablesOf = (release?: StoredRelease) => release && local.sealed.variablesOf(service, release);
+  const [env = {}, untried = {}] = await Promise.all([variablesOf(plan.tried), variablesOf(plan.previous)]);
+  const previous = before && plan.previous && { ...plan.previous, env, settings: before };
+  const preview = previewOf(service, previous, { ...plan, env: request.env ?? env, package: code.sha256 }, {
+    secrets: await local.sealed.secretNames(service, plan.marks.sealed),
+    dropsUntried: request.env === undefined && !Bun.deepEquals(env, untried),
+  });
+  return { ...preview, sandboxWarnings: [...sandboxWarnings], isSwap: plan.action === "swapping" };
 }
 
 async function checkedPlan(

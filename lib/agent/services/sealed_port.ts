@@ -22,6 +22,8 @@ export interface SealedPort {
   withSecrets(service: string, sealed: string | undefined, secrets: SecretValues): Promise<string | undefined>;
   /** The plain and the sealed variables of a release, without its secrets. */
   variablesOf(service: string, release: Pick<ReleaseCode, "env" | "marks">): Promise<ReleaseCode["env"]>;
+  /** The names of the secrets in `sealed`; none if its files are lost. */
+  secretNames(service: string, sealed: string | undefined): Promise<string[]>;
   /** Removes old files that no release needs. */
   prune(): void;
 }

@@ -42,7 +42,9 @@ export class DesiredStateEditor {
       const warnings = await waitForSecretsRollout(fleet, artifacts, service, untilMs);
       const { current, sizing, sizingNow } = await this.#checked(session, request, check);
       const env = request.env ?? (current === undefined ? deploys.environmentOf(service) : undefined);
-      const continued = current === undefined ? inheritedSettings(session, deploys, request) : current.settings;
+      const continued = current === undefined
+        ? inheritedSettings(session, deploys, request)
+        : changes.tried(service, sha256)!.settings;
       const release = { service, package: sha256, settings: continued, where: sizing.where };
       const { settings, warnings: ofArtifacts } = await artifacts.prepare(release, { env, current });
       warnings.push(...ofArtifacts);
@@ -64,14 +66,18 @@ export class DesiredStateEditor {
     });
   }
 
-  /** Throws what `keep` would refuse, and returns the size before and after it. */
-  async check(request: KeepRequest): Promise<{ size: Sizing | undefined; sizing: Sizing }> {
+  /** Throws what `keep` would refuse, and returns the size before and after it, and the release whose variables go on. */
+  async check(request: KeepRequest): Promise<{ size: Sizing | undefined; sizing: Sizing; tried: Release | undefined }> {
     const { service } = request;
     await this.options.deploys.inspect(request);
     const check = await this.options.deploys.ruleCheck(service, request.package);
     return await this.#serialized(service, async (session) => {
       const { sizing } = await this.#checked(session, request, check);
-      return { size: session.changes.current(service)?.size, sizing };
+      return {
+        size: session.changes.current(service)?.size,
+        sizing,
+        tried: session.changes.tried(service, request.package),
+      };
     });
   }
 

@@ -22,6 +22,12 @@ export interface DeployPreview {
   /** Whether it would be the first release of this name. */
   isNew: boolean;
   changes: DeployChange[];
+  /** Lines for the user, such as that a secret wins over a variable. */
+  warnings?: string[];
+  /** As the answer of the deploy would have them. */
+  sandboxWarnings?: string[];
+  /** Of a deploy to one node: whether a new release would start beside the one that runs. */
+  isSwap?: boolean;
 }
 
 /** The settings that close a service. */

@@ -35,8 +35,13 @@ withOldBinaries("a service of 5e40779 goes on without a sandbox until its cell.t
   expect((await node.cell(["doctor"])).stdout).toContain("none for writer, deployed before Cell had one");
 
   node.write("writer/index.ts", `${WRITER}\nexport const more = (): number => 1;`);
-  expect((await node.ok(["deploy", "./writer"])).stderr).toContain("To turn it on, add [cell.capsid]");
-  expect(await canWrite()).toBe(true);
+  for (const flags of [[], ["--keep", "1"]]) {
+    const deploy = ["deploy", "./writer", "--observe", "0", ...flags];
+    for (const command of [[...deploy, "--dry-run"], deploy]) {
+      expect((await node.ok(command)).stderr).toContain("To turn it on, add [cell.capsid]");
+    }
+    expect(await canWrite()).toBe(true);
+  }
 
   node.write("writer/cell.toml", "[cell.capsid]\n");
   expect((await node.ok(["deploy", "./writer"])).stderr).not.toContain("before Cell had one");

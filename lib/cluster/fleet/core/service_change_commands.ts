@@ -50,6 +50,15 @@ export class ServiceChanges {
     return isObeyed && plan!.code.phase !== "removed" ? plan : undefined;
   }
 
+  /** The release whose variables a deploy of this package continues: the current one, unless that is another package on trial. */
+  tried(service: string, sha256: string): Release | undefined {
+    const plan = this.current(service);
+    const [current, before = current] = plan?.releases ?? [];
+    const isUntried = current?.again === 0 && current.package !== sha256 &&
+      this.core.report(plan!).service.isRollingOut;
+    return isUntried ? before : current;
+  }
+
   /** As `current`. Throws NOT_FOUND with near names. */
   require(service: string): Plan {
     const plan = this.current(service);
