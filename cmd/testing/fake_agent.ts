@@ -120,6 +120,10 @@ export class FakeAgent {
     return { service, release: isNew ? 1 : 2, action: isNew ? "created" : "swapping", species: SPECIES };
   }
 
+  guards(): object {
+    return {};
+  }
+
   scale(service: string, replicas: number): void {
     this.services.set(service, replicas);
   }
