@@ -9,7 +9,7 @@ import { onNode, onOption } from "../options/on_node_option.ts";
 import { warnOfPorts } from "./lost_port_warnings.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { deployPackage, previewPackage, sendPackage } from "./build_and_upload.ts";
-import type { Prepared, Release, Target } from "./pipeline.ts";
+import type { Prepared, Release, SourceTarget } from "./pipeline.ts";
 import { withScalingWarnings } from "./scaling_warnings.ts";
 import { decommissionSurplus, settleRole } from "./role_deploy_hooks.ts";
 import { warnOfFilesElsewhere } from "./kept/file_warnings.ts";
@@ -18,7 +18,7 @@ import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 
 /** This node, or the one of `--on`. */
-export function nodeTarget(options: ReleaseOptions): Target {
+export function nodeTarget(options: ReleaseOptions): SourceTarget {
   const { on } = options;
   return {
     reach: on === undefined ? "here" : "elsewhere",
@@ -30,7 +30,11 @@ export function nodeTarget(options: ReleaseOptions): Target {
         await sendPackage(agent, built).finally(() => line.clear());
       }
       if (typeof source === "string") await warnOfFilesElsewhere(agent, built.service);
-      return [{ preview: await previewPackage(agent, request, options) }];
+      const preview = await previewPackage(agent, request, options);
+      if (options.dryRun && preview?.isSwap) {
+        say(`${built.service} is deployed already: a deploy makes a release which ${takeoverText(options)}`);
+      }
+      return [{ preview }];
     },
     apply: (agent, prepared, changes) => deployOnNode(agent, prepared, changes, options),
   };
@@ -45,30 +49,52 @@ async function deployOnNode(
   const { on } = options;
   await decommissionSurplus(agent, source, built.service, options);
   const answer = await withScalingWarnings(agent, request, on, () => deployPackage(agent, request, options));
-  const { service, release, species } = answer;
-  warn(answer.sandboxWarnings?.map((line) => `${service}: ${line}`) ?? []);
-  announce(answer, mode, options);
-  const last = options.detach ? undefined : await settle(agent, answer, on);
+  const { service } = answer;
+  const last = await followAnswer(agent, answer, mode, options);
   const others = last === undefined ? [] : await othersBeside(agent, answer);
-  const isReplaced = last !== undefined && answer.action === "swapping";
-  const downtimeMs = isReplaced ? await downtimeOf(agent, service) : null;
-  if (isReplaced || (last !== undefined && typeof source !== "string")) await warnOfPorts(agent, service);
-  if (last !== undefined) await settleRole(source, service, last.up);
+  if (last !== undefined) {
+    if (typeof source !== "string" && answer.action !== "swapping") await warnOfPorts(agent, service);
+    await settleRole(source, service, last.up);
+  }
+  const downtimeMs = last === undefined ? null : await reportOnNode(agent, answer, last.up, options);
   if (options.json) {
     await printJson({ ...answer, package: built.sha256, up: last?.up ?? null, gapMs: downtimeMs, changes });
   }
   if (options.json || last === undefined) return false;
-  const style = stderrStyle();
-  say(
-    `${style.bold(style.green(service))} is deployed${onNode(on)}: release ${release}, ${
-      counted(last.up, "instance")
-    } up, species ${species}${await downtimeNote(agent, service, downtimeMs)}`,
-  );
   for (const other of others) {
     const end = `cell rm ${service} --species ${other.species}${onOption(on)}`;
     say(`release ${other.number} goes on beside it, for the callers of its own types. To end it: ${end}`);
   }
   return true;
+}
+
+/** Says a node's answer and its warnings, and follows the release unless `--detach` is given. Throws like `settle`. */
+export async function followAnswer(
+  agent: AgentClient,
+  answer: DeployAnswer,
+  mode: Release["mode"],
+  options: ReleaseOptions,
+): Promise<Progress | undefined> {
+  warn(answer.sandboxWarnings?.map((line) => `${answer.service}: ${line}`) ?? []);
+  announce(answer, mode, options);
+  return options.detach ? undefined : await settle(agent, answer, options.on);
+}
+
+/** Reports a release that has settled, and warns of lost ports. Returns the downtime in milliseconds, or null. */
+export async function reportOnNode(
+  agent: AgentClient,
+  { service, release, species, action }: DeployAnswer,
+  up: number,
+  { on, json }: ReleaseOptions,
+): Promise<number | null> {
+  const downtimeMs = action === "swapping" ? await downtimeOf(agent, service) : null;
+  if (action === "swapping") await warnOfPorts(agent, service);
+  if (json) return downtimeMs;
+  const style = stderrStyle();
+  const facts = `release ${release}, ${counted(up, "instance")} up, species ${species}`;
+  const note = await downtimeNote(agent, service, downtimeMs);
+  say(`${style.bold(style.green(service))} is deployed${onNode(on)}: ${facts}${note}`);
+  return downtimeMs;
 }
 
 /** Follows the service; what failed is said with what is left of it. */
@@ -132,18 +158,15 @@ export async function othersBeside(
 function announce(
   { service, release, action }: DeployAnswer,
   mode: Release["mode"],
-  { detach, parallel, canary, on }: ReleaseOptions,
+  options: ReleaseOptions,
 ): void {
+  const { detach, canary, on } = options;
   const later = detach
     ? `; see cell status${onOption(on)}, cell logs ${on === undefined ? "" : `${on}/`}${service}`
     : "";
   if (action === "swapping") {
-    const share = `gets ${
-      Number((100 * (canary ?? 0)).toPrecision(3))
-    } % of the calls, then takes over unless they fail`;
-    const how = parallel ? "runs beside it" : canary === undefined ? "takes over" : share;
     const what = mode === "swap" ? `: release ${release}` : ` is deployed already: this is release ${release}, which`;
-    say(`${service}${what} ${how}${later}`);
+    say(`${service}${what} ${takeoverText(options)}${later}`);
   }
   if (action === "configured") {
     say(`${service} has this code already: release ${release} gets its new settings${later}`);
@@ -151,4 +174,11 @@ function announce(
   if (action === "unchanged") say(`${service} has this code and these settings already: release ${release}${later}`);
   if (action === "created" && canary !== undefined) say(`${service} has no release yet, so this one is no canary`);
   if (action === "created" && detach) say(`${service} is being started: release ${release}${later}`);
+}
+
+/** How a new release meets the one that runs. */
+function takeoverText({ parallel, canary }: ReleaseOptions): string {
+  if (parallel) return "runs beside it";
+  if (canary === undefined) return "takes over";
+  return `gets ${Number((100 * canary).toPrecision(3))} % of the calls, then takes over unless they fail`;
 }

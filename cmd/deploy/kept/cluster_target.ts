@@ -6,7 +6,7 @@ import { stderrStyle } from "../../terminal/color.ts";
 import type { ReleaseOptions } from "../deploy_options.ts";
 import { warnOfNodes } from "../node_warnings.ts";
 import { warnOfTakeoverLosses } from "../other_deployments.ts";
-import type { Prepared, Release, Target } from "../pipeline.ts";
+import type { Prepared, Release, SourceTarget } from "../pipeline.ts";
 import { namingBreaks } from "../build_and_upload.ts";
 import { isAbsent } from "../../node/agent_status_probe.ts";
 import { withScalingWarnings } from "../scaling_warnings.ts";
@@ -38,7 +38,7 @@ export async function isForCluster(release: Release, options: KeepOptions & Rele
 }
 
 /** The cluster, which places the replicas and rolls the release out. Throws UsageError for options that it cannot follow. */
-export function clusterTarget(release: Release, options: ClusterOptions): Target {
+export function clusterTarget(release: Release, options: ClusterOptions): SourceTarget {
   const { source } = release;
   assertOneRelease(options);
   if (typeof source !== "string" && source.dismiss !== undefined) {
@@ -48,8 +48,8 @@ export function clusterTarget(release: Release, options: ClusterOptions): Target
   const size = sizeOf(options, config?.cluster);
   assertWithinBounds(
     size.keep ?? size.replicas,
-    options.min ?? config?.minReplicas,
-    options.max ?? config?.maxReplicas,
+    options.minReplicas ?? config?.minReplicas,
+    options.maxReplicas ?? config?.maxReplicas,
   );
   const requestOf = ({ request }: Prepared): KeepRequest => ({
     ...request,
@@ -63,6 +63,9 @@ export function clusterTarget(release: Release, options: ClusterOptions): Target
       const request = requestOf(prepared);
       const preview = await namingBreaks(request.service, () => unlessTooOld(agent.previewKeep(request)), ADVICE);
       if (await findKept(agent, request.service) === null) {
+        if (options.dryRun && preview?.isNew === false) {
+          say(`${request.service} would be taken over from a deployment by hand`);
+        }
         const { allow, capsid } = packageManifest(request.package);
         await warnOfTakeoverLosses(agent, request, { ...allow && { allow }, ...capsid && { capsid } });
       }
