@@ -42,7 +42,9 @@ export class InheritedGuards {
     const origins = await unlessTooOld(agent.origins()) ?? [];
     if (origins.some(({ name, origin }) => name === service && origin !== null)) return undefined;
     const manifest = orElse(() => packageManifest(release.package), undefined);
-    if (manifest === undefined) this.#unread.push(release.package);
+    // An older agent never tells the guards, so a refusal would stop every such deploy from another node.
+    if (manifest === undefined && known === undefined) warn([unknownGuardsWarning(service)]);
+    else if (manifest === undefined) this.#unread.push(release.package);
     const { allow, capsid } = manifest ?? {};
     return { ...allow && { allow }, ...capsid && { capsid } };
   }

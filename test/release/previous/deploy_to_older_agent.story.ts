@@ -1,5 +1,7 @@
 /** Between the new binary's installation and `cell restart nucleus`, this version's commands talk to an older agent. */
 import { expect, setDefaultTimeout, test } from "bun:test";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
 import { BINARY, TestCluster } from "../../harness/mod.ts";
 import { BUILD_MS_MAX, RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
 
@@ -21,5 +23,9 @@ for (const commit of RELEASED_COMMITS) {
     });
     expect((await node.ok(deploy)).stderr).toContain("keeps [cell.access]");
     expect((await node.cell(["call", "bank", "balance"])).stderr).toContain("PERMISSION_DENIED");
+
+    rmSync(join(node.home, "packages"), { recursive: true });
+    node.write("bare/bank.ts", "export const balance = (): number => 3;");
+    expect((await node.ok(deploy)).stderr).toContain("bank may lose [cell.access]");
   });
 }
