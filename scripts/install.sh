@@ -55,6 +55,10 @@ if [ "$system" = Linux ] && ls /lib/ld-musl-* >/dev/null 2>&1 && ! ls /lib*/ld-l
 fi
 # Without it the runtime aborts before any code of cell runs.
 [ "$system" != Linux ] || [ -d /proc/self ] || fail "cell needs /proc, which is not mounted here: mount -t proc proc /proc"
+# The runtime ends with "Illegal instruction" on such a processor. An emulator may show the flags of another kind, or none.
+if [ "${platform#linux-x64}" != "$platform" ] && grep -qs '^flags.* sse2' /proc/cpuinfo && ! grep -qw sse4_2 /proc/cpuinfo; then
+  fail "this processor has no SSE4.2, which cell needs. In a virtual machine, choose the processor type host or x86-64-v2"
+fi
 archive=cell-$platform.tar.xz
 
 work=$(mktemp -d)

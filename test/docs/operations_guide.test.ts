@@ -24,7 +24,6 @@ test("both systemd units keep services running when one runs out of memory or th
   expect(UNITS).toHaveLength(2);
   for (const unit of UNITS) {
     expect(settingsOf(unit)).toMatchObject({
-      ExecStart: "/usr/local/bin/cell nucleus",
       KillMode: "process",
       OOMPolicy: "continue",
       Delegate: "yes",
@@ -37,6 +36,13 @@ test("both systemd units keep services running when one runs out of memory or th
   const user = settingsOf(USER);
   expect(user).toMatchObject({ Environment: "CELL_HOME=%h/.cell", WantedBy: "default.target" });
   expect([user["User"], user["StateDirectory"]]).toEqual([undefined, undefined]);
+});
+
+test("each unit starts the binary where install.sh puts it for that kind of user", () => {
+  const script = readFileSync(join(ROOT, "scripts/install.sh"), "utf8");
+  const [, ofRoot, ofUser] = /= 0 \]; then prefix=(\S+); else prefix=\$HOME(\S+); fi/.exec(script) ?? [];
+  expect(UNITS.map((unit) => settingsOf(unit)["ExecStart"]))
+    .toEqual([`${ofRoot}/bin/cell nucleus`, `%h${ofUser}/bin/cell nucleus`]);
 });
 
 test("systemd goes on starting an agent that fails at a boot, as it does on a full disk", () => {
@@ -53,7 +59,7 @@ test.skipIf(lacksTools("systemd-analyze"))("systemd understands every line of bo
   await using machine = new Machine();
   for (const [scope, unit] of [["--system", SYSTEM], ["--user", USER]] as const) {
     // The binary and the user are not on every machine; everything else is to be understood.
-    const here = unit.replaceAll("/usr/local/bin/cell", machine.binary).replace(/^User=.*$/m, "");
+    const here = unit.replace(/^ExecStart=\S+/m, `ExecStart=${machine.binary}`).replace(/^User=.*$/m, "");
     const path = machine.write("cell-test.service", here);
     const checked = await machine.cell([scope, "verify", path], { command: ["systemd-analyze"] });
     expect(checked.stderr.split("\n").filter((line) => line.includes("cell-test.service"))).toEqual([]);

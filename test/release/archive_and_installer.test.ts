@@ -79,6 +79,21 @@ test.skipIf(!canMount)("install.sh says that /proc is missing, where the binary 
   });
 });
 
+test.skipIf(!canMount || process.arch !== "x64")("install.sh names SSE4.2 on a processor without it", async () => {
+  await using machine = new Machine();
+  const prefix = join(machine.folder, "prefix");
+  const args = [join(await release(machine), "install.sh"), "--prefix", prefix];
+  const installWith = (flags: string) => {
+    const cpuinfo = machine.write("cpuinfo", `processor\t: 0\nflags\t\t: ${flags}\n`);
+    const command = ["unshare", "-Urm", "sh", "-c", 'mount --bind "$0" /proc/cpuinfo && sh "$@"', cpuinfo];
+    return machine.cell(args, { command });
+  };
+  expect(await installWith("fpu sse sse2 pni cx16"))
+    .toMatchObject({ exit: 1, stderr: expect.stringContaining("this processor has no SSE4.2") });
+  expect(existsSync(prefix)).toBe(false);
+  expect(await installWith("fpu sse sse2 sse4_1 sse4_2 popcnt")).toMatchObject({ exit: 0 });
+});
+
 test("install.sh installs nothing that is damaged or missing, and says what", async () => {
   await using machine = new Machine();
   const folder = await release(machine);
