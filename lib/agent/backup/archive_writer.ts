@@ -1,5 +1,6 @@
-import { closeSync, fstatSync, fsyncSync, openSync, readSync, writeSync } from "node:fs";
+import { closeSync, fstatSync, openSync, readSync, writeSync } from "node:fs";
 import { tolerating } from "../../base/mod.ts";
+import { syncFile } from "../../host/sys/mod.ts";
 import { PREFIX_BYTES } from "../../project/package/mod.ts";
 import { type BackupHead, CONTENT_BYTES_MAX, type EntryHead, FIRST_LINE } from "./backup_format.ts";
 import type { BackupEntry } from "./contents/store_interface.ts";
@@ -54,7 +55,7 @@ export class ArchiveWriter implements Disposable {
   end(): void {
     this.#writePart(NOTHING);
     this.#put(this.#hash.digest());
-    fsyncSync(this.#fd);
+    syncFile(this.#fd);
   }
 
   [Symbol.dispose](): void {

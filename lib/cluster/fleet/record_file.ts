@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { open, rename, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { ByteReader, ByteWriter, CellError, ifWellFormed, isDiskFull, KIB, MS, toCellError } from "../../base/mod.ts";
-import { syncPath } from "../../host/sys/mod.ts";
+import { flushDriveCache, syncPath } from "../../host/sys/mod.ts";
 import type { StoredEntry } from "./core/mod.ts";
 
 const MAGIC = "cell fleet records";
@@ -123,6 +123,7 @@ export class RecordFile {
       const { bytesWritten } = await file.write(bytes, 0, bytes.length, size);
       if (bytesWritten < bytes.length) throw Object.assign(new Error("a short write"), { code: "ENOSPC" });
       await file.datasync();
+      flushDriveCache(file.fd);
     } catch (error) {
       // A change that was refused must not come back after a restart.
       await file.truncate(size);
@@ -139,6 +140,7 @@ export class RecordFile {
       await using file = await open(temporary, "w", 0o600);
       await file.writeFile(bytes);
       await file.datasync();
+      flushDriveCache(file.fd);
       await rename(temporary, this.path);
     } finally {
       await rm(temporary, { force: true });

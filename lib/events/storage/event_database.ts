@@ -57,6 +57,8 @@ export class EventDatabase {
       if (format > FORMAT) throw new Error(`its format is ${format}, and this version of cell reads ${FORMAT}`);
       if (format === 0) database.run("PRAGMA auto_vacuum = INCREMENTAL");
       database.run("PRAGMA busy_timeout = 2000; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL");
+      // On macOS only F_FULLFSYNC waits for the disk itself.
+      database.run("PRAGMA fullfsync = ON; PRAGMA checkpoint_fullfsync = ON");
       database.run(`PRAGMA journal_size_limit = ${16 * MIB}`);
       const upgrade = `${UPGRADES.slice(format).join("")} PRAGMA user_version = ${FORMAT}`;
       if (format < FORMAT) database.transaction(() => database.run(upgrade))();

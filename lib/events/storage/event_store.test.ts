@@ -1,5 +1,5 @@
 import { Database } from "bun:sqlite";
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type CellError, MIB } from "../../base/mod.ts";
@@ -24,6 +24,15 @@ function dead(sequence: number, diedAtMs = Date.now()): StoreChange {
 function written(store: EventStore, change: StoreChange): Promise<CellError | undefined> {
   return new Promise((resolve) => store.write(change, resolve));
 }
+
+test("the database syncs by F_FULLFSYNC where there is one", () => {
+  using run = spyOn(Database.prototype, "run");
+  const database = new EventDatabase(path);
+  const connection = run.mock.contexts[0] as Database;
+  const pragmas = ["fullfsync", "checkpoint_fullfsync"].map((name) => connection.query(`PRAGMA ${name}`).values());
+  expect(pragmas).toEqual([[[1]], [[1]]]);
+  database.close();
+});
 
 test("an event stays until its last handler is done, and a dead letter until it is revived or dropped", () => {
   const database = new EventDatabase(path);

@@ -7,7 +7,8 @@
  * - Replacing this process by another program (exec).
  * - A kernel timer that kills this process, whatever it does then.
  * - Yielding the processor, and moving to another one.
- * - Confining this process: Landlock, seccomp, capabilities.
+ * - Confining this process: Landlock, seccomp, capabilities, a read-only /dev.
+ * - Emptying the drive's cache on macOS, where fsync does not.
  * - Shared memory, and passing a descriptor to another process.
  * - Not hearing of datagrams that did not arrive, nor of some that did.
  * - Losing a datagram that the kernel refuses to send.
@@ -90,7 +91,8 @@ export { allPids, commandOf, environmentOf, ownArgumentBytes } from "./process/p
 export { redirect } from "./files/redirect_descriptor.ts";
 export { type Credentials, hasPeerEnded, peerCredentials } from "./sockets/peer_credentials.ts";
 export { carriesSandboxMark, isMarkedAsSandboxed, markAsSandboxed, sandboxMarkOf } from "./confinement/sandbox_mark.ts";
-export { syncPath } from "./files/sync_path.ts";
+export { flushDriveCache, syncFile, syncPath } from "./files/sync_path.ts";
+export { isDevFdDup, positionOf, rereadableFile } from "./files/rereadable_file.ts";
 export {
   headroomIn,
   machineMemory,
@@ -105,6 +107,7 @@ export { effectiveUserId } from "./process/effective_user.ts";
 export { createFile, replaceFile } from "./files/atomic_write.ts";
 export { privateMemoryBytes, privateMemoryBytesOf } from "./memory/private_memory_usage.ts";
 export {
+  isLandlockSwitchedOff,
   LANDLOCK_ALL_THREADS_ABI,
   landlockAbi,
   type LandlockAccess,
@@ -114,6 +117,7 @@ export {
   scopeOwnSignals,
 } from "./confinement/landlock.ts";
 export { type Capability, dropPrivileges } from "./confinement/drop_privileges.ts";
+export { canMakeDevicesReadOnly, makeDevicesReadOnly, ownsDevices } from "./confinement/read_only_devices.ts";
 export { restrictBySeccomp, seccompFilter } from "./confinement/seccomp.ts";
 export { hasMarkOf, markStart } from "./process/child_rlimit_mark.ts";
 export { displayPath } from "./files/display_path.ts";

@@ -1,6 +1,6 @@
-import { closeSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import type { BunPlugin } from "bun";
-import { anonymousFile } from "../../host/sys/mod.ts";
+import { rereadableFile } from "../../host/sys/mod.ts";
 import { withLooseMetadata } from "./decorator_metadata.ts";
 
 /** The user's TypeScript and JSX; installed packages are compiled already. */
@@ -56,19 +56,15 @@ export function looseMetadataPlugin(tsconfigText: string, rewritten: Set<string>
 
 /** One module by itself, with a source map for stacks. Throws what the bundler says of mistakes in it. */
 async function compiled(path: string, tsconfigText: string): Promise<string> {
-  const tsconfig = anonymousFile(tsconfigText);
-  try {
-    const { outputs } = await Bun.build({
-      entrypoints: [path],
-      target: "bun",
-      external: ["*"],
-      tsconfig: `/dev/fd/${tsconfig}`,
-      sourcemap: "inline",
-      env: "disable",
-      define: { "process.env.NODE_ENV": "process.env.NODE_ENV", "import.meta.main": "false" },
-    });
-    return withLooseMetadata(await outputs[0]!.text());
-  } finally {
-    closeSync(tsconfig);
-  }
+  using tsconfig = rereadableFile("tsconfig.json", tsconfigText);
+  const { outputs } = await Bun.build({
+    entrypoints: [path],
+    target: "bun",
+    external: ["*"],
+    tsconfig: tsconfig.path,
+    sourcemap: "inline",
+    env: "disable",
+    define: { "process.env.NODE_ENV": "process.env.NODE_ENV", "import.meta.main": "false" },
+  });
+  return withLooseMetadata(await outputs[0]!.text());
 }

@@ -1,7 +1,7 @@
 import { closeSync } from "node:fs";
-import { CellError } from "../../base/mod.ts";
+import { CellError, MS, SECOND } from "../../base/mod.ts";
 import type { BunTsconfigOptions } from "../../schema/typescript/mod.ts";
-import { anonymousFile, redirect } from "../../host/sys/mod.ts";
+import { anonymousFile, isDevFdDup, positionOf, redirect } from "../../host/sys/mod.ts";
 import { compilePlugin } from "./compile_plugin.ts";
 
 /**
@@ -11,6 +11,9 @@ import { compilePlugin } from "./compile_plugin.ts";
 const DESCRIPTOR = 113;
 /** Enough for it, and a limit that services can live with. */
 const LIMIT_ADVISED = 256;
+/** A new thread reads the file within milliseconds, unless it fails to start. */
+const THREAD_READ_MS_MAX = 5 * SECOND;
+const THREAD_POLL_MS = 1 * MS;
 
 /**
  * Where the binary looks for the only tsconfig.json that it heeds; `scripts/build.ts` compiles the path in. By itself the
@@ -48,6 +51,22 @@ export function compileByOptions(options: BunTsconfigOptions = current): void {
   if (changesClasses || Object.keys(options).some((name) => name.startsWith("jsx"))) {
     Bun.plugin(compilePlugin(tsconfigText(options), changesClasses));
   }
+}
+
+/**
+ * Call this before a thread is started, and its result afterwards. Each thread reads `RUNTIME_TSCONFIG` as it starts. Where that
+ * file can be read only once, this puts a new one in its place, and the result blocks until the thread has read it.
+ */
+export function offerOptionsToThread(): () => void {
+  const resolvesByOptions = current["paths"] !== undefined || current["baseUrl"] !== undefined;
+  if (!resolvesByOptions || !isDevFdDup()) return () => {};
+  const fd = anonymousFile(tsconfigText(current));
+  redirect(fd, DESCRIPTOR);
+  closeSync(fd);
+  return () => {
+    const untilMs = performance.now() + THREAD_READ_MS_MAX;
+    while (positionOf(DESCRIPTOR) === 0 && performance.now() < untilMs) Bun.sleepSync(THREAD_POLL_MS);
+  };
 }
 
 /** The options that this thread was given. */

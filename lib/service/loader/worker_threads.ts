@@ -3,7 +3,7 @@ import type { BunTsconfigOptions } from "../../schema/typescript/mod.ts";
 import { runForksInRuntime } from "./child_process_fork.ts";
 import { ownInstance, ownService, setOwnService } from "../process/mod.ts";
 import { installedModules, installModules, type ModulesOptions } from "./virtual_modules.ts";
-import { compileByOptions, runtimeOptions } from "./runtime_tsconfig.ts";
+import { compileByOptions, offerOptionsToThread, runtimeOptions } from "./runtime_tsconfig.ts";
 import { callerRouting, type ServiceRouting, setCallerRouting } from "../client/mod.ts";
 
 /** Under this name a thread finds what the thread that started it has passed on. */
@@ -45,8 +45,10 @@ export function passModulesToThreads(preload: string, files: Iterable<string> | 
           routing: callerRouting(),
         };
         process.getBuiltinModule("node:worker_threads").setEnvironmentData(SETTINGS_KEY, settings);
+        const waitUntilRead = offerOptionsToThread();
         // Behind the others: the refusal of foreign code has to come first.
         super(url, { ...options, preload: [...[options.preload ?? []].flat(), preload] });
+        waitUntilRead();
       }
     };
   }

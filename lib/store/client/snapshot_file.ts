@@ -2,7 +2,7 @@ import { open, rename, rm } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { CellError, errorCode } from "../../base/mod.ts";
 import type { Consistency } from "../role_api.ts";
-import { syncPath } from "../../host/sys/mod.ts";
+import { flushDriveCache, syncPath } from "../../host/sys/mod.ts";
 import type { StoreClient } from "./store_client.ts";
 
 const OWNER_READS_AND_WRITES = 0o600;
@@ -23,6 +23,7 @@ export async function saveSnapshot(client: StoreClient, path: string, consistenc
         bytes += (piece as Uint8Array).length;
       }
       await handle.sync();
+      flushDriveCache(handle.fd);
     } finally {
       await handle.close();
     }

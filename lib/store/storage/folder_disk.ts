@@ -2,7 +2,7 @@ import { closeSync, existsSync, mkdirSync, openSync } from "node:fs";
 import { constants, type FileHandle, open, readdir, rm, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { restrictToOwner, syncPath, tryLockExclusive } from "../../host/sys/mod.ts";
+import { flushDriveCache, restrictToOwner, syncPath, tryLockExclusive } from "../../host/sys/mod.ts";
 import type { Disk, DiskFile } from "./disk.ts";
 import { refusedByDisk } from "./disk_errors.ts";
 
@@ -11,7 +11,7 @@ const FILE_MODE = 0o600;
 /** The process that works with a folder holds this one. */
 export const LOCK_FILE = "lock";
 
-/** A folder of this machine. Everything after `open` runs in the runtime's threads: the event loop never waits. */
+/** A folder of this machine. After `open` the runtime's threads do the work. The event loop waits only for `flushDriveCache`. */
 export class FolderDisk implements Disk {
   #isClosed = false;
 
@@ -64,6 +64,7 @@ export class FolderDisk implements Disk {
     const folder = await open(this.path, "r");
     try {
       await folder.sync();
+      flushDriveCache(folder.fd);
     } finally {
       await folder.close();
     }
@@ -113,6 +114,7 @@ class FolderFile implements DiskFile {
   async writeSynced(bytes: Uint8Array, offset: number): Promise<void> {
     this.#synced ??= await open(this.path, constants.O_WRONLY | constants.O_DSYNC);
     await writeAll(this.#synced, bytes, offset);
+    flushDriveCache(this.#synced.fd);
   }
 
   truncate(length: number): Promise<void> {
@@ -120,8 +122,9 @@ class FolderFile implements DiskFile {
   }
 
   /** Its length too, if that has changed. */
-  sync(): Promise<void> {
-    return this.file.datasync();
+  async sync(): Promise<void> {
+    await this.file.datasync();
+    flushDriveCache(this.file.fd);
   }
 
   async close(): Promise<void> {

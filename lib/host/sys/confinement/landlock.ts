@@ -46,11 +46,22 @@ export const LANDLOCK_ALL_THREADS_ABI = 8;
 
 /** The version of Landlock in this kernel; 0 if it is not built in, not enabled, or refused by a container. */
 export function landlockAbi(): number {
+  const answer = askForAbi();
+  return typeof answer === "number" ? answer : 0;
+}
+
+/** Whether the kernel is built with Landlock, and was booted without it. A kernel that is built without it answers ENOSYS. */
+export function isLandlockSwitchedOff(): boolean {
+  const answer = askForAbi();
+  return typeof answer !== "number" && /: E(?:OPNOTSUPP|NOTSUP)$/.test(answer.message);
+}
+
+function askForAbi(): number | CellError {
   if (process.platform !== "linux") return 0;
   try {
     return systemCall("asking for Landlock", "landlock_create_ruleset", 0, 0, CREATE_RULESET_VERSION);
   } catch (error) {
-    if (error instanceof CellError) return 0;
+    if (error instanceof CellError) return error;
     throw error;
   }
 }

@@ -12,6 +12,7 @@ export interface Libc extends Errno {
   sendto(fd: number, bytes: Uint8Array, count: number, flags: number, address: Uint8Array, length: number): number;
   shutdown(fd: number, how: number): number;
   dup(fd: number): number;
+  lseek(fd: number, offset: number, whence: number): number;
   dup2(fd: number, target: number): number;
   execve(path: Uint8Array, argv: BigUint64Array, envp: BigUint64Array): number;
   poll(descriptors: Uint8Array, count: number, timeoutMs: number): number;
@@ -26,6 +27,8 @@ export interface Libc extends Errno {
   addressOf(bytes: Uint8Array): bigint;
   /** Only where the platform's peer query asks for it. */
   getpeereid?(fd: number, uid: Uint8Array, gid: Uint8Array): number;
+  /** Only where the platform has `fullSyncCommand`. A third argument cannot be passed: the function is variadic. */
+  fcntl?(fd: number, command: number): number;
 }
 
 let opened: Libc | undefined;
@@ -46,6 +49,8 @@ function open(platform: Platform): Libc {
     // It returns a `ssize_t`; nothing that is sent here is too long for an int.
     sendto: { args: ["int", "ptr", "u64", "int", "ptr", "u32"], returns: "int" },
     shutdown: { args: ["int", "int"], returns: "int" },
+    // It returns an `off_t`; no file that is asked here is too long for an int.
+    lseek: { args: ["int", "i64", "int"], returns: "int" },
     dup: { args: ["int"], returns: "int" },
     dup2: { args: ["int", "int"], returns: "int" },
     execve: { args: ["ptr", "ptr", "ptr"], returns: "int" },
@@ -58,6 +63,7 @@ function open(platform: Platform): Libc {
     pthread_sigmask: { args: ["int", "ptr", "ptr"], returns: "int" },
     signal: { args: ["int", "ptr"], returns: "ptr" },
     ...(platform.peerQuery.kind === "peereid" && { getpeereid: { args: ["int", "ptr", "ptr"], returns: "int" } }),
+    ...(platform.fullSyncCommand !== undefined && { fcntl: { args: ["int", "int"], returns: "int" } }),
   });
   const ffi = require("bun:ffi") as typeof import("bun:ffi");
   return { ...functions, addressOf: (bytes: Uint8Array) => BigInt(ffi.ptr(bytes)) };

@@ -84,6 +84,8 @@ export interface Platform {
   bootClock: number;
   /** Tried in order for timer_create(2); undefined where there is none. */
   timerLibraries: readonly string[] | undefined;
+  /** The command of fcntl(2) that empties the drive's own cache; undefined where fsync(2) does that. */
+  fullSyncCommand: number | undefined;
 }
 
 /** `SOL_SOCKET`, `SO_PEERCRED` and `SO_PEERPIDFD`. */
@@ -142,6 +144,7 @@ const PLATFORMS: { [platform: string]: Platform } = {
     unusedLimit: 10, // RLIMIT_LOCKS
     bootClock: 7, // CLOCK_BOOTTIME
     timerLibraries: LINUX_MEMORY.namedLibraries,
+    fullSyncCommand: undefined,
   },
   darwin: {
     libraries: DARWIN_LIBRARIES,
@@ -154,11 +157,15 @@ const PLATFORMS: { [platform: string]: Platform } = {
     unusedLimit: undefined,
     bootClock: 6, // CLOCK_MONOTONIC
     timerLibraries: undefined,
+    fullSyncCommand: 51, // F_FULLFSYNC
   },
 };
 
 /** `LOCK_EX | LOCK_NB` of flock(2): the same on every platform. */
 export const LOCK_EXCLUSIVE_NOW = 2 | 4;
+
+/** `SEEK_CUR` of lseek(2): the same on every platform. */
+export const SEEK_FROM_CURRENT = 1;
 
 /** `WNOHANG` of waitpid(2): the same on every platform. */
 export const WAIT_NOT = 1;

@@ -7,6 +7,8 @@ import { currentPlatform } from "./platform_table.ts";
 const NUMBERS = {
   capget: [125, 90],
   capset: [126, 91],
+  mount: [165, 40],
+  unshare: [272, 97],
   prctl: [157, 167],
   prlimit64: [302, 261],
   getcpu: [309, 168],

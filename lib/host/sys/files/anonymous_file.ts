@@ -9,8 +9,8 @@ const LABEL = "cell-text";
 const OWNER_READS_AND_WRITES = 0o600;
 
 /**
- * A file with this text and without a name, as a descriptor: code that takes nothing but a path can read it at
- * `/dev/fd/N`, and no other user can put another text there.
+ * A file with this text and without a name, as a descriptor. No other user can put another text there. On macOS `/dev/fd/N` gives
+ * the text only once: see `rereadableFile`.
  */
 export function anonymousFile(text: string | Uint8Array): number {
   const fd = currentPlatform().memory.kinds.includes("memfd") ? newMemfd(LABEL) : unlinkedFile();

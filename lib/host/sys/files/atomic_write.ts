@@ -2,7 +2,6 @@ import {
   closeSync,
   constants,
   fchmodSync,
-  fsyncSync,
   linkSync,
   openSync,
   readdirSync,
@@ -13,7 +12,7 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { CellError, errorCode, isDiskFull, MINUTE } from "../../../base/mod.ts";
-import { syncPath } from "./sync_path.ts";
+import { syncFile, syncPath } from "./sync_path.ts";
 
 const { O_CREAT, O_EXCL, O_WRONLY } = constants;
 const OWNER_READS_AND_WRITES = 0o600;
@@ -90,7 +89,7 @@ function writeAndSync(path: string, bytes: Uint8Array, mode: number): void {
     fchmodSync(fd, mode);
     for (let written = 0; written < bytes.length;) written += writeSync(fd, bytes, written);
     // A name that survives a loss of power has to come with its bytes.
-    fsyncSync(fd);
+    syncFile(fd);
   } finally {
     closeSync(fd);
   }

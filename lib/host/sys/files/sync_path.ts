@@ -1,11 +1,37 @@
 import { closeSync, fsyncSync, openSync } from "node:fs";
+import { errnoName } from "../ffi/errno.ts";
+import { libc } from "../ffi/libc.ts";
+import { currentPlatform } from "../ffi/platform_table.ts";
+
+/** The answers of a file system that has no such command, such as a network share. */
+const UNSUPPORTED: readonly string[] = ["ENOTSUP", "EOPNOTSUPP", "EINVAL", "ENOTTY"];
 
 /** Makes what a file holds, or which names a folder has, survive a loss of power. */
 export function syncPath(path: string): void {
   const fd = openSync(path, "r");
   try {
-    fsyncSync(fd);
+    syncFile(fd);
   } finally {
     closeSync(fd);
+  }
+}
+
+/** Like `syncPath`, for an open file. */
+export function syncFile(fd: number): void {
+  fsyncSync(fd);
+  flushDriveCache(fd);
+}
+
+/**
+ * Completes an fsync. On macOS fsync only hands the data to the drive, which may lose or reorder it. This call blocks until the
+ * drive of `fd` has stored all that it was handed, of every file. It does nothing on Linux. Throws like the functions of `node:fs`.
+ */
+export function flushDriveCache(fd: number): void {
+  const { fullSyncCommand } = currentPlatform();
+  if (fullSyncCommand === undefined) return;
+  while (libc().fcntl!(fd, fullSyncCommand) === -1) {
+    const code = errnoName(libc().errno());
+    if (UNSUPPORTED.includes(code)) return;
+    if (code !== "EINTR") throw Object.assign(new Error(`${code}: the drive has not stored the data, fcntl`), { code });
   }
 }

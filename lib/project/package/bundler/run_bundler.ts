@@ -1,8 +1,7 @@
-import { closeSync } from "node:fs";
 import type { BunPlugin } from "bun";
 import type { BunTsconfigOptions } from "../../../schema/typescript/mod.ts";
 import { looseMetadataPlugin, tsconfigText } from "../../../service/mod.ts";
-import { anonymousFile } from "../../../host/sys/mod.ts";
+import { rereadableFile } from "../../../host/sys/mod.ts";
 import { foreignCodePlugins } from "../../../host/file_trust/mod.ts";
 
 /** How the name of another service is imported. */
@@ -53,39 +52,35 @@ export async function runBundler(
   const rewritten = new Set<string>();
   const refusesMacros = macroPlugin === undefined;
   // Without a tsconfig.json of ours the bundler takes the nearest one of each file, even another user's.
-  const tsconfig = anonymousFile(tsconfigText(options));
-  try {
-    const { success, logs, outputs, metafile } = await Bun.build({
-      ...config,
-      ...(refusesMacros && { macros: false }),
-      target: "bun",
-      format: "esm",
-      external: ["cell", `${SERVICE_PREFIX}*`, ...external],
-      // Code sees the environment of the instance, not that of the machine that built it.
-      env: "disable",
-      define: { "process.env.NODE_ENV": "process.env.NODE_ENV" },
-      tsconfig: `/dev/fd/${tsconfig}`,
-      plugins: [
-        ...foreignCodePlugins(source),
-        ...(emptied.length === 0 ? [] : [emptying(emptied)]),
-        ...(refusesMacros ? [] : [macroPlugin]),
-        ...(options["emitDecoratorMetadata"] === true
-          ? [looseMetadataPlugin(tsconfigText(options), rewritten, refusesMacros)]
-          : []),
-      ],
-      metafile: true,
-      throw: false,
-    });
-    return {
-      success,
-      errors: logs.filter(({ level }) => level === "error").map(errorOf),
-      outputs: await Promise.all(outputs.map(outputOf)),
-      inputs: metafile?.inputs ?? {},
-      hasRewritten: rewritten.size > 0,
-    };
-  } finally {
-    closeSync(tsconfig);
-  }
+  using tsconfig = rereadableFile("tsconfig.json", tsconfigText(options));
+  const { success, logs, outputs, metafile } = await Bun.build({
+    ...config,
+    ...(refusesMacros && { macros: false }),
+    target: "bun",
+    format: "esm",
+    external: ["cell", `${SERVICE_PREFIX}*`, ...external],
+    // Code sees the environment of the instance, not that of the machine that built it.
+    env: "disable",
+    define: { "process.env.NODE_ENV": "process.env.NODE_ENV" },
+    tsconfig: tsconfig.path,
+    plugins: [
+      ...foreignCodePlugins(source),
+      ...(emptied.length === 0 ? [] : [emptying(emptied)]),
+      ...(refusesMacros ? [] : [macroPlugin]),
+      ...(options["emitDecoratorMetadata"] === true
+        ? [looseMetadataPlugin(tsconfigText(options), rewritten, refusesMacros)]
+        : []),
+    ],
+    metafile: true,
+    throw: false,
+  });
+  return {
+    success,
+    errors: logs.filter(({ level }) => level === "error").map(errorOf),
+    outputs: await Promise.all(outputs.map(outputOf)),
+    inputs: metafile?.inputs ?? {},
+    hasRewritten: rewritten.size > 0,
+  };
 }
 
 /** Whether the bundler complains of the call of a macro, which it was not to run. */

@@ -1,5 +1,5 @@
-import { closeSync, fsync, openSync, rm, rmSync } from "node:fs";
-import { syncPath } from "../../../host/sys/mod.ts";
+import { closeSync, fsync, fsyncSync, openSync, rm, rmSync } from "node:fs";
+import { flushDriveCache } from "../../../host/sys/mod.ts";
 
 /** The steps between two turns of the event loop. They take a few milliseconds, and a fraction of a second on a slow card. */
 export const STEPS_PER_TURN = 16;
@@ -16,13 +16,29 @@ interface DiskWait {
  */
 export type DiskSteps<T> = Generator<DiskWait | undefined, T, void>;
 
-/** Makes a file or a folder durable. */
-export function flush(path: string): DiskWait {
+/**
+ * Makes a file or a folder durable. On macOS that holds only after the last flush of a batch, which empties the drive's cache
+ * for all of them.
+ */
+export function flush(path: string, { isLast }: { readonly isLast: boolean }): DiskWait {
   return {
-    blocking: () => syncPath(path),
+    blocking: () => {
+      const fd = openSync(path, "r");
+      try {
+        fsyncSync(fd);
+        if (isLast) flushDriveCache(fd);
+      } finally {
+        closeSync(fd);
+      }
+    },
     inBackground: async () => {
       const fd = openSync(path, "r");
-      await untilCalledBack((done) => fsync(fd, done)).finally(() => closeSync(fd));
+      try {
+        await untilCalledBack((done) => fsync(fd, done));
+        if (isLast) flushDriveCache(fd);
+      } finally {
+        closeSync(fd);
+      }
     },
   };
 }

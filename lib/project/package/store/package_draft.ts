@@ -77,7 +77,8 @@ export class PackageDraft implements Disposable, AsyncDisposable {
     const path = packagePath(sha256);
     try {
       // All at the end: the first sync commits the journal for thousands of files, which each would do for itself.
-      for (const written of [...this.#files, ...this.#folders]) yield flush(written);
+      const written = [...this.#files, ...this.#folders];
+      for (const one of written) yield flush(one, { isLast: one === written.at(-1) });
       if ((yield* storedState(sha256)) === "damaged") yield* moveAway(path, join(this.#packages, temporaryName()));
       return { sha256, path, isNew: yield* this.#moveIn(path, sha256) };
     } catch (error) {
@@ -109,7 +110,7 @@ export class PackageDraft implements Disposable, AsyncDisposable {
       if ((yield* storedState(sha256)) !== "whole") throw error;
       return false;
     }
-    yield flush(this.#packages);
+    yield flush(this.#packages, { isLast: true });
     return true;
   }
 

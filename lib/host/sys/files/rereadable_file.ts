@@ -1,0 +1,42 @@
+import { closeSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { libc } from "../ffi/libc.ts";
+import { SEEK_FROM_CURRENT } from "../ffi/platform_table.ts";
+import { anonymousFile } from "./anonymous_file.ts";
+import { makeTemporaryFolder } from "./make_temporary_folder.ts";
+
+/** A text that has a path until it is disposed of. */
+export interface RereadableFile extends Disposable {
+  readonly path: string;
+}
+
+let isDup: boolean | undefined;
+
+/** Whether opening `/dev/fd/N` is `dup(N)`, as on macOS. All readers then share one position, and only the first gets the text. */
+export function isDevFdDup(): boolean {
+  if (isDup !== undefined) return isDup;
+  const fd = anonymousFile("?");
+  try {
+    readFileSync(`/dev/fd/${fd}`);
+    return isDup = positionOf(fd) > 0;
+  } finally {
+    closeSync(fd);
+  }
+}
+
+/** The number of bytes that have been read of an open file. */
+export function positionOf(fd: number): number {
+  return libc().lseek(fd, 0, SEEK_FROM_CURRENT);
+}
+
+/** A file for code that takes only a path, and may read it several times. No other user can change it. */
+export function rereadableFile(name: string, text: string): RereadableFile {
+  if (!isDevFdDup()) {
+    const fd = anonymousFile(text);
+    return { path: `/dev/fd/${fd}`, [Symbol.dispose]: () => closeSync(fd) };
+  }
+  const folder = makeTemporaryFolder("cell-text-");
+  const path = join(folder, name);
+  writeFileSync(path, text);
+  return { path, [Symbol.dispose]: () => rmSync(folder, { recursive: true, force: true }) };
+}
