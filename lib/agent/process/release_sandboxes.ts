@@ -5,6 +5,7 @@ import {
   chooseSandbox,
   type ChosenSandbox,
   type Confiner,
+  deviceGap,
   landlockConfiner,
   landlockGaps,
   type Launch,
@@ -65,7 +66,8 @@ export class ReleaseSandboxes {
     const isInstalled = marks.origin !== undefined;
     if (!isInstalled && roleOf(sha256) !== undefined) return undefined;
     const wish = { settings: packageManifest(sha256).capsid, isInstalled, predatesSandbox: marks.predatesSandbox };
-    const chosen = chooseSandbox(wish, (level) => this.#confiner(level, viewOf(wish)).problem());
+    const network = wish.settings?.network ?? "all";
+    const chosen = chooseSandbox(wish, (level) => this.#confiner(level, viewOf(wish)).problem(network));
     const problem = chosen.level === "none" ? undefined : localPathProblem(chosen.settings);
     if (problem !== undefined) throw new CellError("FAILED_PRECONDITION", problem.message);
     const gaps = chosen.level === "landlock" ? landlockGaps() : [];
@@ -74,7 +76,17 @@ export class ReleaseSandboxes {
       limits: chosen.settings.limits,
       isRequired: chosen.settings.sandbox === "required",
     });
-    return { ...chosen, warnings: [...chosen.warnings, ...open, ...unkept] };
+    const devices = isInstalled && chosen.level !== "none" ? deviceGap() ?? [] : [];
+    return { ...chosen, warnings: [chosen.warnings, open, unkept, this.#unboundedFiles(chosen), devices].flat() };
+  }
+
+  /** A warning if files in /tmp escape the memory limit. Throws FAILED_PRECONDITION if the settings insist on every limit. */
+  #unboundedFiles({ level, view, settings }: ChosenSandbox): string[] {
+    if (level === "none" || settings.limits.memoryBytes === undefined) return [];
+    if (this.limiter.countsFilesInMemory() || this.#confiner(level, view).boundsTemporaryFiles()) return [];
+    const gap = "files in /tmp do not count for the memory limit: that needs bubblewrap 0.7 or a control group";
+    if (settings.sandbox !== "required") return [gap];
+    throw new CellError("FAILED_PRECONDITION", `[cell.capsid] sandbox = "required", but ${gap}`);
   }
 
   /** Makes the files that a worker cannot make in its sandbox, and plans it. The caller removes the plan's own folder. */

@@ -9,6 +9,8 @@ const DATABASE = /\bSQLITE_(?:CANTOPEN|READONLY)|unable to open database file|at
 /** The codes of sockets and of the resolver, and the words of `fetch`. */
 const UNREACHED =
   /\b(?:ECONNREFUSED|ENETUNREACH|ENOTFOUND|EAI_AGAIN|ESERVFAIL|connect EACCES|Unable to connect|Failed to connect)\b|typo in the url/;
+/** ssh's words for a file of root that came or was replaced after the start. */
+const SSH_REFUSAL = "Bad owner or permissions on /";
 const MISSING = /\bENOENT\b[^\n']*'(\/[^\n']*)'/;
 
 /**
@@ -32,6 +34,11 @@ export function withSandboxAdvice(worker: WorkerArguments, note: (line: string) 
       }
       isToldOfNetwork = true;
       return;
+    }
+    if (level === "bubblewrap" && !isTold && line.includes(SSH_REFUSAL)) {
+      isTold = true;
+      const remedy = `\`cell restart ${worker.service}\` shows it the present settings of ssh`;
+      return note(`the sandbox (${level}) may be the cause: root's files appear as those of nobody. ${remedy}`);
     }
     const isDatabase = DATABASE.test(line);
     const missing = MISSING.exec(line)?.[1];

@@ -1,34 +1,55 @@
-import { closeSync } from "node:fs";
-import { SECOND } from "../../base/mod.ts";
+import { closeSync, existsSync } from "node:fs";
+import { MIB, SECOND } from "../../base/mod.ts";
 import { anonymousFile, effectiveUserId, seccompFilter } from "../sys/mod.ts";
+import { homePlaces, isWithin, resolvedPath } from "./allowed_path_checks.ts";
 import { bubblewrapOptions, type BubblewrapSetup } from "./bubblewrap_options.ts";
+import type { NetworkChoice } from "./capsid_settings.ts";
+import { guardsDevices } from "./device_guard.ts";
 import { withSignalsScoped } from "./landlock_confiner.ts";
+import { DEVICES_ONLY, FIRST_FILE } from "./landlock_launcher.ts";
 import { systemFiles } from "./plan_sandbox.ts";
 import type { Confiner, Launch, SandboxView } from "./sandbox_plan.ts";
+import { sshSettingsOfRoot } from "./ssh_settings.ts";
 
 const TRIAL_MS_MAX = 30 * SECOND;
-/** The first descriptor behind the standard ones. */
-const FIRST_FILE = 3;
+
+/** The settings that add options to bubblewrap's command. */
+export type BubblewrapTrial = Partial<Pick<BubblewrapSetup, "network" | "limits">>;
+
+/** Settings that need `--size`, which came with bubblewrap 0.7. Ubuntu 22.04 has 0.6.1. */
+export const SIZE_TRIAL: BubblewrapTrial = { limits: { memoryBytes: 1 * MIB } };
 
 /**
- * Confines a worker by bubblewrap. The views need different things of the kernel, so each has a trial of its own. `launcher`
- * is the command that calls `launchConfined`.
+ * Confines a worker by bubblewrap. Views and settings need different things of the kernel and of bubblewrap, so each has a
+ * trial of its own. `launcher` is the command that calls `launchConfined`.
  */
 export function bubblewrapConfiner(view: SandboxView, launcher: readonly string[]): Confiner {
-  let trial: { readonly problem: string | undefined } | undefined;
+  const problems = new Map<NetworkChoice, string | undefined>();
+  let hasSize: boolean | undefined;
+  const boundsTemporaryFiles = (): boolean => hasSize ??= tryBubblewrap(view, SIZE_TRIAL) === undefined;
   return {
-    problem: () => (trial ??= { problem: tryBubblewrap(view) }).problem,
-    wrap: (plan, worker) =>
-      enclose(plan, view === "own" ? worker : { ...worker, command: withSignalsScoped(launcher, worker.command) }),
+    problem(network) {
+      if (!problems.has(network)) problems.set(network, tryBubblewrap(view, { network }));
+      return problems.get(network);
+    },
+    boundsTemporaryFiles,
+    wrap(plan, worker) {
+      if (view === "machine") return enclose(plan, { ...worker, command: withSignalsScoped(launcher, worker.command) });
+      const isBounded = plan.limits.memoryBytes !== undefined && boundsTemporaryFiles();
+      const launch = enclose(isBounded ? plan : { ...plan, limits: {} }, worker);
+      if (!guardsDevices(view)) return launch;
+      return { ...launch, command: [...launcher, DEVICES_ONLY, String(launch.files.length), ...launch.command] };
+    },
   };
 }
 
 /** Starts an empty sandbox; returns why that failed. Being installed is not enough: the kernel or AppArmor may refuse. */
-export function tryBubblewrap(view: SandboxView): string | undefined {
+export function tryBubblewrap(view: SandboxView, settings: BubblewrapTrial = {}): string | undefined {
   if (process.platform !== "linux") return "bubblewrap runs on Linux only";
   if (executable() === null) return "bubblewrap (bwrap) is not installed";
   const read = view === "own" ? systemFiles() : [];
-  const plan: BubblewrapSetup = { view, hidden: [], read, write: [], network: "all", limits: {} };
+  const hidden = homePlaces().filter(existsSync);
+  const plan: BubblewrapSetup = { view, hidden, read, write: [], network: "all", limits: {}, ...settings };
   const { command, files } = enclose(plan, { command: ["/bin/sh", "-c", ""], env: {}, files: [] });
   try {
     const stdio = ["ignore", "ignore", "pipe", ...files] as ["ignore", "ignore", "pipe"];
@@ -47,8 +68,11 @@ export function tryBubblewrap(view: SandboxView): string | undefined {
  */
 function enclose(plan: BubblewrapSetup, worker: Launch): Launch {
   const optionsFd = FIRST_FILE + worker.files.length;
+  const isRoot = effectiveUserId() === 0;
+  const copies = isRoot ? [] : [...sshSettingsOfRoot()].filter(([path]) => shows(plan, path));
   const options = [
-    ...bubblewrapOptions(plan, effectiveUserId() === 0),
+    ...bubblewrapOptions(plan, isRoot),
+    ...copies.flatMap(([path], index) => ["--ro-bind-data", String(optionsFd + 2 + index), path]),
     ...["--seccomp", String(optionsFd + 1), "--clearenv"],
     ...worker.folder === undefined ? [] : ["--chdir", worker.folder],
     ...Object.entries(worker.env).flatMap(([name, value]) => ["--setenv", name, value]),
@@ -60,8 +84,15 @@ function enclose(plan: BubblewrapSetup, worker: Launch): Launch {
       ...worker.files,
       anonymousFile(options.map((option) => `${option}\0`).join("")),
       anonymousFile(seccompFilter({ sharesPids: plan.view === "machine" })),
+      ...copies.map(([, content]) => anonymousFile(content)),
     ],
   };
+}
+
+/** Whether the sandbox has a file of the machine under its real path. */
+function shows({ view, hidden, read }: BubblewrapSetup, path: string): boolean {
+  if (hidden.some((place) => isWithin(path, place))) return false;
+  return view === "machine" || read.some((folder) => isWithin(path, folder) && resolvedPath(folder) === folder);
 }
 
 function executable(): string | null {

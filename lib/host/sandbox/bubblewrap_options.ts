@@ -17,7 +17,7 @@ export type BubblewrapSetup =
   & Partial<Pick<SandboxPlan, "ownFolder" | "shelvedPackage" | "copies">>;
 
 /**
- * The options of bubblewrap 0.8 for a plan. There is no `--die-with-parent`, because workers outlive their agent, and no
+ * The options of bubblewrap for a plan. There is no `--die-with-parent`, because workers outlive their agent, and no
  * `--new-session`, because the agent has made one.
  */
 export function bubblewrapOptions(plan: BubblewrapSetup, isRoot: boolean): string[] {

@@ -1,6 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 import { CAPSID_DEFAULTS, type CapsidSettings } from "./capsid_settings.ts";
-import type { SandboxLevel, SandboxView } from "./sandbox_plan.ts";
+import type { SandboxLevel, SandboxPlan, SandboxView } from "./sandbox_plan.ts";
 
 /** The things that decide a release's sandbox, apart from the machine. */
 export interface SandboxRequest {
@@ -19,6 +19,7 @@ export type LevelProblem = (level: Exclude<SandboxLevel, "none">) => string | un
 export interface ChosenSandbox {
   readonly level: SandboxLevel;
   readonly view: SandboxView;
+  readonly isInstalled: boolean;
   /** The settings that count. */
   readonly settings: CapsidSettings;
   /** One line for each wish that is not met. */
@@ -36,18 +37,26 @@ export function viewOf({ settings, isInstalled }: SandboxRequest): SandboxView {
   return settings === undefined && !isInstalled ? "machine" : "own";
 }
 
+/** Whether a service is code that the owner does not trust: it is installed, or runs in a sandbox with only its own files. */
+export function isUntrusted(
+  { level, view, isInstalled }: Pick<SandboxPlan, "level" | "view" | "isInstalled">,
+): boolean {
+  return isInstalled === true || (view === "own" && level !== "none");
+}
+
 /** Chooses level and view. Throws FAILED_PRECONDITION when the settings insist on something that the machine lacks. */
 export function chooseSandbox(request: SandboxRequest, problemOf: LevelProblem): ChosenSandbox {
+  const { isInstalled } = request;
   const view = viewOf(request);
   if (request.predatesSandbox && view === "machine") {
     const warning = `it runs without a sandbox, because it was deployed before Cell had one. ${SANDBOX_OPT_IN}`;
-    return { level: "none", view, settings: { ...CAPSID_DEFAULTS, sandbox: "off" }, warnings: [warning] };
+    return { level: "none", view, isInstalled, settings: { ...CAPSID_DEFAULTS, sandbox: "off" }, warnings: [warning] };
   }
   const written = request.settings ?? CAPSID_DEFAULTS;
-  const settings = request.isInstalled ? withoutOpenings(written) : written;
+  const settings = isInstalled ? withoutOpenings(written) : written;
   const level = levelOf(settings, problemOf);
-  const warnings = [...request.isInstalled ? ignoredOpenings(written) : [], ...shortfalls(settings, level, problemOf)];
-  return { level, view, settings, warnings };
+  const warnings = [...isInstalled ? ignoredOpenings(written) : [], ...shortfalls(settings, level, problemOf)];
+  return { level, view, isInstalled, settings, warnings };
 }
 
 function levelOf({ sandbox, network }: CapsidSettings, problemOf: LevelProblem): SandboxLevel {

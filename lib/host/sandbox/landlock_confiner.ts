@@ -1,5 +1,6 @@
 import { mkdirSync } from "node:fs";
 import { anonymousFile, type Capability, LANDLOCK_ALL_THREADS_ABI, landlockAbi } from "../sys/mod.ts";
+import { guardsDevices } from "./device_guard.ts";
 import { landlockGrants, type PathRule, withoutLinks } from "./landlock_grants.ts";
 import { type LaunchOrder, SIGNALS_ONLY } from "./landlock_launcher.ts";
 import type { Confiner, Launch, SandboxPlan } from "./sandbox_plan.ts";
@@ -40,7 +41,8 @@ const ROOT_KEEPS: readonly Capability[] = [
 /** Confines a worker by Landlock and seccomp. `launcher` is the command that calls `launchConfined`. */
 export function landlockConfiner(launcher: readonly string[]): Confiner {
   return {
-    problem: () => landlockAbi() > 0 ? undefined : "this kernel has no Landlock (Linux 5.13), or has it switched off",
+    problem: () => landlockAbi() > 0 ? undefined : "this kernel has no Landlock, or has it switched off",
+    boundsTemporaryFiles: () => true,
     wrap: (plan, worker) => wrap(launcher, plan, worker),
   };
 }
@@ -68,12 +70,14 @@ function wrap(launcher: readonly string[], plan: SandboxPlan, worker: Launch): L
   const order: LaunchOrder = {
     grants: landlockGrants([
       ...seesMachine ? MACHINE_VIEW : OWN_VIEW,
+      ...(plan.list ?? []).map((path): PathRule => [path, "list"]),
       ...plan.hidden.map((path): PathRule => [path, "none"]),
       ...plan.read.map((path): PathRule => [path, "read"]),
       ...[...plan.write, ...Object.values(temporary)].map((path): PathRule => [path, "write"]),
     ]),
     allowsTcp: plan.network === "all",
     capabilities: seesMachine ? ROOT_KEEPS : [],
+    guardsDevices: guardsDevices(plan.view),
     env: { ...worker.env, ...temporary },
   };
   const files = [...worker.files, anonymousFile(JSON.stringify(order))];

@@ -1,9 +1,13 @@
 import { closeSync, readFileSync } from "node:fs";
+import { toCellError } from "../../base/mod.ts";
 import {
   type Capability,
   dropPrivileges,
   execute,
+  inheritable,
   type LandlockRules,
+  makeDevicesReadOnly,
+  redirect,
   restrictByLandlock,
   restrictBySeccomp,
   restrictSignals,
@@ -13,23 +17,33 @@ import {
 export interface LaunchOrder extends LandlockRules {
   /** The only capabilities that a worker of root keeps. */
   readonly capabilities: readonly Capability[];
+  /** Whether the launcher makes /dev read-only first. */
+  readonly guardsDevices: boolean;
   readonly env: { readonly [name: string]: string };
 }
 
 /** The launcher's first argument when bubblewrap does all else, and only signals are left to restrict. */
 export const SIGNALS_ONLY = "signals";
+/** The launcher's first argument when it only makes /dev read-only for bubblewrap. The number of files to pass on follows. */
+export const DEVICES_ONLY = "devices";
+/** The first descriptor behind the standard ones. */
+export const FIRST_FILE = 3;
 
 /**
- * Confines this process and makes it `command`, with the same pid. `how` is `SIGNALS_ONLY` or the descriptor of an order.
- * Landlock restricts one thread, and the runtime has several before any of our code runs. Executing a program leaves only the
- * restricted one.
+ * Confines this process and makes it `command`, with the same pid. `how` is `SIGNALS_ONLY`, `DEVICES_ONLY` or the descriptor
+ * of an order. Landlock restricts one thread, and the runtime has several before any of our code runs. Executing a program leaves
+ * only the restricted one.
  */
 export function launchConfined([how, ...command]: readonly string[]): never {
   // The runtime looks for a missing library in the working directory, which the service can write.
   const folder = process.cwd();
   process.chdir("/");
   if (how === SIGNALS_ONLY) restrictSignals();
-  const env = how === SIGNALS_ONLY ? process.env : obey(Number(how));
+  if (how === DEVICES_ONLY) {
+    guardDevices();
+    passFilesOn(Number(command.shift()));
+  }
+  const env = how === SIGNALS_ONLY || how === DEVICES_ONLY ? process.env : obey(Number(how));
   process.chdir(folder);
   return execute({ command, env, ignoredSignals: [], heldSignals: [] });
 }
@@ -37,8 +51,27 @@ export function launchConfined([how, ...command]: readonly string[]): never {
 function obey(fd: number): LaunchOrder["env"] {
   const order = JSON.parse(readFileSync(fd, "utf8")) as LaunchOrder;
   closeSync(fd);
+  if (order.guardsDevices) guardDevices();
   dropPrivileges(order.capabilities);
   restrictByLandlock(order);
   restrictBySeccomp();
   return order.env;
+}
+
+/** A security module may refuse mounts in spite of the capability. The rest of the sandbox holds without this part. */
+function guardDevices(): void {
+  try {
+    makeDevicesReadOnly();
+  } catch (error) {
+    console.error(`warn: this service can change the modes of the machine's devices: ${toCellError(error).message}`);
+  }
+}
+
+/** The runtime marks inherited descriptors as close-on-exec. A copy in the same place has no such mark. */
+function passFilesOn(count: number): void {
+  for (let fd = FIRST_FILE; fd < FIRST_FILE + count; fd++) {
+    const copy = inheritable(fd);
+    redirect(copy.fd, fd);
+    copy.close();
+  }
 }

@@ -15,6 +15,8 @@
  * **The agent does for a worker what it may not**: it names its lock and socket (decision 0084), and watches its log (0085).
  * Each sandbox has a record in `run/` (`running_sandbox_records.ts`), so a later agent finds the worker behind its launcher.
  *
+ * **A deploy's trial start** loads npm packages under the same settings, in a sandbox of its own (`trial_sandbox.ts`).
+ *
  * **Invariants.** The variables of a service reach no process outside of its sandbox. The paths of `read` and `write` are
  * checked before every start, since links change (`allowed_path_checks.ts`). A package from elsewhere cannot widen its sandbox.
  *
@@ -32,8 +34,10 @@ export type { Confiner, Launch, SandboxPlan, SandboxView } from "./sandbox_plan.
 export { landlockConfiner, landlockGaps } from "./landlock_confiner.ts";
 export { launchConfined } from "./landlock_launcher.ts";
 export * from "./limits/mod.ts";
-export { bubblewrapConfiner, tryBubblewrap } from "./bubblewrap.ts";
-export { chooseSandbox, type ChosenSandbox, SANDBOX_OPT_IN, viewOf } from "./choose_sandbox.ts";
+export { bubblewrapConfiner, SIZE_TRIAL, tryBubblewrap } from "./bubblewrap.ts";
+export { deviceGap } from "./device_guard.ts";
+export { TrialSandbox } from "./trial_sandbox.ts";
+export { chooseSandbox, type ChosenSandbox, isUntrusted, SANDBOX_OPT_IN, viewOf } from "./choose_sandbox.ts";
 export { localPathProblem, writtenPathProblem } from "./allowed_path_checks.ts";
 export { linkPackageAliases } from "./package_path_symlinks.ts";
 export { planSandbox } from "./plan_sandbox.ts";

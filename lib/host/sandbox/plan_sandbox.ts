@@ -45,7 +45,7 @@ function javaSettings(): string[] {
 }
 
 /** The plan of one instance. Of the home it lists what the worker needs; a file that a later version adds stays hidden. */
-export function planSandbox({ level, view, settings }: ChosenSandbox, files: InstanceFiles): SandboxPlan {
+export function planSandbox({ level, view, isInstalled, settings }: ChosenSandbox, files: InstanceFiles): SandboxPlan {
   const hidden = homePlaces(files.service);
   const inHome = (...names: string[]): string => join(home(), ...names);
   // Releases share a working directory, whose links lead into the package of the newest one.
@@ -75,5 +75,6 @@ export function planSandbox({ level, view, settings }: ChosenSandbox, files: Ins
     network: settings.network,
     limits: settings.limits,
     isRequired: settings.sandbox === "required",
+    ...isInstalled && { isInstalled },
   };
 }

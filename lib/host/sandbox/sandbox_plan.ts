@@ -16,6 +16,8 @@ export interface SandboxPlan {
   readonly hidden: readonly string[];
   /** Files and folders to read and execute. In the view "own" the system's are among them, but not /proc, /dev and /tmp. */
   readonly read: readonly string[];
+  /** Under Landlock: folders whose names it may list. bubblewrap shows the way to each path of `read` anyway. */
+  readonly list?: readonly string[];
   /** Files and folders to read, execute and change. */
   readonly write: readonly string[];
   /** The one folder in `run/` that the instance may write, for its sockets. It is in `write`, too. */
@@ -30,6 +32,8 @@ export interface SandboxPlan {
   readonly limits: ResourceLimits;
   /** A limit that the machine cannot keep is an error, not a warning. */
   readonly isRequired: boolean;
+  /** The release was installed from elsewhere. */
+  readonly isInstalled?: boolean;
 }
 
 /** A program to start. */
@@ -44,8 +48,10 @@ export interface Launch {
 
 /** One way to confine a worker. */
 export interface Confiner {
-  /** Why it does not work on this machine; undefined if it does. The answer is found once. */
-  problem(): string | undefined;
+  /** Why it does not work on this machine with this network; undefined if it does. Each answer is found once. */
+  problem(network: NetworkChoice): string | undefined;
+  /** False if a worker gets a /tmp in memory whose size this machine cannot bound. */
+  boundsTemporaryFiles(): boolean;
   /** The launch that runs `worker` under `plan`. The variables of `worker` must not reach a process outside of the sandbox. */
   wrap(plan: SandboxPlan, worker: Launch): Launch;
 }

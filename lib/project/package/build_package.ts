@@ -19,8 +19,10 @@ export interface BuildOptions {
   name?: string;
   /** See `RunOptions.schemaCommand`. */
   schemaCommand?: readonly string[];
-  /** A command that calls `runTrial`. Without it no npm package is loaded on trial. */
+  /** A command that calls `runTrial`, and knows `TRIAL_LAUNCHER`. Without it no npm package is loaded on trial. */
   trialCommand?: readonly string[];
+  /** The package is for the registry, so its trial gets the sandbox of an installed service. @default false */
+  isPublished?: boolean;
   /**
    * A command that calls `serveMacroRun`. Without it one of Bun's macros is an error. Without macros and a trial, building
    * runs no code of the source.
@@ -112,7 +114,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
 /** Schema and code of the same state of the source, also when it is being edited. */
 async function consistentSource(
   { file, name, config, folder }: SourceEntry,
-  { schemaCommand, trialCommand, macroCommand, opened = [] }: BuildOptions,
+  { schemaCommand, trialCommand, isPublished, macroCommand, opened = [] }: BuildOptions,
 ) {
   let source = await readSourceSchema(file, name, schemaCommand);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
@@ -123,6 +125,7 @@ async function consistentSource(
       configFolder: realpathSync(folder),
       options: source.runtimeOptions ?? {},
       trialCommand,
+      isPublished,
       macroCommand,
       opened,
     });

@@ -39,7 +39,7 @@ export async function listBuildInputs(
   const { result, evidence, remotes, configFile } = await readWithEvidence(file, { name, remoteDeclarations });
   const options = result.runtimeOptions ?? {};
   const graph = await bundle(file, options);
-  const request = { file, config, configFolder: realpathSync(folder), options, trialCommand };
+  const request = { file, config, configFolder: realpathSync(folder), options, trialCommand, isPublished: true };
   const tree = needsTree(config, graph)
     ? await (await import("./unbundled/mod.ts")).listTreeInputs(request)
     : undefined;

@@ -93,6 +93,6 @@ export { packRole, roleOf } from "./built_in_role_package.ts";
 export { configIn, configOf, type SourceEntry, sourceEntry } from "./find_source_entry.ts";
 export { isLinkIntoPackage, linkFiles } from "./store/working_directory_links.ts";
 export { type BuildInputs, listBuildInputs } from "./list_build_inputs.ts";
-export { runTrial } from "./npm_trial_start_child.ts";
+export { runTrial, TRIAL_LAUNCHER } from "./npm_trial_start_child.ts";
 export { withPaths } from "./format/tree_manifest.ts";
 export { settingTexts, type SettingValues } from "./config/setting_texts.ts";

@@ -3,6 +3,13 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { setRuntimeOptions } from "../../service/mod.ts";
 import { refuseForeignCode } from "../../host/file_trust/mod.ts";
+import { markSandboxed, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
+import { scopeOwnSignals } from "../../host/sys/mod.ts";
+
+/** Behind the trial's command, this word makes it call `launchConfined` with the words that follow. */
+export const TRIAL_LAUNCHER = "confine";
+/** A sandboxed trial is marked with this name, which no service has. So the agent and the services take it for nobody. */
+const NO_SERVICE = "";
 
 /** An import of an npm package by one of the user's files. */
 export interface TrialImport {
@@ -46,6 +53,9 @@ const CERTAIN =
 /** The child's part of a trial start: loads the npm packages that the request in `folder` names, and reports there. */
 export async function runTrial(folder: string, sdk: object): Promise<void> {
   const { source, imports } = JSON.parse(readFileSync(join(folder, "orders.json"), "utf8")) as TrialRequest;
+  const level = process.env[SANDBOX_VARIABLE];
+  if (level !== undefined) markSandboxed(NO_SERVICE);
+  if (level === "bubblewrap") scopeOwnSignals();
   setRuntimeOptions({});
   await refuseForeignCode(source);
   Bun.plugin({

@@ -22,6 +22,8 @@ export interface CodeRequest {
   readonly options: BunTsconfigOptions;
   /** See `BuildOptions.trialCommand`. */
   readonly trialCommand: readonly string[] | undefined;
+  /** See `BuildOptions.isPublished`. */
+  readonly isPublished?: boolean | undefined;
   /** See `BuildOptions.macroCommand`. */
   readonly macroCommand?: readonly string[] | undefined;
   /** See `BuildOptions.opened`. */

@@ -34,7 +34,7 @@ export async function rebuildSource(
   };
   const built = await buildPackage(start, options);
   if (trialCommand !== undefined && packageManifest(built.sha256).tree) {
-    await buildPackage(start, { ...options, trialCommand });
+    await buildPackage(start, { ...options, trialCommand, isPublished: true });
   }
   return built;
 }

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { orElse } from "../../../base/mod.ts";
 import { stateFile } from "../../../host/home/mod.ts";
-import { landlockGaps, SANDBOX_OPT_IN, tryBubblewrap } from "../../../host/sandbox/mod.ts";
-import { landlockAbi } from "../../../host/sys/mod.ts";
+import { deviceGap, landlockGaps, SANDBOX_OPT_IN, SIZE_TRIAL, tryBubblewrap } from "../../../host/sandbox/mod.ts";
+import { isLandlockSwitchedOff, landlockAbi } from "../../../host/sys/mod.ts";
 import { roleOf } from "../../../project/package/mod.ts";
 import { type Check, type Finding, ok, warn } from "../finding.ts";
 
@@ -15,12 +15,20 @@ export interface SandboxFacts {
   readonly bwrap: string | null;
   /** Why a trial start has failed; undefined if it has worked. */
   readonly problem: string | undefined;
+  /** The same for a trial without a network. */
+  readonly networkProblem: string | undefined;
+  /** Whether bubblewrap has `--size`. */
+  readonly hasSize: boolean;
+  /** Why a worker of this user could change the machine's devices; undefined if it could not. */
+  readonly deviceGap: string | undefined;
   /** AppArmor takes the capabilities in a user namespace from programs without a profile, as on Ubuntu 24.04. */
   readonly isAppArmorStrict: boolean;
   /** The sysctl that has switched user namespaces off, with a value that switches them on. */
   readonly closingSysctl: string | undefined;
   readonly isContainer: boolean;
   readonly landlockAbi: number;
+  /** The kernel has Landlock, and was booted without it. */
+  readonly isLandlockSwitchedOff: boolean;
 }
 
 const INSTALLERS: { readonly [distribution: string]: string } = {
@@ -54,21 +62,35 @@ export function examineSandbox(facts: SandboxFacts): Finding {
   if (facts.platform !== "linux") {
     return warn("none: macOS has no sandbox that Cell can use", "run services that you do not trust on Linux");
   }
-  if (facts.problem === undefined) return ok(`bubblewrap (${facts.bwrap}) and seccomp`);
+  if (facts.problem === undefined) return examineBubblewrap(facts);
   const level = facts.landlockAbi > 0 ? "only Landlock and seccomp" : "none: services can read the node's keys";
-  return warn(`${level}; ${facts.problem}`, bubblewrapAdvice(facts));
+  return warn([level, facts.problem, facts.deviceGap ?? []].flat().join("; "), bubblewrapAdvice(facts));
+}
+
+function examineBubblewrap({ bwrap, networkProblem, hasSize, deviceGap }: SandboxFacts): Finding {
+  const size = hasSize ? "" : "; before 0.7 only a control group counts files in /tmp for a memory limit";
+  const found = `bubblewrap (${bwrap}) and seccomp${size}`;
+  if (networkProblem !== undefined) {
+    const advice = 'network = "cluster" and "none" need network namespaces (no `RestrictNamespaces=` in the unit)';
+    return warn(`${found}; without a network ${networkProblem}`, advice);
+  }
+  return deviceGap === undefined ? ok(found) : warn(`${found}; ${deviceGap}`, "run the agent as another user");
 }
 
 /** The finding for Landlock. Its gaps are a warning only where it is the sandbox. */
-export function examineLandlock({ platform, problem, isContainer, landlockAbi }: SandboxFacts): Finding {
+export function examineLandlock(facts: SandboxFacts): Finding {
+  const { platform, problem, isContainer, landlockAbi } = facts;
   if (platform !== "linux") return ok("only Linux has it");
   const gaps = landlockGaps(landlockAbi);
   if (gaps.length === 0) return ok(`ABI ${landlockAbi}: files, TCP ports, signals and abstract sockets`);
   const found = landlockAbi === 0 ? "not available" : `ABI ${landlockAbi}: does not restrict ${gaps.join(", ")}`;
   if (problem === undefined) return ok(`${found}; a service without [cell.capsid] can signal other processes`);
   if (landlockAbi > 0) return warn(found, "a newer kernel restricts them, and so does bubblewrap");
-  const kernel = "Linux 5.13 or later with `landlock` in the boot option `lsm=`";
-  return warn(found, `it needs ${kernel}${isContainer ? ", and a container that allows the landlock calls" : ""}`);
+  if (facts.isLandlockSwitchedOff) {
+    return warn(`${found}: it is switched off`, "use bubblewrap, or add `landlock` to the boot option `lsm=`");
+  }
+  const cause = `this kernel is built without it${isContainer ? ", or the container refuses its calls" : ""}`;
+  return warn(`${found}: ${cause}`, "use bubblewrap, which needs no Landlock: see the line `sandbox`");
 }
 
 function bubblewrapAdvice(
@@ -81,7 +103,7 @@ function bubblewrapAdvice(
   if (isContainer) return "containers mostly refuse user namespaces: rely on Landlock, or run Cell on the host";
   if (isAppArmorStrict) return appArmorAdvice(bwrap);
   if (closingSysctl !== undefined) return `user namespaces are switched off: \`sudo sysctl ${closingSysctl}\`, ${THEN}`;
-  return "it needs bubblewrap 0.8 or later, and user namespaces (no `RestrictNamespaces=` in the unit)";
+  return "it needs bubblewrap 0.5 or later, and user namespaces (no `RestrictNamespaces=` in the unit)";
 }
 
 /** The profile opens user namespaces to bwrap alone. The sysctl would open them to every program. */
@@ -111,16 +133,21 @@ function sandboxFacts(): SandboxFacts {
   const textOf = (path: string): string => existsSync(path) ? readFileSync(path, "utf8").trim() : "";
   const sysctl = (name: string): string => textOf(`/proc/sys/${name.replace(".", "/")}`);
   const ids = [...textOf("/etc/os-release").matchAll(/^ID(?:_LIKE)?=["']?([\w .-]*)/gm)];
+  const problem = tryBubblewrap("own") ?? tryBubblewrap("machine");
   return {
     platform: process.platform,
     distributions: ids.flatMap(([, names = ""]) => names.split(" ")),
     bwrap: Bun.which("bwrap"),
-    problem: tryBubblewrap("own"),
+    problem,
+    networkProblem: problem ?? tryBubblewrap("own", { network: "none" }),
+    hasSize: problem === undefined && tryBubblewrap("own", SIZE_TRIAL) === undefined,
+    deviceGap: deviceGap(),
     isAppArmorStrict: sysctl("kernel.apparmor_restrict_unprivileged_userns") === "1",
     closingSysctl: USER_NAMESPACE_SYSCTLS.find((setting) => sysctl(setting.split("=")[0]!) === "0"),
     isContainer: ["/.dockerenv", "/run/.containerenv", "/run/systemd/container", "/run/secrets/kubernetes.io"].some(
       existsSync,
     ),
     landlockAbi: landlockAbi(),
+    isLandlockSwitchedOff: isLandlockSwitchedOff(),
   };
 }

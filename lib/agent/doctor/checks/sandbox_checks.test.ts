@@ -7,10 +7,14 @@ const DEBIAN: SandboxFacts = {
   distributions: ["debian"],
   bwrap: "/usr/bin/bwrap",
   problem: undefined,
+  networkProblem: undefined,
+  hasSize: true,
+  deviceGap: undefined,
   isAppArmorStrict: false,
   closingSysctl: undefined,
   isContainer: false,
   landlockAbi: 6,
+  isLandlockSwitchedOff: false,
 };
 const REFUSED = { ...DEBIAN, problem: "bubblewrap fails here (bwrap: setting up uid map: Permission denied)" };
 const MISSING = { ...DEBIAN, bwrap: null, problem: "bubblewrap (bwrap) is not installed" };
@@ -51,8 +55,23 @@ test("the gaps of Landlock are a warning only where it is the sandbox", () => {
   const found = expect.stringMatching(/ABI 3: .*TCP ports \(Linux 6\.7\), signals/);
   expect(examineLandlock({ ...DEBIAN, landlockAbi: 3 })).toMatchObject({ status: "ok", found });
   expect(examineLandlock({ ...MISSING, landlockAbi: 3 })).toMatchObject({ status: "warn", found });
-  expect(examineLandlock({ ...MISSING, landlockAbi: 0 }).advice).toContain("Linux 5.13");
   expect(examineSandbox({ ...MISSING, landlockAbi: 0 }).found).toStartWith("none");
+});
+
+test("a kernel that is built without Landlock is sent to bubblewrap, and only another one to the boot option", () => {
+  const { found, advice } = examineLandlock({ ...MISSING, landlockAbi: 0 });
+  expect(found).toContain("built without it");
+  expect(advice).toStartWith("use bubblewrap");
+  expect(advice).not.toMatch(/lsm=|5\.13/);
+  expect(examineLandlock({ ...MISSING, landlockAbi: 0, isLandlockSwitchedOff: true }).advice).toContain("lsm=");
+});
+
+test.each<[Partial<SandboxFacts>, string, string]>([
+  [{ hasSize: false }, "ok", "files in /tmp"],
+  [{ networkProblem: "bubblewrap fails here (loopback)" }, "warn", "without a network"],
+  [{ deviceGap: "the agent is root" }, "warn", "the agent is root"],
+])("a bubblewrap that works with %j says what it lacks", (facts, status, found) => {
+  expect(examineSandbox({ ...DEBIAN, ...facts })).toMatchObject({ status, found: expect.stringContaining(found) });
 });
 
 test("Raspberry Pi OS is told to switch the memory controller on", () => {

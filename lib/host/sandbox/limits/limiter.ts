@@ -44,6 +44,11 @@ export class Limiter {
     throw new CellError("FAILED_PRECONDITION", `[cell.capsid] sandbox = "required", but ${unenforced.join("; ")}`);
   }
 
+  /** Whether files in a tmpfs count for the memory limit. The agent's polling does not see them. */
+  countsFilesInMemory(): boolean {
+    return this.#enforcers().memoryBytes === "cgroup";
+  }
+
   /**
    * Starts a worker under its limits. `spawn` gets the folder of the control group to start it in, if there is one. Throws like
    * `check`.

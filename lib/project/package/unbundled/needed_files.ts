@@ -34,6 +34,8 @@ export class NeededFiles {
   readonly content = new TreeContent();
   /** The service's file, without links in its path. */
   readonly entry: string;
+  /** The folder of the nearest package.json, else that of the service's file. */
+  readonly projectFolder: string;
   readonly services = new Set<string>();
   /** The imports of npm packages by the user's files, in the order of the source. */
   readonly packageImports: Edge[] = [];
@@ -46,7 +48,6 @@ export class NeededFiles {
   readonly warnings: string[] = [];
   readonly #hidden: UntrustedPackageFilter;
   readonly #foreign: UntrustedImports;
-  readonly #projectFolder: string;
   readonly #project: NpmManifest;
   readonly #visited = new Set<string>();
   /** Code that was found by its path. */
@@ -62,8 +63,8 @@ export class NeededFiles {
     this.entry = realpathSync(request.file);
     this.#hidden = new UntrustedPackageFilter(this.entry);
     this.#foreign = new UntrustedImports(this.entry);
-    this.#projectFolder = dirname(findAbove(this.entry, "package.json").path ?? this.entry);
-    this.#project = npmManifestOf(this.#projectFolder);
+    this.projectFolder = dirname(findAbove(this.entry, "package.json").path ?? this.entry);
+    this.#project = npmManifestOf(this.projectFolder);
     const matches = matcherOf(request.configFolder, exclusionsOf(request.config.files ?? []));
     this.#isExcluded = (path) => !isInstalled(path) && (matches(path) || matches(realpathSync(path)));
   }
@@ -111,7 +112,7 @@ export class NeededFiles {
 
   /** Takes a file that an npm package has opened, if it is installed or lies in the project. */
   addOpened(path: string): void {
-    const isOfProject = isInside(path, this.#projectFolder) && !hasDotName(this.#projectFolder, path);
+    const isOfProject = isInside(path, this.projectFolder) && !hasDotName(this.projectFolder, path);
     if (!isInstalled(path) && !isOfProject) return;
     if (kindOf(path) !== "file" || !this.#counts(path) || this.#isExcluded(path)) return;
     if (!isInstalled(path) && !this.content.files.has(path)) this.named.add(path);
@@ -331,7 +332,7 @@ export class NeededFiles {
   }
 
   #workingFolders(): string[] {
-    return [this.request.configFolder, this.#projectFolder];
+    return [this.request.configFolder, this.projectFolder];
   }
 
   #counts(path: string): boolean {

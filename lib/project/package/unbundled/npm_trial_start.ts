@@ -1,11 +1,13 @@
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { closeSync, mkdirSync, realpathSync, writeFileSync } from "node:fs";
+import { constants } from "node:os";
 import { join } from "node:path";
 import { MINUTE } from "../../../base/mod.ts";
-import { jsonIfReadable, makeTemporaryFolder } from "../../../host/sys/mod.ts";
+import { type Launch, removeSandbox, TrialSandbox } from "../../../host/sandbox/mod.ts";
+import { jsonIfReadable, makeTemporaryFolder, textIfReadable } from "../../../host/sys/mod.ts";
 import { releaseSettings } from "../config/release_settings.ts";
-import type { ServiceConfig } from "../config/service_config.ts";
 import { killProcessGroup } from "../kill_process_group.ts";
-import type { TrialFailure, TrialReport, TrialRequest } from "../npm_trial_start_child.ts";
+import { TRIAL_LAUNCHER, type TrialFailure, type TrialReport, type TrialRequest } from "../npm_trial_start_child.ts";
+import type { CodeRequest } from "../pack_bundle_or_tree.ts";
 
 /** A small board loads the largest packages in less. A service that may take longer to start gets that time. */
 const TRIAL_MS = 1 * MINUTE;
@@ -14,46 +16,74 @@ const INHERITED = ["PATH", "HOME", "LD_LIBRARY_PATH", "DYLD_LIBRARY_PATH"];
 /** A process that ends by one of these has run native code that does not work with this runtime. */
 const CRASHES = new Set(["SIGSEGV", "SIGABRT", "SIGILL", "SIGBUS", "SIGTRAP"]);
 const LINKER_FAILURE = /symbol lookup error.*|undefined symbol.*/;
+/** bubblewrap exits with this plus the number of the signal that has ended its child. */
+const SIGNALLED = 128;
 
-/**
- * Loads npm packages in a child process, in an empty folder. When one of them ends the child, that is its failure, and the
- * report has no entry for the imports behind it.
- */
-export async function trialStart(
-  command: readonly string[],
-  request: TrialRequest,
-  config: ServiceConfig,
-): Promise<TrialReport> {
-  const folder = makeTemporaryFolder("cell-trial-");
-  try {
-    const cwd = join(folder, "work");
-    mkdirSync(cwd);
-    writeFileSync(join(folder, "orders.json"), JSON.stringify(request));
-    const complaints = join(folder, "stderr");
-    const child = Bun.spawn([...command, folder], {
-      cwd,
-      env: Object.fromEntries(INHERITED.map((name) => [name, process.env[name]])),
-      stdio: ["ignore", "ignore", Bun.file(complaints)],
-      timeout: Math.max(TRIAL_MS, releaseSettings(config).startTimeoutMs),
-      killSignal: "SIGKILL",
-      // A process group of its own holds the processes that a package starts.
-      detached: true,
-    });
-    await child.exited;
-    killProcessGroup(child.pid);
-    const report = jsonIfReadable(join(folder, "report.json"), (written: TrialReport) => written) ??
-      { failures: [], opened: [], libraries: [] };
-    if (report.failures.length === request.imports.length) return report;
-    return { ...report, failures: [...report.failures, failureOfEnd(child, readFileSync(complaints, "utf8"))] };
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+/** Loads the npm packages of one service in child processes, which run in that service's sandbox. */
+export class TrialStarts {
+  readonly sandbox: TrialSandbox;
+
+  /** `command` calls `runTrial`. */
+  constructor(private readonly command: readonly string[], private readonly code: CodeRequest) {
+    const request = { settings: code.config.capsid, isInstalled: code.isPublished === true };
+    this.sandbox = new TrialSandbox(request, [...command, TRIAL_LAUNCHER]);
   }
-}
 
-function failureOfEnd({ signalCode, exitCode }: Bun.Subprocess, complaints: string): TrialFailure {
-  const linker = LINKER_FAILURE.exec(complaints)?.[0];
-  return {
-    message: linker ?? `loading it ends the process with ${signalCode ?? `exit code ${exitCode}`}`,
-    isCertain: linker !== undefined || CRASHES.has(String(signalCode)),
-  };
+  /**
+   * Loads packages in an empty folder. `read` has the files that they need. When one of them ends the child, that is its
+   * failure, and the report has no entry for the imports behind it.
+   */
+  async run(request: TrialRequest, read: readonly string[]): Promise<TrialReport> {
+    const folder = realpathSync(makeTemporaryFolder("cell-trial-"));
+    try {
+      const cwd = join(folder, "work");
+      mkdirSync(cwd);
+      writeFileSync(join(folder, "orders.json"), JSON.stringify(request));
+      const env = Object.fromEntries(
+        INHERITED.filter((name) => name in process.env).map((name) => [name, process.env[name]!]),
+      );
+      const trial = { command: [...this.command, folder], env, files: [], folder: cwd };
+      const { launch, canRead } = this.sandbox.wrap(trial, { read, folder });
+      const complaints = join(folder, "stderr");
+      const child = this.#spawn(launch, cwd, complaints);
+      await child.exited;
+      killProcessGroup(child.pid);
+      // A package can write the report. It must not have a file packed that its sandbox hides.
+      const report = jsonIfReadable(join(folder, "report.json"), (written: TrialReport) => ({
+        failures: written.failures,
+        opened: written.opened.filter(canRead),
+        libraries: written.libraries.filter(canRead),
+      })) ?? { failures: [], opened: [], libraries: [] };
+      if (report.failures.length === request.imports.length) return report;
+      return { ...report, failures: [...report.failures, this.#failureOfEnd(child, textIfReadable(complaints) ?? "")] };
+    } finally {
+      removeSandbox(folder);
+    }
+  }
+
+  #spawn({ command, env, files }: Launch, cwd: string, complaints: string): Bun.Subprocess {
+    try {
+      return Bun.spawn([...command], {
+        cwd,
+        env,
+        stdio: ["ignore", "ignore", Bun.file(complaints), ...files],
+        timeout: Math.max(TRIAL_MS, releaseSettings(this.code.config).startTimeoutMs),
+        killSignal: "SIGKILL",
+        // A process group of its own holds the processes that a package starts.
+        detached: true,
+      });
+    } finally {
+      for (const fd of files) closeSync(fd);
+    }
+  }
+
+  #failureOfEnd({ signalCode, exitCode }: Bun.Subprocess, complaints: string): TrialFailure {
+    const linker = LINKER_FAILURE.exec(complaints)?.[0];
+    const reported = Object.entries(constants.signals).find(([, number]) => SIGNALLED + number === exitCode)?.[0];
+    const signal = signalCode ?? (this.sandbox.level === "bubblewrap" ? reported : undefined);
+    return {
+      message: linker ?? `loading it ends the process with ${signal ?? `exit code ${exitCode}`}`,
+      isCertain: linker !== undefined || CRASHES.has(String(signal)),
+    };
+  }
 }

@@ -11,12 +11,15 @@ import type { TrialImport } from "../npm_trial_start_child.ts";
 import { NeededFiles } from "./needed_files.ts";
 import { npmManifestOf, packageFolderOf, packageNameOf } from "./npm_packages.ts";
 import { TreeLayout } from "./tree_layout.ts";
-import { trialStart } from "./npm_trial_start.ts";
+import { TrialStarts } from "./npm_trial_start.ts";
+import { trialPaths } from "./trial_paths.ts";
 
 /** Lists in messages name so many. */
 const NAMES_LISTED_MAX = 6;
 /** The package that people miss most: its addon is written against V8. */
 const SQLITE = "better-sqlite3";
+/** The errors of a write to a stored package, under bubblewrap and under Landlock. */
+const READ_ONLY = /\b(?:EROFS|EACCES)\b/;
 /** Every Linux that runs cell has these. */
 const USUAL_LIBRARY = /^(?:lib(?:c|m|dl|rt|pthread|resolv|util|stdc\+\+|gcc_s)[.-]|ld-)/;
 
@@ -27,9 +30,9 @@ const USUAL_LIBRARY = /^(?:lib(?:c|m|dl|rt|pthread|resolv|util|stdc\+\+|gcc_s)[.
 export async function packTree(request: CodeRequest): Promise<PackedCode> {
   const needed = new NeededFiles(request);
   await needed.find();
-  const { trialCommand, opened = [] } = request;
-  for (const file of opened) needed.addFile(file);
-  const loaded = trialCommand === undefined ? [] : await tryInPlace(needed, trialCommand);
+  for (const file of request.opened ?? []) needed.addFile(file);
+  const trials = trialsOf(needed);
+  const loaded = trials === undefined ? [] : await tryInPlace(needed, trials);
   assertSize(needed);
   const layout = new TreeLayout(needed.content, needed.entry);
   const nameOf = (path: string): string => layout.nameOf(path)!;
@@ -52,17 +55,22 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
     notes: [noteOn(contents, needed, layout.root)],
     tree,
     tryStored: async (sha256) => {
-      if (trialCommand === undefined || loaded.length === 0) return;
+      if (trials === undefined || loaded.length === 0) return;
       const { path, entry } = await openPackage(sha256);
       const there = (file: string): string => join(path, nameOf(file));
       const imports = loaded.map((one) => ({ ...one, importer: there(one.importer), addons: one.addons.map(there) }));
-      const { failures } = await trialStart(trialCommand, { source: entry, imports }, request.config);
+      const { failures } = await trials.run({ source: entry, imports }, [path]);
       assertUnchanged(contents, there);
       const index = failures.findIndex((failure) => failure !== null);
       if (index === -1) return;
+      const { message } = failures[index]!;
+      const written = READ_ONLY.test(message)
+        ? [...contents.keys()].find((file) => message.includes(`${there(file)}'`))
+        : undefined;
+      if (written !== undefined) throw changesItself(written);
       throw new CellError(
         "FAILED_PRECONDITION",
-        `packing ${imports[index]!.specifier}: it loads here, but not from the package: ${failures[index]!.message}. ` +
+        `packing ${imports[index]!.specifier}: it loads here, but not from the package: ${message}. ` +
           'Name what it needs in cell.toml: [cell] external = ["PACKAGE"], or files = ["FOLDER/**"]',
       );
     },
@@ -77,7 +85,8 @@ export async function listTreeInputs(
   await needed.find();
   const { files, links } = needed.content;
   const named = files.size;
-  if (request.trialCommand !== undefined) await tryInPlace(needed, request.trialCommand);
+  const trials = trialsOf(needed);
+  if (trials !== undefined) await tryInPlace(needed, trials);
   return {
     files: [...files],
     links: [...links.keys()],
@@ -86,11 +95,19 @@ export async function listTreeInputs(
   };
 }
 
+/** Undefined if there is nothing to load, or no command for it. */
+function trialsOf({ request, packageImports }: NeededFiles): TrialStarts | undefined {
+  const { trialCommand } = request;
+  return trialCommand === undefined || packageImports.length === 0 ? undefined : new TrialStarts(trialCommand, request);
+}
+
 /** Loads the npm packages where they are installed, and takes what they open. Returns the imports that worked. */
-async function tryInPlace(needed: NeededFiles, command: readonly string[]): Promise<TrialImport[]> {
+async function tryInPlace(needed: NeededFiles, trials: TrialStarts): Promise<TrialImport[]> {
   const edges = [...Map.groupBy(needed.packageImports, ({ file }) => file).values()]
     .map((same) => same.find(({ isLazy }) => !isLazy) ?? same[0]!);
-  if (edges.length === 0) return [];
+  if (trials.sandbox.isMissing) {
+    needed.warnings.push("its npm packages were loaded on trial without a sandbox, because this machine has none");
+  }
   const folders = edges.map(({ file }) => packageFolderOf(file)!);
   const imports = edges.map(({ importer, specifier, isRequired }, index) => ({
     importer,
@@ -98,11 +115,7 @@ async function tryInPlace(needed: NeededFiles, command: readonly string[]): Prom
     isRequired,
     addons: addonsOf(folders[index]!, needed),
   }));
-  const { failures, opened, libraries } = await trialStart(
-    command,
-    { source: needed.entry, imports },
-    needed.request.config,
-  );
+  const { failures, opened, libraries } = await trials.run({ source: needed.entry, imports }, trialPaths(needed));
   for (const [index, folder] of folders.entries()) {
     const failure = failures[index];
     if (failure?.isCertain) {
@@ -121,15 +134,18 @@ async function tryInPlace(needed: NeededFiles, command: readonly string[]): Prom
   return imports.filter((_, index) => failures[index] === null);
 }
 
-/** Throws for a package that has written into its stored files, as root can. Puts the files back first. */
+/** Throws for a package that has written into its stored files, as root can without a sandbox. Puts the files back first. */
 function assertUnchanged(contents: ReadonlyMap<string, Buffer>, there: (file: string) => string): void {
   const changed = [...contents].filter(([file, bytes]) =>
     !existsSync(there(file)) || !bytes.equals(readFileSync(there(file)))
   );
   if (changed.length === 0) return;
   for (const [file, bytes] of changed) writeFileSync(there(file), bytes);
-  const [file] = changed[0]!;
-  throw new CellError(
+  throw changesItself(changed[0]![0]);
+}
+
+function changesItself(file: string): CellError {
+  return new CellError(
     "FAILED_PRECONDITION",
     `packing ${packageNameOf(file)}: loading the npm packages changes ${file}, and deployed files are read-only. ` +
       "Have the package write into the working directory",

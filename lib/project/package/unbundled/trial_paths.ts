@@ -1,0 +1,48 @@
+import { existsSync, lstatSync, realpathSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { foldersAbove } from "../../../host/file_trust/mod.ts";
+import { namesIfReadable } from "../../../host/sys/mod.ts";
+import { isInside } from "./file_patterns.ts";
+import type { NeededFiles } from "./needed_files.ts";
+
+/** Each path is a mount. A folder with more entries, such as /tmp, is no project: only its needed files are shown. */
+const PROJECT_ENTRIES_MAX = 256;
+
+/**
+ * The paths that a trial in place may read if it sees only its own files: all that could become part of the package. These are
+ * the npm packages in reach, the needed files, and the entries of the project's folder whose names begin with no dot.
+ */
+export function trialPaths({ content, projectFolder }: NeededFiles): string[] {
+  const folders = new Set([...new Set([...content.files].map(dirname))].flatMap(foldersAbove));
+  const installed = outermost([...folders].map((folder) => join(folder, "node_modules")).filter(existsSync));
+  const entries = namesIfReadable(projectFolder).filter((name) => !name.startsWith("."))
+    .map((name) => join(projectFolder, name)).filter((path) => !isLink(path));
+  return outermost([
+    ...installed,
+    ...installed.flatMap(linkedPackages),
+    ...entries.length <= PROJECT_ENTRIES_MAX ? entries : [],
+    ...content.files,
+  ]);
+}
+
+/** The folders of the packages that `npm link` or a workspace has put into a `node_modules`. */
+function linkedPackages(folder: string): string[] {
+  return namesIfReadable(folder).flatMap((name) => {
+    const path = join(folder, name);
+    if (name.startsWith("@")) return linkedPackages(path);
+    return isLink(path) && existsSync(join(path, "package.json")) ? [realpathSync(path)] : [];
+  });
+}
+
+function isLink(path: string): boolean {
+  return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
+}
+
+/** Leaves out each path that lies in another one. */
+function outermost(paths: readonly string[]): string[] {
+  const kept: string[] = [];
+  for (const path of [...new Set(paths)].sort((a, b) => a.length - b.length)) {
+    if (!kept.some((folder) => isInside(path, folder))) kept.push(path);
+  }
+  return kept;
+}
