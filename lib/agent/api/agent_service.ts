@@ -48,7 +48,7 @@ import {
   staysStopped,
   withError,
 } from "../services/mod.ts";
-import { ClosedGatewayPorts, diskProblems, storeProblems } from "../health/mod.ts";
+import { ClosedGatewayPorts, diskProblems, storeProblems, unsandboxedInstalls } from "../health/mod.ts";
 import { assertCount, assertTogether, scalingModeOf, unknownServiceError } from "../deployed/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 import { claimInstanceName } from "./claim_instance_name.ts";
@@ -106,6 +106,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
   async health(): Promise<Health> {
     const { services, network } = this.agent.status();
     const { healthy, problems } = healthOf(services, this.local.instances().map(withError), network);
+    problems.push(...unsandboxedInstalls(this.#supervisor));
     const losses = services.flatMap(({ name }) => {
       const loss = this.#supervisor.lostPorts.lossOf(name);
       return loss === undefined ? [] : [`${name}: ${loss}`];

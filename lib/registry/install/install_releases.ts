@@ -37,6 +37,8 @@ export interface InstalledService {
   readonly from: string | null;
   /** False for a dependency of another one. */
   readonly isRoot: boolean;
+  /** What its sandbox lacks on the node, or that it has none. Absent if nothing, and for an unchanged service. */
+  readonly sandboxWarnings?: readonly string[];
 }
 
 /** The steps that an installation would take now. Its packages are on this machine. Throws as `planInstall`. */
@@ -74,6 +76,7 @@ export async function installReleases(
   return await Promise.all(steps.map(async (step): Promise<InstalledService> => {
     const { name, request, successor, release: { service, authority, release, package: sha256, species } } = step;
     const isChanged = request !== undefined && answers[requests.indexOf(request)]!.action !== "unchanged";
+    const sandboxWarnings = request && answers[requests.indexOf(request)]!.sandboxWarnings;
     const untouched = successor === undefined ? "unchanged" : "superseded";
     return {
       name,
@@ -86,6 +89,7 @@ export async function installReleases(
       successor: successor ?? null,
       from: await fetcher.package(step.release) ?? null,
       isRoot: isRoot(step, installation),
+      ...sandboxWarnings && { sandboxWarnings },
     };
   }));
 }

@@ -1,0 +1,17 @@
+import { orElse } from "../../base/mod.ts";
+import type { Supervisor } from "../supervisor/mod.ts";
+
+/** A line for each installed service that runs without a sandbox, or would at its next start. */
+export function unsandboxedInstalls({ deployed, sandboxes, core, processes }: Supervisor): string[] {
+  return deployed.all().flatMap(({ name, releases }) => {
+    const installed = releases.filter(({ marks }) => marks.origin !== undefined);
+    if (installed.length === 0) return [];
+    const found = `${name} is installed from elsewhere and runs without a sandbox, so it can read this node's keys`;
+    // A release whose settings this machine cannot keep does not start at all.
+    if (installed.some((release) => orElse(() => sandboxes?.choose(release)?.level === "none", false))) {
+      return [`${found}. cell doctor says what adds one`];
+    }
+    const isBare = core.instances().some(({ id }) => id.service === name && processes.planOf(id)?.level === "none");
+    return isBare ? [`${found}. This machine has one now: cell restart ${name}`] : [];
+  });
+}
