@@ -9,7 +9,7 @@ import { EventHubAdapter } from "./event_hub_adapter.ts";
 import { FleetWiring, heldBackOf } from "../fleet_adapter/mod.ts";
 import { PeerAgentAdapter } from "./peer_agent_adapter.ts";
 import { assertRestoreFinished, recoverRestore } from "../backup/mod.ts";
-import { AgentService, RegistryInstallService } from "../api/mod.ts";
+import { AgentService, RegistryInstallService, ServiceTrustService } from "../api/mod.ts";
 import { autodeployGateway } from "./gateway_autodeploy.ts";
 import { LocalRoles, LocalServices } from "../services/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
@@ -124,6 +124,7 @@ export class Agent implements Role {
       events,
       events.methods,
       new ClusterService(this.#cluster),
+      new ServiceTrustService(this.services.supervisor, this.#cluster, this.#home!.id),
       new AuthorityService(this.#cluster),
       new ReachRpcHandler(this.#bridges),
     );

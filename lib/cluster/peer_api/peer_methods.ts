@@ -65,6 +65,14 @@ export const PEER_METHODS = {
     timeoutMs: 500 * MS,
     isInstant: true,
   },
+  /** Whether a service is installed here, or runs in a sandbox with only its own files. */
+  isUntrusted: {
+    from: "agent",
+    params: [{ name: "service", type: name }],
+    result: boolean,
+    idempotent: true,
+    timeoutMs: 5 * SECOND,
+  },
   /** Starts an instance of a service that is deployed here and sleeps; false when there is none of this name. */
   wake: { from: "agent", params: [{ name: "service", type: name }], result: boolean, idempotent: true },
   /** A schema that this node has, as JSON; empty when it has none of this species. */

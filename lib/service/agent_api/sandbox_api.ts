@@ -1,4 +1,4 @@
-/** The sandboxes of this node's instances, for `cell ps --wide`: part of `AgentMethods`. */
+/** The sandboxes of this node's instances: part of `AgentMethods`. */
 
 /** A limit of an instance. */
 export interface InstanceLimit {
@@ -28,4 +28,6 @@ export interface InstanceSandbox {
 export interface SandboxApi {
   /** The sandbox of each running instance. Roles, and workers that an older version has started, have none. */
   sandboxes(): Promise<InstanceSandbox[]>; // @remote @idempotent
+  /** Whether a service is installed on the node with this id, or sees only its own files there. The store asks this. */
+  isUntrusted(service: string, node: string): Promise<boolean>; // @local @idempotent
 }

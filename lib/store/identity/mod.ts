@@ -34,3 +34,4 @@ export {
   readStoreRecord,
   type StoreRecord,
 } from "./store_id_file.ts";
+export { isUntrustedCaller } from "./untrusted_caller.ts";

@@ -29,3 +29,14 @@ export const ALL_KEYS: Bounds = boundsOf({ prefix: "" });
 export function isWithin(key: StoredKey, { from, end }: Bounds): boolean {
   return key >= from && (end === undefined || key < end);
 }
+
+/** Whether some keys in the bounds begin with a prefix. */
+export function overlaps(prefix: StoredKey, { from, end }: Bounds): boolean {
+  const prefixEnd = endOfPrefix(prefix);
+  return (end === undefined || prefix < end) && (prefixEnd === undefined || prefixEnd > from);
+}
+
+/** Whether some of the selected keys begin with a prefix. */
+export function selectsPrefix(selection: Selection, prefix: string): boolean {
+  return overlaps(storedKey(prefix), boundsOf(selection));
+}

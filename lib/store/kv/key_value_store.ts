@@ -78,6 +78,11 @@ export class KeyValueStore {
     new LeaseAccess(this.state, caller).assert(id);
   }
 
+  /** Whether the caller may do everything. */
+  isAdmin(caller: string): boolean {
+    return this.state.permissions.isAdmin(caller);
+  }
+
   /** Throws PERMISSION_DENIED unless the caller may do everything. */
   assertAdmin(caller: string): void {
     this.state.permissions.check(caller, ALL_KEYS, "admin");

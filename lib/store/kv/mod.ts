@@ -58,6 +58,6 @@ export { noLease } from "./leases.ts";
 export { KEY_BYTES_MAX, OPERATIONS_MAX, PIECE_BYTES_MAX, VALUE_BYTES_MAX } from "./store_limits.ts";
 export { enterQueue, lockKey, type LockPosition, positionInQueue } from "./lock_queue.ts";
 export { type Access, EVERYBODY } from "./permissions.ts";
-export type { Selection } from "./key_selection.ts";
+export { type Selection, selectsPrefix } from "./key_selection.ts";
 export { DEFAULT_SETTINGS, type Settings } from "./store_settings.ts";
 export { KeyValueStore } from "./key_value_store.ts";

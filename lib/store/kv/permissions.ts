@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import { endOfPrefix, type StoredKey, storedKey, textOf } from "./key.ts";
 import { RULES_MAX } from "./store_limits.ts";
-import { ALL_KEYS, type Bounds } from "./key_selection.ts";
+import { ALL_KEYS, type Bounds, overlaps } from "./key_selection.ts";
 
 /** Each may do what those before it may. An admin changes the rules of a prefix and of all prefixes below it. */
 export const ACCESSES = ["none", "read", "write", "admin"] as const;
@@ -134,9 +134,4 @@ function isOneKey({ from, end }: Bounds): boolean {
 function covers(prefix: StoredKey, { from, end }: Bounds): boolean {
   const prefixEnd = endOfPrefix(prefix);
   return from.startsWith(prefix) && (prefixEnd === undefined || (end !== undefined && end <= prefixEnd));
-}
-
-function overlaps(prefix: StoredKey, { from, end }: Bounds): boolean {
-  const prefixEnd = endOfPrefix(prefix);
-  return (end === undefined || prefix < end) && (prefixEnd === undefined || prefixEnd > from);
 }

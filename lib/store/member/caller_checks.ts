@@ -25,7 +25,7 @@ export function assertMemberCalls(service: string): void {
   throw new CellError("PERMISSION_DENIED", `${caller} calls what only members of ${service} may call`);
 }
 
-/** Throws PERMISSION_DENIED unless the caller may do everything: whoever that is while there are no rules. */
+/** Throws PERMISSION_DENIED unless the caller may do everything by the rules. Without rules everybody may. */
 export function assertAdmin(service: string, store: Pick<KeyValueStore, "assertAdmin">): void {
   const caller = callerName();
   if (caller !== service) store.assertAdmin(caller);

@@ -4,6 +4,7 @@ import { assertAdmin, assertMemberCalls, callerName, type StoreMember } from "..
 import { bootstrapStore, type GroupMembership, loadSnapshot } from "../membership/mod.ts";
 import type { Submission } from "../replica/mod.ts";
 import type * as Api from "../role_api.ts";
+import { UntrustedCallerGuard } from "./untrusted_caller_guard.ts";
 
 /** The methods for the group as a whole: what operators ask, and what members say to each other. */
 export class AdminAndPeerService {
@@ -37,8 +38,10 @@ export class AdminAndPeerService {
   }
 
   async *snapshot({ consistency }: Parameters<typeof Api.snapshot>[0]): ReturnType<typeof Api.snapshot> {
+    const guard = new UntrustedCallerGuard(this.member);
     const store = await this.member.storeToSave(consistency);
     assertAdmin(this.service, store);
+    await guard.assertAdmin(store);
     yield* store.checkpoint();
   }
 
@@ -97,6 +100,8 @@ export class AdminAndPeerService {
 
   /** A member that has just started does not know the rules yet. */
   async #assertAdmin(): Promise<void> {
-    assertAdmin(this.service, await this.member.storeFor("stale"));
+    const store = await this.member.storeFor("stale");
+    assertAdmin(this.service, store);
+    await new UntrustedCallerGuard(this.member).assertAdmin(store);
   }
 }

@@ -1,4 +1,4 @@
-import { CellError, SECOND } from "../../base/mod.ts";
+import { CellError, COMMAND_SERVICE, SECOND } from "../../base/mod.ts";
 import {
   type Action,
   type Answer,
@@ -23,9 +23,13 @@ import {
   selectionOf,
   settingsOf,
 } from "./api_conversions.ts";
+import { UntrustedCallerGuard } from "./untrusted_caller_guard.ts";
 import { changesOf, WatchCount } from "./watch_stream.ts";
 
 type AnswerOf<Kind extends Answer["kind"]> = Extract<Answer, { kind: Kind }>;
+
+/** The caller of the store's own commands, which no rule restricts. */
+const STORE_ITSELF = "";
 
 const encoder = new TextEncoder();
 
@@ -48,6 +52,7 @@ export class StoreService {
 
   async read({ key, revision, consistency }: Parameters<typeof Api.read>[0]): ReturnType<typeof Api.read> {
     const store = await this.member.storeFor(consistency);
+    await this.#guard().assertKeys(store, { key });
     const [item] = store.range(callerName(), { key }, revision === undefined ? {} : { revision }).items;
     return item === undefined ? null : itemOf(item);
   }
@@ -62,6 +67,7 @@ export class StoreService {
     const selection = selectionOf(request);
     const { revision, consistency } = request;
     const store = await this.member.storeFor(consistency);
+    await this.#guard().assertKeys(store, selection);
     const options = { ...rangeOptionsOf(request), ...(revision === undefined ? {} : { revision }) };
     const page = store.range(callerName(), selection, options);
     return { ...rangeOf(page), revision: page.revision };
@@ -95,6 +101,7 @@ export class StoreService {
 
   async keep_alive({ lease }: Parameters<typeof Api.keep_alive>[0]): ReturnType<typeof Api.keep_alive> {
     await this.#assertLease(lease);
+    await this.#guard().assertLeases([lease]);
     const ttlMs = await this.member.commands.keepAlive(lease, answerByMs());
     if (ttlMs === 0) throw noLease(lease);
     return { lease, ttl_secs: ttlMs / SECOND };
@@ -109,7 +116,7 @@ export class StoreService {
   async leases(): ReturnType<typeof Api.leases> {
     const store = await this.member.storeFor("linearizable");
     const { replica } = this.member;
-    return store.leasesFor(callerName()).map(({ id, ttlMs }) => {
+    return (await this.#guard().visibleLeases(store)).map(({ id, ttlMs }) => {
       const remainingMs = replica.remainingMs(id);
       const remaining = remainingMs === undefined ? {} : { remaining_secs: remainingMs / SECOND };
       return { lease: id, ttl_secs: ttlMs / SECOND, ...remaining, keys: store.keysOf(id) };
@@ -137,11 +144,12 @@ export class StoreService {
   }
 
   async set_rule(rule: Api.Rule): Promise<void> {
-    await this.#execute({ kind: "set_rule", rule });
+    const isTakingBack = rule.caller === COMMAND_SERVICE && rule.access === "admin";
+    await this.#execute({ kind: "set_rule", rule }, undefined, isTakingBack ? await this.#ruleChanger() : callerName());
   }
 
   async remove_rule({ prefix, caller }: Parameters<typeof Api.remove_rule>[0]): Promise<void> {
-    await this.#execute({ kind: "remove_rule", prefix, caller });
+    await this.#execute({ kind: "remove_rule", prefix, caller }, undefined, await this.#ruleChanger());
   }
 
   async configure(limits: Api.Limits): ReturnType<typeof Api.configure> {
@@ -149,6 +157,19 @@ export class StoreService {
     const { settings } = await this.member.storeFor("linearizable");
     const { bytesMax, historyChangesMax, historyBytesMax } = settings;
     return { bytes_max: bytesMax, history_changes_max: historyChangesMax, history_bytes_max: historyBytesMax };
+  }
+
+  #guard(): UntrustedCallerGuard {
+    return new UntrustedCallerGuard(this.member);
+  }
+
+  /**
+   * The caller under whose name the owner takes the rules back. A command that is no admin of all keys acts as the store itself,
+   * which members of every version obey. One that is an admin keeps its name, and so cannot lock itself out.
+   */
+  async #ruleChanger(): Promise<string> {
+    const caller = callerName();
+    return caller !== COMMAND_SERVICE || (await this.member.storeFor()).isAdmin(caller) ? caller : STORE_ITSELF;
   }
 
   /** Throws unless the caller may use a lease. This member may not have heard of a new one yet. */
@@ -167,8 +188,10 @@ export class StoreService {
   }
 
   /** Has the group do something. Throws what the store refuses. */
-  async #execute(action: Action, request?: Api.RequestNumber): Promise<Answer> {
-    const command = encodeCommand({ caller: callerName(), request: numberedRequest(request), action });
+  async #execute(action: Action, request?: Api.RequestNumber, caller = callerName()): Promise<Answer> {
+    const guard = this.#guard();
+    if (guard.applies) await guard.assertAction(action);
+    const command = encodeCommand({ caller, request: numberedRequest(request), action });
     const answer = await this.member.commands.execute(command, answerByMs());
     if (answer.kind === "refused") throw new CellError(answer.code, answer.message);
     return answer;

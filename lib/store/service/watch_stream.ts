@@ -3,6 +3,7 @@ import { currentCall } from "../../rpc/mod.ts";
 import type * as Api from "../role_api.ts";
 import type { StoreMember } from "../member/mod.ts";
 import { changeOf, selectionOf } from "./api_conversions.ts";
+import { UntrustedCallerGuard } from "./untrusted_caller_guard.ts";
 
 /** Watches of one caller on one member. A quarter of the calls that a server has at once: others have headroom beside them. */
 export const WATCHES_MAX = 4_096;
@@ -15,6 +16,7 @@ export async function* changesOf(
 ): ReturnType<typeof Api.watch> {
   const selection = selectionOf(keys);
   const signal = currentCall()?.signal;
+  const guard = new UntrustedCallerGuard(member);
   const { changes, replica } = member;
   // A member that is behind would take a revision that it has yet to see for one that never was.
   const { revision } = await member.storeFor("linearizable");
@@ -24,6 +26,8 @@ export async function* changesOf(
     // Another replica of this process begins empty.
     member.assertStreaming(replica);
     const { store } = replica;
+    // The last rule may have gone since the watch began.
+    if (guard.applies) await guard.assertKeys(store, selection);
     const batch = store.changes(caller, selection, next);
     next = batch.next;
     for (const change of batch.changes) yield changeOf(change, previous);

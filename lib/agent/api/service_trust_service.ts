@@ -1,0 +1,39 @@
+import { orElse } from "../../base/mod.ts";
+import type { Cluster } from "../../cluster/mod.ts";
+import { isUntrusted } from "../../host/sandbox/mod.ts";
+import type { SandboxApi } from "../../service/agent_api/mod.ts";
+import { isTooOld } from "../../service/agent_client/mod.ts";
+import type { Supervisor } from "../supervisor/mod.ts";
+
+/** Tells the members of the store which callers are untrusted code. Only the agent of a caller's node knows that. */
+export class ServiceTrustService implements Pick<SandboxApi, "isUntrusted"> {
+  constructor(
+    private readonly supervisor: Supervisor,
+    private readonly cluster: Cluster,
+    private readonly ownNode: string,
+  ) {
+    cluster.answer({ isUntrusted: (_caller, service) => this.#isUntrustedHere(service) });
+  }
+
+  async isUntrusted(service: string, node: string): Promise<boolean> {
+    if (node === this.ownNode) return this.#isUntrustedHere(service);
+    try {
+      return await this.cluster.networkFor("asking another node").remoteNodes.agentOf(node).isUntrusted(service);
+    } catch (error) {
+      // An agent that lacks the method has neither sandboxes nor installed services.
+      if (isTooOld(error)) return false;
+      throw error;
+    }
+  }
+
+  /** `choose` throws only for settings of a sandbox, so such a release has them. */
+  #isUntrustedHere(service: string): boolean {
+    const { deployed, sandboxes } = this.supervisor;
+    return (deployed.get(service)?.releases ?? []).some((release) =>
+      orElse(() => {
+        const chosen = sandboxes?.choose(release);
+        return chosen !== undefined && isUntrusted(chosen);
+      }, true)
+    );
+  }
+}

@@ -1,0 +1,44 @@
+import { CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { isServiceName, parseInstanceId } from "../../host/home/mod.ts";
+import { isUntrusted, storedSandboxes } from "../../host/sandbox/mod.ts";
+import type { Peer } from "../../net/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import { connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { isSandboxed } from "../../service/mod.ts";
+
+const ASK_MS_MAX = 5 * SECOND;
+
+/** The connections of callers that were found to be trusted. A process never changes its sandbox. */
+const trusted = new WeakSet<Peer>();
+
+/**
+ * Whether the service behind a connection is installed, or runs in a sandbox with only its own files. For a caller of another
+ * node this asks that node's agent, and throws UNAVAILABLE without an answer.
+ */
+export async function isUntrustedCaller(service: string, peer: Peer): Promise<boolean> {
+  if (trusted.has(peer)) return false;
+  // A sandboxed process that has spoilt its mark has no service's name.
+  if (peer.kind === "anonymous" || !isServiceName(service)) return true;
+  if (peer.kind === "process" ? isUntrustedHere(service, peer) : await askNode(service, peer.node)) return true;
+  trusted.add(peer);
+  return false;
+}
+
+/** The records of the sandboxes answer also while no agent runs. Of a daemon that has outlived its instance they say nothing. */
+function isUntrustedHere(service: string, peer: Peer): boolean {
+  const plans = storedSandboxes().map(({ plan }) => plan)
+    .filter(({ instance }) => parseInstanceId(instance)?.service === service);
+  return plans.length === 0 ? isSandboxed(peer) : plans.some(isUntrusted);
+}
+
+async function askNode(service: string, node: string): Promise<boolean> {
+  try {
+    return await outsideCalls(async () => {
+      await using agent = await connectToAgent({ timeoutMs: ASK_MS_MAX });
+      return await unlessTooOld(agent.isUntrusted(service, node)) ?? false;
+    });
+  } catch (error) {
+    const why = toCellError(error).message;
+    throw new CellError("UNAVAILABLE", `asking the agent of ${service} for its sandbox: ${why}; nothing was done`);
+  }
+}

@@ -1,0 +1,92 @@
+/**
+ * A store without rules is open to every caller but untrusted code: installed services, and those that see only their own files.
+ * These get neither the agents' keys and leases, nor the methods of an admin. With the first rule, the rules alone decide.
+ *
+ * The member that is called checks this before it submits a command. So the log has no new entry and no new meaning, and members
+ * of earlier versions apply it alike.
+ */
+import { CellError, COMMAND_SERVICE } from "../../base/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
+import { currentCall } from "../../rpc/mod.ts";
+import { isUntrustedCaller } from "../identity/mod.ts";
+import { type Action, type KeyValueStore, type Selection, selectsPrefix } from "../kv/mod.ts";
+import { callerName, type StoreMember } from "../member/mod.ts";
+
+/** The agents keep their keys below this prefix. */
+const AGENTS_PREFIX = "cell/";
+const AGENTS_KEYS = `use the agents' keys, which begin with "${AGENTS_PREFIX}", nor a range that includes them`;
+const AGENTS_LEASES = "use the agents' leases";
+const ADMIN = "change the store's rules, limits or members, or save or restore it";
+
+/** The checks for the running call. They throw PERMISSION_DENIED, and ask who calls only when the answer matters. */
+export class UntrustedCallerGuard {
+  readonly #caller = callerName();
+  readonly #peer = currentCall()?.peer;
+
+  constructor(private readonly member: Pick<StoreMember, "service" | "storeFor">) {}
+
+  /** False for commands, agents and members, which need no check. */
+  get applies(): boolean {
+    return this.#peer !== undefined && ![COMMAND_SERVICE, NUCLEUS, this.member.service].includes(this.#caller);
+  }
+
+  /** Checks a command before it is submitted. */
+  async assertAction(action: Action): Promise<void> {
+    switch (action.kind) {
+      case "grant_lease":
+      case "open_session":
+        return;
+      case "end_leases":
+        return await this.assertLeases(action.leases);
+      case "transaction": {
+        const operations = [...action.success, ...action.failure];
+        const selections = [...action.conditions, ...operations].map((one) => "key" in one ? one : one.selection);
+        if (selections.some(selectsAgentsKeys)) await this.#assert(await this.member.storeFor(), AGENTS_KEYS);
+        return await this.assertLeases(operations.flatMap((one) => one.kind === "put" && one.lease || []));
+      }
+      default:
+        return await this.assertAdmin(await this.member.storeFor());
+    }
+  }
+
+  /** Checks a read of `store`. */
+  async assertKeys(store: KeyValueStore, selection: Selection): Promise<void> {
+    if (this.applies && selectsAgentsKeys(selection)) await this.#assert(store, AGENTS_KEYS);
+  }
+
+  /** Checks the use of leases. The end of an agent's lease deletes its key. */
+  async assertLeases(leases: readonly number[]): Promise<void> {
+    if (!this.applies || leases.length === 0) return;
+    const stale = await this.member.storeFor("stale");
+    const store = leases.every((id) => stale.lease(id) !== undefined) ? stale : await this.member.storeFor();
+    if (leases.some((id) => store.lease(id)?.owner === NUCLEUS)) await this.#assert(store, AGENTS_LEASES);
+  }
+
+  /** Checks a method that only admins may call. */
+  assertAdmin(store: KeyValueStore): Promise<void> {
+    return this.#assert(store, ADMIN);
+  }
+
+  /** The leases of `store` that the caller may see. */
+  async visibleLeases(store: KeyValueStore): Promise<ReturnType<KeyValueStore["leasesFor"]>> {
+    const leases = store.leasesFor(this.#caller);
+    const others = leases.filter(({ owner }) => owner !== NUCLEUS);
+    return others.length < leases.length && await this.#isRestricted(store) ? others : leases;
+  }
+
+  async #assert(store: KeyValueStore, attempted: string): Promise<void> {
+    if (!await this.#isRestricted(store)) return;
+    throw new CellError(
+      "PERMISSION_DENIED",
+      `${this.#caller} is installed or has a sandbox of its own, so it may not ${attempted}: a rule can allow that`,
+    );
+  }
+
+  async #isRestricted({ rules }: KeyValueStore): Promise<boolean> {
+    return this.applies && rules.length === 0 && await isUntrustedCaller(this.#caller, this.#peer!);
+  }
+}
+
+function selectsAgentsKeys(selection: Selection): boolean {
+  return "key" in selection ? selection.key.startsWith(AGENTS_PREFIX) : selectsPrefix(selection, AGENTS_PREFIX);
+}
