@@ -26,11 +26,11 @@
  *     socket_bridge/  a Unix socket for a service on another node
  *     backup/         saves a home in one file, and restores it
  *     doctor/         the checks of `cell doctor`
- *     health/         the problems of disk, store and gateway that `cell health` reports
  *     process/        starts, signals and finds the workers' processes
  *     deployed/       the deployed services and their settings, in memory
  *     autoscaler/     sets the number of instances by the load
  *     supervisor/     tells the core what happens, and performs its effects
+ *     health/         the problems of disk, sandbox, store and gateway that `cell health` reports
  *     services/       deploys services on this node, and reports their status
  *     api/            the handlers of the agent's RPC methods
  *     fleet_adapter/  ties the fleet to the supervisor
