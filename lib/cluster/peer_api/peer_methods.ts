@@ -65,6 +65,14 @@ export const PEER_METHODS = {
     timeoutMs: 500 * MS,
     isInstant: true,
   },
+  /** Whether a service is installed here, or runs in a sandbox with only its own files. */
+  isUntrusted: {
+    from: "agent",
+    params: [{ name: "service", type: name }],
+    result: boolean,
+    idempotent: true,
+    timeoutMs: 5 * SECOND,
+  },
   /** Starts an instance of a sleeping service. Returns false if the service is not deployed here. */
   wake: { from: "agent", params: [{ name: "service", type: name }], result: boolean, idempotent: true },
   /** The schema of a species as JSON; empty if this node does not have it. */

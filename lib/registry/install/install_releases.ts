@@ -46,6 +46,8 @@ export interface InstallOutcome {
   readonly isRoot: boolean;
   /** The numbers of the releases whose place it took. */
   readonly replaced: readonly number[];
+  /** What its sandbox lacks on the node, or that it has none. Absent if nothing, and for an unchanged service. */
+  readonly sandboxWarnings?: readonly string[];
 }
 
 /** The steps that an installation would take now. Its packages are on this machine. Throws as `planInstall`. */
@@ -81,6 +83,7 @@ export async function installReleases(
   return await Promise.all(steps.map(async (step): Promise<InstallOutcome> => {
     const { name, request, successor, release: { service, authority, release, package: sha256, species } } = step;
     const isChanged = request !== undefined && answers[requests.indexOf(request)]!.action !== "unchanged";
+    const sandboxWarnings = request && answers[requests.indexOf(request)]!.sandboxWarnings;
     const untouched = successor === undefined ? "unchanged" : "superseded";
     return {
       name,
@@ -94,6 +97,7 @@ export async function installReleases(
       from: await fetcher.package(step.release) ?? null,
       isRoot: isRoot(step, installation),
       replaced: gone.flatMap((old) => isChanged && old.name === name ? old.origin?.release ?? [] : []),
+      ...sandboxWarnings && { sandboxWarnings },
     };
   }));
 }
