@@ -1,7 +1,11 @@
+import { CONTROLS, escapeControl } from "../../base/mod.ts";
 import type { Annotations, TextChecks, Type } from "../types/mod.ts";
 
 /** Who reads the comments: people, or a reader of types that has to find the same fingerprints. */
 export type Reader = "people" | "types";
+
+const ESCAPED_IN_PATTERN = new RegExp(`[${CONTROLS}\\u2028\\u2029]`, "gu");
+const LEFT_OUT_OF_COMMENT = new RegExp(`(?!\\t)[${CONTROLS}]`, "gu");
 
 /** Constraints in the order in which they are shown. */
 const NAMES = [
@@ -58,16 +62,16 @@ function annotationTags({ title, deprecated, default: initial, examples = [] }: 
 
 /** Line ends and other control characters as they are written in a regular expression. */
 function onOneLine(pattern: string): string {
-  return pattern.replace(/[\p{Cc}\u2028\u2029]/gu, (end) => `\\u${end.charCodeAt(0).toString(16).padStart(4, "0")}`);
+  return pattern.replace(ESCAPED_IN_PATTERN, escapeControl);
 }
 
 /**
  * A JSDoc comment of these lines, each line indented, with a line end after it; nothing for no lines. Text from a
- * schema can neither end it nor command the terminal that shows it.
+ * schema can neither end it nor command the terminal or reorder the text in the editor that shows it.
  */
 export function comment(lines: readonly string[], indent: string): string {
   const safe = lines.flatMap((line) => line.split(/\r\n|[\n\r\u2028\u2029]/)).map((line) =>
-    line.replace(/[^\P{Cc}\t]/gu, "").replaceAll("*/", "*\\/").trimEnd()
+    line.replace(LEFT_OUT_OF_COMMENT, "").replaceAll("*/", "*\\/").trimEnd()
   );
   if (safe.every((line) => line === "")) return "";
   if (safe.length === 1) return `${indent}/** ${safe[0]} */\n`;

@@ -41,3 +41,10 @@ test("the runtime needs no module but those that the client imports", () => {
   const names = (pattern: RegExp) => [...new Set([...text.matchAll(pattern)].map(([, name]) => name))].sort();
   expect(names(/\brequire\("([^"]+)"\)/g)).toEqual(names(/^import .* from "([^"]+)";$/gm));
 });
+
+test("no character of a schema reorders the client's text", () => {
+  const params = [{ name: "text", type: { kind: "string", pattern: "a\u202eb" } as const }];
+  const { text } = generated({ echo: { params, result: t.literal("\u2066"), doc: "Greets \u202e whoever asks." } });
+  expect(text).toContain("Greets  whoever asks.");
+  expect(text).not.toMatch(/[\u202a-\u202e\u2066-\u2069]/);
+});
