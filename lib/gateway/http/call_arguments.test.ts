@@ -57,3 +57,15 @@ test("a query keeps the + of base64 and an item in brackets, and refuses bytes t
   expect(read({ kind: "string" }, "v=100%+%C3%BC")).toBe("100% ü");
   expect(() => read({ kind: "string" }, "v=M%FCller")).toThrow("expected UTF-8");
 });
+
+test("a body that misspells the only parameter is refused", () => {
+  const method = taking({ name: "dryRun", type: { kind: "boolean" }, optional: true });
+  expect(() => argumentsOfBody('{"dry_run":true}', method, {})).toThrow("Did you mean dryRun?");
+});
+
+test("a query keeps the + of a date's offset", () => {
+  const method = taking({ name: "at", type: { kind: "date" } });
+  for (const text of ["2026-03-04T11:00:00+01:00", "2026-03-04+11:00:00+0100", "2026-03-04+11:00%20+01"]) {
+    expect(argumentsOfQuery(`at=${text}`, method, {}), text).toEqual([new Date("2026-03-04T10:00:00Z")]);
+  }
+});

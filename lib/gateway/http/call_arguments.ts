@@ -7,6 +7,7 @@ import {
   innerType,
   jsonOfText,
   namesWithin,
+  refuseMisspeltKeys,
   wholeType,
 } from "../../schema/json/mod.ts";
 import type { Definitions, Method, Type } from "../../schema/mod.ts";
@@ -16,7 +17,7 @@ import { parseBody } from "./parse_body.ts";
 /** The gate's token, and the name with which browsers' libraries get past caches. */
 const NO_ARGUMENTS: readonly string[] = ["access_token", "_"];
 
-/** A query reads `+` as a blank, and the base64 in the gateway's own answers has it. */
+/** A query reads `+` as a blank, and base64 and the offsets of dates have it. */
 const FROM_QUERY = { ...FROM_PROGRAM, blankIsPlus: true };
 
 /** The arguments in a JSON body; see `bodyForms`. Throws INVALID_ARGUMENT. */
@@ -28,6 +29,7 @@ export function argumentsOfBody(text: string, method: Method, types: Definitions
     value === undefined ? [] : argumentsFromJson(value, method, types, "the body");
   if (Array.isArray(json)) return byPosition ? [...read(json[0]), ...json.slice(1)] : read(json);
   if (!byName || typeof json !== "object" || json === null) return read(json);
+  refuseMisspeltKeys(json, [only.name], "the body");
   return read(Object.hasOwn(json, only.name) ? Reflect.get(json, only.name) : undefined);
 }
 

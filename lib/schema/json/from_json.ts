@@ -2,10 +2,11 @@ import { CellError, didYouMean } from "../../base/mod.ts";
 import { type Alternative, type Decision, unionPlan } from "../unions/mod.ts";
 import { type Definitions, resolve, type ResolvedType, type Type } from "../types/mod.ts";
 import { alternativesFor } from "./match_union_members.ts";
-import { isDate, isDecimal, isNumberWord, NUMBER_WORDS } from "./scalar_formats.ts";
+import { isDate, isDecimal, isNumberWord, NUMBER_WORDS, withPlusOffset } from "./scalar_formats.ts";
 import { byForm, isPairs, mapsBesideLists } from "./map_forms.ts";
 import { isAbsent, readBigint, readBytes, readDate } from "./read_scalars.ts";
 import { isPlainJson, takes } from "./cached_type_checks.ts";
+import { refuseMisspeltKeys } from "./misspelt_key.ts";
 import { jsonOfText } from "./unquoted_text.ts";
 
 /** Deeper JSON than this is refused; no codec takes it either. */
@@ -14,11 +15,11 @@ const DEPTH_MAX = 500;
 export interface FromJsonOptions {
   /**
    * What becomes of properties that the type does not declare: typed by hand they are mistakes, written by a program they
-   * are another version's.
+   * are another version's. A misspelling of an absent property is always refused (`refuseMisspeltKeys`).
    * @default "refuse"
    */
   undeclared?: "refuse" | "skip";
-  /** Whether a blank in base64 stands for `+`, as in the query of a URL. @default false */
+  /** Whether a blank in base64 or before a date's offset stands for `+`, as in the query of a URL. @default false */
   blankIsPlus?: boolean;
 }
 
@@ -67,7 +68,7 @@ class JsonReader {
       case "bigintLiteral":
         return readBigint(json, path);
       case "date":
-        return readDate(json, path);
+        return readDate(this.blankIsPlus && typeof json === "string" ? withPlusOffset(json) : json, path);
       case "bytes":
         return readBytes(this.blankIsPlus && typeof json === "string" ? json.replaceAll(" ", "+") : json, path);
       case "array":
@@ -118,12 +119,15 @@ class JsonReader {
   #readObject(json: unknown, type: Extract<ResolvedType, { kind: "object" }>, path: string, depth: number): unknown {
     if (!isObject(json)) return json;
     const object: Record<string, unknown> = Object.create(null);
+    let hasSkipped = false;
     for (const [name, value] of Object.entries(json)) {
       const property = Object.hasOwn(type.properties, name) ? type.properties[name] : undefined;
       const valueType = property?.type ?? type.index;
       if (valueType !== undefined) object[name] = this.read(value, valueType, `${path}.${name}`, depth + 1);
       else if (this.undeclared === "refuse") throw undeclaredProperty(path, name, Object.keys(type.properties));
+      else hasSkipped = true;
     }
+    if (hasSkipped) refuseMisspeltKeys(json, Object.keys(type.properties), path);
     return object;
   }
 
@@ -181,11 +185,16 @@ class JsonReader {
     depth: number,
   ): Attempt {
     const isPlain = members.every((member) => isPlainJson(member, this.definitions));
-    if (isPlain && this.undeclared === "skip") return { value: json };
+    // A member that declares neither spelling would take the object without the key.
+    if (isObject(json) && members.every((member) => member.kind === "object" && member.index === undefined)) {
+      const declared = members.flatMap((member) => member.kind === "object" ? Object.keys(member.properties) : []);
+      refuseMisspeltKeys(json, declared, path);
+    }
     let likeliest: Attempt | undefined;
     for (const member of members) {
       const result = attempt(() => this.#readWhole(json, decision, member, path, depth));
       // What is read the same for all of them is for the codec to check.
+      if ("value" in result && isPlain && this.undeclared === "skip") return { value: json };
       if ("value" in result && (isPlain || takes(member, result.value as object, this.definitions))) return result;
       likeliest ??= result;
     }

@@ -187,3 +187,21 @@ test("text that is no JSON is refused with what was found", () => {
   expect(() => parseJson("[".repeat(1_000_000), "x")).toThrow(/^x: expected JSON, found \[{60}\.\.\./);
   expect(() => parseJson("[".repeat(100_000) + "]".repeat(100_000), "x")).toThrow("nested too deeply");
 });
+
+test("a time is read as Python, SQL and git write it", () => {
+  const forms = [
+    "2026-03-04 10:00:00+00:00",
+    "2026-03-04T11:00:00+0100",
+    "2026-03-04 11:00:00.000000+01",
+    "2026-03-04 04:30:00 -0530",
+    "2026-03-04 10:00:00 UTC",
+    "2026-03-04t10:00:00,000z",
+  ];
+  for (const type of [date, { kind: "union", members: [date, bytes] } satisfies Type]) {
+    for (const text of forms) expect(read(`"${text}"`, type), text).toEqual(new Date("2026-03-04T10:00:00Z"));
+  }
+  expect(read('"2026-03-04 10:00"', date)).toEqual(new Date("2026-03-04T10:00"));
+  for (const text of ["2026-02-30 10:00Z", "2026-03-04 10:00 CET", "2026-03-04 10:00+1", "2026-03-04 10:00 0100"]) {
+    expect(() => read(`"${text}"`, date), text).toThrow("expected a date");
+  }
+});

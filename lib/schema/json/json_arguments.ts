@@ -1,6 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import type { Definitions, Method } from "../types/mod.ts";
 import { fromJson, type FromJsonOptions } from "./from_json.ts";
+import { refuseMisspeltKeys } from "./misspelt_key.ts";
 import { isAbsent } from "./read_scalars.ts";
 
 /** JSON that a program wrote may come from another version: what the type does not declare is left out. */
@@ -25,6 +26,7 @@ export function argumentsFromJson(
   if (!isByName && !Array.isArray(json)) {
     throw new CellError("INVALID_ARGUMENT", `${what}: expected an array of arguments, or an object by their names`);
   }
+  if (isByName) refuseMisspeltKeys(json, params.map(({ name }) => name), what);
   const args = isByName ? byName(json as Record<string, unknown>, params) : json as unknown[];
   return args.map((value, index) => {
     // A rest parameter takes everything from its place on.

@@ -7,7 +7,7 @@
  * |---|---|---|
  * | number | number; "NaN", "Infinity", "-Infinity" as strings | |
  * | bigint | string of decimal digits, so that no reader rounds it | any JSON integer, exactly |
- * | Date | string, ISO 8601 in UTC | any ISO 8601 date or time; epoch milliseconds |
+ * | Date | string, ISO 8601 in UTC | any ISO 8601 date or time, also with a blank for T; epoch milliseconds |
  * | Uint8Array | string, base64 | base64url |
  * | Set, tuple, array | array | |
  * | Map with string keys, object, Record | object | array of [key, value] |
@@ -33,6 +33,7 @@ export { argumentsFromJson, FROM_PROGRAM } from "./json_arguments.ts";
 export { fieldsParam, wholeType } from "./object_and_rest_parameters.ts";
 export { innerType, isList, isObjectLike, namesWithin } from "./assign_at_path.ts";
 export { jsonOfText } from "./unquoted_text.ts";
+export { refuseMisspeltKeys } from "./misspelt_key.ts";
 export { parseJson } from "./parse_json.ts";
 export { type ShellQuote, shellText } from "./shell_quoting.ts";
 export { toJson } from "./to_json.ts";

@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import type { Definitions, Type } from "../types/mod.ts";
 import { nilMeaning } from "../unions/mod.ts";
-import { isDate, isDecimal } from "./scalar_formats.ts";
+import { isDecimal, isoDateOf } from "./scalar_formats.ts";
 
 /** Far more than 64 bits need. Converting a million digits takes seconds. */
 const DIGITS_MAX = 100;
@@ -28,7 +28,8 @@ export function readBigint(json: unknown, path: string): unknown {
 /** A date from its text or its milliseconds. */
 export function readDate(json: unknown, path: string): unknown {
   if (typeof json !== "string" && typeof json !== "number") return json;
-  const date = typeof json === "string" && !(isDate(json) && isInCalendar(json)) ? new Date(NaN) : new Date(json);
+  const iso = typeof json === "string" ? isoDateOf(json) : json;
+  const date = new Date(iso === undefined || (typeof iso === "string" && !isInCalendar(iso)) ? NaN : iso);
   if (Number.isNaN(date.getTime())) {
     throw mismatch(path, 'a date such as "2026-01-31T12:00:00Z" or epoch milliseconds', json);
   }
