@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type {
   DeployAnswer,
@@ -7,7 +7,7 @@ import type {
   ScaledDeployRequest,
 } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
-import { CellError, decodeText, MINUTE } from "../../lib/base/mod.ts";
+import { CellError, MINUTE } from "../../lib/base/mod.ts";
 import { verifyPins } from "../../lib/project/macros/mod.ts";
 import {
   type BuildOptions,
@@ -33,6 +33,7 @@ import { selfCommand } from "../cli/self_exec_argv.ts";
 import { say } from "../terminal/stderr.ts";
 import { ignoredConfigWarning } from "./ignored_config_warning.ts";
 import { UsageError } from "../cli/usage_error.ts";
+import { readEnvironmentFile } from "../options/env_file.ts";
 import { warn } from "../terminal/warn.ts";
 import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
 
@@ -212,15 +213,6 @@ function environmentOf({ env, envFile }: ReleaseOptions): Record<string, string>
     );
   } catch (error) {
     throw error instanceof CellError ? new UsageError(error.message) : error;
-  }
-}
-
-function readEnvironmentFile(path: string): string {
-  try {
-    return decodeText(readFileSync(path), path);
-  } catch (error) {
-    if (error instanceof CellError) throw new UsageError(`--env-file: ${error.message}`);
-    throw new UsageError(`--env-file: reading ${path}: ${(error as Error).message}`);
   }
 }
 

@@ -1,14 +1,13 @@
-import { createReadStream } from "node:fs";
 import { CellError, decodeText, KIB } from "../../lib/base/mod.ts";
 import { parseEnvironment } from "../../lib/project/package/mod.ts";
+import { ENV_FILE_BYTES_MAX } from "../options/env_file.ts";
+import { readBoundedFile, readStdin } from "../terminal/read_bounded.ts";
 import { prompt, say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
 /** A variable has 128 KiB at most; in UTF-16 its text takes twice as many bytes. */
 const INPUT_BYTES_MAX = 256 * KIB;
-/** All secrets of a service have 256 KiB, and a file has names, quotes and comments too. */
-const FILE_BYTES_MAX = 4 * INPUT_BYTES_MAX;
 const ERASING = new Set(["\x7f", "\b"]);
 const ENDING = new Set(["\r", "\n", "\x04"]);
 const CTRL_C = "\x03";
@@ -16,7 +15,9 @@ const CTRL_U = "\x15";
 
 /** The value of a secret: asked for without echo at a terminal, else all of stdin. Throws UsageError for an empty one. */
 export async function readSecret(name: string): Promise<string> {
-  const value = process.stdin.isTTY ? await askUnseen(`Value of ${name} (not shown): `) : valueIn(await readInput());
+  const value = process.stdin.isTTY
+    ? await askUnseen(`Value of ${name} (not shown): `)
+    : valueIn(await readStdin(INPUT_BYTES_MAX, "the value is too long: expected at most 128 KiB"));
   if (value !== "") return value;
   throw new UsageError(`the value of ${name} is empty. It is read from stdin: cell secret set SERVICE ${name} < FILE`);
 }
@@ -51,9 +52,8 @@ async function readSecretsFile(path: string): Promise<{ name: string; value: str
   }
   const source = path === "-" ? "stdin" : path;
   try {
-    // The stream of `Bun.file` fails on /dev/null.
-    const input = path === "-" ? Bun.stdin.stream() : createReadStream(path);
-    const bytes = await readInput(input, FILE_BYTES_MAX, "the file is too long");
+    const bound = [ENV_FILE_BYTES_MAX, "the file is too long"] as const;
+    const bytes = path === "-" ? await readStdin(...bound) : readBoundedFile(path, ...bound);
     return secretsIn(decodeText(bytes, source), source);
   } catch (error) {
     throw new UsageError(`--env-file: ${(error as Error).message}`);
@@ -68,21 +68,6 @@ export function secretsIn(text: string, source: string): { name: string; value: 
   const empty = secrets.find(({ value }) => value === "");
   if (empty !== undefined) throw new CellError("INVALID_ARGUMENT", `${source}: the value of ${empty.name} is empty`);
   return secrets;
-}
-
-async function readInput(
-  input: AsyncIterable<Uint8Array> = Bun.stdin.stream(),
-  bytesMax = INPUT_BYTES_MAX,
-  tooLong = "the value is too long: expected at most 128 KiB",
-): Promise<Uint8Array> {
-  const chunks: Uint8Array[] = [];
-  let byteCount = 0;
-  for await (const chunk of input) {
-    chunks.push(chunk);
-    byteCount += chunk.length;
-    if (byteCount > bytesMax) throw new CellError("INVALID_ARGUMENT", tooLong);
-  }
-  return Buffer.concat(chunks);
 }
 
 async function askUnseen(question: string): Promise<string> {

@@ -1,0 +1,30 @@
+import { closeSync, openSync, readSync } from "node:fs";
+import { CellError } from "../../lib/base/mod.ts";
+
+/** All bytes of stdin. Stops reading beyond `bytesMax`, and throws INVALID_ARGUMENT with `tooLong`. */
+export async function readStdin(bytesMax: number, tooLong: string): Promise<Uint8Array> {
+  const chunks: Uint8Array[] = [];
+  let byteCount = 0;
+  for await (const chunk of Bun.stdin.stream()) {
+    chunks.push(chunk);
+    byteCount += chunk.length;
+    if (byteCount > bytesMax) throw new CellError("INVALID_ARGUMENT", tooLong);
+  }
+  return Buffer.concat(chunks);
+}
+
+/** The same for a file, which may be a pipe or a device without an end. Also throws the errors of the file system. */
+export function readBoundedFile(path: string, bytesMax: number, tooLong: string): Uint8Array {
+  const buffer = new Uint8Array(bytesMax + 1);
+  const fd = openSync(path, "r");
+  try {
+    for (let byteCount = 0; byteCount <= bytesMax;) {
+      const read = readSync(fd, buffer, byteCount, buffer.length - byteCount, null);
+      if (read === 0) return buffer.subarray(0, byteCount);
+      byteCount += read;
+    }
+    throw new CellError("INVALID_ARGUMENT", tooLong);
+  } finally {
+    closeSync(fd);
+  }
+}
