@@ -49,6 +49,34 @@ test.concurrent("a transaction is read as editors save it, and refused where its
   });
 });
 
+test.concurrent("input without an end is refused", async () => {
+  for (const command of ["put endless -", "txn -"]) {
+    expect(await shell(`cell kv ${command} < /dev/zero`)).toMatchObject({
+      exit: 1,
+      stderr: expect.stringContaining("MiB"),
+    });
+  }
+});
+
+test.concurrent("numbers are compared as numbers, and buyers at one moment take no more than there is", async () => {
+  await kv("put", "stock/n", "5");
+  expect((await kv("txn", "if stock/n > 20", "add stock/n -20")).exit).toBe(7);
+  expect(await kv("txn", "if stock/n > 20", "del stock/n", "else get stock/n")).toMatchObject({
+    exit: 7,
+    stdout: "5\n",
+  });
+  await kv("put", "stock/n", "100");
+  const buyers = await Promise.all(
+    [1, 2, 3, 4].map(() => kv("txn", "if stock/n > 39", "add stock/n -40", "--timeout", "1m")),
+  );
+  expect(buyers.map(({ exit }) => exit).sort()).toEqual([0, 0, 7, 7]);
+  const json = { if: [{ key: "stock/n", is: "greater", value: "100" }], then: [{ op: "range", key: "stock/n" }] };
+  expect(await kv("txn", JSON.stringify(json))).toMatchObject({
+    stdout: "20\n",
+    stderr: expect.stringContaining("as text"),
+  });
+});
+
 test.concurrent("a terminal is shown what it would obey", async () => {
   await kv("put", "shown/\x1b[31m", "\x1b]0;title\x07");
   for (const args of [["get", "shown/\x1b[31m"], ["ls", "shown/"], ["txn", "ls shown/"]]) {

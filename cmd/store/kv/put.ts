@@ -1,9 +1,11 @@
 import { Option } from "@commander-js/extra-typings";
-import { MINUTE, SECOND, toCellError } from "../../../lib/base/mod.ts";
+import { MIB, MINUTE, SECOND, toCellError } from "../../../lib/base/mod.ts";
 import { type Condition, isSilence, type StoreClient, type Value } from "../../../lib/store/client/mod.ts";
+import { VALUE_BYTES_MAX } from "../../../lib/store/kv/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { parseCount } from "../../options/parse_count.ts";
 import { durationWithin } from "../../options/duration.ts";
+import { readStdin } from "../../terminal/read_bounded.ts";
 import { printJson } from "../../terminal/stdout.ts";
 import { valueOf } from "./item_format.ts";
 import { withStore } from "./open_store.ts";
@@ -13,6 +15,7 @@ import { conditionFailed, parseName, parseRevision, timeoutOption } from "./stor
 const parseTtl = durationWithin(SECOND, 365 * 24 * 60 * MINUTE);
 /** So many leases of `--ttl` may end before the key is written. */
 const LEASE_ATTEMPTS_MAX = 3;
+const TOO_LONG = `stdin: a value has at most ${VALUE_BYTES_MAX / MIB} MiB: store it in parts, or elsewhere`;
 
 interface PutOptions {
   lease?: number;
@@ -44,7 +47,7 @@ export function putCommand(program: Program): AnyCommand {
     .addOption(timeoutOption())
     .option("--json", "print { revision, lease }")
     .action(async (key, text, { timeout, json, ...options }) => {
-      const value = text === "-" ? valueOf(await Bun.stdin.bytes()) : text;
+      const value = text === "-" ? valueOf(await readStdin(VALUE_BYTES_MAX, TOO_LONG)) : text;
       await withStore(program, async (store) => {
         const { lease, written } = await putWithLease(store, key, value, options);
         if (written === undefined) {

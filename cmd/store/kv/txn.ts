@@ -1,4 +1,4 @@
-import { decodeText } from "../../../lib/base/mod.ts";
+import { decodeText, MIB } from "../../../lib/base/mod.ts";
 import { fromJson, parseJson } from "../../../lib/schema/json/mod.ts";
 import { findRole, roleSchema } from "../../../lib/service/role/mod.ts";
 import {
@@ -9,13 +9,20 @@ import {
   type txn as txnMethod,
 } from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
+import { readStdin } from "../../terminal/read_bounded.ts";
 import { printData, printJson } from "../../terminal/stdout.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 import { onOneLine } from "../../terminal/escape_controls.ts";
+import { warn } from "../../terminal/warn.ts";
 import { itemJson, valueText } from "./item_format.ts";
+import { decideInCommand, hasNumericCondition } from "./numeric_conditions.ts";
 import { withStore } from "./open_store.ts";
 import { conditionFailed, timeoutOption } from "./store_options.ts";
-import { readTxnText } from "./txn_parser.ts";
+import { readTxnText, type WrittenTxn } from "./txn_parser.ts";
+
+/** The store takes 16 MiB in one transaction. In UTF-16 its text has twice as many bytes, and in base64 a third more. */
+const INPUT_BYTES_MAX = 32 * MIB;
+const TOO_LONG = `stdin: the transaction is longer than ${INPUT_BYTES_MAX / MIB} MiB`;
 
 type Txn = Omit<Parameters<typeof txnMethod>[0], "request">;
 
@@ -44,6 +51,7 @@ Operations:  put KEY VALUE             add KEY NUMBER
              get KEY                   ls PREFIX
 Otherwise:   else OPERATION            not add
 
+< and > compare two numbers as numbers, and anything else as text.
 Words with blanks stand in "double quotes", as JSON has them. A missing key
 counts as 0 for add, and get prints an empty line for it. Text that begins with
 { is JSON, as \`cell describe consensus\` shows it for txn: { if, then, else }.`,
@@ -53,12 +61,12 @@ counts as 0 for add, and get prints an empty line for it. Text that begins with
     .option("--json", "print { succeeded, revision, results }")
     .action(async (lines, { timeout, json }) => {
       const text = lines.length === 1 && lines[0] === "-"
-        ? decodeText(await Bun.stdin.bytes(), "stdin")
+        ? decodeText(await readStdin(INPUT_BYTES_MAX, TOO_LONG), "stdin")
         : lines.join("\n");
       const isJson = text.trimStart().startsWith("{");
       const written = isJson ? await readTxnJson(text, program) : readTxnText(text);
       await withStore(program, async (store) => {
-        const outcome = await transact(store, written);
+        const outcome = await transact(store, written, isJson);
         if (json) await printJson({ ...outcome, results: outcome.results.map(resultJson) });
         else await printData(outcome.results.map(resultText).join(""));
         if (!outcome.succeeded) throw conditionFailed("the conditions did not hold");
@@ -75,13 +83,17 @@ async function readTxnJson(text: string, { roles }: Program): Promise<Txn> {
 async function transact(
   store: StoreClient,
   { if: conditions = [], then = [], else: otherwise = [] }: Omit<Txn, "then"> & { then?: CountingOperation[] },
+  isJson: boolean,
 ): Promise<Outcome> {
   if (then.length + otherwise.length === 0) throw new UsageError("the transaction has no operation, such as get KEY");
-  const { succeeded, revision, results, sums } = await runCounterTransaction(store, {
-    if: conditions,
-    then,
-    else: otherwise,
-  });
+  const txn: WrittenTxn = { if: conditions, then, else: otherwise };
+  const isNumeric = hasNumericCondition(txn);
+  if (isNumeric && isJson) {
+    warn(["JSON compares values as text, so 5 is greater than 20. `if KEY > 20` compares numbers"]);
+  }
+  const { succeeded, revision, results, sums } = isNumeric && !isJson
+    ? await decideInCommand(store, txn)
+    : await runCounterTransaction(store, txn);
   const operations = succeeded ? then : otherwise;
   return {
     succeeded,

@@ -1,0 +1,81 @@
+/**
+ * `if stock > 20` for numbers. The store compares bytes, and its log must keep that meaning. So the command reads the keys,
+ * decides all conditions itself, and commits the chosen operations if no key has changed meanwhile.
+ */
+import { MS, shortened } from "../../../lib/base/mod.ts";
+import {
+  type Condition,
+  type Item,
+  runCounterTransaction,
+  type StoreClient,
+  type Value,
+} from "../../../lib/store/client/mod.ts";
+import { warn } from "../../terminal/warn.ts";
+import { valueText } from "./item_format.ts";
+import type { WrittenTxn } from "./txn_parser.ts";
+
+/** Commands that were in each other's way try again after a random part of this. */
+const PAUSE_MS_MAX = 50 * MS;
+/** Blanks count as for `add`: `echo 5 | cell kv put stock -` stores a line end. */
+const DECIMAL = /^\s*([+-]?\d+)(?:\.(\d+))?\s*$/;
+const SIGNS = { equal: [0], different: [-1, 1], less: [-1], greater: [1] };
+
+/** Whether a condition asks for a value below or above a number. */
+export function hasNumericCondition(txn: WrittenTxn): boolean {
+  return txn.if.some(isNumeric);
+}
+
+/** Does a transaction of the line notation in one revision, like `runCounterTransaction`. */
+export async function decideInCommand(store: StoreClient, txn: WrittenTxn): ReturnType<typeof runCounterTransaction> {
+  const keys = [...new Set(txn.if.map(({ key }) => key))];
+  for (;;) {
+    const items = new Map(await Promise.all(keys.map(async (key) => [key, await store.read({ key })] as const)));
+    const succeeded = txn.if.every((condition) => conditionHolds(condition, items.get(condition.key) ?? null));
+    const unchanged = keys.map((key) => ({ key, mod_revision: items.get(key)?.mod_revision ?? 0 }));
+    const outcome = await runCounterTransaction(store, {
+      if: unchanged,
+      then: succeeded ? txn.then : txn.else,
+      else: [],
+    });
+    if (outcome.succeeded) {
+      warn(txn.if.flatMap((condition) => textOrderWarning(condition, items.get(condition.key) ?? null)));
+      return { ...outcome, succeeded };
+    }
+    await Bun.sleep(Math.random() * PAUSE_MS_MAX);
+  }
+}
+
+/** Decides a condition of the line notation as the store does, except that `<` and `>` order two numbers by value. */
+export function conditionHolds(condition: Condition, item: Item | null): boolean {
+  const { is = "equal", exists, value, mod_revision = 0 } = condition;
+  if (exists !== undefined) return exists === (item !== null);
+  if (value === undefined) return SIGNS[is].includes(Math.sign((item?.mod_revision ?? 0) - mod_revision));
+  if (item === null) return is === "different";
+  const byValue = isNumeric(condition) ? compareDecimals(item.value, value) : undefined;
+  return SIGNS[is].includes(byValue ?? Buffer.compare(Buffer.from(item.value), Buffer.from(value)));
+}
+
+function isNumeric({ is, value }: Condition): boolean {
+  return (is === "less" || is === "greater") && decimalOf(value) !== undefined;
+}
+
+function textOrderWarning(condition: Condition, item: Item | null): string[] {
+  if (item === null || !isNumeric(condition) || decimalOf(item.value) !== undefined) return [];
+  return [
+    `"${condition.key}" has "${shortened(valueText(item.value), 40)}", which is no number: it was compared as text`,
+  ];
+}
+
+/** Exact for any number of digits. Undefined unless both are numbers. */
+function compareDecimals(left: Value, right: Value): number | undefined {
+  const [one, other] = [decimalOf(left), decimalOf(right)];
+  if (one === undefined || other === undefined) return undefined;
+  const scaled = ({ whole, fraction }: typeof one): bigint =>
+    BigInt(whole + fraction.padEnd(Math.max(one.fraction.length, other.fraction.length), "0"));
+  return Math.sign(Number(scaled(one) - scaled(other)));
+}
+
+function decimalOf(value: Value | undefined): { whole: string; fraction: string } | undefined {
+  const [, whole, fraction = ""] = DECIMAL.exec(Buffer.from(value ?? "").toString()) ?? [];
+  return whole === undefined ? undefined : { whole, fraction };
+}
