@@ -1,5 +1,7 @@
 import { DAY, HOUR, MINUTE, parseDurationMs, SECOND, TIMER_MS_MAX } from "../../lib/base/mod.ts";
+import { durationReading } from "../../lib/host/toml/mod.ts";
 import { UsageError } from "../cli/usage_error.ts";
+import { warn } from "../terminal/warn.ts";
 
 /** Milliseconds of a duration that a timer can wait for: `500ms`, `2s`, `1h30m`. */
 export const parseDuration = durationWithin(0, TIMER_MS_MAX);
@@ -9,6 +11,8 @@ export function durationWithin(minMs: number, maxMs: number): (text: string) => 
   return (text) => {
     const found = parseDurationMs(text);
     if (found === undefined) throw new UsageError(`expected a duration such as 500ms, 2s or 1h30m, found "${text}"`);
+    const reading = durationReading(text);
+    if (reading !== undefined) warn([reading]);
     if (found < minMs) throw new UsageError(`expected at least ${formatDuration(minMs)}, found "${text}"`);
     if (found > maxMs) throw new UsageError(`expected at most ${formatDuration(maxMs)}, found "${text}"`);
     return found;

@@ -1,5 +1,5 @@
-import type { InitResult } from "../../lib/host/home/mod.ts";
-import { unreadTomlFiles } from "../../lib/host/toml/mod.ts";
+import { type InitResult, nodeFile } from "../../lib/host/home/mod.ts";
+import { ambiguousAmounts, unreadTomlFiles } from "../../lib/host/toml/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 
@@ -18,8 +18,8 @@ export function locationOf({ region, zone }: { region?: string | undefined; zone
   return { ...(region === undefined ? {} : { region }), ...(zone === undefined ? {} : { zone }) };
 }
 
-/** Says which settings of the node are not read: a misnamed file, and a location that is newer than the running agent. */
+/** Says which settings are not read as meant: a misnamed file, an ambiguous amount, a location that is newer than the agent. */
 export function sayUnread({ home, isMoved }: Pick<InitResult, "home" | "isMoved">, isRunning: boolean): void {
-  warn(unreadTomlFiles(home, "node.toml"));
+  warn([...unreadTomlFiles(home, "node.toml"), ...ambiguousAmounts(nodeFile())]);
   if (isMoved && isRunning) say("the nucleus that runs has not read where this node is: cell restart nucleus");
 }

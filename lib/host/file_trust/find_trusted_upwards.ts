@@ -2,7 +2,7 @@ import { realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { orElse } from "../../base/mod.ts";
 import { describeRefusal, inspectPath, usersThatCount } from "./ownership.ts";
-import { findTomlFile, unreadTomlFiles } from "../toml/mod.ts";
+import { ambiguousAmounts, findTomlFile, unreadTomlFiles } from "../toml/mod.ts";
 
 /** What a walk upwards from a source file found. */
 export interface FoundAbove {
@@ -40,7 +40,10 @@ export function findAbove(source: string, name: string): FoundAbove {
   return { path: undefined, passedOver };
 }
 
-/** What lies around a source file or folder and does not count, each with the reason: for people, before the source is read. */
+/**
+ * What lies around a source file or folder and does not count, each with the reason, and the ambiguous amounts in its
+ * `cell.toml`: for people, before the source is read.
+ */
 export function passedOver(source: string): string[] {
   const users = usersThatCount(source);
   const folders = foldersAbove(source);
@@ -57,6 +60,7 @@ export function passedOver(source: string): string[] {
     ...NEAREST_DECIDES.flatMap((name) => findAbove(source, name).passedOver),
     ...refusals,
     ...unreadTomlFiles(beside, BESIDE_ONLY),
+    ...inspectPath(paths[0]!, users)?.objection === undefined ? ambiguousAmounts(paths[0]!) : [],
   ];
 }
 

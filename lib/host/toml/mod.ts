@@ -12,6 +12,7 @@
  * parsed again, one statement at a time. Turned down: searching for the key's name, which also stands in other tables,
  * in longer names and inside texts.
  */
+export { ambiguousAmounts, durationReading } from "./ambiguous_amounts.ts";
 export { findTomlFile, unreadTomlFiles } from "./find_toml_file.ts";
 export { KeyReader } from "./key_reader.ts";
 export { type Key, key, type KeyGroup, type KeyTable, rowsOf, type Values, valuesOrDefaults } from "./key_table.ts";

@@ -1,4 +1,6 @@
 import { answerWithin, CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { nodeFile } from "../../host/home/mod.ts";
+import { ambiguousAmounts } from "../../host/toml/mod.ts";
 import {
   assertCurrent,
   chooseHistory,
@@ -52,7 +54,7 @@ export async function currentHistory(
   return {
     ...choice,
     history,
-    warnings: warningsOf(choice),
+    warnings: [...warningsOf(choice), ...ambiguousAmounts(nodeFile())],
     lost: responses.filter(isLost).map(({ source }) => source.name),
   };
 }
