@@ -1,5 +1,5 @@
 import { decodeText, MIB } from "../../../lib/base/mod.ts";
-import { fromJson, parseJson } from "../../../lib/schema/json/mod.ts";
+import { fromJson, parseLongJson } from "../../../lib/schema/json/mod.ts";
 import { findRole, roleSchema } from "../../../lib/service/role/mod.ts";
 import {
   type CountingOperation,
@@ -18,7 +18,7 @@ import { itemJson, valueText } from "./item_format.ts";
 import { decideInCommand, hasNumericCondition } from "./numeric_conditions.ts";
 import { withStore } from "./open_store.ts";
 import { conditionFailed, timeoutOption } from "./store_options.ts";
-import { readTxnText, type WrittenTxn } from "./txn_parser.ts";
+import { assertLength, readTxnText, type WrittenTxn } from "./txn_parser.ts";
 
 /** The store takes 16 MiB in one transaction. In UTF-16 its text has twice as many bytes, and in base64 a third more. */
 const INPUT_BYTES_MAX = 32 * MIB;
@@ -77,7 +77,12 @@ counts as 0 for add, and get prints an empty line for it. Text that begins with
 /** Throws INVALID_ARGUMENT, also for fields that there are not: a condition with a wrong name must not be left out. */
 async function readTxnJson(text: string, { roles }: Program): Promise<Txn> {
   const { methods, types } = await roleSchema(findRole(roles, "consensus"), "consensus");
-  return fromJson(parseJson(text, "the transaction"), methods["txn"]!.params[0]!.type, types, "the transaction") as Txn;
+  return fromJson(
+    parseLongJson(text, "the transaction"),
+    methods["txn"]!.params[0]!.type,
+    types,
+    "the transaction",
+  ) as Txn;
 }
 
 async function transact(
@@ -87,6 +92,7 @@ async function transact(
 ): Promise<Outcome> {
   if (then.length + otherwise.length === 0) throw new UsageError("the transaction has no operation, such as get KEY");
   const txn: WrittenTxn = { if: conditions, then, else: otherwise };
+  assertLength(txn);
   const isNumeric = hasNumericCondition(txn);
   if (isNumeric && isJson) {
     warn(["JSON compares values as text, so 5 is greater than 20. `if KEY > 20` compares numbers"]);

@@ -70,3 +70,8 @@ test("what is no transaction is refused with its line and what was expected", ()
     expect(read, text).toThrow(message);
   }
 });
+
+test("reading ends at the first operation too many", () => {
+  expect(readTxnText("get a\n".repeat(128)).then).toHaveLength(128);
+  expect(() => readTxnText(`${"get a\n".repeat(129)}nonsense`)).toThrow("at most 128 conditions");
+});

@@ -1,4 +1,6 @@
+import { CellError } from "../../../lib/base/mod.ts";
 import type { Condition, CountingOperation, Operation } from "../../../lib/store/client/mod.ts";
+import { OPERATIONS_MAX } from "../../../lib/store/kv/mod.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 
 /** A transaction as it was written. */
@@ -16,6 +18,8 @@ const COMPARISONS: { readonly [sign: string]: NonNullable<Condition["is"]> } = {
   ">": "greater",
 };
 const CONDITION = "if KEY exists, if KEY missing, if KEY = VALUE, or if KEY revision = NUMBER; also !=, < and >";
+/** No line has as many, so the rest of a longer one is not read. */
+const WORDS_MAX = 32;
 /** How each operation is written. */
 const OPERATIONS = {
   put: "put KEY VALUE",
@@ -28,8 +32,10 @@ const OPERATIONS = {
 /** Reads a transaction, a line for each part. Throws UsageError that names the line. */
 export function readTxnText(text: string): WrittenTxn {
   const txn: WrittenTxn = { if: [], then: [], else: [] };
-  for (const [index, line] of text.split("\n").entries()) {
-    const where = `line ${index + 1}`;
+  let number = 0;
+  for (const [line] of text.matchAll(/[^\n]*\n?/g)) {
+    assertLength(txn);
+    const where = `line ${++number}`;
     const [first, ...rest] = wordsOf(line, where);
     if (first === undefined || first.startsWith("#")) continue;
     if (first === "if") txn.if.push(conditionOf(rest, where));
@@ -47,9 +53,18 @@ export function readTxnText(text: string): WrittenTxn {
   return txn;
 }
 
+/** Throws INVALID_ARGUMENT if a transaction has more conditions, or more operations in a branch, than the store takes. */
+export function assertLength(txn: WrittenTxn): void {
+  if (Math.max(txn.if.length, txn.then.length, txn.else.length) <= OPERATIONS_MAX) return;
+  throw new CellError(
+    "INVALID_ARGUMENT",
+    `a transaction has at most ${OPERATIONS_MAX} conditions, and as many operations in each branch`,
+  );
+}
+
 /** Words between blanks; one in double quotes is a string of JSON. */
 function wordsOf(line: string, where: string): string[] {
-  return [...line.matchAll(/"(?:[^"\\]|\\.)*"(?=\s|$)|\S+/g)].map(([word]) => {
+  return [...line.matchAll(/"(?:[^"\\]|\\.)*"(?=\s|$)|\S+/g).take(WORDS_MAX)].map(([word]) => {
     if (!word.startsWith('"')) return word;
     try {
       return JSON.parse(word) as string;

@@ -7,12 +7,12 @@ import {
   innerType,
   jsonOfText,
   namesWithin,
+  parseLongJson,
   refuseMisspeltKeys,
   wholeType,
 } from "../../schema/json/mod.ts";
 import type { Definitions, Method, Type } from "../../schema/mod.ts";
 import { bodyForms, quoted, refusal } from "../http_mapping/mod.ts";
-import { parseBody } from "./parse_body.ts";
 
 /** The gate's token, and the name with which browsers' libraries get past caches. */
 const NO_ARGUMENTS: readonly string[] = ["access_token", "_"];
@@ -22,12 +22,12 @@ const FROM_QUERY = { ...FROM_PROGRAM, blankIsPlus: true };
 
 /** The arguments in a JSON body; see `bodyForms`. Throws INVALID_ARGUMENT. */
 export function argumentsOfBody(text: string, method: Method, types: Definitions): unknown[] {
-  const json = parseBody(text, "the body");
+  const json = parseLongJson(text, "the body");
   const { only, byPosition, byName } = bodyForms(method, types);
   if (only === undefined) return argumentsFromJson(json ?? [], method, types, "the body");
   const read = (value: unknown): unknown[] =>
     value === undefined ? [] : argumentsFromJson(value, method, types, "the body");
-  if (Array.isArray(json)) return byPosition ? [...read(json[0]), ...json.slice(1)] : read(json);
+  if (Array.isArray(json)) return byPosition ? json.map((value, at) => at === 0 ? read(value)[0] : value) : read(json);
   if (!byName || typeof json !== "object" || json === null) return read(json);
   refuseMisspeltKeys(json, [only.name], "the body");
   return read(Object.hasOwn(json, only.name) ? Reflect.get(json, only.name) : undefined);

@@ -1,5 +1,6 @@
 import { CellError, didYouMean, succeeds } from "../../base/mod.ts";
 import type { Tracer } from "../../rpc/mod.ts";
+import { parseLongJson } from "../../schema/json/mod.ts";
 import { HttpError, JSON_HEADERS, quoted, refusal, takesStream } from "../http_mapping/mod.ts";
 import type { Grant } from "../access/mod.ts";
 import { argumentsOfBody, argumentsOfQuery, valuesOfQuery } from "./call_arguments.ts";
@@ -15,7 +16,6 @@ import {
   type Target,
   withExample,
 } from "./call_steps.ts";
-import { parseBody } from "./parse_body.ts";
 import { linesOf, RequestBodies } from "./request_body.ts";
 import type { ServiceClients } from "./service_clients.ts";
 import { STREAMS_PER_SOCKET, WebSocketCall } from "./websocket_call.ts";
@@ -145,7 +145,7 @@ export class CallHandler {
     const isDocument = headers.has("content-length") && /^application\/json\b/i.test(headers.get("content-type") ?? "");
     if (!isDocument) return this.#bodies.lines(request);
     const text = await this.#bodies.text(request);
-    return succeeds(() => parseBody(text, "the body")) ? [text] : linesOf(text);
+    return succeeds(() => parseLongJson(text, "the body")) ? [text] : linesOf(text);
   }
 
   /** Browsers hide the status of a failed handshake, so wrong arguments are told on the open socket. */

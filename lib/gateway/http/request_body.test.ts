@@ -62,3 +62,13 @@ test("a method that stops reading its body is found out", async () => {
   await withStallTimeout(["1", "2"], resolve, 10).next();
   expect(await heldUp).toMatchObject({ code: "DEADLINE_EXCEEDED" });
 });
+
+test("a body that is nested too deeply is refused before its end, also as a line and unpacked", async () => {
+  const deep = Buffer.alloc(100_000, "[");
+  const bodies = new RequestBodies();
+  await expect(bodies.text(stalling(deep).request)).rejects.toThrow("nested deeper");
+  await expect(bodies.lines(stalling(deep).request).next()).rejects.toThrow("nested deeper");
+  await expect(bodies.text(gzipped(Bun.gzipSync(Buffer.alloc(2 * BODY_BYTES_MAX, "["))))).rejects.toThrow(
+    "nested deeper",
+  );
+});

@@ -11,6 +11,7 @@ import {
   MINUTE,
   textEncodingOf,
 } from "../../base/mod.ts";
+import { NestingGauge } from "../../schema/json/mod.ts";
 import { HttpError, quoted, refusal } from "../http_mapping/mod.ts";
 
 /** The longest body, or line of a stream. */
@@ -69,12 +70,15 @@ export class RequestBodies {
   async *#pieces(request: Request, kind: "whole" | "lines"): AsyncGenerator<Uint8Array, void, void> {
     const parts: Uint8Array[] = [];
     let [heldBytes, countedBytes, beganAtMs] = [0, 0, 0];
+    let gauge: NestingGauge | undefined;
     const hold = (part: Uint8Array): void => {
       if (heldBytes === 0) beganAtMs = performance.now();
       parts.push(part);
       heldBytes += part.length;
       if (heldBytes > BODY_BYTES_MAX) throw tooLong(kind === "whole" ? "the body" : "a line");
       if (heldBytes <= SHORT_BYTES_MAX) return;
+      if (countedBytes > 0) gauge?.add(part);
+      else gauge = gaugeAfter(Buffer.concat(parts));
       this.#reserve(heldBytes - countedBytes);
       countedBytes = heldBytes;
     };
@@ -121,6 +125,13 @@ export async function* linesOf(text: string): AsyncGenerator<string, void, void>
     at = end === -1 ? text.length : end + 1;
     if (count % LINES_PER_TURN === 0) await nextTurn();
   }
+}
+
+/** A gauge that has seen the first bytes of a body or line. None for UTF-16, whose depth is checked when it is parsed. */
+function gaugeAfter(bytes: Uint8Array): NestingGauge | undefined {
+  const gauge = textEncodingOf(bytes) === "utf-8" ? new NestingGauge("the body") : undefined;
+  gauge?.add(bytes);
+  return gauge;
 }
 
 async function* chunksOf({ body }: Request): AsyncGenerator<Uint8Array, void, void> {

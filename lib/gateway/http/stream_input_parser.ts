@@ -1,7 +1,6 @@
 import { CellError, GrowableBuffer } from "../../base/mod.ts";
-import { FROM_PROGRAM, fromJson, isList } from "../../schema/json/mod.ts";
+import { FROM_PROGRAM, fromJson, isList, parseLongJson } from "../../schema/json/mod.ts";
 import { type Codec, compileCodec, type Definitions, type Param, resolve } from "../../schema/mod.ts";
-import { parseBody } from "./parse_body.ts";
 
 const codecs = new WeakMap<Param, Codec>();
 
@@ -42,7 +41,7 @@ export async function* itemsOf(
   for await (const text of texts) {
     const place = `${unit} ${++number}`;
     if (text.trim() === "") continue;
-    const json = parseBody(text, place);
+    const json = parseLongJson(text, place);
     const holdsItems = Array.isArray(json) && !isItem(json) && (!mayBeList || json.length === 0 || isItem(json[0]));
     if (!holdsItems) yield read(json, place);
     else for (const [index, item] of json.entries()) yield read(item, `${place}, item ${index}`);

@@ -30,6 +30,7 @@ import { findValue, FORBIDDEN_KEY } from "./property_key_table.ts";
 import { readFloat32, readFloat64 } from "./fixed_width_numbers.ts";
 import { isNumberLead, readBigint, readNumber, writeInteger, writeNumber } from "./number_codec.ts";
 import { CodecSourceBuilder, type KnownValues, REFUSED } from "./codec_source_builder.ts";
+import { keysOf } from "./lazy_keys.ts";
 import { skip } from "./skip_value.ts";
 import { readKeyText, readText, writeText } from "./text_codec.ts";
 import { readTimestamp, writeTimestamp } from "./timestamp_codec.ts";
@@ -170,6 +171,7 @@ const ENCODER_RUNTIME = {
   forbiddenKey,
   grow,
   isContainer,
+  keysOf,
   isMultiple,
   keyed,
   mismatch,

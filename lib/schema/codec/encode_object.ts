@@ -32,7 +32,7 @@ export function objectFunction(source: EncoderSource, name: string, written: Typ
   const count = present(names.length, optional);
   let header: Piece;
   if (type.index !== undefined) {
-    before += `const keys = Object.keys(v);\nlet n = ${count};\n`;
+    before += `const keys = keysOf(v);\nlet n = ${count};\n`;
     before += `for (const key of keys) if (v[key] !== undefined${isUndeclared(program, names)}) n++;\n`;
     header = { code: "p = writeMapHeader(b, p, n);\n", bytesMax: HEADER_BYTES_MAX };
   } else if (optional.length === 0) header = { fixed: mapHeaderBytes(names.length) };

@@ -2,6 +2,7 @@ import type { GrowableBuffer } from "../../base/mod.ts";
 import { copyBytes, grow, writeBytes } from "./byte_buffer_operations.ts";
 import { type Cursor, ELEMENTS_MAX, NESTING_MAX } from "./cursor.ts";
 import { failure, forbiddenKey, keyed, type Refusal, showValue } from "./codec_failure.ts";
+import { isLazy, keysOf, lazyEntries } from "./lazy_keys.ts";
 import { arrayCount, bytesLength, mapCount, textLength, writeArrayHeader, writeMapHeader } from "./length_headers.ts";
 import { isNumberLead, NUMBER_BYTES_MAX, readBigint, readNumber, writeNumber } from "./number_codec.ts";
 import { readText, writeText } from "./text_codec.ts";
@@ -59,11 +60,16 @@ function writeObject(writer: GrowableBuffer, position: number, value: object, de
     const timeMs = value.getTime();
     return Number.isNaN(timeMs) ? -1 : writeTimestamp(writer.view, position, timeMs);
   }
-  if (value instanceof Map) return writeEntries(writer, position, [...value], depth);
+  if (value instanceof Map) return writeEntries(writer, position, value, value.size, depth);
   if (value instanceof Set) return writeList(writer, position, value, value.size, depth);
   if (isOpaque(value)) return -1;
+  if (isLazy(value)) {
+    let count = 0;
+    for (const _ of keysOf(value)) count++;
+    return writeEntries(writer, position, lazyEntries(value), count, depth);
+  }
   const entries = Object.entries(value).filter(([, entry]) => entry !== undefined);
-  return writeEntries(writer, position, entries, depth);
+  return writeEntries(writer, position, entries, entries.length, depth);
 }
 
 function writeList(
@@ -81,8 +87,14 @@ function writeList(
   return end;
 }
 
-function writeEntries(writer: GrowableBuffer, position: number, entries: [unknown, unknown][], depth: number): number {
-  let end = writeMapHeader(writer.bytes, position, entries.length);
+function writeEntries(
+  writer: GrowableBuffer,
+  position: number,
+  entries: Iterable<[unknown, unknown]>,
+  count: number,
+  depth: number,
+): number {
+  let end = writeMapHeader(writer.bytes, position, count);
   for (const [key, value] of entries) {
     if (key === "__proto__") return -1;
     end = writeUnknown(writer, end, key, depth + 1);
@@ -139,7 +151,7 @@ function explainObject(value: object, at: string, depth: number): Refusal | unde
       `expected a value that can be sent, found ${Object.prototype.toString.call(value).slice(8, -1)}`,
     );
   }
-  for (const [key, entry] of value instanceof Map ? value : Object.entries(value)) {
+  for (const [key, entry] of value instanceof Map ? value : lazyEntries(value)) {
     if (key === "__proto__") return forbiddenKey(at);
     const problem = explainUnknown(key, `${at} key`, depth + 1) ?? explainUnknown(entry, keyed(at, key), depth + 1);
     if (problem !== undefined) return problem;

@@ -6,11 +6,13 @@ import { isDate, isDecimal, isNumberWord, NUMBER_WORDS, withPlusOffset } from ".
 import { byForm, isPairs, mapsBesideLists } from "./map_forms.ts";
 import { isAbsent, readBigint, readBytes, readDate } from "./read_scalars.ts";
 import { isPlainJson, takes } from "./cached_type_checks.ts";
+import { convertedObject, DEPTH_MAX, isView, mapView, setView } from "./long/mod.ts";
 import { refuseMisspeltKeys } from "./misspelt_key.ts";
 import { jsonOfText } from "./unquoted_text.ts";
 
-/** Deeper JSON than this is refused; no codec takes it either. */
-const DEPTH_MAX = 500;
+/** What a property is read as that the type does not declare. */
+const SKIPPED = Symbol("skipped");
+
 /** How strictly JSON is read. */
 export interface FromJsonOptions {
   /**
@@ -44,7 +46,7 @@ type Attempt = { value: unknown } | { problem: CellError };
 
 class JsonReader {
   /** What came of each object that several members might take: unions around it would otherwise try them again. */
-  readonly #tried = new Map<object, Map<Decision | ResolvedType, Attempt>>();
+  readonly #tried = new WeakMap<object, Map<Decision | ResolvedType, Attempt>>();
 
   constructor(
     private readonly definitions: Definitions,
@@ -99,33 +101,46 @@ class JsonReader {
       const itemType = type.kind === "tuple" ? (element?.type ?? type.rest) : type.items;
       return itemType === undefined ? item : this.read(item, itemType, `${path}[${index}]`, depth + 1);
     });
-    return type.kind === "set" ? new Set(items) : items;
+    return type.kind !== "set" ? items : isView(items) ? setView(items) : new Set(items);
   }
 
   #readMap(json: unknown, type: Extract<ResolvedType, { kind: "map" }>, path: string, depth: number): unknown {
     if (!isObject(json) && !isPairs(json)) return json;
-    const entries = isObject(json)
-      ? Object.entries(json).map(([key, value]) => [jsonOfText(key, type.key, this.definitions), value] as const)
-      : json;
+    const hasTextKeys = isObject(json);
+    const readEntry = (written: unknown, jsonValue: unknown): [unknown, unknown] => {
+      const jsonKey = hasTextKeys ? jsonOfText(written as string, type.key, this.definitions) : written;
+      const place = `${path}[${JSON.stringify(isView(jsonKey) ? "..." : String(jsonKey))}]`;
+      return [
+        this.read(jsonKey, type.key, `${path} key`, depth + 1),
+        this.read(jsonValue, type.value, place, depth + 1),
+      ];
+    };
+    if (isView(json)) return mapView(json, readEntry);
     const map = new Map<unknown, unknown>();
-    for (const [jsonKey, jsonValue] of entries) {
-      const key = this.read(jsonKey, type.key, `${path} key`, depth + 1);
+    for (const [jsonKey, jsonValue] of isObject(json) ? Object.entries(json) : json) {
+      const [key, value] = readEntry(jsonKey, jsonValue);
       if (map.has(key)) throw new CellError("INVALID_ARGUMENT", `${path}: the key ${String(jsonKey)} is given twice`);
-      map.set(key, this.read(jsonValue, type.value, `${path}[${JSON.stringify(String(jsonKey))}]`, depth + 1));
+      map.set(key, value);
     }
     return map;
   }
 
   #readObject(json: unknown, type: Extract<ResolvedType, { kind: "object" }>, path: string, depth: number): unknown {
     if (!isObject(json)) return json;
-    const object: Record<string, unknown> = Object.create(null);
     let hasSkipped = false;
-    for (const [name, value] of Object.entries(json)) {
+    const readProperty = (value: unknown, name: string, skipped?: symbol): unknown => {
       const property = Object.hasOwn(type.properties, name) ? type.properties[name] : undefined;
       const valueType = property?.type ?? type.index;
-      if (valueType !== undefined) object[name] = this.read(value, valueType, `${path}.${name}`, depth + 1);
-      else if (this.undeclared === "refuse") throw undeclaredProperty(path, name, Object.keys(type.properties));
-      else hasSkipped = true;
+      if (valueType !== undefined) return this.read(value, valueType, `${path}.${name}`, depth + 1);
+      if (this.undeclared === "refuse") throw undeclaredProperty(path, name, Object.keys(type.properties));
+      hasSkipped = true;
+      return skipped;
+    };
+    const isLong = isView(json);
+    const object: Record<string, unknown> = isLong ? convertedObject(json, readProperty) : Object.create(null);
+    for (const name of isLong ? [] : Object.keys(json)) {
+      const value = readProperty(json[name], name, SKIPPED);
+      if (value !== SKIPPED) object[name] = value;
     }
     if (hasSkipped) refuseMisspeltKeys(json, Object.keys(type.properties), path);
     return object;

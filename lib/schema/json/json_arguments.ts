@@ -1,6 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import type { Definitions, Method } from "../types/mod.ts";
 import { fromJson, type FromJsonOptions } from "./from_json.ts";
+import { isView, listView } from "./long/mod.ts";
 import { refuseMisspeltKeys } from "./misspelt_key.ts";
 import { isAbsent } from "./read_scalars.ts";
 
@@ -38,8 +39,10 @@ export function argumentsFromJson(
 }
 
 function byName(json: Record<string, unknown>, params: Method["params"]): unknown[] {
-  return params.flatMap(({ name, rest }) => {
-    const value = Object.hasOwn(json, name) ? json[name] : undefined;
-    return rest && Array.isArray(value) ? value : rest && value === undefined ? [] : [value];
-  });
+  const args = params.map(({ name }) => Object.hasOwn(json, name) ? json[name] : undefined);
+  if (!params.at(-1)?.rest) return args;
+  const last = args.pop();
+  const rest = Array.isArray(last) ? last : last === undefined ? [] : [last];
+  if (!isView(rest)) return [...args, ...rest];
+  return listView(args.length + rest.length, (at) => at < args.length ? args[at] : rest[at - args.length]);
 }

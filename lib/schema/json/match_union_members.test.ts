@@ -19,6 +19,7 @@ import {
 } from "../testing/type_builders.ts";
 import { typeLine } from "../types/type_text_for_messages.ts";
 import { exampleWords, FROM_PROGRAM, fromJson, parseJson, readArguments, toJson } from "./mod.ts";
+import { PieceReader } from "./long/parse_long_json.ts";
 
 const SEEDS = propertySeeds();
 const TYPES_PER_SEED = 40;
@@ -68,6 +69,8 @@ describe.each(Object.keys(DRAWN))("values of %s", (types) => {
           if (/NaN|Infinity/.test(json)) continue;
           expect(arrived(fromJson(parseJson(json, "json"), type, {}, "value"), type), `${shown}: ${json}`)
             .toEqual(arrived(value, type));
+          const inPieces = fromJson(new PieceReader(json, "json", 1).read(), type, {}, "value");
+          expect(arrived(inPieces, type), `${shown}, in pieces: ${json}`).toEqual(arrived(value, type));
           const { args } = readArguments([json], "f", methodOf(type), {});
           expect(arrived(args[0], type), `${shown}: ${json}`).toEqual(arrived(value, type));
         }

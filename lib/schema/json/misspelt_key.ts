@@ -1,4 +1,5 @@
 import { CellError } from "../../base/mod.ts";
+import { keysOf } from "../codec/mod.ts";
 
 /**
  * Throws INVALID_ARGUMENT if a key of `json` that is not declared differs from a declared and absent one only by letter case,
@@ -8,7 +9,7 @@ export function refuseMisspeltKeys(json: object, declared: readonly string[], pa
   const absent = declared.filter((name) => !Object.hasOwn(json, name));
   if (absent.length === 0) return;
   let bySpelling: Map<string, string> | undefined;
-  for (const key in json) {
+  for (const key of keysOf(json)) {
     if (declared.includes(key)) continue;
     bySpelling ??= new Map(absent.map((name) => [spellingOf(name), name]));
     const meant = bySpelling.get(spellingOf(key));

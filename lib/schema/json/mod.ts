@@ -34,6 +34,7 @@ export { fieldsParam, wholeType } from "./object_and_rest_parameters.ts";
 export { innerType, isList, isObjectLike, namesWithin } from "./assign_at_path.ts";
 export { jsonOfText } from "./unquoted_text.ts";
 export { refuseMisspeltKeys } from "./misspelt_key.ts";
+export { NestingGauge, parseLongJson } from "./long/mod.ts";
 export { parseJson } from "./parse_json.ts";
 export { type ShellQuote, shellText } from "./shell_quoting.ts";
 export { toJson } from "./to_json.ts";

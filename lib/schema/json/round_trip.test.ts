@@ -15,6 +15,7 @@ import {
 } from "../mod.ts";
 import { readService } from "../typescript/mod.ts";
 import { exampleWords, fromJson, parseJson, readArguments, toJson } from "./mod.ts";
+import { PieceReader } from "./long/parse_long_json.ts";
 
 const VALUES_PER_TYPE = 100;
 
@@ -80,6 +81,8 @@ test("any value of any type that is written as JSON reads back as the same value
         const json = JSON.stringify(toJson(value, type, schema.types));
         const back = fromJson(parseJson(json, "json"), type, schema.types, "value");
         expect(arrived(back), `${name}: ${json}`).toEqual(arrived(value));
+        const inPieces = fromJson(new PieceReader(json, "json", 1 + count % 4).read(), type, schema.types, "value");
+        expect(arrived(inPieces), `${name}, in pieces: ${json}`).toEqual(arrived(value));
         checked++;
       }
     }

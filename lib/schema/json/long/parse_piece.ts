@@ -1,4 +1,4 @@
-import { parseJson } from "../../schema/json/mod.ts";
+import { parseJson } from "../parse_json.ts";
 
 /** Shorter integers are exact as numbers, and longer ones fit no 64 bits. */
 const LONG_INTEGER = /(?<![\d.eE+-])-?\d{16,20}(?![\d.eE])/g;
@@ -12,7 +12,7 @@ const MARK = `${crypto.randomUUID()}:`;
  * Parses JSON like `parseJson`: an integer that a number cannot hold becomes a bigint. That one calls a function for each
  * value, which takes seconds for a long body, and holds up every other call.
  */
-export function parseBody(text: string, what: string): unknown {
+export function parsePiece(text: string, what: string): unknown {
   let json: unknown;
   try {
     json = JSON.parse(text);

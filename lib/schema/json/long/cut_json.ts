@@ -1,0 +1,96 @@
+import { CellError } from "../../../base/mod.ts";
+import {
+  BACKSLASH,
+  CLOSE_LIST,
+  CLOSE_OBJECT,
+  COMMA,
+  DEPTH_MAX,
+  OPEN_LIST,
+  OPEN_OBJECT,
+  QUOTE,
+  tooDeep,
+} from "./nesting_gauge.ts";
+
+/** The text between two offsets. */
+interface Span {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Members of a list or an object, without the commas and brackets around them. */
+export interface Piece extends Span {
+  /** About how many values it has at any depth, without those of `long`. */
+  readonly valueCount: number;
+  /** The value of its last member, if that is long. */
+  readonly long: LongValue | undefined;
+}
+
+/** A list or an object with more values than one piece has, brackets included. */
+export interface LongValue extends Span {
+  readonly valueCount: number;
+  readonly pieces: readonly Piece[];
+}
+
+/** A list or an object whose end has not come yet. Counts are of all values before a place in the text. */
+interface OpenValue {
+  readonly start: number;
+  readonly countAtStart: number;
+  pieces?: Piece[];
+  pieceStart: number;
+  countAtPiece: number;
+  long: LongValue | undefined;
+}
+
+/**
+ * The whole text as one piece, with the pieces of its long values below it. Only brackets are checked: the pieces have the rest
+ * of the syntax. A piece ends at the first comma after `valuesMax` values. Throws INVALID_ARGUMENT that begins with `what`.
+ */
+export function cutJson(text: string, what: string, valuesMax: number): Piece {
+  const outer: OpenValue[] = [];
+  let open: OpenValue = { start: -1, countAtStart: 0, pieceStart: 0, countAtPiece: 0, long: undefined };
+  let count = 0;
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (code === QUOTE) at = endOfString(text, at);
+    else if (code === OPEN_LIST || code === OPEN_OBJECT) {
+      if (open.long !== undefined) throw unexpected(text, at, what);
+      if (outer.push(open) > DEPTH_MAX) throw tooDeep(what);
+      open = { start: at, countAtStart: ++count, pieceStart: at + 1, countAtPiece: count, long: undefined };
+    } else if (code === COMMA) {
+      if (outer.length === 0) throw unexpected(text, at, what);
+      if (++count - open.countAtPiece > valuesMax) endPiece(open, at, count);
+    } else if (code === CLOSE_LIST || code === CLOSE_OBJECT) {
+      if (text.charCodeAt(open.start) !== (code === CLOSE_LIST ? OPEN_LIST : OPEN_OBJECT)) {
+        throw unexpected(text, at, what);
+      }
+      const closed = open;
+      open = outer.pop()!;
+      if (count - closed.countAtStart <= valuesMax) continue;
+      endPiece(closed, at, count);
+      open.long = { start: closed.start, end: at + 1, valueCount: count - closed.countAtStart, pieces: closed.pieces! };
+    }
+  }
+  if (outer.length > 0) throw unexpected(text, text.length, what);
+  return { start: 0, end: text.length, valueCount: count - (open.long?.valueCount ?? 0), long: open.long };
+}
+
+/** The error for a character that JSON cannot have at this offset. */
+export function unexpected(text: string, at: number, what: string): CellError {
+  const found = at < text.length ? `an unexpected ${text[at]} at character ${at + 1}` : "no end";
+  return new CellError("INVALID_ARGUMENT", `${what}: expected JSON, found ${found}`);
+}
+
+function endPiece(open: OpenValue, end: number, count: number): void {
+  const valueCount = count - open.countAtPiece - (open.long?.valueCount ?? 0);
+  (open.pieces ??= []).push({ start: open.pieceStart, end, valueCount, long: open.long });
+  open.pieceStart = end + 1;
+  open.countAtPiece = count;
+  open.long = undefined;
+}
+
+/** The offset of the quote that closes the one at `start`, or the end of the text. */
+function endOfString(text: string, start: number): number {
+  let at = start + 1;
+  for (let code; at < text.length && (code = text.charCodeAt(at)) !== QUOTE;) at += code === BACKSLASH ? 2 : 1;
+  return at;
+}

@@ -1,0 +1,105 @@
+import { KIB, setBounded } from "../../../base/mod.ts";
+import { cutJson, type LongValue, type Piece, unexpected } from "./cut_json.ts";
+import { KeyIndex } from "./key_index.ts";
+import { parsePiece } from "./parse_piece.ts";
+import { listView, objectView } from "./views.ts";
+
+/** A text up to this length is parsed whole, which is faster, and takes no more than the garbage between two collections. */
+const WHOLE_LENGTH_MAX = 512 * KIB;
+const VALUES_PER_PIECE = 2048;
+/** The pieces that were read last stay parsed. */
+const PARSED_PIECES_MAX = 4;
+/**
+ * Garbage is collected after so many values, where a key counts as three. Left to itself, the runtime lets the heap grow by
+ * 100 MiB and more first.
+ */
+const VALUES_PER_COLLECTION = 48 * VALUES_PER_PIECE;
+/** Stands for a long value while the piece around it is parsed. No client can know it. */
+const PLACEHOLDER = crypto.randomUUID();
+
+/** The members of one piece. Those of a list have no keys. */
+interface ParsedPiece {
+  readonly keys: readonly string[];
+  readonly values: unknown[];
+}
+
+/** Parses JSON like `parseJson`. The lists and objects of a long text that have many values are views. */
+export function parseLongJson(text: string, what: string): unknown {
+  return text.length <= WHOLE_LENGTH_MAX
+    ? parsePiece(text, what)
+    : new PieceReader(text, what, VALUES_PER_PIECE).read();
+}
+
+/** Reads one text in pieces of about `valuesPerPiece` values. */
+export class PieceReader {
+  readonly #parsed = new Map<Piece, ParsedPiece>();
+  readonly #views = new Map<LongValue, unknown>();
+  #uncollected = 0;
+
+  constructor(private readonly text: string, private readonly what: string, private readonly valuesPerPiece: number) {}
+
+  /** Throws INVALID_ARGUMENT unless the whole text is JSON. */
+  read(): unknown {
+    const whole = cutJson(this.text, this.what, this.valuesPerPiece);
+    const json = parsePiece(this.#textOf(whole), this.what);
+    return whole.long === undefined ? json : this.#viewOf(whole.long);
+  }
+
+  #viewOf(long: LongValue): unknown {
+    const { pieces } = long;
+    const isList = this.text[long.start] === "[";
+    const index = isList ? undefined : new KeyIndex();
+    /** The position of each piece's first member, and the number of members. */
+    const firsts = [0];
+    for (const piece of pieces) {
+      if (piece.long !== undefined) this.#views.set(piece.long, this.#viewOf(piece.long));
+      const { keys, values } = this.#parse(piece, isList);
+      if (values.length === 0) throw unexpected(this.text, piece.end, this.what);
+      const first = firsts.at(-1)!;
+      keys.forEach((key, at) => index!.set(key, first + at));
+      firsts.push(first + values.length);
+    }
+    let current = 0;
+    const memberAt = <Member>(position: number, of: (piece: ParsedPiece) => readonly Member[]): Member => {
+      while (position < firsts[current]!) current--;
+      while (position >= firsts[current + 1]!) current++;
+      return of(this.#parse(pieces[current]!, isList))[position - firsts[current]!]!;
+    };
+    const [count, valueAt] = [firsts.at(-1)!, (position: number) => memberAt(position, valuesOf)];
+    if (index === undefined) return listView(count, valueAt);
+    return objectView({ count, index, valueAt, keyAt: (position) => memberAt(position, keysOf) });
+  }
+
+  #parse(piece: Piece, isList: boolean): ParsedPiece {
+    const known = this.#parsed.get(piece);
+    if (known !== undefined) return known;
+    if (this.#uncollected > VALUES_PER_COLLECTION) {
+      Bun.gc(true);
+      this.#uncollected = 0;
+    }
+    const text = this.#textOf(piece);
+    const json = parsePiece(isList ? `[${text}]` : `{${text}}`, this.what) as object;
+    const values = isList ? json as unknown[] : Object.values(json);
+    if (piece.long !== undefined) values[values.indexOf(PLACEHOLDER)] = this.#views.get(piece.long);
+    const parsed = { keys: isList ? [] : Object.keys(json), values };
+    setBounded(this.#parsed, piece, parsed, PARSED_PIECES_MAX);
+    this.#uncollected += piece.valueCount + 2 * parsed.keys.length;
+    return parsed;
+  }
+
+  #textOf({ start, end, long }: Piece): string {
+    const { text } = this;
+    if (long === undefined) return text.slice(start, end);
+    const after = text.slice(long.end, end).search(/[^ \t\r\n]/);
+    if (after !== -1) throw unexpected(text, long.end + after, this.what);
+    return `${text.slice(start, long.start)}"${PLACEHOLDER}"`;
+  }
+}
+
+function keysOf({ keys }: ParsedPiece): readonly string[] {
+  return keys;
+}
+
+function valuesOf({ values }: ParsedPiece): readonly unknown[] {
+  return values;
+}

@@ -1,0 +1,150 @@
+/** Lists, objects, Sets and Maps that make their values when they are read. They answer what `fromJson` and the codecs ask. */
+import { LAZY_KEYS } from "../../codec/mod.ts";
+import { KeyIndex } from "./key_index.ts";
+
+/** The members of an object in the order of its text. `index` has each key's last position, which is the one that counts. */
+export interface Members {
+  readonly count: number;
+  readonly index: KeyIndex;
+  keyAt(position: number): string;
+  valueAt(position: number): unknown;
+}
+
+type Convert = (value: unknown, position: number) => unknown;
+
+const lists = new WeakSet<object>();
+const objects = new WeakMap<object, Members>();
+
+/** Whether a value is the view of a list or of an object. */
+export function isView(value: unknown): boolean {
+  return typeof value === "object" && value !== null && (lists.has(value) || objects.has(value));
+}
+
+/** An array whose `map` gives another view. */
+export function listView(length: number, itemAt: (position: number) => unknown): unknown[] {
+  const map = (convert: Convert): unknown[] => listView(length, converted(length, itemAt, convert));
+  const values = function* (): Generator<unknown> {
+    for (let position = 0; position < length; position++) yield itemAt(position);
+  };
+  const isPosition = (key: string | symbol): boolean => typeof key === "string" && key !== "" && Number(key) < length;
+  const view = new Proxy<unknown[]>([], {
+    get(array, key): unknown {
+      if (isPosition(key)) return itemAt(Number(key));
+      return key === "length"
+        ? length
+        : key === "map"
+        ? map
+        : key === Symbol.iterator
+        ? values
+        : Reflect.get(array, key);
+    },
+    has: (array, key) => isPosition(key) || key in array,
+    getOwnPropertyDescriptor: (array, key) =>
+      isPosition(key) ? descriptorOf(() => itemAt(Number(key))) : Reflect.getOwnPropertyDescriptor(array, key),
+  });
+  lists.add(view);
+  return view;
+}
+
+/** An object without a prototype. */
+export function objectView(members: Members): Record<string, unknown> {
+  const { index, keyAt, valueAt } = members;
+  // A codec reads each key that it is given at once, which then needs no hash.
+  let [lastKey, lastPosition]: [string | undefined, number] = [undefined, -1];
+  const positionOf = (key: string | symbol): number =>
+    key === lastKey ? lastPosition : typeof key === "string" ? index.get(key) : -1;
+  const keys = {
+    [Symbol.iterator]: () => positionsOf(members).map((position) => lastKey = keyAt(lastPosition = position)),
+  };
+  const view = new Proxy<Record<string, unknown>>(Object.create(null), {
+    get(_, key): unknown {
+      const position = positionOf(key);
+      return position !== -1 ? valueAt(position) : key === LAZY_KEYS ? keys : undefined;
+    },
+    has: (_, key) => positionOf(key) !== -1,
+    ownKeys: () => [...keys],
+    getOwnPropertyDescriptor: (_, key) =>
+      positionOf(key) === -1 ? undefined : descriptorOf(() => valueAt(positionOf(key))),
+  });
+  objects.set(view, members);
+  return view;
+}
+
+/** The view of an object with each value converted. Throws what `convert` throws. */
+export function convertedObject(
+  view: object,
+  convert: (value: unknown, key: string) => unknown,
+): Record<string, unknown> {
+  const members = objects.get(view)!;
+  const convertAt: Convert = (value, position) =>
+    counts(members, position) ? convert(value, members.keyAt(position)) : undefined;
+  return objectView({ ...members, valueAt: converted(members.count, members.valueAt, convertAt) });
+}
+
+/** A Map of the view of an object, or of a list of pairs. A key that comes twice is for the decoder to refuse. */
+export function mapView(
+  view: object,
+  convert: (key: unknown, value: unknown) => [unknown, unknown],
+): Map<unknown, unknown> {
+  const isPairs = Array.isArray(view);
+  const source = isPairs
+    ? view.map(([key, value]) => convert(key, value))
+    : convertedObject(view, (value, key) => convert(key, value));
+  const members = objects.get(source);
+  const entries = (): IteratorObject<[unknown, unknown]> =>
+    members === undefined
+      ? Iterator.from(source as [unknown, unknown][])
+      : positionsOf(members).map(members.valueAt) as never;
+  return Object.defineProperties(new Map(), {
+    size: { value: isPairs ? view.length : members!.index.size },
+    keys: { value: () => entries().map(([key]) => key) },
+    [Symbol.iterator]: { value: entries },
+  });
+}
+
+/** A Set of the view of a list. As in any Set, an object equals no other item. */
+export function setView(items: readonly unknown[]): Set<unknown> {
+  const seen = new KeyIndex();
+  const isRepeated = new Uint8Array(items.length);
+  let [position, size] = [0, 0];
+  for (const item of items) {
+    const before = seen.size;
+    const isObject = typeof item === "object" && item !== null;
+    if (!isObject) seen.set(`${typeof item} ${item}`, 0);
+    if (isObject || seen.size > before) size++;
+    else isRepeated[position] = 1;
+    position++;
+  }
+  const values = () => Iterator.from(items).filter((_, position) => isRepeated[position] === 0);
+  return Object.defineProperties(new Set(), { size: { value: size }, [Symbol.iterator]: { value: values } });
+}
+
+/**
+ * Converts each value once, so that an error comes now, and again whenever it is read. The conversions of views are kept: each
+ * level of nesting would otherwise double the work.
+ */
+function converted(
+  count: number,
+  valueAt: (position: number) => unknown,
+  convert: Convert,
+): (position: number) => unknown {
+  const kept = new Map<number, unknown>();
+  for (let position = 0; position < count; position++) {
+    const value = valueAt(position);
+    const result = convert(value, position);
+    if (isView(value)) kept.set(position, result);
+  }
+  return (position) => kept.has(position) ? kept.get(position) : convert(valueAt(position), position);
+}
+
+function* positionsOf(members: Members): Generator<number> {
+  for (let position = 0; position < members.count; position++) if (counts(members, position)) yield position;
+}
+
+function counts({ count, index, keyAt }: Members, position: number): boolean {
+  return index.size === count || index.get(keyAt(position)) === position;
+}
+
+function descriptorOf(get: () => unknown): PropertyDescriptor {
+  return { get, enumerable: true, configurable: true };
+}
