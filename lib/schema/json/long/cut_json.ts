@@ -33,9 +33,9 @@ export interface LongValue extends Span {
 
 /** A list or an object whose end has not come yet. Counts are of all values before a place in the text. */
 interface OpenValue {
-  readonly start: number;
-  readonly countAtStart: number;
-  pieces?: Piece[];
+  start: number;
+  countAtStart: number;
+  pieces: Piece[] | undefined;
   pieceStart: number;
   countAtPiece: number;
   long: LongValue | undefined;
@@ -46,31 +46,38 @@ interface OpenValue {
  * of the syntax. A piece ends at the first comma after `valuesMax` values. Throws INVALID_ARGUMENT that begins with `what`.
  */
 export function cutJson(text: string, what: string, valuesMax: number): Piece {
-  const outer: OpenValue[] = [];
-  let open: OpenValue = { start: -1, countAtStart: 0, pieceStart: 0, countAtPiece: 0, long: undefined };
-  let count = 0;
+  // One for each depth, used again: millions of them would be garbage that nothing collects meanwhile.
+  const levels = Array.from({ length: DEPTH_MAX + 1 }, (): OpenValue => (
+    { start: -1, countAtStart: 0, pieces: undefined, pieceStart: 0, countAtPiece: 0, long: undefined }
+  ));
+  let [depth, count, open] = [0, 0, levels[0]!];
   for (let at = 0; at < text.length; at++) {
     const code = text.charCodeAt(at);
     if (code === QUOTE) at = endOfString(text, at);
     else if (code === OPEN_LIST || code === OPEN_OBJECT) {
       if (open.long !== undefined) throw unexpected(text, at, what);
-      if (outer.push(open) > DEPTH_MAX) throw tooDeep(what);
-      open = { start: at, countAtStart: ++count, pieceStart: at + 1, countAtPiece: count, long: undefined };
+      if (++depth > DEPTH_MAX) throw tooDeep(what);
+      open = levels[depth]!;
+      open.start = at;
+      open.pieceStart = at + 1;
+      open.countAtStart = open.countAtPiece = ++count;
+      open.pieces = undefined;
     } else if (code === COMMA) {
-      if (outer.length === 0) throw unexpected(text, at, what);
+      if (depth === 0) throw unexpected(text, at, what);
       if (++count - open.countAtPiece > valuesMax) endPiece(open, at, count);
     } else if (code === CLOSE_LIST || code === CLOSE_OBJECT) {
       if (text.charCodeAt(open.start) !== (code === CLOSE_LIST ? OPEN_LIST : OPEN_OBJECT)) {
         throw unexpected(text, at, what);
       }
       const closed = open;
-      open = outer.pop()!;
-      if (count - closed.countAtStart <= valuesMax) continue;
+      const valueCount = count - closed.countAtStart;
+      open = levels[--depth]!;
+      if (valueCount <= valuesMax) continue;
       endPiece(closed, at, count);
-      open.long = { start: closed.start, end: at + 1, valueCount: count - closed.countAtStart, pieces: closed.pieces! };
+      open.long = { start: closed.start, end: at + 1, valueCount, pieces: closed.pieces! };
     }
   }
-  if (outer.length > 0) throw unexpected(text, text.length, what);
+  if (depth > 0) throw unexpected(text, text.length, what);
   return { start: 0, end: text.length, valueCount: count - (open.long?.valueCount ?? 0), long: open.long };
 }
 

@@ -1,52 +1,86 @@
 /** A table grows when it is fuller than this. */
 const LOAD_MAX = 0.75;
 const FIRST_SLOTS = 16;
+/** A slot has the two halves of a hash, and one more than the key's number; 0 there says that it is free. */
+const [LOW, HIGH, STORED, SLOT_WORDS] = [0, 1, 2, 3];
+/** Begins the hash of a number. No text begins so, because its units have 16 bits. */
+const NUMBER_TAG = 1 << 16;
+
+const float = new Float64Array(1);
+const unitsOfFloat = new Uint16Array(float.buffer);
 
 /**
- * A number for each key, in a fifth of the memory of a Map: it keeps a hash of 64 bits and not the key. Its seed is random, so
- * two of a million keys collide in one of 36 million tables, whatever they are.
+ * A number for each key, in a fifth of the memory of a Map and without garbage: it keeps a hash of 64 bits and not the key. Two
+ * of a million keys then count as one in about one of 36 million tables. Each table has random multipliers.
  */
 export class KeyIndex {
   size = 0;
-  readonly #seed = crypto.getRandomValues(new BigUint64Array(1))[0]!;
-  #hashes = new BigUint64Array(FIRST_SLOTS);
-  /** One more than each key's number; 0 in a free slot. */
-  #numbers = new Uint32Array(FIRST_SLOTS);
+  readonly #multipliers = crypto.getRandomValues(new Int32Array(2)).map((word) => word | 1);
+  #slots = new Int32Array(FIRST_SLOTS * SLOT_WORDS);
+  /** The hash of the last key. */
+  #low = 0;
+  #high = 0;
 
   /** -1 for a key that was never set. */
   get(key: string): number {
-    return this.#numbers[this.#slotOf(this.#hash(key))]! - 1;
+    this.#hash(key);
+    return this.#slots[this.#find(this.#low, this.#high) + STORED]! - 1;
   }
 
-  set(key: string, number: number): void {
-    if (this.#put(this.#hash(key), number + 1) && ++this.size > this.#numbers.length * LOAD_MAX) this.#grow();
-  }
-
-  /** The runtime hashes UTF-8, which has one replacement for all lone surrogates. */
-  #hash(key: string): bigint {
-    return Bun.hash.wyhash(key.isWellFormed() ? key : Buffer.from(key, "utf16le"), this.#seed);
-  }
-
-  /** Whether the key is new. */
-  #put(hash: bigint, stored: number): boolean {
-    const slot = this.#slotOf(hash);
-    const isNew = this.#numbers[slot] === 0;
-    this.#hashes[slot] = hash;
-    this.#numbers[slot] = stored;
+  /** Returns whether the key is new. */
+  set(key: string | number, number: number): boolean {
+    this.#hash(key);
+    const isNew = this.#put(this.#low, this.#high, number + 1);
+    if (isNew && ++this.size * SLOT_WORDS > this.#slots.length * LOAD_MAX) this.#grow();
     return isNew;
   }
 
-  #slotOf(hash: bigint): number {
-    const mask = this.#numbers.length - 1;
-    let slot = Number(BigInt.asUintN(30, hash)) & mask;
-    while (this.#numbers[slot] !== 0 && this.#hashes[slot] !== hash) slot = slot + 1 & mask;
-    return slot;
+  #hash(key: string | number): void {
+    this.#low = 1;
+    this.#high = 2;
+    if (typeof key === "string") { for (let at = 0; at < key.length; at++) this.#mix(key.charCodeAt(at)); }
+    else {
+      // A Set has one zero.
+      float[0] = key + 0;
+      this.#mix(NUMBER_TAG);
+      for (let at = 0; at < unitsOfFloat.length; at++) this.#mix(unitsOfFloat[at]!);
+    }
+    this.#mix(0);
+  }
+
+  /** Can be undone for a given unit, so keys that differ in one unit never collide. */
+  #mix(unit: number): void {
+    const low = Math.imul(this.#low ^ unit, this.#multipliers[0]!);
+    const high = Math.imul(this.#high + (low ^ low >>> 16) | 0, this.#multipliers[1]!);
+    this.#high = high ^ high >>> 15;
+    this.#low = low + this.#high | 0;
+  }
+
+  #put(low: number, high: number, stored: number): boolean {
+    const slots = this.#slots;
+    const at = this.#find(low, high);
+    const isNew = slots[at + STORED] === 0;
+    slots[at + LOW] = low;
+    slots[at + HIGH] = high;
+    slots[at + STORED] = stored;
+    return isNew;
+  }
+
+  /** The offset of the slot that has this hash, or of the free one for it. */
+  #find(low: number, high: number): number {
+    const slots = this.#slots;
+    let at = (high & slots.length / SLOT_WORDS - 1) * SLOT_WORDS;
+    while (slots[at + STORED] !== 0 && (slots[at + LOW] !== low || slots[at + HIGH] !== high)) {
+      at = (at + SLOT_WORDS) % slots.length;
+    }
+    return at;
   }
 
   #grow(): void {
-    const [hashes, numbers] = [this.#hashes, this.#numbers];
-    this.#hashes = new BigUint64Array(2 * numbers.length);
-    this.#numbers = new Uint32Array(2 * numbers.length);
-    numbers.forEach((stored, slot) => stored !== 0 && this.#put(hashes[slot]!, stored));
+    const old = this.#slots;
+    this.#slots = new Int32Array(2 * old.length);
+    for (let at = 0; at < old.length; at += SLOT_WORDS) {
+      if (old[at + STORED] !== 0) this.#put(old[at + LOW]!, old[at + HIGH]!, old[at + STORED]!);
+    }
   }
 }

@@ -10,10 +10,10 @@ const VALUES_PER_PIECE = 2048;
 /** The pieces that were read last stay parsed. */
 const PARSED_PIECES_MAX = 4;
 /**
- * Garbage is collected after so many values, where a key counts as three. Left to itself, the runtime lets the heap grow by
+ * Garbage is collected after so many values, where a key and an object count as three. Left to itself, the runtime lets the heap grow by
  * 100 MiB and more first.
  */
-const VALUES_PER_COLLECTION = 48 * VALUES_PER_PIECE;
+const VALUES_PER_COLLECTION = 40 * VALUES_PER_PIECE;
 /** Stands for a long value while the piece around it is parsed. No client can know it. */
 const PLACEHOLDER = crypto.randomUUID();
 
@@ -34,6 +34,7 @@ export function parseLongJson(text: string, what: string): unknown {
 export class PieceReader {
   readonly #parsed = new Map<Piece, ParsedPiece>();
   readonly #views = new Map<LongValue, unknown>();
+  #last: { readonly piece: Piece; readonly parsed: ParsedPiece } | undefined;
   #uncollected = 0;
 
   constructor(private readonly text: string, private readonly what: string, private readonly valuesPerPiece: number) {}
@@ -71,8 +72,13 @@ export class PieceReader {
   }
 
   #parse(piece: Piece, isList: boolean): ParsedPiece {
-    const known = this.#parsed.get(piece);
-    if (known !== undefined) return known;
+    if (piece !== this.#last?.piece) {
+      this.#last = { piece, parsed: this.#parsed.get(piece) ?? this.#parseAnew(piece, isList) };
+    }
+    return this.#last.parsed;
+  }
+
+  #parseAnew(piece: Piece, isList: boolean): ParsedPiece {
     if (this.#uncollected > VALUES_PER_COLLECTION) {
       Bun.gc(true);
       this.#uncollected = 0;
@@ -83,7 +89,8 @@ export class PieceReader {
     if (piece.long !== undefined) values[values.indexOf(PLACEHOLDER)] = this.#views.get(piece.long);
     const parsed = { keys: isList ? [] : Object.keys(json), values };
     setBounded(this.#parsed, piece, parsed, PARSED_PIECES_MAX);
-    this.#uncollected += piece.valueCount + 2 * parsed.keys.length;
+    const objectCount = values.reduce((count: number, value) => count + Number(typeof value === "object"), 0);
+    this.#uncollected += piece.valueCount + 2 * (parsed.keys.length + objectCount);
     return parsed;
   }
 

@@ -26,10 +26,11 @@ export function listView(length: number, itemAt: (position: number) => unknown):
   const values = function* (): Generator<unknown> {
     for (let position = 0; position < length; position++) yield itemAt(position);
   };
-  const isPosition = (key: string | symbol): boolean => typeof key === "string" && key !== "" && Number(key) < length;
+  const positionOf = (key: string | symbol): number => typeof key === "string" && key !== "" ? +key : NaN;
   const view = new Proxy<unknown[]>([], {
     get(array, key): unknown {
-      if (isPosition(key)) return itemAt(Number(key));
+      const position = positionOf(key);
+      if (position < length) return itemAt(position);
       return key === "length"
         ? length
         : key === "map"
@@ -38,9 +39,11 @@ export function listView(length: number, itemAt: (position: number) => unknown):
         ? values
         : Reflect.get(array, key);
     },
-    has: (array, key) => isPosition(key) || key in array,
+    has: (array, key) => positionOf(key) < length || key in array,
     getOwnPropertyDescriptor: (array, key) =>
-      isPosition(key) ? descriptorOf(() => itemAt(Number(key))) : Reflect.getOwnPropertyDescriptor(array, key),
+      positionOf(key) < length
+        ? descriptorOf(() => itemAt(positionOf(key)))
+        : Reflect.getOwnPropertyDescriptor(array, key),
   });
   lists.add(view);
   return view;
@@ -104,14 +107,15 @@ export function mapView(
 
 /** A Set of the view of a list. As in any Set, an object equals no other item. */
 export function setView(items: readonly unknown[]): Set<unknown> {
-  const seen = new KeyIndex();
+  const [usual, others] = [new KeyIndex(), new KeyIndex()];
+  const isNew = (item: unknown): boolean =>
+    typeof item === "string" || typeof item === "number"
+      ? usual.set(item, 0)
+      : typeof item === "object" && item !== null || others.set(String(item), 0);
   const isRepeated = new Uint8Array(items.length);
   let [position, size] = [0, 0];
   for (const item of items) {
-    const before = seen.size;
-    const isObject = typeof item === "object" && item !== null;
-    if (!isObject) seen.set(`${typeof item} ${item}`, 0);
-    if (isObject || seen.size > before) size++;
+    if (isNew(item)) size++;
     else isRepeated[position] = 1;
     position++;
   }
@@ -134,7 +138,7 @@ function converted(
     const result = convert(value, position);
     if (isView(value)) kept.set(position, result);
   }
-  return (position) => kept.has(position) ? kept.get(position) : convert(valueAt(position), position);
+  return (position) => kept.size > 0 && kept.has(position) ? kept.get(position) : convert(valueAt(position), position);
 }
 
 function* positionsOf(members: Members): Generator<number> {
