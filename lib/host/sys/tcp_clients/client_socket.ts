@@ -1,0 +1,95 @@
+import { readSync, writeSync } from "node:fs";
+import { orElse, packIp } from "../../../base/mod.ts";
+import { openLibrary } from "../ffi/open_library.ts";
+import { currentPlatform } from "../ffi/platform_table.ts";
+import { textIfReadable } from "../files/read_if_readable.ts";
+
+/** `AF_NETLINK`, `SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC`, `NETLINK_SOCK_DIAG` */
+const NETLINK_SOCKET = [16, 2 | 0o4000 | 0o2000000, 4] as const;
+const SOCK_DIAG_BY_FAMILY = 20;
+const NLM_F_REQUEST = 1;
+const [AF_INET, AF_INET6, IPPROTO_TCP] = [2, 10, 6];
+const TCP_LISTEN = 10;
+const INET_DIAG_CGROUP_ID = 21;
+/** Offsets in a `struct nlmsghdr` that a `struct inet_diag_req_v2` follows. */
+const REQUEST = {
+  type: 4,
+  flags: 6,
+  family: 16,
+  protocol: 17,
+  ports: 24,
+  source: 28,
+  destination: 44,
+  cookie: 64,
+  end: 72,
+};
+/** The same for a `struct inet_diag_msg`. */
+const REPLY = { type: 4, state: 17, uid: 80, inode: 84, attributes: 88 };
+const IPV4_MAPPED = packIp("::ffff:0:0").slice(0, 12);
+
+/** One end of a connection. */
+interface Address {
+  /** An IP address. */
+  readonly host: string;
+  readonly port: number;
+}
+
+/** What the kernel knows of a socket that a process has open. */
+export interface ClientSocket {
+  readonly uid: number;
+  readonly inode: number;
+  /** Of the process that made it; undefined where the kernel does not tell. */
+  readonly controlGroupId?: bigint | undefined;
+}
+
+let netlink: number | undefined;
+const reply = Buffer.alloc(1024);
+
+/** The socket that connects `client` to `server`; undefined if it is closed, or not in this network namespace. */
+export function clientSocketOf(client: Address, server: Address): ClientSocket | undefined {
+  const socket = orElse(() => askNetlink(client, server), undefined) ?? findInProc(client, server);
+  // A socket that its process has closed has no inode, and counts as root's.
+  return socket?.inode === 0 ? undefined : socket;
+}
+
+function askNetlink(client: Address, server: Address): ClientSocket | undefined {
+  netlink ??= openLibrary<{ socket(family: number, type: number, protocol: number): number }>(
+    currentPlatform().libraries,
+    {
+      socket: { args: ["int", "int", "int"], returns: "int" },
+    },
+  ).socket(...NETLINK_SOCKET);
+  const request = Buffer.alloc(REQUEST.end).fill(0xff, REQUEST.cookie);
+  request.writeUInt32LE(REQUEST.end);
+  request[REQUEST.type] = SOCK_DIAG_BY_FAMILY;
+  request[REQUEST.flags] = NLM_F_REQUEST;
+  request[REQUEST.family] = client.host.includes(":") ? AF_INET6 : AF_INET;
+  request[REQUEST.protocol] = IPPROTO_TCP;
+  request.writeUInt16BE(client.port, REQUEST.ports);
+  request.writeUInt16BE(server.port, REQUEST.ports + 2);
+  request.write(packIp(client.host), REQUEST.source, "latin1");
+  request.write(packIp(server.host), REQUEST.destination, "latin1");
+  writeSync(netlink, request);
+  const end = readSync(netlink, reply);
+  // Without such a connection the kernel answers with a listener at the client's port, if there is one.
+  if (reply[REPLY.type] !== SOCK_DIAG_BY_FAMILY || reply[REPLY.state] === TCP_LISTEN) return undefined;
+  let controlGroupId: bigint | undefined;
+  for (let at = REPLY.attributes; at < end; at += reply.readUInt16LE(at) + 3 & ~3) {
+    if (reply.readUInt16LE(at + 2) === INET_DIAG_CGROUP_ID) controlGroupId = reply.readBigUInt64LE(at + 4);
+  }
+  return { uid: reply.readUInt32LE(REPLY.uid), inode: reply.readUInt32LE(REPLY.inode), controlGroupId };
+}
+
+/** As `clientSocketOf`, for a kernel without sock_diag. A socket of IPv6 may connect to an address of IPv4. */
+export function findInProc(client: Address, server: Address): ClientSocket | undefined {
+  const tables = client.host.includes(":") ? { tcp6: "" } : { tcp: "", tcp6: IPV4_MAPPED };
+  for (const [table, prefix] of Object.entries(tables)) {
+    const ends = [client, server].map(({ host, port }) =>
+      `${Buffer.from(prefix + packIp(host), "latin1").swap32().toString("hex")}:${port.toString(16).padStart(4, "0")}`
+    );
+    const [line] = new RegExp(`: ${ends.join(" ")} .*`, "i").exec(textIfReadable(`/proc/net/${table}`) ?? "") ?? [];
+    const [, , , , , , , uid, , inode] = line?.split(/\s+/) ?? [];
+    if (inode !== undefined) return { uid: Number(uid), inode: Number(inode) };
+  }
+  return undefined;
+}
