@@ -5,7 +5,7 @@ export interface Status {
   http: string | null;
   consul: string | null;
   dns: string | null;
-  /** Listeners that could not be opened, and listeners that other machines reach without TLS. */
+  /** Listeners that could not be opened or that other machines reach without TLS, and a proxy that needs no token. */
   warnings: string[];
 }
 

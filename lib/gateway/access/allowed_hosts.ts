@@ -1,51 +1,105 @@
+import { writeFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { hostname } from "node:os";
-import { isServiceName } from "../../host/home/mod.ts";
+import { join } from "node:path";
+import { orElse } from "../../base/mod.ts";
+import { isServiceName, parseHostPort } from "../../host/home/mod.ts";
+import { namesIfReadable } from "../../host/sys/mod.ts";
 import type { ClusterView, UserServices } from "../cluster/mod.ts";
 import { quoted, refusal } from "../http_mapping/mod.ts";
 
 /** The public DNS has no `.cell` and no `.consul`. A datacenter may stand before them. */
-const CATALOG_SERVICE = /^(.+)\.(service|node)\.(?:[^.]+\.)?(?:cell|consul)$/;
+const CATALOG_NAME = /^(.+)\.(service|node)\.(?:[^.]+\.)?(?:cell|consul)$/;
+/** The labels before `.service`: `_NAME._TAG`, `TAG.NAME` or `NAME`. */
+const CATALOG_SERVICE = /^(?:_([^.]+)\._[^.]+|(?:.+\.)?([^.]+))$/;
 /** The service that stands for the gateways in the catalog. */
 const GATEWAYS = "cell";
+/** Of the empty file that says that a name of the gateway has been a service's. */
+const EXTENSION = ".service-host";
+
+/** The names that a gateway has beside those of its machine and node. */
+export interface HostOptions {
+  /** `[gateway] hosts` */
+  readonly listed: readonly string[];
+  /** `[network] addresses`, which the catalog of every gateway hands out for this node. */
+  readonly addresses: readonly string[];
+  /** Where the gateway keeps files across its restarts. */
+  readonly folder: string;
+}
 
 /** The values of the header Host that the gateway answers. None of them is a name that an attacker can point at this machine. */
 export class AllowedHosts {
-  readonly #listed: ReadonlySet<string>;
   readonly #machine = hostname().toLowerCase().split(".")[0]!;
+  /** Names of the gateway that a service has had. A proxy that published the service may still send them. */
+  readonly #ceded: Set<string>;
   /** The last header that meant the gateway for good: most requests repeat it. */
   #lastOwn: string | undefined;
 
   constructor(
-    listed: readonly string[],
+    private readonly options: HostOptions,
     private readonly view: Pick<ClusterView, "state">,
     private readonly services: Pick<UserServices, "names">,
   ) {
-    this.#listed = new Set(listed);
+    const files = namesIfReadable(options.folder).filter((file) => file.endsWith(EXTENSION));
+    this.#ceded = new Set(files.map((file) => file.slice(0, -EXTENSION.length)));
+  }
+
+  /** Gives each name of the gateway that a service has now to this service for good. Call it when the view has changed. */
+  cedeNames(): void {
+    const { listed, folder } = this.options;
+    for (const name of [...this.#ownNames(), ...listed, ...this.#addresses()]) {
+      if (this.#ceded.has(name) || !this.#isService(name)) continue;
+      this.#ceded.add(name);
+      // With a full disk, only this process remembers the name.
+      orElse(() => writeFileSync(join(folder, name + EXTENSION), ""), undefined);
+    }
   }
 
   /** The service that a Host names; undefined if it names the gateway. Throws PERMISSION_DENIED for an unknown one. */
-  serviceIn(header: string | null): string | undefined {
+  serviceIn(header: string | null, needsToken: boolean): string | undefined {
     if (header === this.#lastOwn) return undefined;
     const [, bracketed, plain] =
       /^(?:\[([0-9a-f:.]+)\]|([\w.-]*\w)\.?)(?::\d{1,5})?$/.exec(header?.toLowerCase() ?? "") ??
         [];
     const name = bracketed ?? plain ?? "";
-    if (isIP(name) !== 0 || name === "localhost" || name.endsWith(".localhost") || this.#listed.has(name)) {
+    if (isIP(name) !== 0 || name === "localhost" || name.endsWith(".localhost")) {
       this.#lastOwn = header!;
       return undefined;
     }
-    const [, label = "", kind] = CATALOG_SERVICE.exec(name) ?? [];
+    const [, labels = "", kind] = CATALOG_NAME.exec(name) ?? [];
+    const [, underscored, last] = CATALOG_SERVICE.exec(labels) ?? [];
+    const label = underscored ?? last ?? "";
     if (kind === "node" || label === GATEWAYS) return undefined;
     if (isServiceName(label)) return label;
-    if (this.services.names.has(name)) return name;
-    if ([this.#machine, this.view.state.self.name.toLowerCase()].includes(name.replace(/\.local$/, ""))) {
-      return undefined;
-    }
-    throw refusal(
-      "PERMISSION_DENIED",
-      `the Host ${quoted(header ?? "")} is neither a service nor a name of this gateway. ` +
-        "If it should be one, add it to hosts in [gateway] of node.toml, or to --hosts.",
-    );
+    if (this.#isService(name) || this.#ceded.has(name)) return name;
+    if (this.options.listed.includes(name) || this.#ownNames().includes(name.replace(/\.local$/, ""))) return undefined;
+    // A proxy may publish one service under the node's public name. The catalog lists a gateway on loopback by its IP address.
+    if (needsToken && this.#addresses().includes(name)) return undefined;
+    throw unknownHost(header ?? "", needsToken);
   }
+
+  #isService(name: string): boolean {
+    return this.services.names.has(name) || this.view.state.stopped.includes(name);
+  }
+
+  #ownNames(): string[] {
+    return [this.#machine, this.view.state.self.name.toLowerCase()];
+  }
+
+  #addresses(): string[] {
+    const advertised = parseHostPort(this.view.state.self.address)?.host ?? [];
+    return this.options.addresses.concat(advertised).map((host) => host.toLowerCase().replace(/\.$/, ""));
+  }
+}
+
+function unknownHost(header: string, needsToken: boolean): Error {
+  const whole = needsToken
+    ? "If it should name the gateway, add it to hosts in [gateway] of node.toml, or to --hosts."
+    : "A name for the whole gateway publishes all services and their logs: it needs tokens = true in [gateway] of " +
+      "node.toml first, and then an entry in hosts.";
+  return refusal(
+    "PERMISSION_DENIED",
+    `the Host ${quoted(header)} is neither a service nor a name of this gateway. ` +
+      `To publish one service, have the proxy send the service's name as Host. ${whole}`,
+  );
 }

@@ -9,7 +9,16 @@
  * stores only its hash, in a file of its own. Commands write these files: the role has no method that makes tokens, because
  * every member of the cluster could call it. Turned down: cookies and Basic authentication, which a browser adds to a foreign
  * page's requests too; signed tokens, which need a list of revoked ones anyway.
+ *
+ * **Loopback is not always a user of the machine.** A service that sees only its own files, or was installed from elsewhere,
+ * reaches loopback too. While one runs, the gate asks the kernel whose socket a request without a token comes from
+ * (`local_services.ts`). Such a service observes nothing, and calls only where the access list admits it. Turned down: tokens
+ * for everybody as soon as one is deployed, which breaks the owner's scripts; closing the port in the sandbox, which needs a
+ * network namespace.
  */
+export { assertListAdmits } from "./access_list_check.ts";
+export { LocalServices } from "./local_services.ts";
+export { ProxyWarning } from "./proxy_warning.ts";
 export { Gate } from "./request_gate.ts";
 export { AllowedHosts } from "./allowed_hosts.ts";
 export { listTokens, newToken, revokeToken, storeToken, type TokenRecord } from "./token_files.ts";

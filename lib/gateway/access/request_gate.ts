@@ -1,6 +1,8 @@
 import { quoted, refusal } from "../http_mapping/mod.ts";
 import { type Grant, OPEN_GRANT } from "./request_permissions.ts";
 import type { AllowedHosts } from "./allowed_hosts.ts";
+import type { LocalServices } from "./local_services.ts";
+import type { ProxyWarning } from "./proxy_warning.ts";
 import type { TokenGrants } from "./token_grants.ts";
 
 /** A listed page without a token calls, and reads no logs. */
@@ -18,6 +20,8 @@ const BROWSER = /^Mozilla\/.*Gecko/;
 export interface GateOptions {
   readonly hosts: Pick<AllowedHosts, "serviceIn">;
   readonly tokens: Pick<TokenGrants, "use">;
+  readonly localServices: Pick<LocalServices, "grantOf">;
+  readonly proxies: Pick<ProxyWarning, "onOpenRequest">;
   /** Origins of the pages that may call. */
   readonly origins: readonly string[];
   readonly needsToken: boolean;
@@ -32,22 +36,27 @@ export class Gate {
   }
 
   /** The rights of a request. Throws UNAUTHENTICATED, PERMISSION_DENIED or RESOURCE_EXHAUSTED; see `errorResponse`. */
-  admit(request: Request): Grant {
-    this.serviceInHost(request);
+  admit(request: Request, server: Bun.Server<unknown>): Grant {
+    const service = this.serviceInHost(request);
     const bySource = this.#grantOfSource(request);
     const token = tokenIn(request);
     // A token that is sent counts on loopback, too: a client behaves there as it will in production.
     if (token !== undefined) return this.options.tokens.use(token);
-    if (!this.needsToken) return bySource;
-    throw refusal(
-      "UNAUTHENTICATED",
-      "this address needs a token: send `Authorization: Bearer TOKEN`. `cell gateway token create` makes one.",
-    );
+    if (this.needsToken) {
+      throw refusal(
+        "UNAUTHENTICATED",
+        "this address needs a token: send `Authorization: Bearer TOKEN`. `cell gateway token create` makes one.",
+      );
+    }
+    const ofService = this.options.localServices.grantOf(request, server);
+    if (ofService !== undefined) return bySource === LINK_GRANT ? { ...ofService, mayCall: () => false } : ofService;
+    if (service === undefined) this.options.proxies.onOpenRequest(request);
+    return bySource;
   }
 
   /** The service that the Host names; undefined if it names the gateway. Throws PERMISSION_DENIED for an unknown Host. */
   serviceInHost({ headers }: Request): string | undefined {
-    return this.options.hosts.serviceIn(headers.get("host"));
+    return this.options.hosts.serviceIn(headers.get("host"), this.needsToken);
   }
 
   /** The Origin of a request if it is listed: such a request gets the headers of CORS. */

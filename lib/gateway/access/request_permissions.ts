@@ -9,6 +9,8 @@ export interface Grant {
   mayCall(service: string): boolean;
   /** The reason that a refused call is told. */
   readonly callLimit?: string;
+  /** The service that made a request without a token, if the access lists of the called services must admit it too. */
+  readonly caller?: string;
   /** Aborts when its token is revoked or expires: streams that were opened with it end. */
   readonly revoked: AbortSignal;
 }
@@ -27,8 +29,9 @@ export const EMPTY_GRANT: Grant = { ...OPEN_GRANT, observes: false, maySee: () =
 /** Throws PERMISSION_DENIED unless the request may read the dashboard, logs, metrics and the catalog. */
 export function assertObserves(grant: Grant): void {
   if (grant.observes) return;
+  const who = grant.caller === undefined ? "this request" : `the service ${grant.caller}`;
   throw new CellError(
     "PERMISSION_DENIED",
-    "this request may only call. The dashboard, logs, metrics and the catalogue need a token from: cell gateway token create --observe",
+    `${who} may only call. The dashboard, logs, metrics and the catalogue need a token from: cell gateway token create --observe`,
   );
 }

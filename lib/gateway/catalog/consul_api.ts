@@ -25,7 +25,7 @@ export function listenConsul(address: ListenAddress, gateway: Gateway, listing: 
   const queries = new BlockingQueries(listing.changed, gateway.stopping, heldMax());
 
   const answer = async (request: Request, server: Bun.Server<unknown>): Promise<Response> => {
-    const grant = gate.admit(request);
+    const grant = gate.admit(request, server);
     assertObserves(grant);
     if (gate.serviceInHost(request) !== undefined) {
       throw new CellError(

@@ -22,6 +22,8 @@ export interface ClusterState {
   readonly deployed: readonly string[];
   /** The deployed services that have no instance because nobody calls them. */
   readonly sleeping: readonly string[];
+  /** Services of this node that `cell stop` has stopped. */
+  readonly stopped: readonly string[];
 }
 
 /** The one view of the cluster that all parts of the gateway read. */
@@ -106,6 +108,7 @@ export class ClusterView {
       instances: watched ?? await agent.discover(),
       deployed: services.filter(({ state }) => state !== "stopped").map(({ name }) => name),
       sleeping: services.filter(({ state }) => state === "idle").map(({ name }) => name),
+      stopped: services.filter(({ state }) => state === "stopped").map(({ name }) => name),
     };
   }
 
@@ -138,7 +141,7 @@ export class ClusterView {
       isAuthority: false,
       isSelf: true,
     };
-    return { hasAgent: false, self, members: [self], instances, deployed: [], sleeping: [] };
+    return { hasAgent: false, self, members: [self], instances, deployed: [], sleeping: [], stopped: [] };
   }
 
   #publish(state: ClusterState): void {

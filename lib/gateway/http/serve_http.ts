@@ -95,10 +95,17 @@ class Dispatcher {
     const [, name, method] = CALL_PATH.exec(isRepeated ? path : `/${inHost}${path}`) ?? [];
     if (name !== undefined && method !== undefined && (inHost !== undefined || !this.#routed.has(path))) {
       const service = asked.service = name.toLowerCase();
-      return calls.answer({ request, server, grant: gate.admit(request), service, method: decoded(method), query });
+      return calls.answer({
+        request,
+        server,
+        grant: gate.admit(request, server),
+        service,
+        method: decoded(method),
+        query,
+      });
     }
     const isPage = inHost === undefined && (path === "/" || path.startsWith("/_cell/page/"));
-    const grant = isPage ? EMPTY_GRANT : gate.admit(request);
+    const grant = isPage ? EMPTY_GRANT : gate.admit(request, server);
     if (inHost !== undefined) throw noSuchPath(path, "/METHOD");
     return finishRoute(request, server, gateway.routes.fetch(request, { grant, server }));
   }

@@ -4,7 +4,7 @@ import { OPEN_GRANT } from "../access/request_permissions.ts";
 import { SEARCHES_MAX, ServiceClients, STREAMS_MAX, STREAMS_PER_GRANT_MAX } from "./service_clients.ts";
 
 function clientsOf(...names: string[]): ServiceClients {
-  return new ServiceClients({ name: "gateway", services: { names: new Set(names) } });
+  return new ServiceClients({ name: "gateway", view: {} as never, services: { names: new Set(names) } });
 }
 
 test("streams are bounded for each token and in all, and no connection gets more than it carries", async () => {

@@ -4,8 +4,8 @@ import type { RemoteService } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { openService } from "../../service/mod.ts";
 import { quoted, refusal } from "../http_mapping/mod.ts";
-import type { Grant } from "../access/mod.ts";
-import type { UserServices } from "../cluster/mod.ts";
+import { assertListAdmits, type Grant } from "../access/mod.ts";
+import type { ClusterView, UserServices } from "../cluster/mod.ts";
 import { unstartedError } from "./outage_errors.ts";
 
 /** Each search for an unknown name asks the whole cluster. */
@@ -32,11 +32,18 @@ export class ServiceClients {
   readonly #forStreams = new Set<{ readonly client: RemoteService; open: number }>();
   readonly #streams = new Map<Grant, number>();
 
-  constructor(private readonly gateway: { name: string; services: Pick<UserServices, "names"> }) {}
+  constructor(
+    private readonly gateway: {
+      name: string;
+      view: Pick<ClusterView, "agent" | "state">;
+      services: Pick<UserServices, "names">;
+    },
+  ) {}
 
   /** The schema of a user's service; one that sleeps is started. Throws PERMISSION_DENIED for a role, and NOT_FOUND. */
   async schemaOf(service: string, grant: Grant): Promise<Schema> {
     if (service === NUCLEUS) throw notForHttp(service);
+    if (grant.caller !== undefined) await assertListAdmits(grant.caller, service, this.gateway.view);
     let schema = this.#clients.get(service)?.connectedSchema();
     try {
       schema ??= await this.#connect(service);

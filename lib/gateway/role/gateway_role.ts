@@ -1,10 +1,10 @@
 import { Hono } from "hono";
 import { formatAddress } from "../../base/mod.ts";
-import { initHome } from "../../host/home/mod.ts";
+import { dataDirectory, initHome } from "../../host/home/mod.ts";
 import type { Role, RoleEntry, RoleHost } from "../../service/role/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { setOwnService } from "../../service/mod.ts";
-import { AllowedHosts, Gate, TokenGrants } from "../access/mod.ts";
+import { AllowedHosts, Gate, LocalServices, ProxyWarning, TokenGrants } from "../access/mod.ts";
 import { ClusterView, UserServices } from "../cluster/mod.ts";
 import {
   type Gateway,
@@ -51,7 +51,14 @@ export class GatewayRole implements Role {
     const view = new ClusterView(node, stopping);
     await view.follow();
     const services = await UserServices.of(view, this.roles, claim.name);
-    const hosts = new AllowedHosts(settings.hosts, view, services);
+    const hosts = new AllowedHosts(
+      { listed: settings.hosts, addresses: node.network.addresses ?? [], folder: dataDirectory(claim.name) },
+      view,
+      services,
+    );
+    void cedeNamesOnChange(hosts, view, stopping);
+    const localServices = new LocalServices();
+    const proxies = new ProxyWarning(log);
     const tokens = new TokenGrants(stopping);
     const gateway: Gateway = {
       name: claim.name,
@@ -63,19 +70,38 @@ export class GatewayRole implements Role {
       requests: new RequestCounter(services),
       stopping,
       gateAt: ({ host }) =>
-        new Gate({ hosts, tokens, origins: settings.origins, needsToken: settings.tokens || !isLoopback(host) }),
+        new Gate({
+          hosts,
+          tokens,
+          localServices,
+          proxies,
+          origins: settings.origins,
+          needsToken: settings.tokens || !isLoopback(host),
+        }),
       log,
     };
     for (const start of GATEWAY_PARTS) this.#started.push(await start(gateway) ?? {});
     listeners.assertAny();
-    return [{ status: () => statusOf(listeners) }, ...this.#started.flatMap(({ methods }) => methods ?? [])];
+    return [{ status: () => statusOf(listeners, proxies) }, ...this.#started.flatMap(({ methods }) => methods ?? [])];
   }
 }
 
-function statusOf(listeners: Listeners): Status {
+async function cedeNamesOnChange(hosts: AllowedHosts, view: ClusterView, stopping: AbortSignal): Promise<void> {
+  while (!stopping.aborted) {
+    hosts.cedeNames();
+    await view.changed.after(view.changed.count, stopping);
+  }
+}
+
+function statusOf(listeners: Listeners, proxies: ProxyWarning): Status {
   const at = (name: ListenerName): string | null => {
     const address = listeners.addressOf(name);
     return address === undefined ? null : formatAddress(address.host, address.port);
   };
-  return { http: at("http"), consul: at("consul"), dns: at("dns"), warnings: listeners.warnings };
+  return {
+    http: at("http"),
+    consul: at("consul"),
+    dns: at("dns"),
+    warnings: [...listeners.warnings, ...proxies.warnings],
+  };
 }

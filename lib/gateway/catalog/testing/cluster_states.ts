@@ -37,7 +37,16 @@ export function listed(nodes: readonly FakeNode[], state: Partial<ClusterState> 
   const gateways = nodes.flatMap(({ gateway = { host: "0.0.0.0", port: 8080 } }, index) =>
     gateway === false ? [] : [[members[index]!.id, gateway] as const]
   );
-  const whole = { hasAgent: true, self: members[0]!, members, instances, deployed: [], sleeping: [], ...state };
+  const whole = {
+    hasAgent: true,
+    self: members[0]!,
+    members,
+    instances,
+    deployed: [],
+    sleeping: [],
+    stopped: [],
+    ...state,
+  };
   const callable = new Set([...instances.map(({ service }) => service), ...whole.deployed]);
   callable.delete("gateway");
   return listingOf(whole, { gateways: new Map(gateways), ownName: "gateway", callable });

@@ -1,0 +1,27 @@
+import { packageManifest } from "../../project/package/mod.ts";
+import { isAllowed, parseAccessList } from "../../service/mod.ts";
+import type { ClusterView } from "../cluster/mod.ts";
+import { refusal } from "../http_mapping/mod.ts";
+
+/**
+ * Throws PERMISSION_DENIED unless the access list of `service` admits `caller`. The instance sees only the gateway, so the
+ * gateway checks in its place. It can read the lists of this node's deployed services, and refuses all others.
+ */
+export async function assertListAdmits(
+  caller: string,
+  service: string,
+  { agent, state }: Pick<ClusterView, "agent" | "state">,
+): Promise<void> {
+  const [status, instances = []] = await Promise.all([agent?.status(), agent?.discover(service)]);
+  const releases = status?.services.find(({ name }) => name === service)?.releases ?? [];
+  if (releases.length === 0 || instances.some(({ nodeId, release }) => nodeId !== state.self.id || release === null)) {
+    throw refusal(
+      "PERMISSION_DENIED",
+      `without a token, the gateway lets the service ${caller} call only services that are deployed on this node alone. ` +
+        `Import "cell:${service}" instead, or send a token.`,
+    );
+  }
+  const lists = releases.map((release) => packageManifest(release.package).allow);
+  if (lists.every((list) => list === undefined || isAllowed(parseAccessList(list), caller))) return;
+  throw refusal("PERMISSION_DENIED", `the access list of ${service} lacks ${caller}, which made this request`);
+}

@@ -1,0 +1,99 @@
+import { statSync } from "node:fs";
+import { join } from "node:path";
+import { COMMAND_SERVICE, MS, setBounded } from "../../base/mod.ts";
+import { home, NUCLEUS, serviceOfProcess } from "../../host/home/mod.ts";
+import { SANDBOXES_FOLDER, type StoredSandbox, storedSandboxes } from "../../host/sandbox/mod.ts";
+import { allPids, effectiveUserId, environmentOf, socketsOf } from "../../host/sys/mod.ts";
+import { type ClientSocket, clientSocketOf, controlGroupIdOf } from "../../host/sys/tcp_clients/mod.ts";
+import { INSTALLED_VARIABLE } from "../../service/agent_api/mod.ts";
+import { refusal } from "../http_mapping/mod.ts";
+import { EMPTY_GRANT, type Grant } from "./request_permissions.ts";
+
+/** The times of files are coarse: a folder that has changed so recently may change again and keep its time. */
+const SETTLED_MS = 50 * MS;
+/** Connections whose process is remembered. */
+const CONNECTIONS_MAX = 4096;
+
+/**
+ * Finds the requests on loopback that come from a confined service: one that sees only its own files, or was installed from
+ * elsewhere. Such code may hide its socket, so a client counts as a user of the machine only on evidence.
+ */
+export class LocalServices {
+  readonly #folder = join(home(), "run", SANDBOXES_FOLDER);
+  /** The sandboxes of the confined services, and the time of their folder when it was read. */
+  #confined: readonly StoredSandbox[] = [];
+  #readAtChangeMs: number | undefined;
+  /** The service of each connection's process, by the inode and port of the client's socket. */
+  readonly #services = new Map<string, string>();
+  /** One for each service, because limits on streams count by grant. */
+  readonly #grants = new Map<string, Grant>();
+  /** A client often makes one connection after the other. */
+  #lastPid: number | undefined;
+
+  /** The rights of a confined service; undefined for any other client. Throws UNAUTHENTICATED for a client that may be one. */
+  grantOf(request: Request, server: Bun.Server<unknown>): Grant | undefined {
+    const confined = this.#confinedSandboxes();
+    if (confined.length === 0) return undefined;
+    const client = server.requestIP(request);
+    const socket = client &&
+      clientSocketOf({ host: client.address, port: client.port }, { host: server.hostname!, port: server.port! });
+    if (!socket) throw unknownClient();
+    // Workers run as the gateway's user.
+    if (socket.uid !== effectiveUserId()) return undefined;
+    const key = `${socket.inode} ${client.port}`;
+    const service = this.#services.get(key) ?? this.#serviceOf(socket, confined);
+    setBounded(this.#services, key, service, CONNECTIONS_MAX);
+    if (!confined.some(({ plan }) => plan.instance.startsWith(`${service}@`))) return undefined;
+    if (!this.#grants.has(service)) this.#grants.set(service, { ...EMPTY_GRANT, mayCall: () => true, caller: service });
+    return this.#grants.get(service);
+  }
+
+  #confinedSandboxes(): readonly StoredSandbox[] {
+    const changeMs = statSync(this.#folder, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    if (changeMs === this.#readAtChangeMs) return this.#confined;
+    const isSettled = Math.abs(Date.now() - changeMs) > SETTLED_MS;
+    this.#confined = storedSandboxes().filter(isConfined);
+    this.#readAtChangeMs = isSettled ? changeMs : undefined;
+    return this.#confined;
+  }
+
+  /** As `serviceOfProcess`. */
+  #serviceOf({ inode, controlGroupId }: ClientSocket, confined: readonly StoredSandbox[]): string {
+    // A socket belongs to the control group of the process that made it. That tells of programs that cannot be looked into,
+    // such as the sshd of a tunnel, and it saves the search.
+    const groups = confined.map(({ launcher, worker = launcher }) => controlGroupIdOf(worker.pid));
+    if (controlGroupId !== undefined && groups.every((id) => id !== undefined && id !== controlGroupId)) {
+      return COMMAND_SERVICE;
+    }
+    for (const pid of this.#candidates()) {
+      if (!socketsOf(pid).includes(String(inode))) continue;
+      const service = serviceOfProcess(pid);
+      // Workers pass sockets to the agent.
+      if (service === NUCLEUS) continue;
+      if (service === undefined) break;
+      this.#lastPid = pid;
+      return service;
+    }
+    throw unknownClient();
+  }
+
+  /** The youngest processes first. */
+  *#candidates(): Generator<number> {
+    if (this.#lastPid !== undefined) yield this.#lastPid;
+    yield* allPids().sort((one, other) => other - one);
+  }
+}
+
+/** The owner's service with `sandbox = "off"` has the view "own" too, and all rights of its user. */
+function isConfined({ plan, launcher }: StoredSandbox): boolean {
+  if (plan.view !== "own") return false;
+  return plan.level !== "none" || environmentOf(launcher.pid).some((line) => line.startsWith(`${INSTALLED_VARIABLE}=`));
+}
+
+function unknownClient(): Error {
+  return refusal(
+    "UNAUTHENTICATED",
+    "the gateway cannot tell this client from a sandboxed service of its node, so it needs a token: " +
+      "send `Authorization: Bearer TOKEN`. `cell gateway token create` makes one.",
+  );
+}

@@ -1,0 +1,23 @@
+import { quoted } from "../http_mapping/mod.ts";
+
+/** Headers that proxies add. */
+const FORWARDING = ["x-forwarded-for", "x-forwarded-proto", "x-forwarded-host", "x-real-ip", "forwarded", "via"];
+
+/** Notices a proxy that publishes the whole gateway without tokens. */
+export class ProxyWarning {
+  /** Empty until the first such request; then it stays for the life of the process. */
+  readonly warnings: string[] = [];
+
+  constructor(private readonly log: (line: string) => void) {}
+
+  /** Looks at a request that was admitted without a token, and whose Host names no service. */
+  onOpenRequest({ headers }: Request): void {
+    if (this.warnings.length > 0 || !FORWARDING.some((name) => headers.has(name))) return;
+    const warning =
+      `a proxy forwards requests without a token to the whole gateway (Host ${quoted(headers.get("host") ?? "")}): ` +
+      "its clients can call all services and read their logs. Have it send one service's name as Host, " +
+      "or set tokens = true in [gateway] of node.toml. Then restart the gateway.";
+    this.warnings.push(warning);
+    this.log(`warn: ${warning}`);
+  }
+}
