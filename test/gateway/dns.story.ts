@@ -1,6 +1,6 @@
 /** DNS, with the clients that it is for. */
 import { afterAll, beforeAll, expect } from "bun:test";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { listenDns } from "../../lib/gateway/catalog/dns_server.ts";
@@ -9,6 +9,7 @@ import { listed as paperListing } from "../../lib/gateway/catalog/testing/cluste
 import { until } from "../harness/mod.ts";
 import { runTool, startTool, testWith } from "./clients/third_party_tools.ts";
 import { ListedCluster } from "./discovery_fixture.ts";
+import { TestSocket } from "./raw_http.ts";
 
 let listed: ListedCluster;
 const folder = mkdtempSync(join(tmpdir(), "cell-proxies-"));
@@ -107,7 +108,12 @@ testWith(["haproxy"], "HAProxy fills its servers from SRV records, and drops one
   expect(await (await greetThrough("haproxy.sock"))?.json()).toEqual({ greeting: "Hello, World!" });
 });
 
-testWith(["nginx"], "nginx resolves a service's name, and sends it as Host", async () => {
+/** The `location` block for nginx on a page of the manual. */
+function recipeIn(page: string): string {
+  return /^location .*?^}/ms.exec(readFileSync(join(import.meta.dir, `../../docs/${page}.md`), "utf8"))![0];
+}
+
+testWith(["nginx"], "nginx resolves a service's name, sends it as Host, and carries WebSockets", async () => {
   const { pi } = listed;
   const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) =>
     `${kind}_temp_path ${folder}/${kind};`
@@ -120,11 +126,16 @@ testWith(["nginx"], "nginx resolves a service's name, and sends it as Host", asy
        server {
          listen unix:${folder}/nginx.sock;
          resolver ${pi.status.dns} valid=1s;
-         location / { set $service lonely.service.cell; proxy_pass http://$service:${pi.portOf("http")}; }
+         ${recipeIn("discovery").replace("hello", "lonely").replace("8080", String(pi.portOf("http")))}
+         ${recipeIn("gateway").replace("hello", "lonely").replace("8080", String(pi.portOf("http")))}
        }
      }`,
   );
   await using nginx = startTool("nginx", ["-e", "stderr", "-p", folder, "-c", "nginx.conf"]);
   const response = await until(() => greetThrough("nginx.sock"), () => `an answer through nginx:\n${nginx.stderr}`);
   expect(await response.json()).toEqual({ greeting: "Hello, World!" });
+  for (const path of ["/greet", "/api/greet"]) {
+    const socket = new TestSocket(`http+unix://${folder}/nginx.sock:${path}?name=World`);
+    expect([await socket.closed, socket.messages], path).toEqual([1000, [{ greeting: "Hello, World!" }]]);
+  }
 });
