@@ -1,6 +1,8 @@
 import { CellError } from "../../base/mod.ts";
 import type { Definitions, Method } from "../types/mod.ts";
 import { fromJson, type FromJsonOptions } from "./from_json.ts";
+import { isView, listView } from "./long/mod.ts";
+import { refuseMisspeltKeys } from "./misspelt_key.ts";
 import { isAbsent } from "./read_scalars.ts";
 
 /** JSON that a program wrote may come from another version: what the type does not declare is left out. */
@@ -25,6 +27,7 @@ export function argumentsFromJson(
   if (!isByName && !Array.isArray(json)) {
     throw new CellError("INVALID_ARGUMENT", `${what}: expected an array of arguments, or an object by their names`);
   }
+  if (isByName) refuseMisspeltKeys(json, params.map(({ name }) => name), what);
   const args = isByName ? byName(json as Record<string, unknown>, params) : json as unknown[];
   return args.map((value, index) => {
     // A rest parameter takes everything from its place on.
@@ -36,8 +39,10 @@ export function argumentsFromJson(
 }
 
 function byName(json: Record<string, unknown>, params: Method["params"]): unknown[] {
-  return params.flatMap(({ name, rest }) => {
-    const value = Object.hasOwn(json, name) ? json[name] : undefined;
-    return rest && Array.isArray(value) ? value : rest && value === undefined ? [] : [value];
-  });
+  const args = params.map(({ name }) => Object.hasOwn(json, name) ? json[name] : undefined);
+  if (!params.at(-1)?.rest) return args;
+  const last = args.pop();
+  const rest = Array.isArray(last) ? last : last === undefined ? [] : [last];
+  if (!isView(rest)) return [...args, ...rest];
+  return listView(args.length + rest.length, (at) => at < args.length ? args[at] : rest[at - args.length]);
 }
