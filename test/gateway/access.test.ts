@@ -20,10 +20,12 @@ let gateway: TestGateway;
 
 beforeAll(async () => {
   node.write("closed/cell.toml", '[cell.access]\nallow = ["billing"]\n');
+  node.write("listed/cell.toml", '[cell.access]\nallow = ["gateway"]\n');
   await node.serve("hello.ts", HELLO);
   await Promise.all([
     node.start(["run", "hello.ts", "--name", "other"]).serving(),
     node.serve("closed/closed.ts", "export const greet = () => 1;"),
+    node.serve("listed/listed.ts", "export const greet = () => 1;"),
     node.start(["vivaldi", "--name", "distances"]).serving(),
   ]);
   gateway = await TestGateway.start(node, ["--origins", `${PAGE}/`, "--hosts", "API.example.com"]);
@@ -58,7 +60,11 @@ describe("without a token", () => {
     expect((await gateway.post("/status", "", { host: "nucleus.service.cell" })).status).toBe(403);
     expect((await gateway.post("/hello@other/greet")).status).toBe(404);
     expect(await status("/openapi.json?service=distances")).toBe(403);
-    expect(await documented()).toEqual(["hello", "other"]);
+    expect(await documented()).toEqual(["hello", "listed", "other"]);
+  });
+
+  test("a service whose access list names the gateway is called", async () => {
+    expect(await (await gateway.post("/listed/greet")).json()).toBe(1);
   });
 
   test("an unknown Host is refused, and health checks need none", async () => {

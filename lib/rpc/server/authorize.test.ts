@@ -104,6 +104,17 @@ test("a process of this machine that is refused may look at the service, an inst
   }
 });
 
+test("a hello tells a process of this machine whether its calls would be refused, and logs nothing", async () => {
+  const { server, asked, log } = serve((peer) => (peer.kind === "process" && peer.pid === 1 ? undefined : denied()));
+  const [admitted, refused] = [1, 2].map((pid) => connectAs(server, { kind: "process", uid: 0, pid }));
+  expect((await admitted!.hello()).isRefused).toBeUndefined();
+  expect((await refused!.hello()).isRefused).toBe(true);
+  expect(log).toEqual([]);
+  expect(await admitted!.call("add", [1, 2])).toBe(3);
+  expect((await rejection(refused!.call("add", [1, 2]))).code).toBe("PERMISSION_DENIED");
+  expect([asked.length, log.length]).toEqual([2, 1]);
+});
+
 test("the same server answers one peer and refuses another", async () => {
   const { server } = serve((peer) => (peer.kind === "instance" && peer.service === "clerk" ? undefined : denied()));
   expect(await connectAs(server, REMOTE).call("add", [1, 2])).toBe(3);

@@ -60,6 +60,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   private goawaySent = false;
   /** Undefined until the peer was looked at. */
   private access: { readonly refusal: CellError | undefined } | undefined;
+  private isRefusalLogged = false;
   /** The newest request that was accepted. */
   private lastCallId = 0;
   /** How many an unauthenticated peer may still make. */
@@ -321,15 +322,22 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   private checkAccess(method: number): void {
     const { peer } = this.link;
     if (method >= REFLECTION_FIRST && peer.kind === "process") return;
-    if (this.access === undefined) {
-      const refusal = this.server.authorize?.(peer);
-      this.access = refusal === undefined ? OPEN : { refusal: notStarted(refusal) };
-      if (refusal !== undefined) {
-        this.server.log({ level: "warn", message: `${describePeer(peer)} is not answered: ${refusal.message}` });
-      }
+    const refusal = this.refusal();
+    if (refusal === undefined) return;
+    if (!this.isRefusalLogged) {
+      this.isRefusalLogged = true;
+      this.server.log({ level: "warn", message: `${describePeer(peer)} is not answered: ${refusal.message}` });
     }
-    const { refusal } = this.access;
-    if (refusal !== undefined) throw refusal;
+    throw refusal;
+  }
+
+  /** The error for each call of this peer; undefined if it may call. The server is asked once. */
+  private refusal(): CellError | undefined {
+    if (this.access === undefined) {
+      const refusal = this.server.authorize?.(this.link.peer);
+      this.access = refusal === undefined ? OPEN : { refusal: notStarted(refusal) };
+    }
+    return this.access.refusal;
   }
 
   private startCall(frame: Frame): void {
@@ -384,7 +392,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     const answer = frame.method === Reflection.timing && !isUnauthenticated(peer)
       ? this.timing ?? null
       : reflection.answer(peer, frame.method, frame.bytes, argsStart, frame.end, this.negotiated);
-    if (frame.method === Reflection.hello && this.access !== OPEN) (answer as Hello).isRefused = true;
+    if (frame.method === Reflection.hello && this.refusal() !== undefined) (answer as Hello).isRefused = true;
     this.frames.reflection(frame, (writer) => reflection.encode(answer, writer));
     this.commit();
   }
