@@ -1,11 +1,16 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { CellError } from "../../lib/base/mod.ts";
 
-/** All bytes of stdin. Stops reading beyond `bytesMax`, and throws INVALID_ARGUMENT with `tooLong`. */
-export async function readStdin(bytesMax: number, tooLong: string): Promise<Uint8Array> {
+/** All bytes of stdin. Stops reading beyond `bytesMax`, and throws INVALID_ARGUMENT with `tooLong`; or when `check` throws. */
+export async function readStdin(
+  bytesMax: number,
+  tooLong: string,
+  check?: (chunk: Uint8Array) => void,
+): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let byteCount = 0;
   for await (const chunk of Bun.stdin.stream()) {
+    check?.(chunk);
     chunks.push(chunk);
     byteCount += chunk.length;
     if (byteCount > bytesMax) throw new CellError("INVALID_ARGUMENT", tooLong);

@@ -18,7 +18,7 @@ import { itemJson, valueText } from "./item_format.ts";
 import { decideInCommand, hasNumericCondition } from "./numeric_conditions.ts";
 import { withStore } from "./open_store.ts";
 import { conditionFailed, timeoutOption } from "./store_options.ts";
-import { assertLength, readTxnText, type WrittenTxn } from "./txn_parser.ts";
+import { assertLength, depthCheck, readTxnText, type WrittenTxn } from "./txn_parser.ts";
 
 /** The store takes 16 MiB in one transaction. In UTF-16 its text has twice as many bytes, and in base64 a third more. */
 const INPUT_BYTES_MAX = 32 * MIB;
@@ -61,7 +61,7 @@ counts as 0 for add, and get prints an empty line for it. Text that begins with
     .option("--json", "print { succeeded, revision, results }")
     .action(async (lines, { timeout, json }) => {
       const text = lines.length === 1 && lines[0] === "-"
-        ? decodeText(await readStdin(INPUT_BYTES_MAX, TOO_LONG), "stdin")
+        ? decodeText(await readStdin(INPUT_BYTES_MAX, TOO_LONG, depthCheck()), "stdin")
         : lines.join("\n");
       const isJson = text.trimStart().startsWith("{");
       const written = isJson ? await readTxnJson(text, program) : readTxnText(text);

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { UsageError } from "../../cli/usage_error.ts";
-import { readTxnText } from "./txn_parser.ts";
+import { depthCheck, readTxnText } from "./txn_parser.ts";
 
 test("a transaction is read line by line", () => {
   const text = `# who opens, counts
@@ -74,4 +74,12 @@ test("what is no transaction is refused with its line and what was expected", ()
 test("reading ends at the first operation too many", () => {
   expect(readTxnText("get a\n".repeat(128)).then).toHaveLength(128);
   expect(() => readTxnText(`${"get a\n".repeat(129)}nonsense`)).toThrow("at most 128 conditions");
+});
+
+test("deep JSON is refused at the chunk that makes it too deep, and brackets in the text form are values", () => {
+  const brackets = Buffer.from("[".repeat(300));
+  const [ofJson, ofText] = [depthCheck(), depthCheck()];
+  for (const chunk of [Buffer.from(' {"if":'), brackets]) ofJson(chunk);
+  expect(() => ofJson(brackets)).toThrow("nested deeper than 500");
+  for (const chunk of [Buffer.from("put key "), brackets, brackets]) expect(() => ofText(chunk)).not.toThrow();
 });

@@ -1,4 +1,5 @@
-import { CellError } from "../../../lib/base/mod.ts";
+import { CellError, textEncodingOf } from "../../../lib/base/mod.ts";
+import { NestingGauge } from "../../../lib/schema/json/mod.ts";
 import type { Condition, CountingOperation, Operation } from "../../../lib/store/client/mod.ts";
 import { OPERATIONS_MAX } from "../../../lib/store/kv/mod.ts";
 import { UsageError } from "../../cli/usage_error.ts";
@@ -51,6 +52,16 @@ export function readTxnText(text: string): WrittenTxn {
   }
   assertWrittenOnce(txn.then);
   return txn;
+}
+
+/** Refuses deep JSON in UTF-8 while its chunks arrive. Its parser checks the depth of other JSON. */
+export function depthCheck(): (chunk: Uint8Array) => void {
+  const gauge = new NestingGauge("the transaction");
+  let isJson: boolean | undefined;
+  return (chunk) => {
+    isJson ??= textEncodingOf(chunk) === "utf-8" && new TextDecoder().decode(chunk).trimStart().startsWith("{");
+    if (isJson) gauge.add(chunk);
+  };
 }
 
 /** Throws INVALID_ARGUMENT if a transaction has more conditions, or more operations in a branch, than the store takes. */
