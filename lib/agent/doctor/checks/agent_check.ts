@@ -4,7 +4,7 @@ import { SECOND } from "../../../base/mod.ts";
 import { home, nodeFile, readNodeFile } from "../../../host/home/mod.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
 import { takeSnapshot } from "../../../service/inspect/mod.ts";
-import { unreadTomlFiles } from "../../../host/toml/mod.ts";
+import { ambiguousAmounts, unreadTomlFiles } from "../../../host/toml/mod.ts";
 
 /** Whether the settings of the node can be read. */
 export const NODE_FILE: Check = { name: "node.toml", run: () => examineNodeFile(nodeFile()) };
@@ -34,6 +34,8 @@ export function examineNodeFile(path: string): Finding {
     const settings = readNodeFile(path);
     const unread = unreadTomlFiles(dirname(path), "node.toml");
     if (unread.length > 0) return warn(unread.join("; "), `move its settings into ${path}, and remove it`);
+    const ambiguous = ambiguousAmounts(path);
+    if (ambiguous.length > 0) return warn(ambiguous.join("; "), `correct these values in ${path}`);
     if (settings === undefined) return ok(`${path} (will be created)`);
     return ok(`node ${settings.id}, heartbeat every ${settings.heartbeatMs / SECOND} s`);
   } catch (error) {

@@ -145,6 +145,8 @@ test("node.toml may be missing, but not be wrong", () => {
   expect(examineNodeFile(path)).toEqual({ status: "ok", found: `${path} (will be created)` });
   writeFileSync(path, '[node]\nid = "pi"\nheartbeat = "2s"\n');
   expect(examineNodeFile(path)).toEqual({ status: "ok", found: "node pi, heartbeat every 2 s" });
+  writeFileSync(path, '[node]\nid = "pi"\n[registry]\nmin_age = "1M"\n');
+  expect(examineNodeFile(path)).toMatchObject({ status: "warn", found: expect.stringContaining("minute") });
   writeFileSync(path, "[node]\nid = ");
   expect(examineNodeFile(path)).toMatchObject({ status: "fail", found: expect.stringContaining(path) });
 });
