@@ -48,7 +48,7 @@ import {
   staysStopped,
   withError,
 } from "../services/mod.ts";
-import { ClosedGatewayPorts, diskProblems, storeProblems, unsandboxedInstalls } from "../health/mod.ts";
+import { diskProblems, GatewayProblems, storeProblems, unsandboxedInstalls } from "../health/mod.ts";
 import { assertCount, assertTogether, scalingModeOf, unknownServiceError } from "../deployed/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 import { claimInstanceName } from "./claim_instance_name.ts";
@@ -78,7 +78,7 @@ export interface AgentProcess {
  * tells the supervisor: what was acknowledged survives, and what could not be stored has changed nothing.
  */
 export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, ReadingsApi {
-  readonly #gatewayPorts = new ClosedGatewayPorts();
+  readonly #gatewayProblems = new GatewayProblems();
 
   constructor(private readonly local: LocalServices, private readonly agent: AgentProcess) {}
 
@@ -111,12 +111,12 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
       const loss = this.#supervisor.lostPorts.lossOf(name);
       return loss === undefined ? [] : [`${name}: ${loss}`];
     });
-    const closed = (await this.#gatewayPorts.closed("gateway", this.local.instances())).map((line) =>
+    const ofGateway = (await this.#gatewayProblems.of("gateway", this.local.instances())).map((line) =>
       `gateway: ${line}`
     );
     const ofStore = await storeProblems(this.local.instances());
     // A restart of the machine, which a watchdog may order, helps with none of these.
-    return { healthy, problems: [...problems, ...losses, ...closed, ...ofStore, ...diskProblems()] };
+    return { healthy, problems: [...problems, ...losses, ...ofGateway, ...ofStore, ...diskProblems()] };
   }
 
   deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer> {
@@ -229,7 +229,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
 
   async portNews(service: string): Promise<string | null> {
     this.#find(`asking for the ports of ${service}`, service);
-    const closed = await this.#gatewayPorts.closed(service, this.local.instances());
+    const closed = await this.#gatewayProblems.of(service, this.local.instances());
     return closed.length > 0 ? closed.join(" ") : this.#supervisor.lostPorts.warningOf(service) ?? null;
   }
 

@@ -14,11 +14,11 @@ const PROBLEM = /^(?:\w+ is off: |a proxy forwards )/;
  * Knows the listeners that the gateway could not open, and whether a proxy publishes it without tokens. It is up in both cases,
  * so only its warnings tell.
  */
-export class ClosedGatewayPorts {
+export class GatewayProblems {
   #known: { readonly pid: InstanceStatus["pid"]; readonly lines: string[] } | undefined;
 
   /** One line a problem, none for another service. */
-  async closed(service: string, instances: readonly InstanceStatus[]): Promise<string[]> {
+  async of(service: string, instances: readonly InstanceStatus[]): Promise<string[]> {
     if (service !== GATEWAY) return [];
     const running = instances.find((instance) => instance.service === GATEWAY && instance.state === "up") ??
       ownerOf({ service, number: undefined });
