@@ -100,3 +100,14 @@ test("a read ends with its signal, while the server is silent", async () => {
   server.interfere = () => new Promise(() => abort.abort(new Error("enough")));
   await expect(create().repository.read(MAIN, [""], abort.signal)).rejects.toThrow("enough");
 });
+
+test("a hook's message loses its control characters and the password", async () => {
+  const { repository, path } = create();
+  mkdirSync(join(path, "hooks"));
+  writeFileSync(join(path, "hooks/pre-receive"), "#!/bin/sh\nprintf 's3cret \\007no' >&2\nexit 1\n", { mode: 0o755 });
+  server.interfere = (request, serve) =>
+    request.headers.has("authorization") ? serve() : new Response("", { status: 401 });
+  process.env["CELL_GIT_TOKEN"] = "s3cret";
+  const { message } = await rejection(write(repository, "a", "1")).finally(() => delete process.env["CELL_GIT_TOKEN"]);
+  expect(message).toEndWith("hook declined. (hidden) \\u0007no");
+});

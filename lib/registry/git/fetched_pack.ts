@@ -1,5 +1,6 @@
 import { CellError } from "../../base/mod.ts";
-import { COMPLAINT_LENGTH_MAX, OBJECTS_MAX } from "./git_limits.ts";
+import { OBJECTS_MAX } from "./git_limits.ts";
+import { hostMessage } from "./host_message.ts";
 import { type GitObject, objectHead, type PackEntry, Unpacker } from "./pack_entry.ts";
 import { FLUSH, pktLine, PktLineReader } from "./pkt_lines.ts";
 
@@ -15,8 +16,8 @@ export function withoutPack(answer: Uint8Array): { pack: Buffer; rest: Buffer } 
     if (line === undefined || line[0] === BAND.progress) continue;
     if (line[0] === BAND.pack) parts.push(line.subarray(1));
     else if (line[0] === BAND.error || line.toString("latin1", 0, 4) === "ERR ") {
-      const words = line.toString("utf8", line[0] === BAND.error ? 1 : 4, COMPLAINT_LENGTH_MAX);
-      throw new CellError("UNAVAILABLE", `the server gave up: ${words.trim()}`);
+      const words = line.toString("utf8", line[0] === BAND.error ? 1 : 4);
+      throw new CellError("UNAVAILABLE", `the server gave up: ${hostMessage(words)}`);
     } else rest += pktLine(line.toString());
   }
   return { pack: Buffer.concat(parts), rest: Buffer.from(rest + FLUSH) };

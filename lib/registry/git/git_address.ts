@@ -3,9 +3,9 @@ import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { CellError, toCellError } from "../../base/mod.ts";
 
-/** Where a repository is. `text` means the same from every folder, and holds no password. */
+/** Where a repository is. `text` means the same from every folder, and holds no password. `url` holds no user either. */
 export type GitAddress =
-  | { readonly kind: "http"; readonly text: string; readonly url: string }
+  | { readonly kind: "http"; readonly text: string; readonly url: string; readonly user: string }
   | { readonly kind: "ssh"; readonly text: string; readonly host: string; readonly port: string; readonly path: string }
   | { readonly kind: "path"; readonly text: string; readonly path: string };
 
@@ -16,6 +16,8 @@ const SCP_FORM = /^((?:[^@/:]+@)?(?:\[[^\]]+\]|[^@/:]+)):(.+)$/;
 const WEB_FORM = /^(?:[a-z0-9][a-z0-9-]*\.)+(?!git\/)[a-z0-9-]+(?::\d+)?\/./i;
 /** `USER:PASSWORD@HOST/PATH`, which would pass for the form of scp. */
 const WITH_PASSWORD = /^[^@/:]+:[^@/]+@[^@/]+\//;
+/** A token of GitHub, GitLab or Gitea in the place of the user. It is dropped, because addresses are stored and shown. */
+const TOKEN = /^(?:gh[a-z]_|github_pat_|gl[a-z]+-[\w.-]{20}|[0-9a-z]{40,}$)/i;
 /** Neither part begins with a dash, which ssh would take for an option. */
 const SSH_HOST = /^(?:\w[\w.+-]*@)?[\w:][\w.:-]*$/;
 
@@ -45,10 +47,7 @@ function fromUrl(text: string): GitAddress {
   }
   if (url.search !== "" || url.hash !== "") throw wrong(text, "expected no ? and no # in it");
   try {
-    if (isWeb) {
-      const plain = `${url.origin}${url.pathname}`.replace(/\/+$/, "");
-      return { kind: "http", text: plain, url: plain };
-    }
+    if (isWeb) return overHttp(text, url);
     if (url.protocol === "file:") return atPath(resolve(fileURLToPath(url)));
     if (/^(?:git\+)?ssh:$/.test(url.protocol)) {
       const host = url.username === "" ? url.hostname : `${decodeURIComponent(url.username)}@${url.hostname}`;
@@ -58,6 +57,13 @@ function fromUrl(text: string): GitAddress {
     throw error instanceof CellError ? error : wrong(text, toCellError(error).message);
   }
   throw wrong(text, `expected https, http, ssh or file, found ${url.protocol.slice(0, -1)}`);
+}
+
+function overHttp(text: string, { origin, pathname, username }: URL): GitAddress {
+  const url = `${origin}${pathname}`.replace(/\/+$/, "");
+  const user = TOKEN.test(username) ? "" : decodeURIComponent(username);
+  if (/[:\p{Cc}]/u.test(user)) throw wrong(text, "expected no colon and no control character in the user");
+  return { kind: "http", text: user === "" ? url : url.replace("//", `//${encodeURIComponent(user)}@`), url, user };
 }
 
 function overSsh(text: string, bracketed: string, port: string, path: string): GitAddress {

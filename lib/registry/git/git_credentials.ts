@@ -8,19 +8,21 @@ const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;
 export interface GitCredentials {
   readonly authorization: string;
   readonly source: string;
+  /** The spellings of the password that no message may repeat. */
+  readonly secrets: readonly string[];
 }
 
 /**
  * The credentials for a repository: `CELL_GIT_TOKEN` (`TOKEN` or `USER:TOKEN`), else the answer of `git credential fill`.
- * Throws UNAUTHENTICATED when there are none, and when they would cross a network in plain text.
+ * `user` is that of the address, or empty. Throws UNAUTHENTICATED when there are none, and when they would cross a network in plain text.
  */
-export async function gitCredentials(url: URL, signal: AbortSignal): Promise<GitCredentials> {
+export async function gitCredentials(url: URL, user: string, signal: AbortSignal): Promise<GitCredentials> {
   if (url.protocol !== "https:" && !LOOPBACK.test(url.hostname)) {
     throw new CellError("UNAUTHENTICATED", "it asks for a token, and http would show that to the network. Use https");
   }
   const token = process.env["CELL_GIT_TOKEN"]?.trim();
-  if (token) return basic(token.includes(":") ? token : `${TOKEN_USER}:${token}`, "CELL_GIT_TOKEN");
-  const stored = await credentialFill(url, signal);
+  if (token) return basic(token.includes(":") ? token : `${user || TOKEN_USER}:${token}`, "CELL_GIT_TOKEN");
+  const stored = await credentialFill(url, user, signal);
   if (stored !== undefined) return basic(stored, "the password from git credential fill");
   throw new CellError(
     "UNAUTHENTICATED",
@@ -29,17 +31,21 @@ export async function gitCredentials(url: URL, signal: AbortSignal): Promise<Git
 }
 
 function basic(pair: string, source: string): GitCredentials {
-  return { authorization: `Basic ${Buffer.from(pair).toString("base64")}`, source };
+  const encoded = Buffer.from(pair).toString("base64");
+  const [user, password] = [pair.slice(0, pair.indexOf(":")), pair.slice(pair.indexOf(":") + 1)];
+  // GitHub also takes the token as the user.
+  const secret = password === "" || password === "x-oauth-basic" ? user : password;
+  return { authorization: `Basic ${encoded}`, source, secrets: [encoded, secret, encodeURIComponent(secret)] };
 }
 
 /** `USER:PASSWORD`; undefined without git, or when no helper knows the repository. */
-async function credentialFill(url: URL, signal: AbortSignal): Promise<string | undefined> {
+async function credentialFill(url: URL, user: string, signal: AbortSignal): Promise<string | undefined> {
   const git = Bun.which("git", { PATH: process.env["PATH"] ?? "" });
   if (git === null) return undefined;
   const child = Bun.spawn([git, "credential", "fill"], {
     // Several mirrors are asked at once, and an agent has no terminal.
     env: { ...process.env, GIT_TERMINAL_PROMPT: "0" },
-    stdin: Buffer.from(`url=${url.href}\n\n`),
+    stdin: Buffer.from(`url=${url.href}\n${user === "" ? "" : `username=${user}\n`}\n`),
     stderr: "ignore",
     signal,
   });

@@ -14,5 +14,9 @@ export const SILENCE_MS_MAX = 30 * SECOND;
 export const JOB_MS_MAX = 10 * MINUTE;
 /** The jobs at once for addresses that untrusted authors have named. Each has a thread, and may fill the limits above. */
 export const ANONYMOUS_JOBS_MAX = 8;
+/** The requests that one job repeats because the server has sent `Retry-After`. */
+export const RETRIES_MAX = 5;
+/** The waits of one job for `Retry-After`, together. Rate limits often count by the minute. */
+export const RETRY_WAIT_MS_MAX = 1 * MINUTE;
 /** An error repeats so much of a server's own words. */
 export const COMPLAINT_LENGTH_MAX = 500;

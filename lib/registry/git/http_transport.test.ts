@@ -4,7 +4,9 @@ import { join } from "node:path";
 import { MIB } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import { gitCredentials } from "./git_credentials.ts";
+import { RETRIES_MAX } from "./git_limits.ts";
 import { HttpTransport } from "./http_transport.ts";
+import { retryAfterMs } from "./retry_after.ts";
 import { GitServer } from "./testing/mod.ts";
 
 const [server, other] = [new GitServer(), new GitServer()];
@@ -26,8 +28,8 @@ afterEach(() => {
 });
 afterAll(() => Promise.all([server, other].map((one) => one[Symbol.asyncDispose]())));
 
-function advertise(address = url, isAnonymous = false): Promise<Uint8Array> {
-  return new HttpTransport(address, isAnonymous, signal).advertise("git-upload-pack");
+function advertise(address = url, isAnonymous = false, user = ""): Promise<Uint8Array> {
+  return new HttpTransport({ url: address, user }, isAnonymous, signal).advertise("git-upload-pack");
 }
 
 /** Makes a server demand `USER:PASSWORD`; returns the pairs that it is sent. */
@@ -68,7 +70,7 @@ test("no token goes to an untrusted address, over a redirect to another server, 
       : new Response("", { status: 401 });
   await expect(advertise()).rejects.toThrow("only an address that you named");
   expect(sent).toEqual(["", ""]);
-  await expect(gitCredentials(new URL("http://git.invalid/a"), signal)).rejects.toThrow("Use https");
+  await expect(gitCredentials(new URL("http://git.invalid/a"), "", signal)).rejects.toThrow("Use https");
 });
 
 test("a repository that has moved is followed", async () => {
@@ -89,4 +91,75 @@ test.each<[string, (request: Request) => Response, string]>([
 ])("%s is a clear error", async (_, answer, message) => {
   server.interfere = answer;
   await expect(advertise()).rejects.toThrow(message);
+});
+
+test("the user of the address chooses the helper's account, and goes with a token", async () => {
+  const store = join(server.folder, "credentials");
+  const { host } = new URL(url);
+  writeFileSync(store, `http://private:other@${host}\nhttp://me%40acme:secret@${host}\n`);
+  writeFileSync(config, `[credential]\nhelper = store --file ${store}\n`);
+  demand(server, "me@acme:secret");
+  await advertise(url, false, "me@acme");
+  process.env["CELL_GIT_TOKEN"] = "token";
+  demand(server, "deploy:token");
+  await advertise(url, false, "deploy");
+});
+
+const TEXT = { "content-type": "text/plain; charset=utf-8" };
+
+test.each([401, 403, 404, 413, 500])(
+  "the reason of HTTP %d is one line without controls and passwords",
+  async (status) => {
+    process.env["CELL_GIT_TOKEN"] = "me:s3cret";
+    server.interfere = ({ headers }) => {
+      const sent = headers.get("authorization");
+      const text = `\x1b[31mNö\x1b[0m\r\n\x1b]0;s3cret\x07 ${sent} https://a:b@example.org\n`;
+      return sent === null ? new Response("", { status: 401 }) : new Response(text, { status, headers: TEXT });
+    };
+    expect((await rejection(advertise())).message).toEndWith(
+      ". The server says: Nö \\u001b]0;(hidden)\\u0007 Basic (hidden) https://(hidden)@example.org",
+    );
+  },
+);
+
+test("a long reason is cut, and a web page is not shown", async () => {
+  server.interfere = () => new Response("x".repeat(MIB), { status: 403, headers: TEXT });
+  expect((await rejection(advertise())).message).toMatch(/says: x{500}\.\.\.$/);
+  server.interfere = () => new Response("<html>", { status: 403, headers: { "content-type": "text/html" } });
+  expect((await rejection(advertise())).message).toEndWith("(HTTP 403)");
+});
+
+test.each([
+  [429, "7", 7000],
+  [503, "Thu, 01 Jan 2026 00:00:09 GMT", 9000],
+  [403, "Wed, 31 Dec 2025 00:00:00 GMT", 0],
+  [429, "-1", undefined],
+  [429, "soon", undefined],
+  [200, "7", undefined],
+])("HTTP %d with Retry-After: %s asks for %p ms", (status, text, waitMs) => {
+  expect(retryAfterMs(status, { "retry-after": text, date: "Thu, 01 Jan 2026 00:00:00 GMT" })).toBe(waitMs);
+});
+
+function busy(seconds: number): Response {
+  return new Response("Slow down.", { status: 429, headers: { ...TEXT, "retry-after": String(seconds) } });
+}
+
+test("a request is repeated once the time of Retry-After is over", async () => {
+  let openMs: number | undefined;
+  server.interfere = (_, serve) => {
+    if (openMs !== undefined) return performance.now() < openMs ? new Response("", { status: 400 }) : serve();
+    openMs = performance.now() + 990;
+    return busy(1);
+  };
+  await advertise(server.create("busy.git").url);
+});
+
+test("retries end, and a wait above the limit fails at once, also for the next job", async () => {
+  const limited = server.create("limited.git").url;
+  let requests = 0;
+  server.interfere = () => (requests++, busy(0));
+  await expect(advertise(limited)).rejects.toThrow("still busy after 5 retries");
+  server.interfere = () => (requests++, busy(3600));
+  for (const _ of [1, 2]) await expect(advertise(limited)).rejects.toThrow(/try again in 3\d{3} s: .*Slow down/);
+  expect(requests).toBe(RETRIES_MAX + 2);
 });

@@ -1,22 +1,37 @@
 import type { GitHttpResponse } from "isomorphic-git/http/web";
-import { CellError, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, SECOND, toCellError } from "../../base/mod.ts";
+import type { GitAddress } from "./git_address.ts";
 import { type GitCredentials, gitCredentials } from "./git_credentials.ts";
 import { asBody, type GitService, type GitTransport, readAnswer, unlessSilent } from "./git_transport.ts";
+import { hostMessage, refusalText } from "./host_message.ts";
+import { retryAfterMs, RetryWaits } from "./retry_after.ts";
 
 const REDIRECTS_MAX = 5;
+/** The wait for the body of a refusal. */
+const REASON_WAIT_MS = 5 * SECOND;
 
 /** Git's smart HTTP protocol (gitprotocol-http). Credentials are sent only after the server has asked for them. */
 export class HttpTransport implements GitTransport {
+  /** The passwords that the server was sent. It may repeat them in a message. */
+  readonly secrets: string[] = [];
   readonly #origin: string;
+  readonly #user: string;
+  readonly #waits: RetryWaits;
   readonly #isAnonymous: boolean;
   readonly #signal: AbortSignal;
   /** Changes when the repository has moved. */
   #url: string;
   #credentials: GitCredentials | undefined;
 
-  constructor(url: string, isAnonymous: boolean, signal: AbortSignal) {
+  constructor(
+    { url, user }: Pick<GitAddress & { kind: "http" }, "url" | "user">,
+    isAnonymous: boolean,
+    signal: AbortSignal,
+  ) {
     this.#url = url;
     this.#origin = new URL(url).origin;
+    this.#user = user;
+    this.#waits = new RetryWaits(url, signal);
     this.#isAnonymous = isAnonymous;
     this.#signal = signal;
   }
@@ -24,10 +39,10 @@ export class HttpTransport implements GitTransport {
   async advertise(service: GitService): Promise<Uint8Array> {
     const suffix = `/info/refs?service=${service}`;
     for (let redirects = 0;; redirects++) {
-      const response = await this.#authorized(() => unlessSilent(this.#request(suffix, {})));
+      const response = await this.#answered(() => unlessSilent(this.#request(suffix, {})));
       const location = response.statusCode >= 300 && response.statusCode < 400 && response.headers?.["location"];
       if (!location || redirects === REDIRECTS_MAX) {
-        return await bodyOf(response, `application/x-${service}-advertisement`);
+        return await this.#bodyOf(response, `application/x-${service}-advertisement`);
       }
       this.#move(new URL(location, this.#url + suffix), suffix);
     }
@@ -38,8 +53,8 @@ export class HttpTransport implements GitTransport {
     const headers = { "content-type": `application/x-${service}-request`, accept };
     const send = () => this.#request(`/${service}`, headers, request);
     // The server is silent for as long as a push is on its way.
-    return await bodyOf(
-      await this.#authorized(service === "git-receive-pack" ? send : () => unlessSilent(send())),
+    return await this.#bodyOf(
+      await this.#answered(service === "git-receive-pack" ? send : () => unlessSilent(send())),
       accept,
     );
   }
@@ -49,14 +64,27 @@ export class HttpTransport implements GitTransport {
     if (!isAsSafe || !to.href.endsWith(suffix)) {
       throw new CellError("UNAVAILABLE", `it redirects to ${to.origin}${to.pathname}, which is not followed`);
     }
-    this.#url = to.href.slice(0, -suffix.length);
+    this.#url = `${to.origin}${to.pathname}${to.search}`.slice(0, -suffix.length);
     if (to.origin !== this.#origin) this.#credentials = undefined;
   }
 
-  /** Sends a request, and once more with credentials when the server asks for them. */
-  async #authorized(send: () => Promise<GitHttpResponse>): Promise<GitHttpResponse> {
-    const response = await send();
-    if (response.statusCode !== 401) return response;
+  /** Sends a request, and again when the server asks for credentials or for a wait. */
+  async #answered(send: () => Promise<GitHttpResponse>): Promise<GitHttpResponse> {
+    for (;;) {
+      await this.#waits.wait();
+      const response = await send();
+      const waitMs = retryAfterMs(response.statusCode, response.headers ?? {});
+      if (waitMs !== undefined) this.#waits.note(waitMs, (await this.#refusal(response)).message);
+      else if (response.statusCode !== 401) return response;
+      else {
+        this.#credentials = await this.#firstCredentials().catch(async (error: unknown) => {
+          throw await this.#refusal(response, toCellError(error));
+        });
+      }
+    }
+  }
+
+  async #firstCredentials(): Promise<GitCredentials> {
     if (this.#credentials !== undefined) {
       throw new CellError("UNAUTHENTICATED", `it refuses ${this.#credentials.source}`);
     }
@@ -67,8 +95,22 @@ export class HttpTransport implements GitTransport {
         `${url.href} asks for a token, and only an address that you named gets one`,
       );
     }
-    this.#credentials = await gitCredentials(url, this.#signal);
-    return await this.#authorized(send);
+    const credentials = await gitCredentials(url, this.#user, this.#signal);
+    this.secrets.push(...credentials.secrets);
+    return credentials;
+  }
+
+  async #bodyOf(response: GitHttpResponse, type: string): Promise<Uint8Array> {
+    if (response.statusCode !== 200) throw await this.#refusal(response);
+    return await bodyOf(response, type);
+  }
+
+  /** The error for a response, with the server's own reason. */
+  async #refusal({ statusCode, headers, body }: GitHttpResponse, error = failureOf(statusCode)): Promise<CellError> {
+    // The status says enough if the body breaks off.
+    const text = await answerWithin(refusalText(headers?.["content-type"], body!).catch(() => ""), REASON_WAIT_MS);
+    const reason = hostMessage(text ?? "", this.secrets);
+    return reason === "" ? error : new CellError(error.code, `${error.message}. The server says: ${reason}`);
   }
 
   async #request(suffix: string, headers: Record<string, string>, body?: Uint8Array): Promise<GitHttpResponse> {
@@ -93,13 +135,16 @@ export class HttpTransport implements GitTransport {
   }
 }
 
-async function bodyOf({ statusCode, headers, body }: GitHttpResponse, type: string): Promise<Uint8Array> {
-  if (statusCode === 404) throw new CellError("NOT_FOUND", "there is no such repository (HTTP 404)");
-  if (statusCode === 403) throw new CellError("PERMISSION_DENIED", "the server does not allow it (HTTP 403)");
-  if (statusCode !== 200) throw new CellError("UNAVAILABLE", `the server answers with HTTP ${statusCode}`);
+function failureOf(status: number): CellError {
+  if (status === 404) return new CellError("NOT_FOUND", "there is no such repository (HTTP 404)");
+  if (status === 403) return new CellError("PERMISSION_DENIED", "the server does not allow it (HTTP 403)");
+  return new CellError("UNAVAILABLE", `the server answers with HTTP ${status}`);
+}
+
+async function bodyOf({ headers, body }: GitHttpResponse, type: string): Promise<Uint8Array> {
   const found = headers?.["content-type"] ?? "no type";
   if (!found.startsWith(type)) {
-    throw new CellError("FAILED_PRECONDITION", `it is no git server: expected ${type}, found ${found}`);
+    throw new CellError("FAILED_PRECONDITION", `it is no git server: expected ${type}, found ${hostMessage(found)}`);
   }
   const chunks = body![Symbol.asyncIterator]();
   return await readAnswer(() => unlessSilent(chunks.next()));

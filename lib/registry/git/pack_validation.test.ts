@@ -27,7 +27,7 @@ function repositoryWith(name: string, count: number, lines: number) {
   const stdin = Buffer.from(`commit ${JOB.ref}\ncommitter a <a@localhost> 1 +0000\ndata 0\n${entries.join("")}`);
   Bun.spawnSync(["git", "-C", place.path, "fast-import", "--quiet"], { stdin });
   git(place.path, "repack", "-adfq");
-  const transport = new HttpTransport(place.url, true, new AbortController().signal);
+  const transport = new HttpTransport({ url: place.url, user: "" }, true, new AbortController().signal);
   const host: JobHost = {
     advertise: (service) => transport.advertise(service),
     exchange: (service, request) => transport.exchange(service, request),

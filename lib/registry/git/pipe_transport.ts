@@ -4,6 +4,7 @@ import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
 import type { GitAddress } from "./git_address.ts";
 import { COMPLAINT_LENGTH_MAX } from "./git_limits.ts";
 import { type GitService, type GitTransport, readAnswer, unlessSilent } from "./git_transport.ts";
+import { hostMessage } from "./host_message.ts";
 import { PktLineReader } from "./pkt_lines.ts";
 
 /** A shared ssh connection keeps the error stream open after the command has ended. */
@@ -113,7 +114,7 @@ function withoutRepository(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
 async function endOf(stream: ReadableStream<Uint8Array>): Promise<string> {
   let text = "";
   for await (const chunk of stream) text = (text + Buffer.from(chunk).toString()).slice(-COMPLAINT_LENGTH_MAX);
-  return text.trim().replace(/\s*\n\s*/g, " ");
+  return hostMessage(text);
 }
 
 async function failure(complaint: Promise<string>): Promise<CellError> {

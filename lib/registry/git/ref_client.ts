@@ -1,7 +1,7 @@
 import type { HttpClient } from "isomorphic-git";
 import { CellError } from "../../base/mod.ts";
-import { COMPLAINT_LENGTH_MAX } from "./git_limits.ts";
 import { asBody, type GitService, type GitTransport } from "./git_transport.ts";
+import { hostMessage } from "./host_message.ts";
 import { FLUSH, pktLine, PktLineReader } from "./pkt_lines.ts";
 
 /** An HTTP client for isomorphic-git that leads to a transport, and knows of one ref. */
@@ -43,7 +43,7 @@ function findRef(list: Uint8Array, ref: string): { commit: string | undefined; c
   let last: string | undefined = "";
   for (const line of new PktLineReader().lines(list)) {
     last = line?.toString("latin1");
-    if (last?.startsWith("ERR ")) throw new CellError("PERMISSION_DENIED", last.slice(4, COMPLAINT_LENGTH_MAX).trim());
+    if (last?.startsWith("ERR ")) throw new CellError("PERMISSION_DENIED", hostMessage(line!.toString("utf8", 4)));
     const [entry = "", offered] = last?.trimEnd().split("\0") ?? [];
     if (offered !== undefined) capabilities = offered.split(" ").filter((name) => !name.startsWith("symref="));
     if (entry.slice(NO_COMMIT.length) === ` ${ref}`) commit = entry.slice(0, NO_COMMIT.length);

@@ -5,6 +5,7 @@ import type { GitAddress } from "./git_address.ts";
 import type { GitFiles, GitJob, JobHost, JobResults, Selection } from "./thread_job_types.ts";
 import { ANONYMOUS_JOBS_MAX, JOB_MS_MAX } from "./git_limits.ts";
 import type { GitTransport } from "./git_transport.ts";
+import { withoutSecrets } from "./host_message.ts";
 import { HttpTransport } from "./http_transport.ts";
 import { PipeTransport, sshCommand } from "./pipe_transport.ts";
 
@@ -85,6 +86,11 @@ export class RemoteGitRepository {
     try {
       const { runInThread } = await import("./git_thread.ts");
       return await runInThread<Job>({ ...job, gitdir }, host, ended);
+    } catch (error) {
+      // The job's thread quotes the server's hooks, and does not know the password.
+      if (!(error instanceof CellError && transport instanceof HttpTransport)) throw error;
+      const message = withoutSecrets(error.message, transport.secrets);
+      throw message === error.message ? error : new CellError(error.code, message);
     } finally {
       clearTimeout(timer);
       end.abort();
@@ -93,7 +99,7 @@ export class RemoteGitRepository {
 
   #transport(signal: AbortSignal): GitTransport {
     const { address } = this;
-    if (address.kind === "http") return new HttpTransport(address.url, this.#isAnonymous, signal);
+    if (address.kind === "http") return new HttpTransport(address, this.#isAnonymous, signal);
     if (address.kind === "ssh") return new PipeTransport((service) => sshCommand(address, service), signal);
     return new PipeTransport((service) => ["git", service.slice("git-".length), address.path], signal);
   }

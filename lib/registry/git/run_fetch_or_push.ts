@@ -5,6 +5,7 @@ import { objectsOfPack, withoutPack } from "./fetched_pack.ts";
 import type { GitFiles, GitJob, JobHost, JobResults } from "./thread_job_types.ts";
 import { COMPLAINT_LENGTH_MAX } from "./git_limits.ts";
 import type { GitTransport } from "./git_transport.ts";
+import { hostMessage } from "./host_message.ts";
 import { readFiles, type Store, writeFiles } from "./git_trees.ts";
 import { memoryFileSystem } from "./memory_file_system.ts";
 import { localObjectReader } from "./local_object_reader.ts";
@@ -125,6 +126,9 @@ async function push(
     if (!(error instanceof git.Errors.GitPushError)) throw error;
     const reason = error.data.result.refs[ref]?.error ?? error.data.result.error ?? "";
     if (LOST_RACE.test(reason) && !/permission denied|read-only|no space/i.test(said)) return "lost";
-    throw new CellError("PERMISSION_DENIED", `it refuses the push: ${reason.slice(0, COMPLAINT_LENGTH_MAX)}.${said}`);
+    throw new CellError(
+      "PERMISSION_DENIED",
+      `it refuses the push: ${hostMessage(reason)}. ${hostMessage(said)}`.trimEnd(),
+    );
   }
 }

@@ -1,0 +1,32 @@
+import { CONTROLS, escapeControl, KIB, shortened } from "../../base/mod.ts";
+import { COMPLAINT_LENGTH_MAX } from "./git_limits.ts";
+
+/** So much of a refusal's body is read. */
+const BODY_BYTES_MAX = 16 * KIB;
+const HIDDEN = "(hidden)";
+const CONTROL = new RegExp(`[${CONTROLS}]`, "gu");
+/** Some hosts color their messages. */
+const COLOR = new RegExp(`${String.fromCharCode(0x1b)}\\[[\\d;]*m`, "g");
+
+/** A git host's message as one short line, without control characters, `secrets` and the passwords of URLs. */
+export function hostMessage(text: string, secrets: readonly string[] = []): string {
+  const plain = withoutSecrets(text.replace(COLOR, ""), secrets).replace(/\/\/[^/\s:@]*:[^/\s]*@/g, `//${HIDDEN}@`);
+  return shortened(plain.replace(/\s+/g, " ").trim().replace(CONTROL, escapeControl), COMPLAINT_LENGTH_MAX);
+}
+
+/** The text with a placeholder for each of the secrets. */
+export function withoutSecrets(text: string, secrets: readonly string[]): string {
+  return secrets.reduce((rest, secret) => secret === "" ? rest : rest.replaceAll(secret, HIDDEN), text);
+}
+
+/** The start of a refusal's body. Like git, it takes plain text only: the result is empty for a web page. */
+export async function refusalText(type: string | undefined, body: AsyncIterable<Uint8Array>): Promise<string> {
+  if (type !== undefined && !/^text\/plain\b/i.test(type)) return "";
+  const decoder = new TextDecoder(/charset="?(?:iso-8859-1|latin1)\b/i.test(type ?? "") ? "latin1" : "utf-8");
+  let bytes = Buffer.alloc(0);
+  for await (const chunk of body) {
+    bytes = Buffer.concat([bytes, chunk.subarray(0, BODY_BYTES_MAX - bytes.length)]);
+    if (bytes.length === BODY_BYTES_MAX) break;
+  }
+  return decoder.decode(bytes);
+}
