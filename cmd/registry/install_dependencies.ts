@@ -12,6 +12,7 @@ import {
 } from "../../lib/project/package/mod.ts";
 import type { DependencyOptions, InstallOutcome } from "../../lib/registry/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
+import { onOption } from "../options/on_node_option.ts";
 import { say } from "../terminal/stderr.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
@@ -54,7 +55,10 @@ export async function dependenciesOfSource(path: string, name: string | undefine
   await provideAndTell(sourceEntry(path, name), options);
 }
 
-/** Installs the dependencies of the working folder. After the last one has gone, empties `cell.lock`. Throws UsageError if there is nothing to do. */
+/**
+ * Installs the dependencies of the working folder, exactly as `cell.lock` has them. After the last one has gone, empties that file.
+ * Throws UsageError if there is nothing to do.
+ */
 export async function installOfFolder(options: Omit<Options, "install">): Promise<readonly InstallOutcome[]> {
   if (configIn(process.cwd()).dependencies === undefined) {
     const { emptyLock } = await import("../../lib/registry/mod.ts");
@@ -63,7 +67,7 @@ export async function installOfFolder(options: Omit<Options, "install">): Promis
     if (hasNone && emptyLock(process.cwd())) return [];
     throw new UsageError("which service? No cell.toml with dependencies is here. Name one: cell registry install NAME");
   }
-  const { installed } = await provide(sourceEntry(".", undefined), { ...options, install: "yes" });
+  const { installed } = await provide(sourceEntry(".", undefined), { ...options, install: "yes", isPinned: true });
   return installed;
 }
 
@@ -79,6 +83,13 @@ async function provideAndTell(source: Source, options: Options): Promise<Readonl
   const { schemas, installed } = await provide(source, options);
   const { installReport } = await import("./install_report.ts");
   for (const line of installReport(installed.filter(({ action }) => action !== "unchanged"), options.node)) say(line);
+  if (installed.some(({ action }) => action === "superseded")) {
+    say(
+      `to go back to the releases of cell.lock, run this in ${source.folder}: cell registry install${
+        onOption(options.node)
+      }`,
+    );
+  }
   return schemas;
 }
 

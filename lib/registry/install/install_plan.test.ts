@@ -73,6 +73,16 @@ test.each([
   expect(plan([first], { present: [installed(second)] })).toEqual([`ledger 1: ${downward}`]);
 });
 
+test.each([["a", "install"], ["ab", "install"], ["b", "beside"]])(
+  "a pinned release meets a later one of %s",
+  (methods, action) => {
+    const [first, second] = [release("alice", "ledger", 1), release("alice", "ledger", 2, methods)];
+    expect(plan([first], { present: [installed(second)], pinned: new Set([first.package]) })).toEqual([
+      `ledger 1: ${action}`,
+    ]);
+  },
+);
+
 test("a withdrawn release gives way to an earlier one", () => {
   const [first, second] = [release("alice", "ledger", 1), release("alice", "ledger", 2, "ab")];
   expect(plan([first], { present: [installed(second)], isStanding: () => false })).toEqual(["ledger 1: install"]);

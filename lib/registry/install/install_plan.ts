@@ -18,6 +18,8 @@ export interface PlanInput {
   readonly present: readonly NamedRelease[];
   /** Whether the caller provides a service itself: then nothing is installed under the name. */
   isProvided(name: string, authority: string): boolean;
+  /** Packages that take the place of a later release that accepts their callers. @default none */
+  readonly pinned?: ReadonlySet<string> | undefined;
   /** Whether an installed release is in its author's history, and not withdrawn. */
   isStanding(origin: Origin, sha256: string): boolean;
   /** Undefined for a package that only the other node has. */
@@ -43,7 +45,7 @@ interface PresentRelease extends Omit<NamedRelease, "name" | "origin"> {
  * Gives each release its name on the node, and says how it meets the releases that are there. Throws ALREADY_EXISTS if two
  * authors' services need one name. A name that the node has given to another author is for the agent to refuse.
  *
- * - A later release that accepts the callers of an earlier one takes its place, and is never replaced by it.
+ * - A later release that accepts the callers of an earlier one takes its place, and is replaced by it only if that is pinned.
  * - Any other release of another species stays beside the new one: it may have callers.
  * - A withdrawn release gives way.
  */
@@ -99,14 +101,16 @@ function stepsOf(name: string, releases: readonly PublishedRelease[], input: Pla
     const origin = originOf(name, release, input);
     const same = installed.find((one) => one.package === sha256);
     if (same !== undefined && Bun.deepEquals(same.origin, origin)) return { name, release };
-    const later = installed.find((one) =>
+    const successors = installed.filter((one) =>
       same === undefined && one.origin.release > release.release && isStanding(one) &&
       (one.species === species || accepts(one.package, sha256))
     );
-    if (later !== undefined) return { name, release, successor: later.origin.release };
+    const [later] = successors;
+    if (later !== undefined && !input.pinned?.has(sha256)) return { name, release, successor: later.origin.release };
     const mustStay = (one: PresentRelease): boolean =>
       releases.some((needed) => needed.package === one.package) ||
-      (isStanding(one) && (one.origin.release > release.release || !accepts(sha256, one.package)));
+      (isStanding(one) && !successors.includes(one) &&
+        (one.origin.release > release.release || !accepts(sha256, one.package)));
     const isReplacement = installed.some((one) => one.species === species);
     const parallel = !isReplacement && installed.some(mustStay);
     const staying = isReplacement || parallel ? installed.filter((one) => one.species !== species) : [];

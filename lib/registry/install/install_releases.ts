@@ -10,7 +10,7 @@ import { originOf, type PlanInput, planInstall, type PlanStep } from "./install_
 import type { RegistryFetcher } from "./registry_fetcher.ts";
 
 /** The releases to install, and where. */
-export interface Installation extends Pick<PlanInput, "roots" | "releases" | "isProvided"> {
+export interface Installation extends Pick<PlanInput, "roots" | "releases" | "isProvided" | "pinned"> {
   readonly agent: AgentClient;
   /** The environment of the roots, instead of the one before. */
   readonly env?: Record<string, string> | undefined;

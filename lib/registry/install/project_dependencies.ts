@@ -50,6 +50,8 @@ export interface DependencyOptions extends Omit<InstallTerms, "deploy"> {
   readonly node?: string | undefined;
   /** Chooses the newest releases, whatever the lock file and the recorded types say. @default false */
   readonly isUpdate?: boolean | undefined;
+  /** Installs the locked releases even where the node has later ones that accept their callers. @default false */
+  readonly isPinned?: boolean | undefined;
   /** Leaves out this author's own services that have no release yet: a cycle is published one by one. @default false */
   readonly isPublishing?: boolean | undefined;
 }
@@ -83,8 +85,9 @@ export async function provideDependencies(
   const isInstalling = install === "yes" || (install === "if-up" && hasAgent());
   await using agent = isInstalling ? await connectAgent(project, node) : undefined;
   const isProvided = await providerOf(agent, node !== undefined);
-  const target = agent && { agent, isProvided };
   const locked = isUpdate ? [] : readLock(project.folder);
+  const pinned = new Set(options.isPinned ? locked.map((line) => line.package) : []);
+  const target = agent && { agent, isProvided, pinned };
   const settled = await settledChoice(project, locked, target);
   let choice: Choice | undefined = settled;
   const fetcher = new RegistryFetcher(warn);
@@ -158,15 +161,24 @@ async function choose(
   isLeftOut: (dependency: Named) => boolean = () => false,
 ): Promise<Choice> {
   const listed = Object.entries(dependencies).filter(([, dependency]) => !isLeftOut(dependency));
-  const wants = listed.map(([name, { authority, service }]) => {
-    const lines = locked?.filter((line) => line.authority === authority && line.service === service);
+  const linesOf = ({ authority, service }: Named) =>
+    locked?.filter((line) => line.authority === authority && line.service === service);
+  let wants = listed.map(([name, dependency]) => {
     // A lock file that came with a merge is newer than the recorded types.
-    const schema = lines === undefined || lines.length === 1 ? undefined : findPinnedSchema(file, name);
-    return { authority, service, mirrors: [], schema };
+    const schema = locked === undefined || linesOf(dependency)!.length === 1 ? undefined : findPinnedSchema(file, name);
+    return { authority: dependency.authority, service: dependency.service, mirrors: [], schema };
   });
   const isCut = (one: ReleaseDependency) => one.name === ownName || isLeftOut(one);
   const options = { nowMs: Date.now(), locked: locked ?? [], minAgeMs: registrySettings().minAgeMs };
-  const { roots, releases, notes } = await resolveReleases(wants, withoutDependencies(catalog, isCut), options);
+  const resolve = () => resolveReleases(wants, withoutDependencies(catalog, isCut), options);
+  const first = await resolve();
+  // The recorded types choose among several locked releases. If they fit none, they are those of another lock file.
+  const isPassedOver = first.roots.map((root) => {
+    const lines = linesOf(root) ?? [];
+    return lines.length > 1 && !lines.some((line) => line.package === root.package);
+  });
+  wants = wants.map((want, at) => isPassedOver[at] ? { ...want, schema: undefined } : want);
+  const { roots, releases, notes } = isPassedOver.includes(true) ? await resolve() : first;
   return { roots: listed.map(([name], at) => ({ name, release: roots[at]! })), releases, notes };
 }
 
