@@ -19,15 +19,16 @@ export function publishCommand(): AnyCommand {
     examples: [
       ["cell registry publish ./exchange --mirror github.com/acme/exchange", "over HTTPS"],
       ["cell registry publish ./exchange --mirror git@example.org:cells.git", "over ssh"],
-      ["cell registry publish ./exchange", "only for the cluster and other peers"],
+      ["cell registry publish ./exchange", "to the mirrors of earlier releases"],
     ],
     notes: "The token for HTTPS is CELL_GIT_TOKEN, else the answer of git credential fill.\n" +
-      "An unchanged service gets no new release, so a failed push can be repeated.",
+      "An unchanged service gets no new release, so a failed push can be repeated.\n" +
+      "Every mirror that you have published to gets all your services, with their source.",
   })
     .argument("[source]", "the service's folder or file", ".")
     .addOption(mirrorOption("a git repository to push to"))
     .option("-n, --name <name>", "the service's name (default: as for cell deploy)", parseDeployedName)
-    .option("--json", "print { service, release, package, species, authority, isNew, mirrors }")
+    .option("--json", "print { service, release, package, species, authority, isNew, mirrors, install }")
     .action(async (path, { mirror = [], name, json }) => {
       const registry = await import("../../lib/registry/mod.ts");
       const mirrors = mirror.map((text) => registry.mirrorText(text));
@@ -45,6 +46,7 @@ export function publishCommand(): AnyCommand {
         })
       );
       const { service, species, authority } = release;
+      const install = (await import("./install_command_line.ts")).installCommandLine(release, pushed);
       if (json) {
         await printJson({
           service,
@@ -54,6 +56,7 @@ export function publishCommand(): AnyCommand {
           authority,
           isNew,
           mirrors: pushed,
+          install,
         });
       } else {
         const where = `pushed to ${counted(pushed.length, "mirror")}`;
@@ -62,8 +65,9 @@ export function publishCommand(): AnyCommand {
         ]);
       }
       if (!isNew) say(`${service} is unchanged, so this is no new release`);
-      if (mirrors.length === 0) say("only peers can fetch it, while this node is up; --mirror URL puts it into git");
+      if (pushed.length === 0) say("only peers can fetch it, while this node is up; --mirror URL puts it into git");
       if (isFirst) say("your keys are new. Take the authority's off this machine: cell registry key export FILE");
+      if (!json) ["others install it with:", `  ${install}`].forEach((line) => say(line));
       if (failures.length === 0) return;
       const lines = [...failures.map(({ message }) => message), "The same command pushes this release again."];
       throw new OutcomeError(lines.join("\n"), EXIT.failed);

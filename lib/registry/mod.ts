@@ -75,6 +75,7 @@ export {
   keysInForce,
   lineText,
   type PublicKey,
+  type PublishedRelease,
   recordText,
   releasesOf,
   shortKey,
@@ -82,7 +83,7 @@ export {
   warningsOf,
 } from "./core/mod.ts";
 export { layOut, serveBuild } from "./build/mod.ts";
-export { GitMirror, mirrorText, type PushedHistory } from "./mirror/mod.ts";
+export { GitMirror, mirrorText, publicMirrorText, type PushedHistory } from "./mirror/mod.ts";
 export { verifyRelease } from "./verify_release.ts";
 export {
   type DependencyOptions,

@@ -12,6 +12,7 @@ export interface Published {
   authority: string;
   isNew: boolean;
   mirrors: string[];
+  install: string;
 }
 
 /** A machine that publishes small services. */

@@ -150,12 +150,43 @@ test("a release whose events break a handler needs --force", async () => {
   expect(forced.stderr).toMatch(/^warning: the handler tally\.add [^]*To update it: cell registry install spare\n$/);
 });
 
-test("install says that the node is ahead of cell.lock, and empties that after the last dependency has gone", async () => {
+test("check keeps a later release, and install goes back to cell.lock, and empties that after the last dependency has gone", async () => {
+  expect((await node.ok(["check", "tally/tally.ts"])).stderr).toMatch(
+    /scanner 1 of alice is not installed: release 2 is, and answers its callers\nto go back .*: cell registry install\n/,
+  );
   const { stdout } = await node.ok(["registry", "install"], { cwd: join(node.folder, "tally") });
-  expect(stdout).toBe("scanner 1 of alice is not installed: release 2 is, and answers its callers\n");
+  expect(stdout).toBe("scanner 1 of alice, from this node's copy, instead of release 2\n");
   writeService(node, { name: "tally", source: TALLY });
   await node.ok(["registry", "install"], { cwd: join(node.folder, "tally") });
   expect(readFileSync(join(node.folder, "tally/cell.lock"), "utf8")).toBe("");
+});
+
+test("an earlier cell.lock brings its release back while the service is awake, and its types", async () => {
+  const project = { cwd: join(node.folder, "forecast") };
+  const source = "export const celsius = (): number => 21;";
+  await publish(alice, { name: "weather", source }, mirror);
+  writeService(node, { name: "forecast", source, calls: { weather: ledger.authority }, hint: mirror });
+  await node.ok(["registry", "install"], project);
+  const lock = readFileSync(join(project.cwd, "cell.lock"), "utf8");
+  const windy = await publish(alice, {
+    name: "weather",
+    source: `${source.replace("21", "-300")}\nexport const wind = (): number => 1;`,
+  });
+  await node.ok(["registry", "install", "--update"], project);
+  expect(await node.call<number>("weather", "celsius")).toBe(-300);
+  node.write("forecast/cell.lock", lock);
+  await node.ok(["registry", "install"], project);
+  expect(await node.call<number>("weather", "celsius")).toBe(21);
+  expect(readFileSync(join(project.cwd, "cell.lock"), "utf8")).toBe(lock);
+  expect(readFileSync(join(project.cwd, ".cell/types/weather.d.ts"), "utf8")).not.toContain("wind");
+
+  // With two lines for the service, the types of the later lock file choose neither.
+  const second = `${lock}weather ${ledger.authority} 2 ${windy.package}\n`;
+  await publish(alice, { name: "weather", source: "export const kelvin = (): number => 294;" });
+  await node.ok(["registry", "install", "--update"], project);
+  node.write("forecast/cell.lock", second);
+  await node.ok(["registry", "install"], project);
+  expect(readFileSync(join(project.cwd, "cell.lock"), "utf8")).toEndWith(` 2 ${windy.package}\n`);
 });
 
 test("a path or a version in place of a name exits with 2", async () => {

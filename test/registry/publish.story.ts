@@ -26,7 +26,7 @@ function collide(count: number): void {
   };
 }
 
-test("a release goes into a repository beside its files, and an unchanged service makes no second one", async () => {
+test("a release goes into a repository beside its branches, and an unchanged service makes no second one", async () => {
   await using alice = new AuthorMachine();
   const { path, url } = server.create("layout.git");
   await new RemoteGitRepository(parseGitAddress(path)).change(
@@ -40,7 +40,8 @@ test("a release goes into a repository beside its files, and an unchanged servic
   expect(stdout).toBe(`exchange 1: package ${sha256.slice(0, 8)}, signed by ${authority}, pushed to 1 mirror\n`);
   expect(again).toMatchObject({ release: 1, isNew: false, mirrors: [path] });
   const filesOf = (ref: string) => git(path, "ls-tree", "-r", "--name-only", ref).split("\n");
-  expect(filesOf("main")).toEqual(["README.md", authorPath(authority)]);
+  expect(filesOf("main")).toEqual(["README.md"]);
+  expect(filesOf("refs/cell/authors")).toEqual([authorPath(authority)]);
   expect(filesOf(`refs/cell/package/${sha256}`)).toEqual(["manifest.json", "schema.json", "service.js"]);
   expect(filesOf(`refs/cell/source/${sha256}`)).toEqual(["files/index.ts", "source.json"]);
   expect(git(path, "rev-list", "--all", "--count")).toBe("4");
@@ -168,12 +169,13 @@ test("with a repository for each service, each has the whole history, and a reco
   await using alice = new AuthorMachine();
   await using bob = new AuthorMachine();
   const [ledger, exchange] = [server.create("ledger.git"), server.create("exchange.git")];
-  const { authority } = await alice.publish(alice.service("ledger", 1), [ledger.url]);
+  const { authority, package: sha256 } = await alice.publish(alice.service("ledger", 1), [ledger.url]);
   const needing = (name: string, url: string) =>
     `[cell]\n${name} = { authority = "${authority}", mirrors = ["${url}"] }\n`;
   alice.write("exchange/cell.toml", needing("ledger", ledger.url));
   await alice.publish(alice.service("exchange", 2), [exchange.url]);
   expect(releasesIn(ledger.path, authority)).toEqual(["ledger 1", "exchange 1"]);
+  git(exchange.path, "update-ref", "-d", `refs/cell/package/${sha256}`);
   bob.write("shop/cell.toml", needing("exchange", exchange.url));
   expect(await bob.cell(["check", `${bob.service("shop", 3)}/index.ts`])).toMatchObject({ exit: 0 });
   expect(readFileSync(join(bob.folder, "shop/cell.lock"), "utf8")).toContain("\nledger ");

@@ -14,8 +14,9 @@ test.skipIf(lacksTools("git"))("a node installs a published service once it trus
   const [published] = await Promise.all([publish(author, { name: "ledger", source }, mirror), reader.up()]);
 
   expect((await reader.cell(["registry", "install", "ledger"])).exit).not.toBe(0);
-  await reader.ok(["registry", "trust", "alice", published.authority, "--mirror", mirror]);
-  expect((await reader.ok(["registry", "install", "ledger", "--dry-run"])).stderr).toContain("for the first time");
+  const [trust, install] = published.install.split(" && ").map((command) => command.split(" ").slice(1));
+  await reader.ok(trust!);
+  expect((await reader.ok([...install!, "--dry-run"])).stderr).toContain("for the first time");
   expect((await reader.status()).services).toEqual([]);
   await reader.ok(["registry", "install", "ledger", "-e", "KEY=1"]);
   expect((await reader.ok(["registry", "install", "ledger", "-e", "OTHER=1"])).stderr).toContain(

@@ -16,6 +16,7 @@ export interface Published {
   readonly release: number;
   readonly package: string;
   readonly species: string;
+  readonly install: string;
 }
 
 /** Writes NAME/NAME.ts and its `cell.toml` below a node's working folder. Returns the path of the source. */
@@ -28,7 +29,7 @@ export function writeService(node: ClusterNode, { name, source, calls = {}, hint
   return node.write(`${name}/${name}.ts`, source);
 }
 
-/** Writes a service and publishes it, to a mirror or for peers only. */
+/** Writes a service and publishes it, to a mirror or else to those of earlier releases. */
 export function publish(author: ClusterNode, folder: ServiceFolder, mirror?: string): Promise<Published> {
   writeService(author, folder);
   return author.json([

@@ -23,7 +23,7 @@
  * **Turned down** (decision 0095): the command `git`, which every node would need and which unpacks without a limit; a
  * clone in the home, which needs locks and repair.
  */
-export { parseGitAddress } from "./git_address.ts";
+export { type GitAddress, parseGitAddress } from "./git_address.ts";
 export { GIT_FILES_BYTES_MAX } from "./git_limits.ts";
 export { isGitPath } from "./git_trees.ts";
 export { type Change, RemoteGitRepository } from "./remote_git_repository.ts";

@@ -14,7 +14,7 @@ afterAll(() => server[Symbol.asyncDispose]());
 
 /** `make soak` damages every byte. */
 const STEP = IS_SOAK ? 1 : 11;
-const JOB = { kind: "read", ref: "refs/heads/main", selection: [""] } as const;
+const JOB = { kind: "read", refs: ["refs/heads/main"], selection: [""] } as const;
 
 /** A packed repository whose files are so alike that git stores most as deltas. */
 function repositoryWith(name: string, count: number, lines: number) {
@@ -24,7 +24,7 @@ function repositoryWith(name: string, count: number, lines: number) {
   );
   const place = server.create(name);
   const entries = [...files].map(([path, bytes]) => `M 644 inline ${path}\ndata ${bytes.length}\n${bytes}\n`);
-  const stdin = Buffer.from(`commit ${JOB.ref}\ncommitter a <a@localhost> 1 +0000\ndata 0\n${entries.join("")}`);
+  const stdin = Buffer.from(`commit ${JOB.refs[0]}\ncommitter a <a@localhost> 1 +0000\ndata 0\n${entries.join("")}`);
   Bun.spawnSync(["git", "-C", place.path, "fast-import", "--quiet"], { stdin });
   git(place.path, "repack", "-adfq");
   const transport = new HttpTransport({ url: place.url, user: "" }, true, new AbortController().signal);

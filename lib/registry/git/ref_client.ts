@@ -6,6 +6,7 @@ import { FLUSH, pktLine, PktLineReader } from "./pkt_lines.ts";
 
 /** An HTTP client for isomorphic-git that leads to a transport, and knows of one ref. */
 export interface RefClient {
+  readonly ref: string;
   /** The commit of the ref; undefined when the server has no such ref. */
   readonly commit: string | undefined;
   readonly http: HttpClient;
@@ -16,11 +17,17 @@ export interface RefClient {
 const NO_COMMIT = "0".repeat(40);
 
 /**
- * Asks a server for its refs. isomorphic-git is shown only `ref`: it is slow on long lists, and fails without a `HEAD`,
- * which a new repository lacks.
+ * Asks a server for its refs. isomorphic-git is shown only the first of `wanted` that exists: it is slow on long lists, and
+ * fails without a `HEAD`, which a new repository lacks.
  */
-export async function refClient(transport: GitTransport, service: GitService, ref: string): Promise<RefClient> {
-  const { commit, capabilities } = findRef(await transport.advertise(service), ref);
+export async function refClient(
+  transport: GitTransport,
+  service: GitService,
+  wanted: readonly string[],
+): Promise<RefClient> {
+  const { commits, capabilities } = await listRefs(transport, service);
+  const ref = wanted.find((name) => commits.has(name)) ?? wanted[0]!;
+  const commit = commits.get(ref);
   const refs = commit === undefined
     ? pktLine(`${NO_COMMIT} capabilities^{}\0${capabilities}\n`)
     : pktLine(`${commit} ${ref}\0${capabilities} symref=HEAD:${ref}\n`);
@@ -34,21 +41,30 @@ export async function refClient(transport: GitTransport, service: GitService, re
       body === undefined ? list : await transport.exchange(service, Buffer.concat(await Array.fromAsync(body))),
     ),
   });
-  return { commit, http: { request }, url: "http://transport.invalid" };
+  return { ref, commit, http: { request }, url: "http://transport.invalid" };
 }
 
-function findRef(list: Uint8Array, ref: string): { commit: string | undefined; capabilities: string } {
-  let commit: string | undefined;
+/** The refs of a server, with the commit of each. */
+export interface RefList {
+  readonly commits: ReadonlyMap<string, string>;
+  readonly capabilities: string;
+}
+
+/** Asks a server for its refs. Throws DATA_LOSS for a damaged list, and PERMISSION_DENIED for a refusal. */
+export async function listRefs(transport: GitTransport, service: GitService): Promise<RefList> {
+  const commits = new Map<string, string>();
   let capabilities: string[] = [];
   let last: string | undefined = "";
-  for (const line of new PktLineReader().lines(list)) {
+  for (const line of new PktLineReader().lines(await transport.advertise(service))) {
     last = line?.toString("latin1");
     if (last?.startsWith("ERR ")) throw new CellError("PERMISSION_DENIED", hostMessage(line!.toString("utf8", 4)));
     const [entry = "", offered] = last?.trimEnd().split("\0") ?? [];
     if (offered !== undefined) capabilities = offered.split(" ").filter((name) => !name.startsWith("symref="));
-    if (entry.slice(NO_COMMIT.length) === ` ${ref}`) commit = entry.slice(0, NO_COMMIT.length);
+    if (entry.startsWith(" refs/", NO_COMMIT.length)) {
+      commits.set(entry.slice(NO_COMMIT.length + 1), entry.slice(0, NO_COMMIT.length));
+    }
   }
-  if (last !== undefined || !/^[0-9a-f]{40}$/.test(commit ?? NO_COMMIT)) {
+  if (last !== undefined || commits.values().some((commit) => !/^[0-9a-f]{40}$/.test(commit))) {
     throw new CellError("DATA_LOSS", "its list of refs is damaged or cut off");
   }
   if (capabilities.includes("object-format=sha256")) {
@@ -57,5 +73,5 @@ function findRef(list: Uint8Array, ref: string): { commit: string | undefined; c
       "it names its objects by SHA-256. Use a repository with SHA-1, git's default",
     );
   }
-  return { commit, capabilities: capabilities.join(" ") };
+  return { commits, capabilities: capabilities.join(" ") };
 }

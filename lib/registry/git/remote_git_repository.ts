@@ -39,7 +39,17 @@ export class RemoteGitRepository {
 
   /** The selected files of the commit of a ref; undefined when there is no such ref. */
   async read(ref: string, selection: Selection, signal?: AbortSignal): Promise<GitFiles | undefined> {
-    return await this.#run({ kind: "read", ref, selection }, signal);
+    return await this.readFirst([ref], selection, signal);
+  }
+
+  /** `read` of the first of the refs that exists, in one fetch. */
+  async readFirst(refs: readonly string[], selection: Selection, signal?: AbortSignal): Promise<GitFiles | undefined> {
+    return await this.#run({ kind: "read", refs, selection }, signal);
+  }
+
+  /** The names of all refs. For a path, this takes the program `git`. */
+  async refs(): Promise<ReadonlySet<string>> {
+    return await this.#run({ kind: "list" });
   }
 
   /** Fetches a branch and pushes a commit on top that changes one file. Throws the errors of `change` as they are. */

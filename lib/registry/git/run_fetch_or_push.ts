@@ -10,7 +10,7 @@ import { readFiles, type Store, writeFiles } from "./git_trees.ts";
 import { memoryFileSystem } from "./memory_file_system.ts";
 import { localObjectReader } from "./local_object_reader.ts";
 import type { GitObject, ObjectReader } from "./pack_entry.ts";
-import { refClient } from "./ref_client.ts";
+import { listRefs, refClient } from "./ref_client.ts";
 
 /** Commits name no person: a signature says who published. */
 const COMMITTER = { name: "cell", email: "cell@localhost", timezoneOffset: 0 };
@@ -23,9 +23,11 @@ const LOST_RACE =
 /** Does a job in this thread. */
 export async function runJob(job: GitJob, host: JobHost): Promise<JobResults[GitJob["kind"]]> {
   switch (job.kind) {
+    case "list":
+      return new Set((await listRefs(host, "git-upload-pack")).commits.keys());
     case "read": {
       const { store, commit } =
-        await (job.gitdir === undefined ? fetch(host, job.ref) : openInPlace(job.gitdir, job.ref));
+        await (job.gitdir === undefined ? fetch(host, job.refs) : openInPlace(job.gitdir, job.refs));
       return commit === undefined ? undefined : readFiles(store.objects, await treeOf(store, commit), job.selection);
     }
     case "change":
@@ -36,7 +38,7 @@ export async function runJob(job: GitJob, host: JobHost): Promise<JobResults[Git
 }
 
 async function change(host: JobHost, ref: string, path: string): Promise<JobResults["change"]> {
-  const { store, commit: parent } = await fetch(host, ref);
+  const { store, commit: parent } = await fetch(host, [ref]);
   const base = parent === undefined ? undefined : await treeOf(store, parent);
   const next = await host.change(base === undefined ? undefined : readFiles(store.objects, base, [path]).get(path));
   if (next === undefined) return "unchanged";
@@ -67,8 +69,8 @@ function storeOf(objects: ObjectReader): Store {
   return { git, objects, at: { fs: memoryFileSystem(objects), gitdir: "/git", cache: {} } };
 }
 
-/** Fetches the commit of a ref without its parents. */
-async function fetch(host: JobHost, ref: string): Promise<Head> {
+/** Fetches the commit of the first of the refs that exists, without its parents. */
+async function fetch(host: JobHost, refs: readonly string[]): Promise<Head> {
   let fetched: ReadonlyMap<string, GitObject> | undefined;
   const store = storeOf((oid) => fetched?.get(oid));
   const unpacking: GitTransport = {
@@ -79,19 +81,21 @@ async function fetch(host: JobHost, ref: string): Promise<Head> {
       return rest;
     },
   };
-  const { commit, http, url } = await refClient(unpacking, "git-upload-pack", ref);
+  const { ref, commit, http, url } = await refClient(unpacking, "git-upload-pack", refs);
   if (commit !== undefined) await git.fetch({ ...store.at, http, url, ref, singleBranch: true, depth: 1 });
   return { store, commit };
 }
 
-async function openInPlace(gitdir: string, ref: string): Promise<Head> {
+async function openInPlace(gitdir: string, refs: readonly string[]): Promise<Head> {
   const store = storeOf(localObjectReader(gitdir));
-  try {
-    return { store, commit: await git.resolveRef({ fs, gitdir, ref }) };
-  } catch (error) {
-    if (error instanceof git.Errors.NotFoundError) return { store, commit: undefined };
-    throw error;
+  for (const ref of refs) {
+    try {
+      return { store, commit: await git.resolveRef({ fs, gitdir, ref }) };
+    } catch (error) {
+      if (!(error instanceof git.Errors.NotFoundError)) throw error;
+    }
   }
+  return { store, commit: undefined };
 }
 
 async function treeOf({ at }: Store, oid: string): Promise<string> {
@@ -114,7 +118,7 @@ async function push(
   commit: string,
   mayReplace: (found: string | undefined) => boolean,
 ): Promise<JobResults["snapshot"]> {
-  const { commit: found, http, url } = await refClient(host, "git-receive-pack", ref);
+  const { commit: found, http, url } = await refClient(host, "git-receive-pack", [ref]);
   if (found === commit) return "unchanged";
   if (!mayReplace(found)) return "lost";
   let said = "";

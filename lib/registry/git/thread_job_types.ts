@@ -8,11 +8,12 @@ export type Selection = readonly string[];
 
 /** One piece of work for a thread. `gitdir` names a repository that is read in place. */
 export type GitJob =
-  & { readonly ref: string; readonly gitdir?: string | undefined }
+  & { readonly gitdir?: string | undefined }
   & (
-    | { readonly kind: "read"; readonly selection: Selection }
-    | { readonly kind: "change"; readonly path: string }
-    | { readonly kind: "snapshot"; readonly files: GitFiles; readonly message: string }
+    | { readonly kind: "list" }
+    | { readonly kind: "read"; readonly refs: readonly string[]; readonly selection: Selection }
+    | { readonly kind: "change"; readonly ref: string; readonly path: string }
+    | { readonly kind: "snapshot"; readonly ref: string; readonly files: GitFiles; readonly message: string }
   );
 
 /** The answers that a job gets from the thread that started it. */
@@ -23,7 +24,8 @@ export interface JobHost extends GitTransport {
 
 /** The result of each kind of job. */
 export interface JobResults {
-  /** Undefined when there is no such ref. */
+  list: ReadonlySet<string>;
+  /** Of the first of the refs that exists; undefined when none does. */
   read: GitFiles | undefined;
   /** "lost" when another push came between the fetch and the push. */
   change: "pushed" | "unchanged" | "lost";

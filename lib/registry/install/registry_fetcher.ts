@@ -9,7 +9,7 @@ import {
   type ReleaseCatalog,
   type Want,
 } from "../core/mod.ts";
-import { GitMirror } from "../mirror/mod.ts";
+import { GitMirror, publicMirrorText } from "../mirror/mod.ts";
 import { fetchPackage, peerHistorySources } from "../peers/mod.ts";
 
 /** Packages that are fetched at once. A peer sends 32 items to one address at a time. */
@@ -118,7 +118,7 @@ export class RegistryFetcher implements ReleaseCatalog {
   /** A mirror that only an untrusted author's record names gets no credentials. */
   #mirrorsCalled(texts: readonly string[]): GitMirror[] {
     return texts.flatMap((text) => {
-      const known = this.#named.get(text) ?? this.#hinted.get(text);
+      const known = this.#named.values().find(({ name }) => publicMirrorText(name) === text) ?? this.#hinted.get(text);
       if (known !== undefined || this.#hinted.size === HINTS_MAX) return known ?? [];
       if (this.#hinted.size === HINTS_MAX - 1) {
         this.warn(`the records name ${HINTS_MAX} mirrors: no further one is asked`);

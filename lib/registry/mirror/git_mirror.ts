@@ -4,9 +4,8 @@ import { storeFiles } from "../../project/package/mod.ts";
 import type { HistorySource } from "../authors/mod.ts";
 import { type PackageSource, sourceOfTree } from "../build/mod.ts";
 import { authorPath, type PublicKey } from "../core/mod.ts";
+import { AUTHORS_REF, MAIN_REF } from "./history_ref.ts";
 
-/** The branch with the authors' files. Other files may lie beside them. */
-export const MAIN_REF = "refs/heads/main";
 const AUTHORS_FOLDER = "authors";
 
 /** The ref of a package's files, or of the files that it was built from. */
@@ -19,12 +18,18 @@ export function mirrorText(given: string, folder?: string): string {
   return parseGitAddress(given, folder).text;
 }
 
-/** A git repository with authors' files, packages and sources. One object serves one command: it fetches `main` once. */
+/** A stored mirror without the user of an https address, who means nothing to other people. */
+export function publicMirrorText(text: string): string {
+  return text.replace(/^(https?:\/\/)[^/]*@/, "$1");
+}
+
+/** A git repository with authors' files, packages and sources. One object serves one command: it fetches the histories once. */
 export class GitMirror implements HistorySource {
   readonly kind = "mirror";
   readonly name: string;
   readonly #isHint: boolean;
   #authors: Promise<GitFiles | undefined> | undefined;
+  #authorsOfMain: Promise<GitFiles | undefined> | undefined;
 
   /** A hint is a mirror that an untrusted author's record names. It gets no token and no ssh key. */
   constructor(name: string, { isHint = false }: { readonly isHint?: boolean } = {}) {
@@ -33,8 +38,11 @@ export class GitMirror implements HistorySource {
   }
 
   async history(authority: PublicKey, signal: AbortSignal): Promise<Uint8Array | undefined> {
-    this.#authors ??= this.#read(MAIN_REF, AUTHORS_FOLDER, signal);
-    return (await this.#authors)?.get(authorPath(authority));
+    const path = authorPath(authority);
+    const authors = await (this.#authors ??= this.#read([AUTHORS_REF, MAIN_REF], AUTHORS_FOLDER, signal));
+    if (authors === undefined || authors.has(path)) return authors?.get(path);
+    // A repository can have some authors in each of the two refs.
+    return (await (this.#authorsOfMain ??= this.#read([MAIN_REF], AUTHORS_FOLDER, signal)))?.get(path);
   }
 
   /**
@@ -52,21 +60,21 @@ export class GitMirror implements HistorySource {
 
   async #fetch<T>(ref: string, signal: AbortSignal | undefined, take: (files: GitFiles) => T): Promise<T | undefined> {
     try {
-      const files = await this.#read(ref, "", signal);
+      const files = await this.#read([ref], "", signal);
       return files && take(files);
     } catch (error) {
       throw mirrorError(this.name, error);
     }
   }
 
-  async #read(ref: string, folder: string, signal: AbortSignal | undefined): Promise<GitFiles | undefined> {
+  async #read(refs: readonly string[], folder: string, signal: AbortSignal | undefined): Promise<GitFiles | undefined> {
     const address = parseGitAddress(this.name);
     // `publish` signs absolute paths. Any other would depend on the user's working folder or home.
     if (this.#isHint && address.kind === "path" && address.text !== this.name) {
       throw new CellError("PERMISSION_DENIED", "a record may name a folder only by its absolute path");
     }
-    return await new RemoteGitRepository(address, { isAnonymous: this.#isHint }).read(
-      ref,
+    return await new RemoteGitRepository(address, { isAnonymous: this.#isHint }).readFirst(
+      refs,
       [folder],
       signal,
     );

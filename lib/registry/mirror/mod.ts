@@ -4,6 +4,11 @@
  * `push_history.ts` changes an author's history and pushes it to all mirrors. A new line counts once a mirror has taken
  * it, so two machines of one author make no fork. `push_journal.ts` records the push that is under way, for a publisher
  * that is killed. `valid_history_prefix.ts` finds the valid lines at the start of a damaged file.
+ *
+ * `push_to_mirror.ts` does the work for one mirror. `history_ref.ts` keeps the history off the branches of a project, and
+ * `missing_packages.ts` finds the packages that the mirror must get before the history.
  */
-export { GitMirror, mirrorText, packageRef } from "./git_mirror.ts";
-export { type HistoryChange, type PushedHistory, pushHistory } from "./push_history.ts";
+export { GitMirror, mirrorText, packageRef, publicMirrorText } from "./git_mirror.ts";
+export { treeBytes } from "./missing_packages.ts";
+export { type PushedHistory, pushHistory } from "./push_history.ts";
+export type { HistoryChange } from "./push_to_mirror.ts";

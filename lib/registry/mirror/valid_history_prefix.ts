@@ -1,5 +1,13 @@
 import { CellError } from "../../base/mod.ts";
-import { type History, HistoryError, type PublicKey, readHistory, type SourceResponse } from "../core/mod.ts";
+import { storeBestHistory } from "../authors/mod.ts";
+import {
+  chooseHistory,
+  type History,
+  HistoryError,
+  type PublicKey,
+  readHistory,
+  type SourceResponse,
+} from "../core/mod.ts";
 
 const LINE_FEED = 10;
 /** Inside of a JSON text the quotes are escaped, so this finds only the numbers of records. */
@@ -24,7 +32,7 @@ export function validPart(authority: PublicKey, response: SourceResponse, known:
 }
 
 /** Throws DATA_LOSS if a damaged file has records beyond `known`. Others may have read them, so a new line would be a fork. */
-export function assertNothingUnread(file: Uint8Array, damage: string, known: History | undefined): void {
+function assertNothingUnread(file: Uint8Array, damage: string, known: History | undefined): void {
   const count = known?.lines.length ?? 0;
   if (new TextDecoder().decode(file).matchAll(RECORD_NUMBER).every(([, number]) => Number(number) <= count)) return;
   throw new CellError(
@@ -32,4 +40,28 @@ export function assertNothingUnread(file: Uint8Array, damage: string, known: His
     `it ${damage}. It has records beyond the ${count} that this machine knows, so it is not replaced. Run the command ` +
       "on the machine that signed them, update cell, or restore the file with git",
   );
+}
+
+/** Stores the best history among the responses, the valid starts of damaged files included, and resolves to it. */
+export async function adoptValidParts(
+  authority: PublicKey,
+  responses: readonly SourceResponse[],
+): Promise<History | undefined> {
+  const { history, reports } = await storeBestHistory(authority, responses);
+  const damaged = responses.filter((_, index) => reports[index]!.state === "damaged");
+  if (damaged.length === 0) return history;
+  return (await storeBestHistory(authority, damaged.map((response) => validPart(authority, response, history))))
+    .history;
+}
+
+/** Describes the damage of a response; undefined if it has none. Throws as `assertNothingUnread`. */
+export function damageOf(
+  authority: PublicKey,
+  response: SourceResponse,
+  known: History | undefined,
+): string | undefined {
+  const { state, text } = chooseHistory(authority, known, [response]).reports[0]!;
+  if (state !== "damaged" || !(response.answer instanceof Uint8Array)) return undefined;
+  assertNothingUnread(response.answer, text, known);
+  return text;
 }

@@ -5,7 +5,7 @@ import { offerPackage, packageSchema, type SourceEntry, storeFiles, storeSource 
 import type { Schema } from "../../schema/mod.ts";
 import { buildIsolated, type IsolatedBuild, sourceBytes, sourceTree, type WorkingSource } from "../build/mod.ts";
 import { MIRRORS_MAX, type PublishedRelease, type ReleaseBody, releasesOf } from "../core/mod.ts";
-import { type HistoryChange, mirrorText, packageRef, pushHistory } from "../mirror/mod.ts";
+import { type HistoryChange, mirrorText, packageRef, publicMirrorText, pushHistory, treeBytes } from "../mirror/mod.ts";
 import { provideDependencies } from "../install/mod.ts";
 import { noteOwnAuthor, ownSigner, requireHistory, sealOf, signRecord } from "../authors/mod.ts";
 import { peerHistorySources } from "../peers/mod.ts";
@@ -18,7 +18,7 @@ const METHODS_LISTED_MAX = 100;
 export interface PublishRequest extends Omit<WorkingSource, "name" | "schemas"> {
   /** `sourceEntry` of the path. */
   readonly entry: SourceEntry;
-  /** As `mirrorText` gives them. Without any, only peers get the release. */
+  /** As `mirrorText` gives them. Without any, those that this machine has published to before. */
   readonly mirrors: readonly string[];
   /** See `buildIsolated`. */
   readonly buildCommand: readonly string[];
@@ -42,7 +42,7 @@ export interface Publication {
  * `buildIsolated`, `signRecord` and `pushHistory`.
  */
 export async function publishRelease(request: PublishRequest): Promise<Publication> {
-  const { entry, mirrors, buildCommand, warn, ...working } = request;
+  const { entry, mirrors: named, buildCommand, warn, ...working } = request;
   const schemas = await lockedSchemas(request);
   const build = await buildIsolated({ ...working, name: entry.name, schemas }, buildCommand);
   build.warnings.forEach(warn);
@@ -51,8 +51,9 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
   storeFiles(sha256, build.files);
   const source = sourceBytes(build.source);
   const content = { ...releaseContent(entry, schemas, sha256, await packageSchema(sha256)), source: sealOf(source) };
-  const snapshots = mirrors.length === 0 ? new Map() : snapshotsOf(build, warn);
   const signer = await ownSigner();
+  const mirrors = named.length > 0 ? named : signer.mirrors;
+  const snapshots = mirrors.length === 0 ? new Map() : snapshotsOf(build, warn);
   const { authority } = signer;
   let isNew = true;
   const change: HistoryChange = (current) => {
@@ -67,7 +68,8 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
   // A client that has seen the new line would take a mirror without it for a rollback.
   const followers = signer.mirrors.filter((mirror) => !mirrors.includes(mirror));
   const sources = signer.isNew ? [] : await peerHistorySources(authority);
-  const outcome = await pushHistory(authority, mirrors, change, { snapshots, followers, sources });
+  const release = { service: entry.name, folder: entry.folder, snapshots, named };
+  const outcome = await pushHistory(authority, mirrors, change, { release, followers, sources });
   outcome.warnings.forEach(warn);
   offerPackage(sha256, { isPinned: snapshots.size < 2 });
   const added = outcome.pushed.filter((mirror) => !signer.mirrors.includes(mirror));
@@ -113,7 +115,7 @@ function releaseContent(
       service,
       authority,
       ...(Object.hasOwn(schemas, name) && { species: schemas[name]!.species }),
-      mirrors: mirrors.map((mirror) => mirrorText(mirror, entry.folder)),
+      mirrors: mirrors.map((mirror) => publicMirrorText(mirrorText(mirror, entry.folder))),
     })),
     cell: version,
     ...(description && { description: description.toWellFormed() }),
@@ -131,7 +133,7 @@ function isSame(last: PublishedRelease | undefined, content: ReleaseContent): bo
 function snapshotsOf({ sha256, files, source }: IsolatedBuild, warn: (line: string) => void): Map<string, GitFiles> {
   const snapshots = new Map<string, GitFiles>();
   for (const [part, tree] of [["package", files], ["source", sourceTree(source)]] as const) {
-    const bytes = tree.values().reduce((sum, { length }) => sum + length, 0);
+    const bytes = treeBytes(tree);
     if (bytes <= GIT_FILES_BYTES_MAX) snapshots.set(packageRef(part, sha256), tree);
     else {
       warn(

@@ -238,7 +238,10 @@ def check_source(mirror: str, package: str, releases: list[Record]) -> None:
 def verify_mirror(mirror: str, authority: str) -> None:
     demand(matches(authority, KEY), "the authority is no key")
     digits = authority.removeprefix("ed25519:")
-    lines = read_history(authority, git(mirror, "cat-file", "blob", f"main:authors/{digits[:2]}/{digits}"))
+    path, ref = f"authors/{digits[:2]}/{digits}", "refs/cell/authors"
+    if not git(mirror, "for-each-ref", ref) or not git(mirror, "ls-tree", ref, path):
+        ref = "refs/heads/main"
+    lines = read_history(authority, git(mirror, "cat-file", "blob", f"{ref}:{path}"))
     releases = [line.record for line in lines if line.record["kind"] == "release"]
     for release in releases:
         check_source(mirror, release["package"], releases)

@@ -1,0 +1,72 @@
+import { existsSync } from "node:fs";
+import { basename, join } from "node:path";
+import { CellError, SECOND, toCellError, tolerating } from "../../base/mod.ts";
+import { runChild } from "../../host/sys/mod.ts";
+import { authorPath, type PublicKey } from "../core/mod.ts";
+import { type GitAddress, parseGitAddress, type RemoteGitRepository } from "../git/mod.ts";
+
+/** The histories of a repository that holds nothing else. The release fdf4ef19 reads only this ref. */
+export const MAIN_REF = "refs/heads/main";
+/** The histories of a project's repository, whose branches belong to its developers. */
+export const AUTHORS_REF = "refs/cell/authors";
+
+const HISTORY_PATH = /^authors\/[0-9a-f]{2}\/[0-9a-f]{64}$/;
+const LIST_REMOTES_MS_MAX = 10 * SECOND;
+
+/** The ref to which an author's history is pushed, and the file that is there now. */
+export interface HistoryPlace {
+  readonly ref: string;
+  readonly file: Uint8Array | undefined;
+}
+
+/**
+ * Finds the place of an author's history in a repository with these `refs`. A history stays where it is. A new one goes to `main`
+ * only if the repository is no project's. `folder` is the author's project. Throws like `RemoteGitRepository`.
+ */
+export async function findHistoryPlace(
+  repository: RemoteGitRepository,
+  refs: ReadonlySet<string>,
+  authority: PublicKey,
+  folder: string,
+): Promise<HistoryPlace> {
+  const path = authorPath(authority);
+  const file = refs.has(AUTHORS_REF) ? (await repository.read(AUTHORS_REF, [path]))?.get(path) : undefined;
+  if (file !== undefined) return { ref: AUTHORS_REF, file };
+  if (!refs.has(MAIN_REF)) {
+    const isProject = refs.has(AUTHORS_REF) || refs.values().some((ref) => ref.startsWith("refs/heads/")) ||
+      await isWorkedIn(repository.address, folder);
+    return { ref: isProject ? AUTHORS_REF : MAIN_REF, file };
+  }
+  const main = await repository.read(MAIN_REF, [""]).catch((error: unknown) => {
+    // Only a project's branch is too large to read.
+    if (toCellError(error).code !== "RESOURCE_EXHAUSTED") throw error;
+  });
+  const isOnMain = main !== undefined && (main.has(path) || main.keys().every((name) => HISTORY_PATH.test(name)));
+  return { ref: isOnMain ? MAIN_REF : AUTHORS_REF, file: main?.get(path) };
+}
+
+/** Whether an empty repository will get a project's branches: it has a work tree, or is a remote of the project in `folder`. */
+async function isWorkedIn(address: GitAddress, folder: string): Promise<boolean> {
+  if (address.kind === "path" && (basename(address.path) === ".git" || existsSync(join(address.path, ".git")))) {
+    return true;
+  }
+  if (Bun.which("git", { PATH: process.env["PATH"] ?? "" }) === null) return false;
+  const options = { cwd: folder, timeout: LIST_REMOTES_MS_MAX };
+  const [remotes, top] = await Promise.all([
+    runChild(["git", "remote", "--verbose"], options),
+    runChild(["git", "rev-parse", "--show-toplevel"], options),
+  ]);
+  return remotes.stdout.matchAll(/\t(.+) \((?:fetch|push)\)/g).some(([, url]) => {
+    const remote = tolerating(CellError, () => parseGitAddress(url!.replace(/\/\/[^/]*@/, "//"), top.stdout.trim()));
+    return remote !== undefined && repositoryName(remote) === repositoryName(address);
+  });
+}
+
+/** The same text for the https and the ssh address of a repository. */
+function repositoryName(address: GitAddress): string {
+  if (address.kind === "path") return address.path;
+  const { hostname, pathname } = address.kind === "http"
+    ? new URL(address.url)
+    : { hostname: address.host.replace(/^.*@/, ""), pathname: address.path };
+  return `${hostname}/${pathname.replace(/^\/|(?:\.git)?\/*$/g, "")}`.toLowerCase();
+}

@@ -1,0 +1,72 @@
+import { CellError, tolerating } from "../../base/mod.ts";
+import { isStoredWhole, packageFiles, storedSourceFile } from "../../project/package/mod.ts";
+import { assertSigned, bytesIfThere, signedSources } from "../authors/mod.ts";
+import { type PackageSource, sourceBytes, sourceOfBytes, sourceTree } from "../build/mod.ts";
+import { type History, type PublishedRelease, releasesByService } from "../core/mod.ts";
+import { GIT_FILES_BYTES_MAX, type GitFiles } from "../git/mod.ts";
+import { type GitMirror, packageRef } from "./git_mirror.ts";
+
+/** The size of a commit's files together. Git takes `GIT_FILES_BYTES_MAX`. */
+export function treeBytes(files: GitFiles): number {
+  return files.values().reduce((sum, { length }) => sum + length, 0);
+}
+
+/**
+ * The services that a mirror's own history names, and of which it has no package and no source. The release fdf4ef19 kept each
+ * service in the mirrors that were named for it. Such a service may be private, so it is not copied to another mirror unasked.
+ */
+export function servicesKeptOut(mirrored: History | undefined, refs: ReadonlySet<string>): Set<string> {
+  const isThere = ({ package: sha256 }: PublishedRelease): boolean =>
+    refs.has(packageRef("package", sha256)) || refs.has(packageRef("source", sha256));
+  const services = mirrored === undefined ? [] : [...releasesByService(mirrored)];
+  const isKeptOut = (releases: readonly PublishedRelease[]): boolean =>
+    !releases.some(isThere) && releases.some(({ withdrawal }) => withdrawal === undefined);
+  return new Set(services.filter(([, releases]) => isKeptOut(releases)).map(([service]) => service));
+}
+
+/** The releases whose package is not among a mirror's refs. A withdrawn release spreads no further. */
+export function missingReleases(history: History, refs: ReadonlySet<string>): PublishedRelease[] {
+  return [...releasesByService(history).values()].flat()
+    .filter((release) => release.withdrawal === undefined && !refs.has(packageRef("package", release.package)));
+}
+
+/**
+ * The source and the package of a release by their refs, from this machine or else from `mirrors`, where they are small enough for
+ * git. Undefined if nobody has the package.
+ */
+export async function findSnapshots(
+  release: PublishedRelease,
+  mirrors: readonly GitMirror[],
+): Promise<Map<string, GitFiles> | undefined> {
+  const { package: sha256 } = release;
+  if (!await storePackage(sha256, mirrors)) return undefined;
+  const source = await findSource(release, mirrors);
+  // The package comes last: a mirror that has it is taken to have the source, too.
+  const snapshots = new Map<string, GitFiles>(source && [[packageRef("source", sha256), sourceTree(source)]]);
+  snapshots.set(packageRef("package", sha256), packageFiles(sha256));
+  return new Map([...snapshots].filter(([, files]) => treeBytes(files) <= GIT_FILES_BYTES_MAX));
+}
+
+async function storePackage(sha256: string, mirrors: readonly GitMirror[]): Promise<boolean> {
+  if (await isStoredWhole(sha256)) return true;
+  for (const mirror of mirrors) if (await mirror.fetchPackage(sha256).catch(() => false)) return true;
+  return false;
+}
+
+async function findSource(
+  release: PublishedRelease,
+  mirrors: readonly GitMirror[],
+): Promise<PackageSource | undefined> {
+  const signed = (bytes: Uint8Array | undefined): PackageSource | undefined =>
+    bytes && tolerating(CellError, () => {
+      assertSigned(bytes, signedSources(release));
+      return sourceOfBytes(bytes);
+    });
+  let source = signed(bytesIfThere(storedSourceFile(release.package)));
+  for (const mirror of mirrors) {
+    source ??= signed(
+      await mirror.fetchSource(release.package).then((one) => one && sourceBytes(one), () => undefined),
+    );
+  }
+  return source;
+}

@@ -1,0 +1,166 @@
+import { CellError, MS } from "../../base/mod.ts";
+import { type Change, type GitFiles, parseGitAddress, RemoteGitRepository } from "../git/mod.ts";
+import { storedHistory, storeHistory } from "../authors/mod.ts";
+import {
+  authorPath,
+  chooseHistory,
+  type History,
+  type PublicKey,
+  readHistory,
+  recordText,
+  shortKey,
+} from "../core/mod.ts";
+import { GitMirror, mirrorError, packageRef } from "./git_mirror.ts";
+import { findHistoryPlace } from "./history_ref.ts";
+import { findSnapshots, missingReleases, servicesKeptOut } from "./missing_packages.ts";
+import type { PushJournal } from "./push_journal.ts";
+import { adoptValidParts, damageOf, validPart } from "./valid_history_prefix.ts";
+
+/** Each lost push is another publisher's success, so five publishers at once all get through. */
+const PUSHES_MAX = 5;
+/** The longest pause after the first lost push; it grows with each. The winner may still hold the server's lock. */
+const PAUSE_MS_MAX = 100 * MS;
+const FORK_ADVICE = "The authority ends a fork by signing keys where the branches part: cell registry key --help";
+
+/** Makes the next history of the best known one. It is called again after a lost race, so it must store nothing. */
+export type HistoryChange = (current: History | undefined) => History;
+
+/** A release that is being published. */
+export interface NewRelease {
+  readonly service: string;
+  /** The author's project. */
+  readonly folder: string;
+  /** Its package and source by their refs. A mirror gets them before the line is signed, which may take further signers. */
+  readonly snapshots: ReadonlyMap<string, GitFiles>;
+  /** The mirrors that the author has named for it. They get the service even if it was kept out of them. */
+  readonly named: readonly string[];
+}
+
+/** The work for each mirror of one push. */
+export interface Push {
+  readonly authority: PublicKey;
+  /** All mirrors of the push. Each may have a package that another one lacks. */
+  readonly mirrors: readonly string[];
+  readonly release: NewRelease | undefined;
+  readonly next: HistoryChange;
+  readonly journal: PushJournal;
+  readonly warnings: string[];
+}
+
+/** A mirror during a push. */
+interface Target {
+  readonly name: string;
+  readonly repository: RemoteGitRepository;
+  /** It grows with each snapshot that is pushed. */
+  readonly refs: Set<string>;
+  /** The services that it does not get. */
+  readonly keptOut: Set<string>;
+}
+
+/**
+ * Pushes the packages that a mirror lacks, and then the history. Resolves to the mirror's error, if it fails. Throws the errors of
+ * `next`: no other mirror would help.
+ */
+export async function pushToMirror(name: string, push: Push): Promise<CellError | undefined> {
+  const { authority, release, next, journal, warnings } = push;
+  let history: History | undefined;
+  let isOwnFault = false;
+  const edit = async (target: Target, found: Uint8Array | undefined): ReturnType<Change> => {
+    isOwnFault = true;
+    const response = { source: { name, kind: "mirror" }, answer: found } as const;
+    const known = await adoptValidParts(authority, [response]);
+    isOwnFault = false;
+    const damage = damageOf(authority, response, known);
+    isOwnFault = true;
+    history = next(known);
+    isOwnFault = false;
+    const valid = damage === undefined ? response : validPart(authority, response, known);
+    const { state, text } = chooseHistory(authority, history, [valid]).reports[0]!;
+    if (state === "forked") throw new CellError("DATA_LOSS", `it ${text}. ${FORK_ADVICE}`);
+    await pushMissing(target, history, push);
+    if (damage !== undefined) warnings.push(`mirror ${name} ${damage}; the file is replaced`);
+    else if (state === "current") return undefined;
+    if (history !== known) journal.begin(name, history);
+    return {
+      content: history.bytes,
+      message: `Sign ${recordText(history.lines.at(-1)!.record)} as ${shortKey(authority)}`,
+    };
+  };
+  try {
+    const repository = new RemoteGitRepository(parseGitAddress(name));
+    const refs = new Set(await repository.refs());
+    const { ref, file } = await findHistoryPlace(repository, refs, authority, release?.folder ?? process.cwd());
+    const target = { name, repository, refs, keptOut: servicesKeptOut(validHistory(name, authority, file), refs) };
+    if (release !== undefined) await pushRelease(target, release, warnings);
+    await untilNotLost(async () => {
+      const outcome = await repository.change(ref, authorPath(authority), (found) => edit(target, found));
+      if (outcome === "lost") journal.end(name);
+      return outcome;
+    });
+  } catch (error) {
+    if (isOwnFault) throw error;
+    const failure = mirrorError(name, error);
+    // After any other error the mirror may have taken the line.
+    if (failure.code === "PERMISSION_DENIED" || failure.code === "UNAUTHENTICATED") journal.end(name);
+    return failure;
+  }
+  await storeHistory(history!);
+  journal.end();
+  return undefined;
+}
+
+function validHistory(name: string, authority: PublicKey, file: Uint8Array | undefined): History | undefined {
+  const known = storedHistory(authority);
+  const { answer } = validPart(authority, { source: { name, kind: "mirror" }, answer: file }, known);
+  return answer instanceof Uint8Array ? readHistory(authority, answer, known) : undefined;
+}
+
+async function pushRelease(
+  target: Target,
+  { service, snapshots, named }: NewRelease,
+  warnings: string[],
+): Promise<void> {
+  if (named.includes(target.name)) target.keptOut.delete(service);
+  if (!target.keptOut.has(service)) await pushSnapshots(target, snapshots);
+  else if (named.length === 0) {
+    warnings.push(`mirror ${target.name} has no package of ${service}, and gets one only if --mirror names it`);
+  }
+}
+
+/** A package that nobody has is a warning: it must not hold a revocation or a withdrawal back. */
+async function pushMissing(target: Target, history: History, { mirrors, warnings }: Push): Promise<void> {
+  // The target is among them: another machine may have pushed to it since its refs were listed.
+  const sources = mirrors.map((name) => new GitMirror(name));
+  for (const release of missingReleases(history, target.refs)) {
+    const { service, release: number, package: sha256 } = release;
+    if (target.keptOut.has(service) || target.refs.has(packageRef("package", sha256))) continue;
+    const snapshots = await findSnapshots(release, sources);
+    if (snapshots !== undefined) {
+      await pushSnapshots(
+        target,
+        new Map([...snapshots].filter(([ref]) => !target.refs.has(ref))),
+      );
+    } else {
+      warnings.push(
+        `mirror ${target.name} lacks the package of ${service} ${number}, and neither this machine nor another mirror has ` +
+          `it. Publish ${service} to this mirror from a machine that has it, or withdraw the release`,
+      );
+    }
+  }
+}
+
+async function pushSnapshots({ repository, refs }: Target, snapshots: ReadonlyMap<string, GitFiles>): Promise<void> {
+  for (const [ref, files] of snapshots) {
+    await untilNotLost(() => repository.snapshot(ref, files, ref));
+    refs.add(ref);
+  }
+}
+
+async function untilNotLost(push: () => Promise<string>): Promise<void> {
+  for (let pushes = 1; await push() === "lost"; pushes++) {
+    if (pushes === PUSHES_MAX) {
+      throw new CellError("ABORTED", `other pushes came first ${PUSHES_MAX} times, or its ref is locked. Try again`);
+    }
+    await Bun.sleep(Math.random() * PAUSE_MS_MAX * pushes);
+  }
+}
