@@ -38,4 +38,5 @@ export { FOREIGN_SOURCE, UntrustedImports } from "./untrusted_imports.ts";
 export { UntrustedPackageFilter } from "./untrusted_package_filter.ts";
 export { canOthersAddTo, inspectPath, usersThatCount } from "./ownership.ts";
 export { markedRootOf, projectRootOf } from "./project_root.ts";
-export { foreignCodePlugins, refuseForeignCode } from "./refuse_foreign_code.ts";
+export type { Refusal } from "./import_refusal.ts";
+export { foreignCodePlugins, refusalsAround, refuseForeignCode } from "./refuse_foreign_code.ts";

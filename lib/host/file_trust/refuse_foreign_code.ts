@@ -5,11 +5,14 @@ import { UntrustedImports } from "./untrusted_imports.ts";
 import { pluginFor, type Refusal } from "./import_refusal.ts";
 import { refuseInThread } from "./thread_import_policy.ts";
 
-/** Keeps this process, with all threads that it starts, from running code of others that does not count for a source file. */
-export async function refuseForeignCode(source: string): Promise<void> {
+/**
+ * Keeps this process, with all threads that it starts, from running code of others that does not count for a source file.
+ * A process in a user namespace cannot tell who owns a file, so its parent gives it `known`, from `refusalsAround`.
+ */
+export async function refuseForeignCode(source: string, known?: readonly Refusal[]): Promise<void> {
   // The runtime lists each folder now, and once: packages that appear after the look below are never seen.
   if (existsSync(source)) Bun.resolveSync(source, "/");
-  const refusals = refusalsAround(source);
+  const refusals = known ?? refusalsAround(source);
   if (refusals.length === 0) return;
   const { url } = await import("./thread_preload.ts");
   refuseInThread({ source, refusals, preload: url });
@@ -21,6 +24,7 @@ export function foreignCodePlugins(source: string): BunPlugin[] {
   return refusals.length === 0 ? [] : [pluginFor(refusals)];
 }
 
-function refusalsAround(source: string): Refusal[] {
+/** The code of others that a source file could import, and must not. */
+export function refusalsAround(source: string): Refusal[] {
   return [...untrustedPackages(source), ...new UntrustedImports(source).refusals()];
 }

@@ -46,8 +46,11 @@ export {
   makeOwnFolder,
   removeSandbox,
   removeSandboxesBut,
+  removeSandboxFiles,
   SANDBOXES_FOLDER,
+  storedPlansOf,
   type StoredSandbox,
   storedSandboxes,
   storeSandbox,
 } from "./running_sandbox_records.ts";
+export { homePlaces, resolvedPath } from "./allowed_path_checks.ts";

@@ -63,10 +63,15 @@ export function storeSandbox(sandbox: StoredSandbox): void {
   renameSync(draft, sandbox.plan.ownFolder + EXTENSION);
 }
 
-/** Removes all files of a sandbox. */
+/** Removes all files of an instance's sandbox, and with the last one their folder in `run/`. Only the agent may. */
 export function removeSandbox(ownFolder: string): void {
-  for (const path of filesOf(ownFolder)) removeTree(path);
+  removeSandboxFiles(ownFolder);
   removeIfEmpty();
+}
+
+/** Removes all files of a sandbox. */
+export function removeSandboxFiles(ownFolder: string): void {
+  for (const path of filesOf(ownFolder)) removeTree(path);
 }
 
 /**
@@ -79,6 +84,11 @@ export function storedSandboxes(): StoredSandbox[] {
     boot === thisBoot ? [sandbox] : [];
   // An instance may just have ended, or a loss of power may have cut its file.
   return entries("run").filter((path) => path.endsWith(EXTENSION)).flatMap((path) => jsonIfReadable(path, read) ?? []);
+}
+
+/** The plans of the stored sandboxes of one service. */
+export function storedPlansOf(service: string): SandboxPlan[] {
+  return storedSandboxes().map(({ plan }) => plan).filter(({ instance }) => instance.startsWith(`${service}@`));
 }
 
 /** Removes all folders and records but those of `kept`. A path that cannot be removed stays, and is logged on stderr. */

@@ -16,7 +16,7 @@ import type { Confiner, Launch, SandboxPlan } from "./sandbox_plan.ts";
 export interface TrialFiles {
   /** The code to load. */
   readonly read: readonly string[];
-  /** The only folder that the trial may write, if it sees only its own files. The caller ends it with `removeSandbox`. */
+  /** The only folder that the trial may write, if it sees only its own files. The caller ends it with `removeSandboxFiles`. */
   readonly folder: string;
 }
 
@@ -66,6 +66,13 @@ export class TrialSandbox {
     return { launch: this.#confiners[level].wrap(plan, { ...trial, env }), canRead };
   }
 
+  /** A gateway does not know a trial, and would take it for a user. So a trial with its own files gets no addresses. */
+  #network(): CapsidSettings["network"] {
+    const { level, view, settings: { network } } = this.#chosen;
+    if (level === "none" || view === "machine" || network !== "all") return network;
+    return this.#confiners[level].problem("cluster") === undefined ? "cluster" : network;
+  }
+
   #plan({ read, folder }: TrialFiles): SandboxPlan {
     const { level, view, settings } = this.#chosen;
     const hidden = homePlaces().filter(existsSync);
@@ -86,7 +93,7 @@ export class TrialSandbox {
       list: view === "machine" ? [] : [...new Set(read.map(dirname))],
       write: [folder],
       ownFolder: folder,
-      network: settings.network,
+      network: this.#network(),
       limits: {},
       isRequired: false,
     };

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { setRuntimeOptions } from "../../service/mod.ts";
-import { refuseForeignCode } from "../../host/file_trust/mod.ts";
+import { type Refusal, refuseForeignCode } from "../../host/file_trust/mod.ts";
 import { markSandboxed, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
 import { scopeOwnSignals } from "../../host/sys/mod.ts";
 
@@ -21,11 +21,16 @@ export interface TrialImport {
   readonly addons: readonly string[];
 }
 
-/** What a trial is told, as `orders.json` in its folder. */
+/** The imports that a trial loads. */
 export interface TrialRequest {
   /** The service's file. It is not run. */
   readonly source: string;
   readonly imports: readonly TrialImport[];
+}
+
+/** The content of `orders.json` in a trial's folder. */
+export interface TrialOrders extends TrialRequest {
+  readonly refusals: readonly Refusal[];
 }
 
 /** What a trial found, as `report.json` in its folder. */
@@ -52,12 +57,12 @@ const CERTAIN =
 
 /** The child's part of a trial start: loads the npm packages that the request in `folder` names, and reports there. */
 export async function runTrial(folder: string, sdk: object): Promise<void> {
-  const { source, imports } = JSON.parse(readFileSync(join(folder, "orders.json"), "utf8")) as TrialRequest;
+  const { source, imports, refusals } = JSON.parse(readFileSync(join(folder, "orders.json"), "utf8")) as TrialOrders;
   const level = process.env[SANDBOX_VARIABLE];
   if (level !== undefined) markSandboxed(NO_SERVICE);
   if (level === "bubblewrap") scopeOwnSignals();
   setRuntimeOptions({});
-  await refuseForeignCode(source);
+  await refuseForeignCode(source, refusals);
   Bun.plugin({
     name: "cell",
     setup(build) {

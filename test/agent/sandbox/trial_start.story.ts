@@ -61,6 +61,35 @@ describe.skipIf(LEVELS.some(lacksLevel))("the trial start", () => {
     expect(await machine.call<number>(level, "size")).toBe(64);
   });
 
+  test.each([...LEVELS])("does not get a home that lies in the project, under %s", async (level) => {
+    const name = service(`around-${level}`, `[cell.capsid]\nsandbox = "${level}"`);
+    rmSync(at(`${name}/package.json`));
+    machine.write("package.json", "{}");
+    try {
+      await machine.ok(["deploy", name]);
+    } finally {
+      rmSync(at("package.json"));
+    }
+    expect(await packedBy(name)).toEqual(["seen.diary", "seen.dotenv", "seen.start"]);
+  });
+
+  test("of a service with its own files does not reach loopback, where a gateway would take it for a user", async () => {
+    const paths: string[] = [];
+    await using server = Bun.serve({
+      hostname: "127.0.0.1",
+      port: 0,
+      fetch: ({ url }) => new Response(String(paths.push(new URL(url).pathname))),
+    });
+    for (const [name, capsid] of [["calls-open", ""], ["calls-boxed", "[cell.capsid]"]] as const) {
+      service(name, capsid);
+      machine.write(`${name}/node_modules/resizer/package.json`, '{"name":"resizer","type":"module"}');
+      const source = `await fetch("${server.url}${name}").catch(() => {});\nexport const width = 64;`;
+      machine.write(`${name}/node_modules/resizer/index.js`, source);
+      await machine.ok(["deploy", name, "-i", "0"]);
+    }
+    expect(new Set(paths)).toEqual(new Set(["/calls-open"]));
+  });
+
   test("of a service without settings gets the machine, but neither the home nor the agent", async () => {
     await machine.ok(["deploy", service("plain", "")]);
     expect(await packedBy("plain")).toEqual(["seen.diary", "seen.dotenv", "seen.start"]);

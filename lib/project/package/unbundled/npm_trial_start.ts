@@ -2,11 +2,18 @@ import { closeSync, mkdirSync, realpathSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
 import { join } from "node:path";
 import { MINUTE } from "../../../base/mod.ts";
-import { type Launch, removeSandbox, TrialSandbox } from "../../../host/sandbox/mod.ts";
+import { refusalsAround } from "../../../host/file_trust/mod.ts";
+import { type Launch, removeSandboxFiles, TrialSandbox } from "../../../host/sandbox/mod.ts";
 import { jsonIfReadable, makeTemporaryFolder, textIfReadable } from "../../../host/sys/mod.ts";
 import { releaseSettings } from "../config/release_settings.ts";
 import { killProcessGroup } from "../kill_process_group.ts";
-import { TRIAL_LAUNCHER, type TrialFailure, type TrialReport, type TrialRequest } from "../npm_trial_start_child.ts";
+import {
+  TRIAL_LAUNCHER,
+  type TrialFailure,
+  type TrialOrders,
+  type TrialReport,
+  type TrialRequest,
+} from "../npm_trial_start_child.ts";
 import type { CodeRequest } from "../pack_bundle_or_tree.ts";
 
 /** A small board loads the largest packages in less. A service that may take longer to start gets that time. */
@@ -38,7 +45,8 @@ export class TrialStarts {
     try {
       const cwd = join(folder, "work");
       mkdirSync(cwd);
-      writeFileSync(join(folder, "orders.json"), JSON.stringify(request));
+      const orders: TrialOrders = { ...request, refusals: refusalsAround(request.source) };
+      writeFileSync(join(folder, "orders.json"), JSON.stringify(orders));
       const env = Object.fromEntries(
         INHERITED.filter((name) => name in process.env).map((name) => [name, process.env[name]!]),
       );
@@ -57,7 +65,7 @@ export class TrialStarts {
       if (report.failures.length === request.imports.length) return report;
       return { ...report, failures: [...report.failures, this.#failureOfEnd(child, textIfReadable(complaints) ?? "")] };
     } finally {
-      removeSandbox(folder);
+      removeSandboxFiles(folder);
     }
   }
 

@@ -1,6 +1,7 @@
 import { existsSync, lstatSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { foldersAbove } from "../../../host/file_trust/mod.ts";
+import { homePlaces, resolvedPath } from "../../../host/sandbox/mod.ts";
 import { namesIfReadable } from "../../../host/sys/mod.ts";
 import { isInside } from "./file_patterns.ts";
 import type { NeededFiles } from "./needed_files.ts";
@@ -10,12 +11,16 @@ const PROJECT_ENTRIES_MAX = 256;
 
 /**
  * The paths that a trial in place may read if it sees only its own files: all that could become part of the package. These are
- * the npm packages in reach, the needed files, and the entries of the project's folder whose names begin with no dot.
+ * the npm packages in reach, the needed files, and the entries of the project's folder whose names begin with no dot. A home
+ * that lies in the project is left out.
  */
 export function trialPaths({ content, projectFolder }: NeededFiles): string[] {
   const folders = new Set([...new Set([...content.files].map(dirname))].flatMap(foldersAbove));
   const installed = outermost([...folders].map((folder) => join(folder, "node_modules")).filter(existsSync));
+  const project = resolvedPath(projectFolder);
+  const homes = homePlaces().filter((place) => place === project || !isInside(project, place));
   const entries = namesIfReadable(projectFolder).filter((name) => !name.startsWith("."))
+    .filter((name) => !homes.some((place) => isInside(join(project, name), place)))
     .map((name) => join(projectFolder, name)).filter((path) => !isLink(path));
   return outermost([
     ...installed,
