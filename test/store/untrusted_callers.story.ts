@@ -1,5 +1,6 @@
 /** What installed and sandboxed services get from a store without rules, and how the owner takes rules back. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { lacksLevel } from "../agent/sandbox/skip_unsupported_levels.ts";
@@ -34,7 +35,6 @@ describe.skipIf(lacksLevel("bubblewrap") || lacksTools("git"))("a store without 
   let cluster: TestCluster;
   let here: ClusterNode;
   let there: ClusterNode;
-  let lease: number;
   const store = <T>(method: string, request: object) => here.call<T>("consensus", method, JSON.stringify(request));
 
   beforeAll(async () => {
@@ -54,16 +54,16 @@ describe.skipIf(lacksLevel("bubblewrap") || lacksTools("git"))("a store without 
     await there.ok(["registry", "trust", "alice", authority, "--mirror", mirror]);
     await there.ok(["registry", "install", "guest"]);
     await here.ok(["deploy", here.write("billing.ts", "export const ok = (): number => 1;"), "--keep", "exactly-one"]);
-    lease = await until(
-      async () => (await store<{ lease: number } | null>("read", { key: KEY }))?.lease,
-      "the agent's key",
-    );
   });
   afterAll(() => cluster[Symbol.asyncDispose]());
 
   test.each([["boxed", 0], ["boxed", 1], ["guest", 1]])(
     "keeps rules and the agents' keys from %s on node %d",
     async (name, at) => {
+      const lease = await until(
+        async () => (await store<{ lease: number } | null>("read", { key: KEY }))?.lease,
+        "the agent's key",
+      );
       const refused: Call[] = [
         ["set_rule", { prefix: "", caller: name, access: "admin" }],
         ["remove_rule", { prefix: "", caller: "cell" }],
@@ -96,6 +96,21 @@ describe.skipIf(lacksLevel("bubblewrap") || lacksTools("git"))("a store without 
       expect(await ask(node, "plain", ["range", { prefix: "" }], ["leases"]))
         .toEqual([expect.stringContaining(KEY), expect.stringContaining(KEY)]);
     }
+  });
+
+  test("takes a removed service for untrusted while its instance drains", async () => {
+    there.write("leaving/cell.toml", '[cell]\ndrain_timeout = "2m"\n[cell.capsid]\n');
+    await there.ok(["deploy", there.write("leaving/leaving.ts", CALLER)]);
+    const watch: Call = ["watch", { prefix: "leave", from_revision: 1 }];
+    const calling = ask(there, "leaving", ["write", { key: "began", value: "" }], watch);
+    await until(() => store("read", { key: "began" }), "the call to begin");
+    const removing = there.ok(["rm", "leaving"]);
+    const isDeployed = async () =>
+      (await there.ask<NodeStatus>("status")).services.some(({ name }) => name === "leaving");
+    await until(async () => !await isDeployed(), "the removal");
+    expect(await here.ask<boolean>("isUntrusted", "leaving", (await there.cluster()).nodeId)).toBe(true);
+    await store("write", { key: "leave", value: "" });
+    await Promise.all([calling, removing]);
   });
 
   test("goes back to the owner after a service has taken it, and rules then decide alone", async () => {

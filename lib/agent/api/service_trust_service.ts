@@ -1,6 +1,6 @@
 import { orElse } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import { isUntrusted } from "../../host/sandbox/mod.ts";
+import { isUntrusted, storedPlansOf } from "../../host/sandbox/mod.ts";
 import type { SandboxApi } from "../../service/agent_api/mod.ts";
 import { isTooOld } from "../../service/agent_client/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
@@ -20,14 +20,16 @@ export class ServiceTrustService implements Pick<SandboxApi, "isUntrusted"> {
     try {
       return await this.cluster.networkFor("asking another node").remoteNodes.agentOf(node).isUntrusted(service);
     } catch (error) {
-      // An agent that lacks the method has neither sandboxes nor installed services.
+      // An older agent cannot tell. Its services keep the rights that they had before this node was upgraded.
       if (isTooOld(error)) return false;
       throw error;
     }
   }
 
-  /** `choose` throws only for settings of a sandbox, so such a release has them. */
+  /** A release for which `choose` throws has sandbox settings, so it counts as untrusted. */
   #isUntrustedHere(service: string): boolean {
+    // An instance that drains belongs to no deployed release any more.
+    if (storedPlansOf(service).some(isUntrusted)) return true;
     const { deployed, sandboxes } = this.supervisor;
     return (deployed.get(service)?.releases ?? []).some((release) =>
       orElse(() => {

@@ -1,6 +1,6 @@
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
-import { isServiceName, parseInstanceId } from "../../host/home/mod.ts";
-import { isUntrusted, storedSandboxes } from "../../host/sandbox/mod.ts";
+import { isServiceName } from "../../host/home/mod.ts";
+import { isUntrusted, storedPlansOf } from "../../host/sandbox/mod.ts";
 import type { Peer } from "../../net/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
@@ -17,17 +17,16 @@ const trusted = new WeakSet<Peer>();
  */
 export async function isUntrustedCaller(service: string, peer: Peer): Promise<boolean> {
   if (trusted.has(peer)) return false;
-  // A sandboxed process that has spoilt its mark has no service's name.
+  // A sandboxed process whose mark matches no service has no valid service name.
   if (peer.kind === "anonymous" || !isServiceName(service)) return true;
   if (peer.kind === "process" ? isUntrustedHere(service, peer) : await askNode(service, peer.node)) return true;
   trusted.add(peer);
   return false;
 }
 
-/** The records of the sandboxes answer also while no agent runs. Of a daemon that has outlived its instance they say nothing. */
+/** Reads the sandbox records, which exist even while no agent runs. A daemon that outlives its instance has no record. */
 function isUntrustedHere(service: string, peer: Peer): boolean {
-  const plans = storedSandboxes().map(({ plan }) => plan)
-    .filter(({ instance }) => parseInstanceId(instance)?.service === service);
+  const plans = storedPlansOf(service);
   return plans.length === 0 ? isSandboxed(peer) : plans.some(isUntrusted);
 }
 
