@@ -1,14 +1,9 @@
-/** An object with very many keys gives them under this symbol, as an iterable that can be read several times. */
-export const LAZY_KEYS: unique symbol = Symbol("lazy keys");
+/** The keys of objects that have very many, as iterables that can be read several times. A symbol would reach users' proxies. */
+export const LAZY_KEYS: WeakMap<object, Iterable<string>> = new WeakMap();
 
-/** The own keys of an object, without a list of them all where the object can do without. */
+/** The own keys of an object. An object in `LAZY_KEYS` gives them without a list of them all. */
 export function keysOf(object: object): Iterable<string> {
-  return (object as { [LAZY_KEYS]?: Iterable<string> })[LAZY_KEYS] ?? Object.keys(object);
-}
-
-/** Whether an object has `LAZY_KEYS`. */
-export function isLazy(object: object): boolean {
-  return (object as { [LAZY_KEYS]?: unknown })[LAZY_KEYS] !== undefined;
+  return LAZY_KEYS.get(object) ?? Object.keys(object);
 }
 
 /** The own entries of an object, one at a time. */

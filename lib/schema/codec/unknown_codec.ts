@@ -2,7 +2,7 @@ import type { GrowableBuffer } from "../../base/mod.ts";
 import { copyBytes, grow, writeBytes } from "./byte_buffer_operations.ts";
 import { type Cursor, ELEMENTS_MAX, NESTING_MAX } from "./cursor.ts";
 import { failure, forbiddenKey, keyed, type Refusal, showValue } from "./codec_failure.ts";
-import { isLazy, keysOf, lazyEntries } from "./lazy_keys.ts";
+import { keysOf, LAZY_KEYS, lazyEntries } from "./lazy_keys.ts";
 import { arrayCount, bytesLength, mapCount, textLength, writeArrayHeader, writeMapHeader } from "./length_headers.ts";
 import { isNumberLead, NUMBER_BYTES_MAX, readBigint, readNumber, writeNumber } from "./number_codec.ts";
 import { readText, writeText } from "./text_codec.ts";
@@ -63,7 +63,7 @@ function writeObject(writer: GrowableBuffer, position: number, value: object, de
   if (value instanceof Map) return writeEntries(writer, position, value, value.size, depth);
   if (value instanceof Set) return writeList(writer, position, value, value.size, depth);
   if (isOpaque(value)) return -1;
-  if (isLazy(value)) {
+  if (LAZY_KEYS.has(value)) {
     let count = 0;
     for (const _ of keysOf(value)) count++;
     return writeEntries(writer, position, lazyEntries(value), count, depth);

@@ -3,7 +3,8 @@ import { keysOf } from "../codec/mod.ts";
 
 /**
  * Throws INVALID_ARGUMENT if a key of `json` that is not declared differs from a declared and absent one only by letter case,
- * `_` or `-`. Other undeclared keys may come from another version. This one is a mistake: without `dryrun` the method pays.
+ * `_` or `-`. Other undeclared keys may come from another version. A misspelt key is a mistake: if `dryrun` were dropped,
+ * the method would run without `dryRun`.
  */
 export function refuseMisspeltKeys(json: object, declared: readonly string[], path: string): void {
   const absent = declared.filter((name) => !Object.hasOwn(json, name));

@@ -62,7 +62,7 @@ export function objectView(members: Members): Record<string, unknown> {
   const view = new Proxy<Record<string, unknown>>(Object.create(null), {
     get(_, key): unknown {
       const position = positionOf(key);
-      return position !== -1 ? valueAt(position) : key === LAZY_KEYS ? keys : undefined;
+      return position !== -1 ? valueAt(position) : undefined;
     },
     has: (_, key) => positionOf(key) !== -1,
     ownKeys: () => [...keys],
@@ -70,6 +70,7 @@ export function objectView(members: Members): Record<string, unknown> {
       positionOf(key) === -1 ? undefined : descriptorOf(() => valueAt(positionOf(key))),
   });
   objects.set(view, members);
+  LAZY_KEYS.set(view, keys);
   return view;
 }
 
