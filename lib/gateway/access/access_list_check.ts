@@ -12,8 +12,11 @@ export async function assertListAdmits(
   service: string,
   { agent, state }: Pick<ClusterView, "agent" | "state">,
 ): Promise<void> {
-  const [status, instances = []] = await Promise.all([agent?.status(), agent?.discover(service)]);
-  const releases = status?.services.find(({ name }) => name === service)?.releases ?? [];
+  if (agent === undefined) {
+    throw refusal("UNAVAILABLE", `the gateway needs the agent to check whether ${caller} may call ${service}`);
+  }
+  const [status, instances] = await Promise.all([agent.status(), agent.discover(service)]);
+  const releases = status.services.find(({ name }) => name === service)?.releases ?? [];
   if (releases.length === 0 || instances.some(({ nodeId, release }) => nodeId !== state.self.id || release === null)) {
     throw refusal(
       "PERMISSION_DENIED",

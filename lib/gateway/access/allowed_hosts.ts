@@ -14,7 +14,7 @@ const CATALOG_NAME = /^(.+)\.(service|node)\.(?:[^.]+\.)?(?:cell|consul)$/;
 const CATALOG_SERVICE = /^(?:_([^.]+)\._[^.]+|(?:.+\.)?([^.]+))$/;
 /** The service that stands for the gateways in the catalog. */
 const GATEWAYS = "cell";
-/** Of the empty file that says that a name of the gateway has been a service's. */
+/** The extension of the empty file which records that a service has used one of the gateway's names. */
 const EXTENSION = ".service-host";
 
 /** The names that a gateway has beside those of its machine and node. */
@@ -38,7 +38,7 @@ export class AllowedHosts {
   constructor(
     private readonly options: HostOptions,
     private readonly view: Pick<ClusterView, "state">,
-    private readonly services: Pick<UserServices, "names">,
+    private readonly services: Pick<UserServices, "exists">,
   ) {
     const files = namesIfReadable(options.folder).filter((file) => file.endsWith(EXTENSION));
     this.#ceded = new Set(files.map((file) => file.slice(0, -EXTENSION.length)));
@@ -48,7 +48,7 @@ export class AllowedHosts {
   cedeNames(): void {
     const { listed, folder } = this.options;
     for (const name of [...this.#ownNames(), ...listed, ...this.#addresses()]) {
-      if (this.#ceded.has(name) || !this.#isService(name)) continue;
+      if (this.#ceded.has(name) || !this.services.exists(name)) continue;
       this.#ceded.add(name);
       // With a full disk, only this process remembers the name.
       orElse(() => writeFileSync(join(folder, name + EXTENSION), ""), undefined);
@@ -71,15 +71,11 @@ export class AllowedHosts {
     const label = underscored ?? last ?? "";
     if (kind === "node" || label === GATEWAYS) return undefined;
     if (isServiceName(label)) return label;
-    if (this.#isService(name) || this.#ceded.has(name)) return name;
+    if (this.services.exists(name) || this.#ceded.has(name)) return name;
     if (this.options.listed.includes(name) || this.#ownNames().includes(name.replace(/\.local$/, ""))) return undefined;
     // A proxy may publish one service under the node's public name. The catalog lists a gateway on loopback by its IP address.
     if (needsToken && this.#addresses().includes(name)) return undefined;
     throw unknownHost(header ?? "", needsToken);
-  }
-
-  #isService(name: string): boolean {
-    return this.services.names.has(name) || this.view.state.stopped.includes(name);
   }
 
   #ownNames(): string[] {

@@ -13,6 +13,8 @@ import { EMPTY_GRANT, type Grant } from "./request_permissions.ts";
 const SETTLED_MS = 50 * MS;
 /** Connections whose process is remembered. */
 const CONNECTIONS_MAX = 4096;
+/** Before Linux 5.15, every socket reports the root control group once `net_cls` is in use. */
+const ROOT_GROUP_ID = 1n;
 
 /**
  * Finds the requests on loopback that come from a confined service: one that sees only its own files, or was installed from
@@ -57,12 +59,13 @@ export class LocalServices {
     return this.#confined;
   }
 
-  /** As `serviceOfProcess`. */
+  /** The service of the process that has the socket open. Throws UNAUTHENTICATED if none is found. */
   #serviceOf({ inode, controlGroupId }: ClientSocket, confined: readonly StoredSandbox[]): string {
-    // A socket belongs to the control group of the process that made it. That tells of programs that cannot be looked into,
-    // such as the sshd of a tunnel, and it saves the search.
+    // A socket keeps the control group of the process that made it. If no confined service is in that group, the client is
+    // none of them. This also works for processes whose files cannot be listed, such as sshd.
     const groups = confined.map(({ launcher, worker = launcher }) => controlGroupIdOf(worker.pid));
-    if (controlGroupId !== undefined && groups.every((id) => id !== undefined && id !== controlGroupId)) {
+    const isKnown = controlGroupId !== undefined && controlGroupId !== ROOT_GROUP_ID;
+    if (isKnown && groups.every((id) => id !== undefined && id !== controlGroupId)) {
       return COMMAND_SERVICE;
     }
     for (const pid of this.#candidates()) {

@@ -12,7 +12,7 @@ export class ProxyWarning {
 
   /** Looks at a request that was admitted without a token, and whose Host names no service. */
   onOpenRequest({ headers }: Request): void {
-    if (this.warnings.length > 0 || !FORWARDING.some((name) => headers.has(name))) return;
+    if (this.warnings.length > 0 || !isForwarded(headers)) return;
     const warning =
       `a proxy forwards requests without a token to the whole gateway (Host ${quoted(headers.get("host") ?? "")}): ` +
       "its clients can call all services and read their logs. Have it send one service's name as Host, " +
@@ -20,4 +20,10 @@ export class ProxyWarning {
     this.warnings.push(warning);
     this.log(`warn: ${warning}`);
   }
+}
+
+/** nginx adds no header by default. It does send `Connection: close`, which no browser does. */
+function isForwarded(headers: Headers): boolean {
+  return FORWARDING.some((name) => headers.has(name)) ||
+    (headers.get("connection") === "close" && headers.get("user-agent")?.startsWith("Mozilla/") === true);
 }

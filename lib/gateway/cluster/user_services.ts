@@ -25,6 +25,11 @@ export class UserServices {
     return new UserServices(view, new Set([NUCLEUS, ownName, ...roles.map(({ name }) => name)]), new Set(species));
   }
 
+  /** Whether a service of this name runs anywhere, or sleeps or is stopped on this node. */
+  exists(name: string): boolean {
+    return this.names.has(name) || (this.view.state.stopped.includes(name) && !this.roleNames.has(name));
+  }
+
   /** Services that run anywhere, or sleep on this node; sorted. */
   get names(): ReadonlySet<string> {
     const { state } = this.view;
