@@ -1,8 +1,9 @@
 import { Option } from "@commander-js/extra-typings";
 import { toCellError } from "../../lib/base/mod.ts";
-import { type KeyGroup, parseValue } from "../../lib/host/toml/mod.ts";
+import { durationReading, type KeyGroup, parseValue } from "../../lib/host/toml/mod.ts";
 import type { AnyCommand } from "../cli/command.ts";
 import { UsageError } from "../cli/usage_error.ts";
+import { warn } from "../terminal/warn.ts";
 
 /** Adds an option for each row of a group that has a `flag`. The action gets the value under the name of the row's field. */
 export function addKeyOptions<Command extends AnyCommand>(command: Command, group: KeyGroup): Command {
@@ -11,6 +12,8 @@ export function addKeyOptions<Command extends AnyCommand>(command: Command, grou
     const option = new Option(usage.replace(/^\S+ /, flag.short ? `${flag.short}, ` : ""), flag.help);
     option.attributeName = () => field;
     const parse = (text: string, before: unknown): unknown => {
+      const reading = durationReading(text);
+      if (reading !== undefined) warn([reading]);
       try {
         return flag.parse ? flag.parse(text, before as never) : parseValue(type, text);
       } catch (error) {

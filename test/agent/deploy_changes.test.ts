@@ -150,7 +150,7 @@ test.concurrent.each(ONE_AND_KEPT)("a deploy takes no variables from a release o
   await machine.ok([...deployOf(name, seeing(2)), "-e", "KEY=untried", "--observe", "5m", "--detach"]);
   const { stderr } = await machine.ok(deployOf(name, seeing(3)));
   expect(await machine.json<string>(["call", name, "seen"])).toBe("v3 tried");
-  expect(stderr).toContain("does not get the variables of the release on trial");
+  expect(stderr).toContain("not those of the release on trial");
 });
 
 test.concurrent("a dry run says how the release would take over", async () => {

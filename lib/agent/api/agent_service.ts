@@ -111,10 +111,12 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
       const loss = this.#supervisor.lostPorts.lossOf(name);
       return loss === undefined ? [] : [`${name}: ${loss}`];
     });
-    const ofGateway = (await this.#gatewayProblems.of("gateway", this.local.instances())).map((line) =>
-      `gateway: ${line}`
-    );
-    const ofStore = await storeProblems(this.local.instances());
+    const instances = this.local.instances();
+    const [gatewayLines, ofStore] = await Promise.all([
+      this.#gatewayProblems.of("gateway", instances),
+      storeProblems(instances),
+    ]);
+    const ofGateway = gatewayLines.map((line) => `gateway: ${line}`);
     // A restart of the machine, which a watchdog may order, helps with none of these.
     return { healthy, problems: [...problems, ...losses, ...ofGateway, ...ofStore, ...diskProblems()] };
   }

@@ -57,7 +57,7 @@ export function previewOf(
       `${service}: the secret ${name} wins over the variable of that name. To use the variable: cell secret rm ${service} ${name}`
     ),
     ...dropsUntried
-      ? [`${service} does not get the variables of the release on trial, but those of the one before`]
+      ? [`${service} gets the variables of the last release that passed, not those of the release on trial`]
       : [],
   ];
   const changes = [
