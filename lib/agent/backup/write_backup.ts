@@ -2,7 +2,7 @@ import { existsSync, renameSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { home, nodeFile, readNodeFile } from "../../host/home/mod.ts";
-import { syncPath } from "../../host/sys/mod.ts";
+import { carriesSandboxMark, syncPath } from "../../host/sys/mod.ts";
 import { failedAttempt } from "./backup_error.ts";
 import { FIRST_LINE_PATTERN } from "./backup_format.ts";
 import { ArchiveWriter } from "./archive_writer.ts";
@@ -38,13 +38,18 @@ export interface WrittenBackup {
 /**
  * Saves this home in one file that only its owner can read, while the agent and services go on. An older backup of this name is
  * replaced when the new one is complete and was read again. Throws FAILED_PRECONDITION, RESOURCE_EXHAUSTED, or DATA_LOSS when
- * the state or a package is damaged; then nothing has changed.
+ * the state or a package is damaged; then nothing has changed. Throws PERMISSION_DENIED in a sandbox.
  */
 export async function writeBackup(
   path: string,
   { keys = false, data = true }: BackupOptions = {},
 ): Promise<WrittenBackup> {
   const file = resolve(path);
+  if (carriesSandboxMark()) {
+    // bubblewrap shows a home without state, whose backup would succeed and replace a whole one.
+    const advice = 'Run it at a shell, or write sandbox = "off" below [cell.capsid] in the cell.toml of this service.';
+    throw new CellError("PERMISSION_DENIED", `backing up to ${file}: a sandbox hides the node's files. ${advice}`);
+  }
   try {
     assertNoPendingRestore();
     await assertReplaceable(file);

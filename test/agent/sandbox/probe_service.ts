@@ -12,6 +12,29 @@ export function read(path: string): string { return fs.readFileSync(path, "utf8"
 
 export function write(path: string): void { fs.writeFileSync(path, "written"); }
 
+export function setModeAndTimes(path: string, mode: number, seconds: number): void {
+  fs.chmodSync(path, mode);
+  fs.utimesSync(path, seconds, seconds);
+}
+
+/** Connects to a Unix socket, or to a TCP port on loopback. */
+export async function dial(to: string | number): Promise<void> {
+  const socket = { data() {} };
+  const options = typeof to === "string" ? { unix: to, socket } : { hostname: "127.0.0.1", port: to, socket };
+  (await Bun.connect(options as never)).end();
+}
+
+export async function sendDatagram(port: number, text: string): Promise<void> {
+  const socket = await Bun.udpSocket({ hostname: "127.0.0.1" });
+  socket.send(text, port, "127.0.0.1");
+  socket.close();
+}
+
+/** Publishes an empty object; gives the handlers that get it. */
+export async function publish(event: string): Promise<string> {
+  return await call("nucleus", "publishEvents", [[{ event, id: crypto.randomUUID(), payload: Uint8Array.of(0x80) }]]);
+}
+
 export function link(target: string, path: string): void { fs.symlinkSync(target, path); }
 
 export function remove(path: string): void { fs.unlinkSync(path); }
