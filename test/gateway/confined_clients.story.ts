@@ -1,7 +1,10 @@
 /** What a service in a sandbox of its own gets from a gateway on loopback, and what a proxy gets. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { lacksTools } from "../../lib/base/testing/mod.ts";
+import { GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { lacksLevel, LEVELS } from "../agent/sandbox/skip_unsupported_levels.ts";
-import { TestCluster, until } from "../harness/mod.ts";
+import { ClusterNode, TestCluster, until } from "../harness/mod.ts";
+import { publish } from "../registry/publish_service_fixture.ts";
 import { TestGateway } from "./test_gateway.ts";
 
 setDefaultTimeout(180_000);
@@ -77,6 +80,21 @@ for (const level of LEVELS) {
     });
   });
 }
+
+test.skipIf(lacksTools("git") || lacksLevel("bubblewrap"))(
+  "an installed service observes nothing, and calls only where the access list admits it",
+  async () => {
+    await using server = new GitServer();
+    await using author = new ClusterNode("author");
+    const mirror = server.create("mirror.git").url;
+    const { authority } = await publish(author, { name: "installed", source: CLIENT }, mirror);
+    await gateway.node.ok(["registry", "trust", "alice", authority, "--mirror", mirror]);
+    await gateway.node.ok(["registry", "install", "installed"]);
+    for (const [path, status] of [[LOGS, 403], ["/billing/greet", 403], ["/shop/greet", 200]] as const) {
+      expect(await statusFrom("installed", path), path).toBe(status);
+    }
+  },
+);
 
 test("a proxy that forwards to the whole gateway without a token is a warning in the log and in health", async () => {
   const problems = async () => JSON.parse((await gateway.node.cell(["health", "--json"])).stdout).problems as string[];

@@ -1,11 +1,21 @@
 import { afterEach, beforeEach, expect, test } from "bun:test";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "../../../test/harness/until.ts";
 import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
-import { issuerOf, keyPairOfSeed } from "../../net/identity/mod.ts";
+import { issuerOf, keyPairOfSeed, loadIdentity, privateKeyPem } from "../../net/identity/mod.ts";
 import { createServer, type Handler } from "../../rpc/mod.ts";
 import { Cluster } from "../lifecycle/cluster.ts";
 import { AuthorityService } from "./mod.ts";
@@ -112,6 +122,32 @@ async function three(): Promise<[Agent, Agent, Agent]> {
   await agreeOn("ann,bob", bob, cid);
   return [ann, bob, cid];
 }
+
+test("each private key is on one node only, closed to others, and a recovery key that was used is on none", async () => {
+  const [ann, bob, cid] = await three();
+  await ann.addRecoveryKey(keyPairOfSeed(SEED).publicKey);
+  await agreeOn("ann,bob,recovery", bob, cid);
+  await bob.removeWithKey("cid", SEED);
+  const files = [ann, bob, cid].flatMap(({ name, keys }) =>
+    readdirSync(keys).sort().map((file) => ({ file: `${name}/${file}`, bytes: readFileSync(join(keys, file)) }))
+  );
+  const found = files.flatMap(({ file, bytes }) =>
+    [...`${bytes}`.matchAll(/BEGIN PRIVATE KEY-+\s+(\S+)/g)].map(([, key]) => ({ file, key: key! }))
+  );
+  // A node that joins keeps the keys of its own earlier cluster in identity-ID.pem.
+  expect(found.map(({ file }) => file).filter((file) => !file.includes("identity-")))
+    .toEqual(["ann/identity.pem", "ann/identity.pem", "bob/holder.pem", "bob/identity.pem", "cid/identity.pem"]);
+  expect(new Set(found.map(({ key }) => key)).size).toBe(found.length);
+  for (const { file, key } of found) {
+    expect(statSync(join(folder, file)).mode & 0o777, file).toBe(0o600);
+    expect(privateKeyPem(keyPairOfSeed(SEED))).not.toContain(key);
+  }
+  for (const { file, bytes } of files) {
+    for (const form of [SEED, SEED.toHex(), SEED.toBase64()]) expect(bytes.includes(form), file).toBe(false);
+  }
+  // The records of public services are signed with this key.
+  expect([ann, bob].map(({ keys }) => loadIdentity(keys)!.authority !== undefined)).toEqual([true, false]);
+});
 
 test("a demoted authority loses its key and its tokens, and its members stay with new certificates", async () => {
   const [ann, bob, cid] = await three();

@@ -1,4 +1,4 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import {
   createAuthority,
   createCredentials,
@@ -7,7 +7,7 @@ import {
   createNodeRequest,
   NodeIdentity,
 } from "../../net/identity/mod.ts";
-import { CellError, Notifier } from "../../base/mod.ts";
+import { CellError, MINUTE, Notifier } from "../../base/mod.ts";
 import { type CredentialsIssuer, issueCredentials } from "./issue_process_credentials.ts";
 
 const trusted = { identify: (service: string, instance: string) => ({ service, instance }) };
@@ -52,6 +52,17 @@ test("a process gets a certificate for its own key that others accept", async ()
   });
   abort.abort();
   expect((await stream.next()).done).toBe(true);
+});
+
+test("a certificate is made anew after 30 minutes", async () => {
+  const from = await issuer();
+  const waits = spyOn(from.renewed, "after").mockResolvedValue(undefined as never);
+  const request = { service: "hello", instance: "hello@2", publicKey: createInstanceKey().publicKey };
+  const stream = issueCredentials(request, trusted, from, new AbortController().signal);
+  const [first, second] = [await stream.next(), await stream.next()];
+  expect(second.value!.chain).not.toBe(first.value!.chain);
+  // A certificate's time is in whole seconds.
+  expect(waits.mock.calls[0]![2]).toBeWithin(30 * MINUTE - 1000, 30 * MINUTE + 1);
 });
 
 test("it hears at once that a node was removed", async () => {

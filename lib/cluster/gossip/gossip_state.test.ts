@@ -1,6 +1,7 @@
 import { beforeAll, expect, test } from "bun:test";
 import { seededRandom } from "../../base/mod.ts";
 import { type NodeIdentity, RevocationSet } from "../../net/identity/mod.ts";
+import { DatagramKind } from "./encryption/mod.ts";
 import { encodeMessage, PACKET_VERSION } from "./membership/packet.ts";
 import { Exchanger } from "./push_pull/exchanger.ts";
 import type { GossipOptions } from "./gossip_options.ts";
@@ -59,6 +60,22 @@ test("the announcement of a new key makes a node fetch it from who said so", () 
   expect(bob.state.keys()).toEqual(ada.state.keys());
   converse(ada, bob, 1000);
   expect(bob.exchanges.length - fetches, "what it has it does not fetch again").toBeLessThan(3);
+});
+
+test("a key that a member hands to one node keeps its datagrams from another, until these two exchange", () => {
+  const [ada, bob] = harnesses();
+  const eve = new GossipStateHarness(identities[2]!, cluster.authority.key.publicKey, 7003);
+  meet(eve, ada);
+  eve.state.keyring.rotate(eve.nowMs + 1000);
+  meet(eve, ada);
+  const laterMs = ada.nowMs + 60_000;
+  const heard = () =>
+    bob.state.seal.open(ada.state.seal.seal(DatagramKind.MEMBERSHIP, Uint8Array.of(1), laterMs)!, laterMs);
+  expect(heard()).toMatchObject({ refused: "unknown_key" });
+  ada.state.publish(HELLO_ENTRY);
+  meet(bob, ada);
+  expect(bob.state.catalog.entries("hello")).toHaveLength(1);
+  expect(heard()).toMatchObject({ payload: Uint8Array.of(1) });
 });
 
 test("an expired certificate of its own does not end a node, and the others refuse it", () => {

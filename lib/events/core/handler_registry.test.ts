@@ -97,3 +97,17 @@ test.each([5000, 2 ** 52, Number.MAX_SAFE_INTEGER])(
     expect([Number.isSafeInteger(a.own.version), b.handlers()[0]!.service]).toEqual([true, "next"]);
   },
 );
+
+test("a newer release on another node sets a handler's retries, keys and needs, and does not narrow its only", () => {
+  const release = (sinceMs: number, options: object): Party => {
+    return { service: "s", sinceMs, events: JSON.stringify({ take: { on: "found", ...options } }) };
+  };
+  const [own, other] = [registry(), registry()];
+  const newer = { retries: 0, shardBy: "account", needs: { cpu: 2 }, only: ["none"] };
+  own.declare([release(1, { retries: 5, shardBy: "key", only: ["a", "b"] })], 1);
+  other.declare([release(2, newer)], 1);
+  exchange(other, "b", own, "a");
+  expect(own.handler("found s.take")!.options).toMatchObject(newer);
+  const jobs = ["a", "b", "c"].map((key) => jobsFor(own, "found", () => ({ key, account: "x" })).length);
+  expect(jobs).toEqual([1, 1, 0]);
+});

@@ -100,6 +100,22 @@ test("a handshake that nobody finishes holds its place for its time", async () =
   socket.close();
 });
 
+test("an address that never answers gets at most three times the bytes that came in its name", async () => {
+  await using world = await QuicWorld.create();
+  const [initial] = await captureInitials(world, 1);
+  // Long enough for the listener to repeat its answer.
+  const listener = await world.listen({ options: { handshakeMs: 1_500 } });
+  let answeredBytes = 0;
+  const socket = await Bun.udpSocket({
+    hostname: "127.0.0.1",
+    socket: { data: (_, bytes) => void (answeredBytes += bytes.length) },
+  });
+  socket.send(initial!, listener.port, "127.0.0.1");
+  await until(() => world.refused.length === 1 && answeredBytes > 0);
+  socket.close();
+  expect(answeredBytes).toBeLessThanOrEqual(3 * initial!.length);
+});
+
 /** First datagrams of clients that go on to say nothing. */
 async function captureInitials(world: QuicWorld, count: number): Promise<Uint8Array[]> {
   const initials: Uint8Array[] = [];

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, jest, spyOn, test } from "bun:test";
 import { networkInterfaces } from "node:os";
+import { connect } from "node:tls";
 import { CellError, MINUTE } from "../../base/mod.ts";
 import { rejection } from "../../base/testing/mod.ts";
 import { createAuthority, createTrust, INSTANCE_LIFETIME_MS } from "../identity/mod.ts";
@@ -165,6 +166,16 @@ test("a machine that joins knows the server by its authority's fingerprint, and 
   expect(listener.unauthenticated).toBe(1);
   link.close();
   await until(() => listener.unauthenticated === 0);
+});
+
+test("a client without a certificate learns the ids of the cluster and the node, and which instance listens", async () => {
+  const { port } = await world.listen();
+  const socket = connect({ host: "127.0.0.1", port, rejectUnauthorized: false });
+  socket.on("error", () => {});
+  await new Promise((resolve) => socket.once("secureConnect", resolve));
+  const { subjectaltname } = socket.getPeerCertificate();
+  socket.destroy();
+  expect(subjectaltname).toContain(`cell://${world.authority.clusterId}/${world.serverNode.nodeId}/hello/hello@2`);
 });
 
 test("whoever answers for another authority than the token's is not talked to", async () => {

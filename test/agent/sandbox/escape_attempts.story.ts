@@ -133,6 +133,10 @@ for (const level of ["bubblewrap", "landlock"] as const) {
           const asks = (method: string, ...args: unknown[]) => tries("call", "nucleus", method, args);
           expect(await asks("register", { ...registration, startedAt: new Date() })).toMatch(REFUSED);
           expect(await asks("heartbeat", beat)).toMatch(REFUSED);
+          expect(await asks("awaitTurn", { ...registration, startedAt: new Date() })).toMatch(REFUSED);
+          const sample = { spanMs: 1, cpu: 1, inFlight: 0, rps: 0, memory: 0, custom: null, latencies: [] };
+          expect(await asks("reportLoad", instance, neighbourPid, sample)).toMatch(REFUSED);
+          expect(await asks("offerHeartbeatPage", instance, 0)).toMatch(/not its worker/);
           expect(await asks("mayFinish", instance, neighbourPid)).toMatch(REFUSED);
           expect(await asks("takeName", { ...registration, startedAt: new Date() })).toMatch(/not its worker/);
           expect(await tries("stream", "offerEvents", ["neighbour", instance, "{}"])).toMatch(REFUSED);

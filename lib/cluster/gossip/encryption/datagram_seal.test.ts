@@ -238,3 +238,12 @@ test("a node that restarts after its clock was set back is heard when that has p
   for (const datagram of [recorded, lost]) expect(refusalOf(bob.open(datagram, laterMs))).toBe("old_boot");
   expect(refusalOf(bob.open(sent(after, PAYLOAD, laterMs + 1), laterMs + 1))).toBeUndefined();
 });
+
+test("a member that seals in another's name has the other's datagrams refused, for some minutes", () => {
+  const [ada, bob] = [sealOf(ADA), sealOf(BOB)];
+  const aheadMs = START + CLOCK_TOLERANCE_MS;
+  expect(refusalOf(bob.open(sent(sealOf(ADA, aheadMs), PAYLOAD, aheadMs), START))).toBeUndefined();
+  const refusalAt = (nowMs: number) => refusalOf(bob.open(sent(ada, PAYLOAD, nowMs), nowMs));
+  expect(refusalAt(START + MINUTE)).toBe("old_boot");
+  expect(refusalAt(aheadMs + CLOCK_TOLERANCE_MS + MINUTE)).toBeUndefined();
+});

@@ -1,7 +1,8 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { join } from "node:path";
 import { claimName } from "./claim_name.ts";
 import { serviceOfProcess } from "./process_ancestry.ts";
+import * as processTable from "../../sys/process/process_table_entry.ts";
 import { dataDirectory } from "../home_paths.ts";
 import { TestHome } from "../../../service/testing/mod.ts";
 
@@ -73,4 +74,40 @@ onLinux("a process that has ended is of no service and no command: another one m
   const child = Bun.spawn(["true"]);
   await child.exited;
   expect(serviceOfProcess(child.pid)).toBeUndefined();
+});
+
+onLinux(
+  "the name, arguments, environment, session and process group of a service make no process that service",
+  async () => {
+    await using home = new TestHome();
+    const code = `
+    const { claimName } = await import(${JSON.stringify(join(import.meta.dir, "claim_name.ts"))});
+    if (await Bun.stdin.text() === "claim") globalThis.claim = await claimName("hello");
+    console.log("ready");
+    setInterval(() => {}, 1000);
+  `;
+    const pids = [];
+    for (const input of ["claim", "look alike"]) {
+      const env = { CELL_HOME: home.home, CELL_SERVICE: "hello" };
+      const child = Bun.spawn([process.execPath, "-e", code], { argv0: "hello", env, stdin: new Blob([input]) });
+      home.defer(() => child.kill("SIGKILL"));
+      await child.stdout.getReader().read();
+      pids.push(child.pid);
+    }
+    expect(pids.map(serviceOfProcess)).toEqual(["hello", "cell"]);
+  },
+);
+
+onLinux("a service that is younger than a process is not its parent, although it has the parent's pid", async () => {
+  await using home = new TestHome();
+  const child = idle(home);
+  const claim = await claimName("hello");
+  home.defer(() => claim.release());
+  expect(serviceOfProcess(child)).toBe("hello");
+  const { processEntry } = processTable;
+  const older = { ...processEntry(child)!, startTicks: processEntry(process.pid)!.startTicks - 1 };
+  using _table = spyOn(processTable, "processEntry").mockImplementation((pid) =>
+    pid === child ? older : processEntry(pid)
+  );
+  expect(serviceOfProcess(child)).toBe("cell");
 });

@@ -27,6 +27,13 @@ test.each(["adaptive", "geographic"] as const)(
   },
 );
 
+test("an instance with a false low estimate gets calls until it is measured", () => {
+  const caller = callerOf("adaptive", [150, 8], [1, 8]);
+  expect(caller.call(1, 200)).toEqual([1, 0]);
+  caller.call(5, 200);
+  expect(caller.call(20, 200)).toEqual([0, 20]);
+});
+
 test("an estimate is checked by one ping, and again only when it changes", () => {
   const caller = callerOf("adaptive", [8, 90], [8, 90]);
   const far = caller.instances[1]!;
