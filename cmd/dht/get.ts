@@ -1,12 +1,13 @@
 import { Option } from "@commander-js/extra-typings";
 import { CellError, jsonText, MINUTE, SECOND } from "../../lib/base/mod.ts";
-import type { Found, Wanted } from "../../lib/dht/role_api.ts";
+import type { Found } from "../../lib/dht/role_api.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
 import { durationWithin } from "../options/duration.ts";
 import { valueText } from "../store/kv/item_format.ts";
-import { noKey, parseName } from "../store/kv/store_options.ts";
+import { noKey } from "../store/kv/store_options.ts";
 import { printData, printJson, StreamOutput } from "../terminal/stdout.ts";
 import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
+import { itemKey, plainSaltOption } from "./item_key.ts";
 import { authorOption, bootstrapOption, given, withDht } from "./open_dht.ts";
 
 /** A watch whose role has gone looks for it again so often, a second apart: it may be restarting. */
@@ -28,15 +29,16 @@ export function getCommand(program: Program): AnyCommand {
     ],
     notes: "Anybody can put a value of their own under any key. Name the author whenever it\nmatters who wrote it.",
   })
-    .argument("<key>", "a key or a hash", parseName)
+    .argument("[key]", "a key or a hash")
     .addOption(authorOption())
     .addOption(new Option("--immutable", "it is a hash").conflicts(["author", "plainSalt"]))
-    .option("--plain-salt", "the key is the salt itself: for items of other programs")
+    .addOption(plainSaltOption())
     .option("-r, --raw", "nothing but the value")
     .addOption(bootstrapOption())
     .option("--json", "print { value, hash, author, seq }")
-    .action(async (key, { author, immutable, plainSalt, raw, bootstrap, json }) => {
-      const byKey: Wanted = { key, ...given({ author, plain_salt: plainSalt }) };
+    .action(async (word, { author, immutable, plainSalt, raw, bootstrap, json }) => {
+      const byKey = { ...itemKey(word, plainSalt), ...given({ author }) };
+      const { key } = byKey;
       const found = await withDht(program, bootstrap, async (dht) => {
         if (immutable) return await dht.get({ hash: key });
         const mayBeHash = isHash(key) && author === undefined && !plainSalt;
@@ -60,12 +62,17 @@ export function watchCommand(program: Program): AnyCommand {
       ["cell dht watch color --json", "an object on each line, or null"],
     ],
   })
-    .argument("<key>", "the key", parseName)
+    .argument("[key]", "the key")
     .addOption(authorOption())
+    .addOption(plainSaltOption())
     .option("--interval <duration>", "between two lookups (default: 5s)", durationWithin(SECOND, 60 * MINUTE))
     .addOption(bootstrapOption())
     .option("--json", "print an object for each change")
-    .action(async (key, { author, interval, bootstrap, json }) => {
+    .action(async (key, { author, plainSalt, interval, bootstrap, json }) => {
+      const request = {
+        ...itemKey(key, plainSalt),
+        ...given({ author, interval_secs: interval && interval / SECOND }),
+      };
       const output = new StreamOutput();
       const aborted = new Promise((resolve) => outputAbortSignal().addEventListener("abort", resolve));
       let shown: string | undefined;
@@ -82,7 +89,6 @@ export function watchCommand(program: Program): AnyCommand {
           shown = line;
         }
       };
-      const request = { key, ...given({ author, interval_secs: interval && interval / SECOND }) };
       for (let isEnded = false; !isEnded;) {
         try {
           await withDht(program, bootstrap, (dht) => Promise.race([follow(dht.watch(request)), aborted]));

@@ -1,11 +1,11 @@
 import { jsonText } from "../../lib/base/mod.ts";
 import type { Step } from "../../lib/dht/role_api.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
-import { parseName } from "../store/kv/store_options.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, table } from "../terminal/table.ts";
 import { isHash } from "./get.ts";
+import { itemKey, plainSaltOption } from "./item_key.ts";
 import { authorOption, bootstrapOption, given, withDht } from "./open_dht.ts";
 
 const COLUMNS: readonly Column[] = [
@@ -25,13 +25,15 @@ export function lookupCommand(program: Program): AnyCommand {
       ["cell dht lookup color --trace", "each hop, as it happens"],
     ],
   })
-    .argument("<key>", "a key or a hash", parseName)
+    .argument("[key]", "a key or a hash")
     .addOption(authorOption())
+    .addOption(plainSaltOption())
     .option("--trace", "print each query and answer first")
     .addOption(bootstrapOption())
     .option("--json", "print an array; with --trace an object on each line")
-    .action(async (key, { author, trace, bootstrap, json }) => {
-      const wanted = isHash(key) && author === undefined ? { hash: key } : { key, ...given({ author }) };
+    .action(async (word, { author, plainSalt, trace, bootstrap, json }) => {
+      const byKey = { ...itemKey(word, plainSalt), ...given({ author }) };
+      const wanted = isHash(byKey.key) && author === undefined && !plainSalt ? { hash: byKey.key } : byKey;
       const closest: Step[] = [];
       await withDht(program, bootstrap, async (dht) => {
         for await (const step of dht.lookup(wanted)) {

@@ -2,11 +2,12 @@ import { Option } from "@commander-js/extra-typings";
 import { CellError, counted, SECOND } from "../../lib/base/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
 import { valueOf } from "../store/kv/item_format.ts";
-import { conditionFailed, noKey, parseName, parseRevision } from "../store/kv/store_options.ts";
+import { conditionFailed, noKey, parseRevision } from "../store/kv/store_options.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { isHash } from "./get.ts";
+import { itemKey, plainSaltOption } from "./item_key.ts";
 import { bootstrapOption, given, keyOption, parseTtl, withDht } from "./open_dht.ts";
 
 /** `cell dht put` */
@@ -22,24 +23,30 @@ export function putCommand(program: Program): AnyCommand {
     ],
     notes: "Exit code 7 if --cas did not hold.",
   })
-    .argument("<key>", "any text; with --immutable the value stands here")
+    .argument("<key>", "any text; without a key the value stands here")
     .argument("[value]", "- reads stdin")
     .addOption(new Option("--immutable", "no key: it is found by its hash").conflicts(["cas", "key", "unlisted"]))
     .option("--cas <seq>", "only if this is the current number; 0: if there is no value", parseRevision)
     .addOption(new Option("--ttl <duration>", "remove it after this long").argParser(parseTtl).conflicts("bootstrap"))
     .option("--single", "refuse a value that needs chunks: above 996 bytes")
     .option("--unlisted", "readers have to name the author")
+    .addOption(plainSaltOption().conflicts("immutable"))
     .addOption(keyOption())
     .addOption(bootstrapOption())
     .option("--json", "print { hash, author, seq, copies, chunks }")
-    .action(async (first, second, { immutable, cas, ttl, single, unlisted, key: private_key, bootstrap, json }) => {
-      if ((second === undefined) !== (immutable === true)) {
+    .action(async (first, second, options) => {
+      const { immutable, plainSalt, cas, ttl, single, unlisted, key: private_key, bootstrap, json } = options;
+      if (!plainSalt && (second === undefined) !== (immutable === true)) {
         throw new UsageError("expected a key and a value, or --immutable and only a value");
       }
-      const key = immutable ? undefined : parseName(first);
+      const named = immutable ? {} : itemKey(second === undefined ? undefined : first, plainSalt);
       const text = second ?? first;
       const value = text === "-" ? valueOf(await Bun.stdin.bytes()) : text;
-      const request = { value, ...given({ key, cas, ttl_secs: ttl && ttl / SECOND, single, unlisted, private_key }) };
+      const request = {
+        value,
+        ...named,
+        ...given({ cas, ttl_secs: ttl && ttl / SECOND, single, unlisted, private_key }),
+      };
       const { stored, isOnlyHere } = await withDht(program, bootstrap, async (dht) => {
         const stored = await dht.store(request);
         return { stored, isOnlyHere: stored.copies === 1 && !(await dht.stats()).is_read_only };
@@ -65,12 +72,15 @@ export function rmCommand(program: Program): AnyCommand {
       ["cell dht rm --immutable HASH", "not republished: it ends in 2 hours"],
     ],
   })
-    .argument("<key>", "the key", parseName)
+    .argument("[key]", "the key")
     .option("--immutable", "it is a hash")
+    .addOption(plainSaltOption().conflicts("immutable"))
     .addOption(keyOption())
     .addOption(bootstrapOption())
-    .action(async (key, { immutable, key: private_key, bootstrap }) => {
-      const request = immutable ? { hash: key } : { key, ...given({ private_key }) };
+    .action(async (word, { immutable, plainSalt, key: private_key, bootstrap }) => {
+      const named = itemKey(word, plainSalt);
+      const { key } = named;
+      const request = immutable ? { hash: key } : { ...named, ...given({ private_key }) };
       if (await withDht(program, bootstrap, (dht) => dht.remove(request))) return;
       if (!immutable && isHash(key)) say("the hash of an immutable value needs --immutable");
       throw noKey(key);

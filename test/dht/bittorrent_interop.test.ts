@@ -83,6 +83,11 @@ test("20 nodes of bittorrent-dht and 20 of ours are one network, also after each
     });
     expect(await our.get({ key: "foobar", plain_salt: true, author: formatPublicKey(foreignKey.publicKey) }))
       .toMatchObject({ value: `theirs ${round}`, seq: round });
+    await put({ k: Buffer.from(foreignKey.publicKey), seq: round, v: `their unsalted ${round}`, sign });
+    expect(await our.get({ key: "", plain_salt: true, author: formatPublicKey(foreignKey.publicKey) }))
+      .toMatchObject({ value: `their unsalted ${round}` });
+    await our.store({ key: "", plain_salt: true, value: `our unsalted ${round}` });
+    expect(text(await get(sha1(parsePublicKey(author!))))).toBe(`our unsalted ${round}`);
     const theirHash = await put({ v: `plain ${round}` });
     expect(await our.get({ hash: theirHash.toString("hex") })).toMatchObject({ value: `plain ${round}` });
 

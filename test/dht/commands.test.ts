@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { parsePublicKey } from "../../lib/base/mod.ts";
 import type { Stats, Step } from "../../lib/dht/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 
@@ -37,6 +38,14 @@ test("a value that one cluster puts is got in another, and the commands do what 
   await guest.ok(["dht", "put", "shared", "x", "--key", "team.pem", "--bootstrap", listen]);
   expect(await bob.call<object>("dht", "get", '{"key":"shared"}')).toMatchObject({ value: "x", author: team, seq: 1 });
 
+  const unsalted = ["--plain-salt", "--key", "team.pem", "--bootstrap", listen];
+  const { hash: target } = await guest.json<{ hash: string }>(["dht", "put", "bare", ...unsalted, "--json"]);
+  expect(target).toBe(Bun.SHA1.hash(parsePublicKey(team), "hex"));
+  expect(await printed(bob, "get", "--plain-salt", "--author", team)).toBe("bare\n");
+  expect(await printed(bob, "lookup", "--plain-salt", "--author", team)).toContain("yes");
+  await guest.ok(["dht", "rm", "", ...unsalted]);
+  expect((await bob.cell(["dht", "get", "", "--plain-salt", "--author", team])).exit).toBe(6);
+
   await bob.ok(["dht", "announce", "photos", "8080"]);
   const before = await statsOf(bob);
   await bob.ok(["restart", "dht"]);
@@ -59,8 +68,10 @@ test("a value that one cluster puts is got in another, and the commands do what 
     ["deploy", "consensus", "--public"],
     ["dht", "--bootstrap", listen, "get", "k"],
     ["dht", "announce", "k", "1", "-p", "2"],
+    ["dht", "get"],
+    ["dht", "put", "", "v"],
   ].map(async (args) => (await ann.cell(args)).exit));
-  expect(exits).toEqual([6, 7, 1, 2, 2, 3, 2, 2, 2]);
+  expect(exits).toEqual([6, 7, 1, 2, 2, 3, 2, 2, 2, 2, 2]);
   await ann.ok(["dht", "rm", "k"]);
   expect((await bob.cell(["dht", "get", "k"])).exit).toBe(6);
   await watch.until(() => watch.stdout.endsWith("\n-\n"), "the watch to go on after the restart");
