@@ -20,6 +20,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "nftables": ["nft"],
   "openssh-client": ["ssh"],
   "openssh-server": ["/usr/sbin/sshd"],
+  "openssl": ["openssl"],
   "python3-venv": ["python3", PYTHON_VENV],
   "qemu-user-static": ["/usr/bin/qemu-aarch64-static"],
   "rust-clippy": ["clippy-driver"],

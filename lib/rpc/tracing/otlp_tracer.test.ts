@@ -134,3 +134,36 @@ test("a collector that hangs costs a bounded queue and one warning", async () =>
   await all.tracer.close();
   expect(all.batches().flat()).toHaveLength(BATCH_SPANS + QUEUED_SPANS_MAX);
 });
+
+test.each<[number, object | string, string, number]>([
+  [
+    200,
+    { partialSuccess: { rejectedSpans: "2", errorMessage: "over the quota" } },
+    "rejects spans (over the quota)",
+    2,
+  ],
+  [200, { partial_success: { rejected_spans: 99 } }, "rejects spans", 3],
+  [200, { partialSuccess: { errorMessage: "use v2" } }, "warns (use v2)", 0],
+  [400, { code: 3, message: "bad\nspan\x1b" }, "answers with status 400 (bad span\\u001b)", 3],
+  [401, "sesame-42 is no key\n", "answers with status 401 (... is no key)", 3],
+  [403, "<html>Forbidden</html>", "answers with status 403", 3],
+  [400, "x".repeat(200_000), `answers with status 400 (${"x".repeat(300)}...)`, 3],
+])("the log has the collector's reason, and the batch is not sent again: %#", async (status, body, told, lost) => {
+  const text = typeof body === "string" ? body : JSON.stringify(body);
+  const env = { ...AT_ONCE, OTEL_EXPORTER_OTLP_HEADERS: "Authorization=Bearer%20sesame-42" };
+  await using all = await traced(env, () => new Response(text, { status }));
+  all.endSpans(3);
+  await until(() => all.logged.length > 0);
+  expect(all.logged).toEqual([
+    `warn: sending traces to ${all.collector.url.origin}: it ${told}. Spans lost so far: ${lost}`,
+  ]);
+  expect(all.requests).toHaveLength(1);
+});
+
+test("losses after the last warning are counted at the end", async () => {
+  await using all = await traced({}, () => Response.json({ partialSuccess: { rejectedSpans: 1 } }));
+  all.endSpans(3 * BATCH_SPANS);
+  await until(() => all.requests.length === 3);
+  await all.tracer.close();
+  expect(all.logged.map((line) => line.at(-1))).toEqual(["1", expect.stringMatching(/[23]/)]);
+});

@@ -1,6 +1,8 @@
-import { answerWithin, MINUTE, Notifier, SECOND } from "../../base/mod.ts";
+import { answerWithin, errorCode, MINUTE, Notifier, SECOND } from "../../base/mod.ts";
 import { outsideCalls } from "../server/mod.ts";
+import { readCollectorAnswer } from "./collector_answer.ts";
 import { type Attributes, type EndedSpan, exportJson } from "./otlp_json.ts";
+import { readTlsFiles } from "./tls_files.ts";
 import type { TraceSettings } from "./trace_settings.ts";
 
 /** A full batch leaves at once. */
@@ -10,7 +12,9 @@ export const QUEUED_SPANS_MAX = 2048;
 /** Of one batch, the first included. */
 export const ATTEMPTS_MAX = 6;
 /** A proxy would look for a collector with such a host on its own machine. */
-const THIS_MACHINE = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;
+const THIS_MACHINE = /^(?:(?:.+\.)?localhost\.?|127(?:\.\d+){3}|0\.0\.0\.0|\[::1?\])$/;
+/** The codes for a certificate that no trusted authority has signed. */
+const UNTRUSTED = /SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY)/;
 /** The statuses that OTLP calls retryable. */
 const RETRIED = new Set([429, 502, 503, 504]);
 /** The pause doubles from the first. The second also bounds Retry-After. */
@@ -27,6 +31,8 @@ interface Failure {
   readonly why: string;
   readonly isRetried: boolean;
   readonly retryAfterMs?: number | undefined;
+  /** Zero if the collector only warns. @default the whole batch */
+  readonly lostSpans?: number;
 }
 
 /** Sends spans to a collector in batches. Its timers keep no process alive. */
@@ -39,6 +45,8 @@ export class SpanExporter {
   #originMs = performance.timeOrigin;
   #lost = 0;
   #warnedAtMs = -Infinity;
+  /** The cause of the last loss, if the pause between two warnings has kept it out of the log. */
+  #untold: string | undefined;
 
   constructor(
     private readonly settings: TraceSettings,
@@ -59,6 +67,7 @@ export class SpanExporter {
   async close(): Promise<void> {
     this.#closing.abort();
     await answerWithin(this.#sending, CLOSE_MS_MAX);
+    if (this.#untold !== undefined) this.#tell(this.#untold);
   }
 
   async #sendAll(): Promise<void> {
@@ -78,8 +87,9 @@ export class SpanExporter {
     for (let attempt = 1;; attempt++) {
       const failure = await this.#post(body);
       if (failure === undefined) return;
-      const { why, isRetried, retryAfterMs } = failure;
-      if (!isRetried || attempt === ATTEMPTS_MAX || this.#closing.signal.aborted) return this.#lose(batch.length, why);
+      const { why, isRetried, retryAfterMs, lostSpans = batch.length } = failure;
+      const isLast = !isRetried || attempt === ATTEMPTS_MAX || this.#closing.signal.aborted;
+      if (isLast) return this.#lose(Math.min(lostSpans, batch.length), why);
       const pauseMs = retryAfterMs ?? PAUSE_MS_MIN * 2 ** (attempt - 1) * (0.5 + Math.random() / 2);
       await new Notifier().after(0, this.#closing.signal, Math.min(pauseMs, PAUSE_MS_MAX));
     }
@@ -92,19 +102,32 @@ export class SpanExporter {
     if (isGzipped) headers.set("Content-Encoding", "gzip");
     const signal = AbortSignal.timeout(timeoutMs);
     const route = THIS_MACHINE.test(new URL(url).hostname) ? { proxy: false } as const : {};
+    let tls: Bun.TLSOptions;
+    try {
+      // Each request reads the files, so a renewed certificate needs no restart.
+      tls = readTlsFiles(this.settings.tlsFiles);
+    } catch (error) {
+      return { why: (error as Error).message, isRetried: false };
+    }
     try {
       // User code may have wrapped the global fetch to trace it. A redirection would take the headers elsewhere.
-      const response = await Bun.fetch(url, { method: "POST", headers, body, signal, redirect: "manual", ...route });
-      await response.body?.cancel();
-      if (response.ok) return undefined;
-      return {
-        why: `it answers with status ${response.status}`,
-        isRetried: RETRIED.has(response.status),
-        retryAfterMs: retryAfterMs(response.headers.get("Retry-After") ?? ""),
-      };
+      const response = await Bun.fetch(url, {
+        method: "POST",
+        headers,
+        body,
+        signal,
+        redirect: "manual",
+        tls,
+        ...route,
+      });
+      return await failureIn(response, this.settings.headers);
     } catch (error) {
-      const why = signal.aborted ? "it does not answer" : `it is not reached (${(error as { code?: string }).code})`;
-      return { why, isRetried: true };
+      const code = String(errorCode(error));
+      if (UNTRUSTED.test(code)) {
+        const advice = "OTEL_EXPORTER_OTLP_CERTIFICATE has to name the file of its authority";
+        return { why: `its certificate is not trusted (${code}); ${advice}`, isRetried: false };
+      }
+      return { why: signal.aborted ? "it does not answer" : `it is not reached (${code})`, isRetried: true };
     }
   }
 
@@ -117,11 +140,34 @@ export class SpanExporter {
 
   #lose(spans: number, why: string): void {
     this.#lost += spans;
-    const nowMs = performance.now();
-    if (nowMs - this.#warnedAtMs < WARNING_MS_MIN) return;
-    this.#warnedAtMs = nowMs;
+    if (performance.now() - this.#warnedAtMs >= WARNING_MS_MIN) this.#tell(why);
+    else if (spans > 0) this.#untold = why;
+  }
+
+  #tell(why: string): void {
+    this.#warnedAtMs = performance.now();
+    this.#untold = undefined;
     this.warn(`sending traces to ${this.settings.url.origin}: ${why}. Spans lost so far: ${this.#lost}`);
   }
+}
+
+/** Undefined if the collector has taken the whole batch without a warning. OTLP forbids a retry after a partial success. */
+async function failureIn(response: Response, sent: Headers): Promise<Failure | undefined> {
+  const { rejectedSpans, reason } = await readCollectorAnswer(response, sent);
+  const told = reason === "" ? "" : ` (${reason})`;
+  if (!response.ok) {
+    return {
+      why: `it answers with status ${response.status}${told}`,
+      isRetried: RETRIED.has(response.status),
+      retryAfterMs: retryAfterMs(response.headers.get("Retry-After") ?? ""),
+    };
+  }
+  if (rejectedSpans === 0 && reason === "") return undefined;
+  return {
+    why: `it ${rejectedSpans > 0 ? "rejects spans" : "warns"}${told}`,
+    isRetried: false,
+    lostSpans: rejectedSpans,
+  };
 }
 
 /** Seconds or a date. */

@@ -1,5 +1,6 @@
 import { orElse, SECOND, TIMER_MS_MAX } from "../../base/mod.ts";
 import { SAMPLED_SHARE } from "../call_conventions/mod.ts";
+import type { PemFile, TlsFiles } from "./tls_files.ts";
 
 /** The variables of a process. */
 export type Variables = { readonly [name: string]: string | undefined };
@@ -8,6 +9,7 @@ export type Variables = { readonly [name: string]: string | undefined };
 export interface TraceSettings {
   readonly url: URL;
   readonly headers: Headers;
+  readonly tlsFiles: TlsFiles;
   readonly isGzipped: boolean;
   /** For one request. @default 10 s */
   readonly timeoutMs: number;
@@ -68,10 +70,18 @@ export function readTraceSettings(env: Variables, warn: (text: string) => void):
     text(otlp("HEADERS")),
     () => warn(`${otlp("HEADERS")} has a header that is not valid`),
   );
+  const pemFile = (key: string): PemFile | undefined =>
+    url.protocol === "https:" && text(otlp(key)) !== "" ? { variable: otlp(key), path: text(otlp(key)) } : undefined;
+  const [certificate, key] = [pemFile("CLIENT_CERTIFICATE"), pemFile("CLIENT_KEY")];
+  if ((certificate === undefined) !== (key === undefined)) {
+    const missing = otlp(key === undefined ? "CLIENT_KEY" : "CLIENT_CERTIFICATE");
+    warn(`${(certificate ?? key)!.variable} is set without ${missing}; the collector gets no client certificate`);
+  }
   const serviceName = text("OTEL_SERVICE_NAME");
   return {
     url,
     headers,
+    tlsFiles: { authorities: pemFile("CERTIFICATE"), client: certificate && key && { certificate, key } },
     isGzipped: word(otlp("COMPRESSION")) === "gzip",
     timeoutMs: number(otlp("TIMEOUT"), 10 * SECOND, 1, TIMER_MS_MAX),
     delayMs: number("OTEL_BSP_SCHEDULE_DELAY", 5 * SECOND, 0, TIMER_MS_MAX),
