@@ -153,8 +153,16 @@ function keyFor(checks: Extract<Type, { kind: "string" }>["checks"], nth: number
 }
 
 /** An example of what is one word; undefined when the type has none. A list is one word when its element is. */
-function scalarText(name: string, type: Type, definitions: Definitions, nth = 0): string | undefined {
+function scalarText(
+  name: string,
+  type: Type,
+  definitions: Definitions,
+  nth = 0,
+  outer: readonly Type[] = [],
+): string | undefined {
   const resolved = resolve(type, definitions);
+  // A list of nothing but itself: `type Nest = Nest[]`.
+  if (outer.includes(resolved)) return "[]";
   if (resolved.kind === "unknown") return "anything";
   const plan = unionPlan(resolved, definitions);
   if (plan.strings.length > 0) return plan.strings[nth % plan.strings.length];
@@ -169,7 +177,7 @@ function scalarText(name: string, type: Type, definitions: Definitions, nth = 0)
   if (plan.bytes !== undefined) return FILE;
   const { list } = oneOfEach(resolved, definitions);
   if (list !== undefined && list.kind !== "tuple" && leastOf(list) < 2) {
-    return scalarText(name, list.items, definitions);
+    return scalarText(name, list.items, definitions, 0, [...outer, resolved]);
   }
   const isEmpty = oneOfEach(resolved, definitions).map === undefined && list === undefined;
   return isEmpty && plan.admitsNull ? "null" : undefined;
