@@ -8,6 +8,7 @@ import { installPythonPackages, installTool, run } from "../harness/install_tool
 import { TOOLS_FOLDER } from "./clients/tools_folder.ts";
 
 const DEBIAN_PACKAGES = ["prometheus", "haproxy", "nginx", "bind9-dnsutils"];
+const NPM_PACKAGES = ["openapi-typescript@7.13.0", "typescript@5.9.3"];
 const REQUIREMENTS = join(import.meta.dir, "clients/requirements.txt");
 const GO_MODULE = join(import.meta.dir, "clients/go");
 
@@ -36,9 +37,17 @@ async function buildGo(folder: string): Promise<void> {
   await run(["go", "build", ...quickly, "-o", join(folder, "clients"), "."], GO_MODULE);
 }
 
+async function installNpmPackages(folder: string): Promise<void> {
+  await run(
+    ["npm", "install", "--prefix", folder, "--ignore-scripts", "--no-audit", "--no-fund", ...NPM_PACKAGES],
+    folder,
+  );
+}
+
 const goFiles = [...new Bun.Glob("**/*").scanSync({ cwd: GO_MODULE, absolute: true })].sort();
 await Promise.all([
   installTool(join(TOOLS_FOLDER, "debian"), "apt-get", DEBIAN_PACKAGES, unpackDebian),
+  installTool(join(TOOLS_FOLDER, "npm"), "npm", NPM_PACKAGES, installNpmPackages),
   installPythonPackages(join(TOOLS_FOLDER, "python"), REQUIREMENTS),
   installTool(join(TOOLS_FOLDER, "go"), "go", goFiles.map((path) => readFileSync(path, "utf8")), buildGo),
 ]);

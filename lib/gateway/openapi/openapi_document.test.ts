@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { finishSchema, type Type } from "../../schema/mod.ts";
+import * as t from "../../schema/testing/type_builders.ts";
 import { JsonSchemas } from "../../project/codegen/json_schema/mod.ts";
 import { openApiDocument } from "./openapi_document.ts";
 
@@ -85,4 +86,48 @@ test("comments, named types and errors are in the document; only idempotent meth
       responses: { 409: { description: "ALREADY_EXISTS, ABORTED" } },
     },
   });
+});
+
+/** The document of a service whose idempotent method `find` has a second parameter of this type. */
+function documentOf(type: Type, types: Record<string, Type> = {}) {
+  const params = [{ name: "first", type: TEXT }, { name: "value", type }];
+  const methods = { find: { idempotent: true as const, params, result: TEXT } };
+  const schema = finishSchema({ name: "shop", types: t.definitions(types), methods });
+  const { paths, components } = written(openApiDocument([schema], { needsToken: false, silent: [] })) as {
+    paths: { "/shop/find": { get: { parameters: { schema: object }[] } } };
+    components: { schemas: Record<string, object> };
+  };
+  return { inQuery: paths["/shop/find"].get.parameters[1]!.schema, schemas: components.schemas };
+}
+
+const refTo = (name: string) => ({ $ref: `#/components/schemas/shop.${name}` });
+
+test("the members of a union have names, and tags of text a discriminator", () => {
+  const { schemas } = documentOf(t.tuple([t.ref("Pet"), t.ref("Outcome")]), {
+    Dog: t.object({ kind: t.union(t.literal("dog"), t.literal("puppy")) }),
+    Pet: t.union(t.object({ kind: t.literal("cat") }), t.ref("Dog"), t.nothing),
+    Outcome: t.union(t.object({ ok: t.literal(true) }), t.object({ ok: t.literal(false) })),
+  });
+  const mapping = { cat: refTo("Pet.cat").$ref, dog: refTo("Dog").$ref, puppy: refTo("Dog").$ref };
+  const tagged = { oneOf: [refTo("Pet.cat"), refTo("Dog")], discriminator: { propertyName: "kind", mapping } };
+  expect(schemas["shop.Pet"]).toEqual({ anyOf: [tagged, { type: "null" }] });
+  expect(schemas["shop.Outcome"]).toEqual({ anyOf: [refTo("Outcome.ok.true"), refTo("Outcome.ok.false")] });
+});
+
+test("a list that contains only itself has a document", () => {
+  expect(documentOf(t.ref("Nest"), { Nest: t.array(t.ref("Nest")) }).schemas["shop.Nest"])
+    .toEqual({ type: "array", items: { if: {}, then: refTo("Nest") } });
+});
+
+const JSON_TEXT = { type: "string", contentMediaType: "application/json" };
+
+test.each<[Type, object]>([
+  [t.array(TEXT), { type: "array", items: { type: "string" } }],
+  [t.union(t.set(t.date), t.nothing), { type: "array", items: { format: "date-time" } }],
+  [t.union(TEXT, t.array(TEXT)), { type: "string" }],
+  [t.union(t.number, t.array(t.number)), { anyOf: [{ type: "number" }, JSON_TEXT] }],
+  [t.array(t.array(TEXT)), JSON_TEXT],
+  [t.tuple([t.number, TEXT]), JSON_TEXT],
+])("a query has %j as the gateway reads it", (type, expected) => {
+  expect(documentOf(type).inQuery).toMatchObject(expected);
 });

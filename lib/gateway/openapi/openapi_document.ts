@@ -1,7 +1,8 @@
 import { CODES } from "../../base/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { HTTP_STATUS } from "../http_mapping/mod.ts";
-import { JsonSchemas } from "../../project/codegen/json_schema/mod.ts";
+import { ComponentSchemas } from "./component_schemas.ts";
+import { nameUnionMembers } from "./name_union_members.ts";
 import { pathItem } from "./operations.ts";
 
 const ERROR_SCHEMA = {
@@ -31,10 +32,10 @@ export interface DocumentOptions {
 
 /** The OpenAPI 3.1 document of these services. Its version changes when one of their species does. */
 export function openApiDocument(services: readonly Schema[], { needsToken, silent }: DocumentOptions): object {
-  const written = services.map((schema) => ({
-    ...schema,
-    schemas: new JsonSchemas(schema.types, "#/components/schemas/", `${schema.name}.`),
-  }));
+  const written = services.map((schema) => {
+    const { methods, types } = nameUnionMembers(schema);
+    return { name: schema.name, methods, schemas: new ComponentSchemas(schema.name, types) };
+  });
   const errors = Object.fromEntries(FAILURES.map(([status]) => [status, { $ref: `#/components/responses/${status}` }]));
   const content = { "application/json": { schema: { $ref: "#/components/schemas/Error" } } };
   const paths = written.flatMap(({ name: service, methods, schemas }) =>

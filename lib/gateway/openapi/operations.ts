@@ -1,7 +1,8 @@
-import { fieldsParam, isList, isObjectLike, wholeType } from "../../schema/json/mod.ts";
-import { type Method, type Param, resolve, type Type, unionMembers } from "../../schema/mod.ts";
+import { fieldsParam, wholeType } from "../../schema/json/mod.ts";
+import { type Method, type Param, resolve } from "../../schema/mod.ts";
 import { bodyForms, exampleBody, takesStream } from "../http_mapping/mod.ts";
 import type { JsonSchema, JsonSchemas } from "../../project/codegen/json_schema/mod.ts";
+import { querySchema } from "./query_schema.ts";
 
 /** The operations at the path of one method: POST, and GET if it is idempotent. */
 export function pathItem(service: string, name: string, method: Method, schemas: JsonSchemas, errors: object): object {
@@ -102,22 +103,15 @@ function queryParameters(method: Method, schemas: JsonSchemas): object[] {
     : method.params.filter(({ stream }) => !stream);
   return named.map((param) => {
     const type = wholeType(param);
-    const schema = schemas.described({ ...param, type });
+    const schema = schemas.described({ ...param, type }, querySchema(type, schemas));
     return {
       name: param.name,
       in: "query",
       description: schema["description"],
       required: isRequired(param, schemas) && !(object?.kind === "object" && only!.optional),
-      ...(isWord(type, schemas) ? { schema } : { content: { "application/json": { schema } } }),
+      schema,
     };
   });
-}
-
-/** Whether a value stands in a query as plain text. Lists and objects stand there as JSON. */
-function isWord(type: Type, { types }: JsonSchemas): boolean {
-  const resolved = resolve(type, types);
-  const members = resolved.kind === "union" ? unionMembers(resolved, types) : [resolved];
-  return members.some(({ kind }) => kind === "string") || !(isList(type, types) || isObjectLike(type, types));
 }
 
 function isRequired({ optional, rest, type }: Param, schemas: JsonSchemas): boolean {

@@ -13,6 +13,8 @@ export const TOOLS = {
   "dig": "debian/usr/bin/dig",
   "python": "python/bin/python",
   "openapi-spec-validator": "python/bin/openapi-spec-validator",
+  "openapi-python-client": "python/bin/openapi-python-client",
+  "openapi-typescript": "npm/node_modules/openapi-typescript/bin/cli.js",
   "schemathesis": "python/bin/schemathesis",
   "go-clients": "go/clients",
 } as const;

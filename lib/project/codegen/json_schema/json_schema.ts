@@ -27,11 +27,11 @@ export class JsonSchemas {
     return Object.entries(this.types).map(([name, definition]) => [this.#keys.get(name)!, this.described(definition)]);
   }
 
-  /** A type with the comment of the property, parameter or definition that has it. */
+  /** A type with the comment of the property, parameter or definition that has it. `schema` may replace the type's own. */
   described(
     { type, doc, title, deprecated, default: initial, examples }: { type: Type; doc?: string } & Annotations,
+    schema: JsonSchema = this.of(type),
   ): JsonSchema {
-    const schema = this.of(type);
     // A comment's default is free text, and validators check the keyword `default` against the type.
     const notes = [
       doc,

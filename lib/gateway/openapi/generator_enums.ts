@@ -1,0 +1,19 @@
+import type { JsonSchema } from "../../project/codegen/json_schema/mod.ts";
+
+/**
+ * The same union, with its `enum`s in forms that generators of clients take. They make constants only of text and integers, and
+ * stop at two values that give one identifier.
+ */
+export function withUsableEnums(union: JsonSchema): JsonSchema {
+  const members = (union["anyOf"] as JsonSchema[] | undefined ?? [union]).flatMap(usableForms);
+  return members.length === 1 ? members[0]! : { anyOf: members };
+}
+
+function usableForms(schema: JsonSchema): JsonSchema[] {
+  const values = schema["enum"] as unknown[] | undefined;
+  if (values === undefined || values.every(Number.isInteger)) return [schema];
+  if (schema["type"] !== "string") return values.map((value) => ({ type: schema["type"], const: value }));
+  const words = (values as string[]).map((value) => value.toUpperCase().match(/[\p{L}\p{N}]+/gu) ?? []);
+  if (new Set(words.map((parts) => parts.join(""))).size === values.length) return [schema];
+  return [{ ...schema, "x-enum-varnames": words.map((parts, index) => ["VALUE", index, ...parts].join("_")) }];
+}
