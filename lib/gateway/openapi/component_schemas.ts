@@ -17,6 +17,8 @@ export class ComponentSchemas extends JsonSchemas {
   override of(type: Type): JsonSchema {
     // Generators cannot resolve such a reference. They pass over `then`, which validators obey.
     if (this.#listCycleRefs.has(type)) return { if: {}, then: super.of(type) };
+    // They also demand a type of items, even of the empty tuple.
+    if (type.kind === "tuple" && type.items.length === 0 && !type.rest) return { ...super.of(type), items: {} };
     return type.kind === "union" ? this.#tagged(type) ?? withUsableEnums(super.of(type)) : super.of(type);
   }
 

@@ -8,6 +8,7 @@ import { type Definitions, type Method, type Schema, type Type, unionPlan } from
  */
 export function nameUnionMembers(schema: Schema): { methods: Record<string, Method>; types: Definitions } {
   const added = new Map<string, { type: Type }>();
+  const taken = new Set(Object.keys(schema.types).map(lettersOf));
   /** By the JSON of a member's type, so that equal members share one name. */
   const names = new Map<string, string>();
 
@@ -16,7 +17,8 @@ export function nameUnionMembers(schema: Schema): { methods: Record<string, Meth
     let name = names.get(json);
     if (name === undefined) {
       name = wanted;
-      for (let count = 2; added.has(name) || Object.hasOwn(schema.types, name); count++) name = `${wanted}${count}`;
+      for (let count = 2; taken.has(lettersOf(name)); count++) name = `${wanted}${count}`;
+      taken.add(lettersOf(name));
       names.set(json, name);
       const definition = { type: member };
       added.set(name, definition);
@@ -67,4 +69,9 @@ export function nameUnionMembers(schema: Schema): { methods: Record<string, Meth
     return [name, { ...method, params, result: visit(method.result, `${name}.result`) }] as const;
   });
   return { methods: Object.fromEntries(methods), types: { ...types, ...Object.fromEntries(added) } };
+}
+
+/** Generators make one class name of `Shape.circle` and `ShapeCircle`. */
+function lettersOf(name: string): string {
+  return name.toLowerCase().replace(/[^a-z\d]/g, "");
 }

@@ -64,3 +64,5 @@ export const total = method(
 );
 export const find = method({ idempotent: true }, (filter: Filter) => filter);
 export const tags = method({ idempotent: true }, (tags: Record<string, string>) => tags);
+export const empty = (value: []) => value;
+export const alike = (value: { tag: "a-b" } | { tag: "a_b" }) => value;
