@@ -11,6 +11,7 @@ import {
   type TupleShape,
 } from "../intermediate_model.ts";
 import { indented, lines } from "../source_lines.ts";
+import { wordsIn } from "./python_module.ts";
 import { docstring, INDENT, isIdentifier, listed, literal } from "./python_syntax.ts";
 
 const SCALARS: { readonly [Kind in ScalarKind]?: string } = { boolean: "bool", string: "str", bytes: "bytes" };
@@ -96,12 +97,17 @@ export class PythonTypes {
   }
 
   #typedDict({ fields, doc }: ObjectShape, name: string): string {
+    // For pyright, a key in the body of a class hides the builtin or the type of the same name.
+    const keys = new Set(fields.map((field) => field.name));
     const types = fields.map(({ shape, isOptional }) =>
-      isOptional ? `NotRequired[${this.quoted(shape)}]` : this.quoted(shape)
+      isOptional ? `NotRequired[${this.quoted(shape, "", keys)}]` : this.quoted(shape, "", keys)
     );
-    if (!fields.every((field) => isIdentifier(field.name))) {
+    const typeNames = new Set(["Any", "Literal", "NotRequired", "_DateTime", "_builtins", ...this.names.values()]);
+    const hidesType = [...wordsIn(types.join())].some((word) => keys.has(word) && typeNames.has(word));
+    if (hidesType || !fields.every((field) => isIdentifier(field.name))) {
       const entries = fields.map((field, index) => `${literal(field.name)}: ${types[index]}`);
-      return lines(listed(`${name} = TypedDict("${name}", {`, entries, "})"), docstring(doc));
+      const pragma = keys.has("") && "# An empty key is valid Python.\n# pyright: reportGeneralTypeIssues=false";
+      return lines(pragma, listed(`${name} = TypedDict("${name}", {`, entries, "})"), docstring(doc));
     }
     const body = [
       docstring(doc),

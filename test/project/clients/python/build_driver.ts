@@ -15,6 +15,7 @@ const KEYWORDS_SCHEMA = finishSchema({
   name: "keywords",
   methods: {
     send: t.method([t.object({ "from": t.string, "from_": t.string, "content-type": t.string })], t.string),
+    hide: t.method([t.object({ "list": t.array(t.string), "str": t.string, "Any": t.unknown })], t.string),
     find: t.method([{ type: t.object({ "limit?": t.string }), optional: true }], t.string),
     page: t.method(
       [{ type: t.object({ "kind": t.literal("a"), "after": t.string, "to?": t.string }), optional: true }],
@@ -82,6 +83,7 @@ export const driver: Driver = {
       checks: {
         "ruff format": () => ruff("format", "--check"),
         "ruff check": () => ruff("check"),
+        "pyright": () => run([python, "-m", "pyright", "--pythonversion", "3.11", "--pythonpath", python, ...clients]),
         "mypy --strict": () => run([...mypy, ...clients, ...sources, join(generator, "runtime")]),
       },
     };

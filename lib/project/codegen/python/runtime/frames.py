@@ -42,14 +42,15 @@ class _FrameReader:
             data, self.begun = bytes(self.begun), bytearray()
         at, size = self.bytes_to_drop, len(data)
         while at < size:
-            start = end = at + _HEADER.size
-            if start <= size:
-                length, kind, flags, _, call_id, last8 = _HEADER.unpack_from(data, at)
-                limit = _PAYLOAD_BYTES_MAX.get(kind, -1)
-                if (limit is not None and length > limit) or (flags and (kind, flags) != (_ITEM, _IS_LAST)):
-                    raise _Violation(f"a frame of kind {kind} with flags {flags} and {length} bytes")
-                end += length
-            is_too_long = end - start > _MESSAGE_BYTES_MAX
+            start = at + _HEADER.size
+            if start > size:
+                self.begun, self.bytes_needed, at = bytearray(data[at:]), _HEADER.size, size
+                break
+            length, kind, flags, _, call_id, last8 = _HEADER.unpack_from(data, at)
+            limit = _PAYLOAD_BYTES_MAX.get(kind, -1)
+            if (limit is not None and length > limit) or (flags and (kind, flags) != (_ITEM, _IS_LAST)):
+                raise _Violation(f"a frame of kind {kind} with flags {flags} and {length} bytes")
+            end, is_too_long = start + length, length > _MESSAGE_BYTES_MAX
             if end > size and not is_too_long:
                 self.begun, self.bytes_needed, at = bytearray(data[at:]), end - at, size
             else:

@@ -43,7 +43,7 @@ def _unpack(data: bytes) -> Any:
     try:
         (value,), end = _unpack_values(data, 0, 1, 0)
     except (IndexError, struct.error):
-        end = len(data) + 1
+        value, end = None, len(data) + 1
     if end > len(data):
         raise _Mismatch("expected a whole value, found the end of the message")
     if end < len(data):
