@@ -5,7 +5,7 @@ import { literalType, untypedLiteral, wireLiteral } from "./go_type_expressions.
 import { aligned, block, comment, quoted } from "./go_syntax.ts";
 
 /** The Go type that holds all literals of an enum; undefined if there is none, and the constants are numbered. */
-function underlyingType({ members }: EnumShape): string | undefined {
+export function underlyingType({ members }: EnumShape): string | undefined {
   if (members.every(({ value }) => typeof value === "number" && (value | 0) === value)) return "int";
   const types = new Set(members.map(({ value }) => literalType(value)));
   return types.size === 1 ? [...types][0] : undefined;

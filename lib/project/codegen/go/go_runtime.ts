@@ -7,6 +7,7 @@ import frames from "./runtime/frames.go" with { type: "text" };
 import handshake from "./runtime/handshake.go" with { type: "text" };
 import inbox from "./runtime/inbox.go" with { type: "text" };
 import invocation from "./runtime/invocation.go" with { type: "text" };
+import json from "./runtime/json.go" with { type: "text" };
 import literals from "./runtime/literals.go" with { type: "text" };
 import locate from "./runtime/locate.go" with { type: "text" };
 import optional from "./runtime/optional.go" with { type: "text" };
@@ -38,7 +39,7 @@ const FILES = [
     outbox,
     frames,
   ],
-  ...[refusal, writer, token, reader, collections, structs, literals, unions, unknown],
+  ...[refusal, writer, token, reader, collections, structs, literals, unions, unknown, json],
 ];
 
 const PREAMBLE = /^package runtime\n\n(?:import (?:\([^)]*\)|"[^"]*")\n\n)?/;

@@ -114,8 +114,8 @@ function spellMap(shape: MapShape, names: GoNames): Spelling {
     : contained(wrapped(`[]${entry}`, "Entries", key, value), `ListOf[${entry}]`, names);
 }
 
-/** Go compares a `*big.Int` by its address. */
-function isComparable(key: Shape): boolean {
+/** Whether a shape can be the key of a Go map. Go compares a `*big.Int` by its address. */
+export function isComparable(key: Shape): boolean {
   if (key.kind === "union") return key.variants.every(({ shape }) => isComparable(shape));
   return key.kind !== "bigint" && key.kind !== "nullable";
 }

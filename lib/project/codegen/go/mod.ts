@@ -3,7 +3,7 @@
  *
  * An object is a struct, a union a sealed interface, a stream an `iter.Seq2`. A value that may be absent or null is a
  * pointer, unless its type has a nil already. Each type gets plain code that writes and reads it; reflection serves
- * only `any`.
+ * only `any` and JSON.
  *
  * `runtime/` is a Go package that `go vet` checks. `go_runtime.ts` joins its files. The output is as gofmt writes it.
  */
@@ -14,6 +14,7 @@ import { indented, type Lines, lines } from "../source_lines.ts";
 import { clientType, methodTables } from "./go_client.ts";
 import { constantCodec, enumCodec, enumString, enumType } from "./go_enums.ts";
 import { fileNameProblem } from "./go_file_name_check.ts";
+import { jsonMethods } from "./go_json_methods.ts";
 import { GoNames } from "./go_names.ts";
 import { RUNTIME_IMPORTS, RUNTIME_TEXT } from "./go_runtime.ts";
 import { spell } from "./go_type_expressions.ts";
@@ -48,6 +49,7 @@ function generate(model: Model, { packageName = defaultPackage(model.name), warn
     ...declared.flatMap(({ types }) => types),
     "// ---- How the types and methods of this service travel ----",
     ...declared.flatMap(({ codecs }) => codecs),
+    ...model.declarations.flatMap((declaration) => jsonMethods(declaration, names)),
     model.shapes.map((shape) => shape.kind === "constant" && constantCodec(shape, names)),
     ...methodTables(model, names),
     "// ---- The runtime, which is the same in every client ----",
