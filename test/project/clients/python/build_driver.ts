@@ -9,6 +9,8 @@ import { type BuildFolder, CLIENTS, type Driver } from "../suite/driver_interfac
 
 const REQUIREMENTS = join(import.meta.dir, "requirements.txt");
 const SOURCES = ["program.py", "own_cases.py"];
+/** Without it, pyright asks PyPI for a newer version. */
+const NO_UPDATE_CHECK = { PYRIGHT_PYTHON_IGNORE_WARNINGS: "1" };
 
 /** Objects that become keywords in Python alone. */
 const KEYWORDS_SCHEMA = finishSchema({
@@ -83,7 +85,10 @@ export const driver: Driver = {
       checks: {
         "ruff format": () => ruff("format", "--check"),
         "ruff check": () => ruff("check"),
-        "pyright": () => run([python, "-m", "pyright", "--pythonversion", "3.11", "--pythonpath", python, ...clients]),
+        "pyright": () =>
+          run([python, "-m", "pyright", "--pythonversion", "3.11", "--pythonpath", python, ...clients], {
+            env: NO_UPDATE_CHECK,
+          }),
         "mypy --strict": () => run([...mypy, ...clients, ...sources, join(generator, "runtime")]),
       },
     };
