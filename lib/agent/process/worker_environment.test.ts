@@ -13,13 +13,18 @@ test("a worker's calls take the transport that the agent was started with, unles
   expect(workerEnvironment("hello@1", { CELL_TRANSPORT: "shm" })).toMatchObject({ CELL_TRANSPORT: "shm" });
 });
 
-test("a worker gets the agent's collector, and neither its headers nor its name", () => {
-  const given = { OTEL_EXPORTER_OTLP_ENDPOINT: "url", OTEL_EXPORTER_OTLP_HEADERS: "key=1", OTEL_SERVICE_NAME: "agent" };
+test("a worker gets the agent's collector and certificates, and neither its headers nor its name", () => {
+  const passed = {
+    OTEL_EXPORTER_OTLP_ENDPOINT: "url",
+    OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE: "/ca.pem",
+    OTEL_EXPORTER_OTLP_CLIENT_KEY: "/key.pem",
+  };
+  const given = { ...passed, OTEL_EXPORTER_OTLP_HEADERS: "key=1", OTEL_SERVICE_NAME: "agent" };
   const before = process.env;
   process.env = given;
   try {
     const names = Object.keys(workerEnvironment("hello@1", {}));
-    expect(names.filter((name) => name.startsWith("OTEL_"))).toEqual(["OTEL_EXPORTER_OTLP_ENDPOINT"]);
+    expect(names.filter((name) => name.startsWith("OTEL_"))).toEqual(Object.keys(passed));
   } finally {
     process.env = before;
   }

@@ -5,9 +5,9 @@ import { TRANSPORT_VARIABLE } from "../../rpc/routing/mod.ts";
 /** What a worker gets of the agent's environment: where it is, who it is, how it speaks. No secrets of whoever started it. */
 const PASSED_ON = new Set(["PATH", "HOME", "USER", "LOGNAME", "SHELL", "LANG", "TZ", "TMPDIR", TRANSPORT_VARIABLE]);
 
-/** Where traces go, and which ones. Headers hold keys, and each service has a name of its own. */
+/** Where traces go, and which ones. Headers hold keys, and each service has a name of its own. CLIENT_KEY is only a path. */
 const TRACE_SETTING =
-  /^OTEL_(?:EXPORTER_OTLP_(?:TRACES_)?(?:ENDPOINT|PROTOCOL|COMPRESSION|TIMEOUT)|TRACES_\w+|BSP_SCHEDULE_DELAY|RESOURCE_ATTRIBUTES|SDK_DISABLED)$/;
+  /^OTEL_(?:EXPORTER_OTLP_(?:TRACES_)?(?:ENDPOINT|PROTOCOL|COMPRESSION|TIMEOUT|CERTIFICATE|CLIENT_CERTIFICATE|CLIENT_KEY)|TRACES_\w+|BSP_SCHEDULE_DELAY|RESOURCE_ATTRIBUTES|SDK_DISABLED)$/;
 
 /** Tells a worker which instance it is; by it and CELL_HOME its children are known, too. */
 export const INSTANCE_VARIABLE = "CELL_INSTANCE";
