@@ -1,14 +1,19 @@
 import { Option } from "@commander-js/extra-typings";
-import { CellError, counted, SECOND } from "../../lib/base/mod.ts";
+import { CellError, counted, KIB, SECOND } from "../../lib/base/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
 import { valueOf } from "../store/kv/item_format.ts";
 import { conditionFailed, noKey, parseRevision } from "../store/kv/store_options.ts";
+import { readStdin } from "../terminal/read_bounded.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { isHash } from "./get.ts";
 import { itemKey, plainSaltOption } from "./item_key.ts";
 import { bootstrapOption, given, keyOption, parseTtl, withDht } from "./open_dht.ts";
+
+/** The largest value of the DHT (`lib/dht/values`), which this command does not load. */
+const STDIN_BYTES_MAX = 256 * KIB;
+const TOO_LONG = `stdin: the value is too long: expected at most ${STDIN_BYTES_MAX} bytes`;
 
 /** `cell dht put` */
 export function putCommand(program: Program): AnyCommand {
@@ -41,7 +46,7 @@ export function putCommand(program: Program): AnyCommand {
       }
       const named = immutable ? {} : itemKey(second === undefined ? undefined : first, plainSalt);
       const text = second ?? first;
-      const value = text === "-" ? valueOf(await Bun.stdin.bytes()) : text;
+      const value = text === "-" ? valueOf(await readStdin(STDIN_BYTES_MAX, TOO_LONG)) : text;
       const request = {
         value,
         ...named,
