@@ -11,6 +11,8 @@ test.each([
   ["HTTPS://me@Example.org/A", { kind: "http", text: "https://me@example.org/A", url: "https://example.org/A" }],
   ["https://me%40acme.org@example.org/a", { user: "me@acme.org", url: "https://example.org/a" }],
   ["https://ghp_0123456789@example.org/a", { user: "", text: "https://example.org/a" }],
+  ["https://x7Kq-2mV_9pL4nR8sT1w@example.org/a", { user: "", text: "https://example.org/a" }],
+  ["https://first.last2024%40acme.org@example.org/a", { user: "first.last2024@acme.org" }],
   ["git@github.com:acme/exchange.git", { kind: "ssh", host: "git@github.com", port: "", path: "acme/exchange.git" }],
   ["pi:/srv/a b.git", { kind: "ssh", host: "pi", path: "/srv/a b.git" }],
   ["ssh://git@[::1]:2222/~/a%20b.git", { kind: "ssh", host: "git@::1", port: "2222", path: "~/a b.git" }],

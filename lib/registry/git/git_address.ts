@@ -16,8 +16,8 @@ const SCP_FORM = /^((?:[^@/:]+@)?(?:\[[^\]]+\]|[^@/:]+)):(.+)$/;
 const WEB_FORM = /^(?:[a-z0-9][a-z0-9-]*\.)+(?!git\/)[a-z0-9-]+(?::\d+)?\/./i;
 /** `USER:PASSWORD@HOST/PATH`, which would pass for the form of scp. */
 const WITH_PASSWORD = /^[^@/:]+:[^@/]+@[^@/]+\//;
-/** A token of GitHub, GitLab or Gitea in the place of the user. It is dropped, because addresses are stored and shown. */
-const TOKEN = /^(?:gh[a-z]_|github_pat_|gl[a-z]+-[\w.-]{20}|[0-9a-z]{40,}$)/i;
+/** A token in the place of the user: by its prefix, or long and with a digit. It is dropped, because addresses are shown. */
+const TOKEN = /^(?:gh[a-z]_|github_pat_|gl[a-z]+-[\w.-]{20}|[0-9a-z]{40,}$|(?=.*\d)[^@]{20,}$)/i;
 /** Neither part begins with a dash, which ssh would take for an option. */
 const SSH_HOST = /^(?:\w[\w.+-]*@)?[\w:][\w.:-]*$/;
 
@@ -61,7 +61,8 @@ function fromUrl(text: string): GitAddress {
 
 function overHttp(text: string, { origin, pathname, username }: URL): GitAddress {
   const url = `${origin}${pathname}`.replace(/\/+$/, "");
-  const user = TOKEN.test(username) ? "" : decodeURIComponent(username);
+  const named = decodeURIComponent(username);
+  const user = TOKEN.test(named) ? "" : named;
   if (/[:\p{Cc}]/u.test(user)) throw wrong(text, "expected no colon and no control character in the user");
   return { kind: "http", text: user === "" ? url : url.replace("//", `//${encodeURIComponent(user)}@`), url, user };
 }

@@ -122,7 +122,11 @@ async function push(
   if (found === commit) return "unchanged";
   if (!mayReplace(found)) return "lost";
   let said = "";
-  const onMessage = (line: string): void => void (said = `${said} ${line.trim()}`.slice(-COMPLAINT_LENGTH_MAX));
+  const onMessage = (line: string): void => {
+    said = `${said} ${line.trim()}`;
+    // Only whole words stay, because a part of a password would not be recognized and hidden.
+    if (said.length > COMPLAINT_LENGTH_MAX) said = said.slice(-COMPLAINT_LENGTH_MAX).replace(/^\S+/, "");
+  };
   try {
     await git.push({ ...at, http, url, ref: commit, remoteRef: ref, force: true, onMessage });
     return "pushed";
