@@ -33,6 +33,7 @@ import { makeLogFiles } from "../../host/logs/mod.ts";
 import { completePackage, packageManifest, packagePath, roleOf } from "../../project/package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import type { WorkerCode } from "./process_manager.ts";
+import { collectorAuthorityFiles } from "./worker_environment.ts";
 
 /** All sandboxes share the copies of the resolver's files, so heartbeats renew them at most this often. */
 const RESOLVER_RENEWAL_MS = 1 * SECOND;
@@ -105,7 +106,7 @@ export class ReleaseSandboxes {
     const plan = planSandbox(chosen, {
       service: id.service,
       instance,
-      program: script === undefined ? [executable!] : [executable!, dirname(script)],
+      program: [executable!, ...script === undefined ? [] : [dirname(script)], ...collectorAuthorityFiles()],
       package: packagePath(code.package),
       showsFiles,
       logs: isConfined ? makeLogFiles(instance) : [],

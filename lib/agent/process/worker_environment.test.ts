@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from "bun:test";
-import { workerEnvironment } from "./worker_environment.ts";
+import { collectorAuthorityFiles, workerEnvironment } from "./worker_environment.ts";
 
 const saved = process.env["CELL_TRANSPORT"];
 afterEach(() => {
@@ -16,15 +16,21 @@ test("a worker's calls take the transport that the agent was started with, unles
 test("a worker gets the agent's collector and certificates, and neither its headers nor its name", () => {
   const passed = {
     OTEL_EXPORTER_OTLP_ENDPOINT: "url",
-    OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE: "/ca.pem",
-    OTEL_EXPORTER_OTLP_CLIENT_KEY: "/key.pem",
+    OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE: import.meta.path,
+    OTEL_EXPORTER_OTLP_CLIENT_KEY: import.meta.path,
   };
-  const given = { ...passed, OTEL_EXPORTER_OTLP_HEADERS: "key=1", OTEL_SERVICE_NAME: "agent" };
+  const given = {
+    ...passed,
+    OTEL_EXPORTER_OTLP_TRACES_CLIENT_KEY: "-----BEGIN PRIVATE KEY-----",
+    OTEL_EXPORTER_OTLP_HEADERS: "key=1",
+    OTEL_SERVICE_NAME: "agent",
+  };
   const before = process.env;
   process.env = given;
   try {
     const names = Object.keys(workerEnvironment("hello@1", {}));
     expect(names.filter((name) => name.startsWith("OTEL_"))).toEqual(Object.keys(passed));
+    expect(collectorAuthorityFiles()).toEqual([import.meta.path]);
   } finally {
     process.env = before;
   }

@@ -1,13 +1,18 @@
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
+import { isAbsolute } from "node:path";
+import { orElse } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { TRANSPORT_VARIABLE } from "../../rpc/routing/mod.ts";
 
 /** What a worker gets of the agent's environment: where it is, who it is, how it speaks. No secrets of whoever started it. */
 const PASSED_ON = new Set(["PATH", "HOME", "USER", "LOGNAME", "SHELL", "LANG", "TZ", "TMPDIR", TRANSPORT_VARIABLE]);
 
-/** Where traces go, and which ones. Headers hold keys, and each service has a name of its own. CLIENT_KEY is only a path. */
+/** Where traces go, and which ones. Headers hold keys, and each service has a name of its own. */
 const TRACE_SETTING =
   /^OTEL_(?:EXPORTER_OTLP_(?:TRACES_)?(?:ENDPOINT|PROTOCOL|COMPRESSION|TIMEOUT|CERTIFICATE|CLIENT_CERTIFICATE|CLIENT_KEY)|TRACES_\w+|BSP_SCHEDULE_DELAY|RESOURCE_ATTRIBUTES|SDK_DISABLED)$/;
+
+/** These are passed on only if the path exists: a session's temporary folder may be gone, and a key may stand in place of its path. */
+const PATH_SETTING = /^(?:TMPDIR|OTEL_\w+_(?:CERTIFICATE|KEY))$/;
 
 /** Tells a worker which instance it is; by it and CELL_HOME its children are known, too. */
 export const INSTANCE_VARIABLE = "CELL_INSTANCE";
@@ -21,8 +26,7 @@ export function workerEnvironment(
   const passedOn = Object.entries(process.env).filter(([name]) =>
     PASSED_ON.has(name) || name.startsWith("LC_") || TRACE_SETTING.test(name)
   );
-  // The temporary folder of the session that started the agent may have gone with that session.
-  const usable = passedOn.filter(([name, value = ""]) => name !== "TMPDIR" || existsSync(value));
+  const usable = passedOn.filter(([name, value = ""]) => !PATH_SETTING.test(name) || existsSync(value));
   return {
     ...Object.fromEntries(usable) as Record<string, string>,
     ...own,
@@ -30,4 +34,11 @@ export function workerEnvironment(
     [INSTANCE_VARIABLE]: instance,
     ...told,
   };
+}
+
+/** The files with the authorities of the agent's collector. They are no secret, and every worker may read them. */
+export function collectorAuthorityFiles(): string[] {
+  return ["OTEL_EXPORTER_OTLP_CERTIFICATE", "OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE"]
+    .flatMap((name) => process.env[name] ?? [])
+    .filter((path) => isAbsolute(path) && orElse(() => statSync(path).isFile(), false));
 }

@@ -21,7 +21,7 @@ export interface InstanceFiles {
   readonly service: string;
   /** SERVICE@NUMBER */
   readonly instance: string;
-  /** The executable, and the sources where it is not compiled. */
+  /** The executable, the sources where it is not compiled, and the authorities of the trace collector. */
   readonly program: readonly string[];
   /** The folder of its release's package. */
   readonly package: string;

@@ -16,8 +16,8 @@ export interface CollectorAnswer {
 }
 
 /**
- * Reads OTLP's `partialSuccess`, the `Status` of a failure, or the plain text of a failure. The values of `sent` are left out of
- * the reason, since a collector may quote a key that it refuses. Never throws: the status alone decides about a retry.
+ * Reads OTLP's `partialSuccess`, the `Status` of a failure, or the plain text of a failure. The reason leaves out the values of
+ * `sent` and of the URL's query, since a collector may quote a key. Never throws: the status alone decides about a retry.
  */
 export async function readCollectorAnswer(response: Response, sent: Headers): Promise<CollectorAnswer> {
   const text = await textOf(response);
@@ -29,7 +29,7 @@ export async function readCollectorAnswer(response: Response, sent: Headers): Pr
   const words = response.ok ? partial?.errorMessage ?? partial?.error_message : json?.message ?? (isPage ? "" : text);
   return {
     rejectedSpans: typeof count !== "object" && /^\d+$/.test(count) ? Number(count) : 0,
-    reason: typeof words === "string" ? printable(withoutKeys(words, sent)) : "",
+    reason: typeof words === "string" ? printable(withoutKeys(words, sent, response.url)) : "",
   };
 }
 
@@ -47,8 +47,15 @@ async function textOf({ body }: Response): Promise<string> {
   return Buffer.concat(chunks).toString("utf8", 0, ANSWER_BYTES_MAX);
 }
 
-function withoutKeys(text: string, sent: Headers): string {
-  const keys = [...sent.values()].map((value) => value.replace(/^(?:Basic|Bearer) /i, ""));
+function withoutKeys(text: string, sent: Headers, url: string): string {
+  const query = URL.parse(url)?.search.slice(1) ?? "";
+  const basic = /^Basic (.+)/i.exec(sent.get("Authorization") ?? "")?.[1] ?? "";
+  const keys = [
+    ...sent.values().map((value) => value.replace(/^(?:Basic|Bearer) /i, "")),
+    Buffer.from(basic, "base64").toString().replace(/^[^:]*:/, ""),
+    ...query.split("&").map((pair) => pair.replace(/^[^=]*=/, "")),
+    ...new URLSearchParams(query).values(),
+  ];
   return keys.filter(({ length }) => length >= KEY_LENGTH_MIN).reduce((rest, key) => rest.replaceAll(key, "..."), text);
 }
 
