@@ -38,6 +38,7 @@ const MARSHALED = [
 ];
 const BY_FUNCTION = [
   ['map[float64]string{7: "Ann"}', '{"7":"Ann"}'],
+  ['struct{ N int `json:"n"`; M map[bool]int `json:",omitempty"` }{}', '{"n":0}'],
   ["[]any{Point{math.Inf(-1)}, nil}", '[{"X":"-Infinity"},null]'],
   ["EitherDate{time.Date(10000, 1, 1, 0, 0, 0, 0, time.UTC)}", '"10000-01-01T00:00:00Z"'],
 ];

@@ -5,6 +5,7 @@ import (
 	"math"
 	"math/big"
 	"reflect"
+	"strings"
 	"time"
 )
 
@@ -68,8 +69,9 @@ func jsonableStruct(value reflect.Value) any {
 	}
 	copied := reflect.New(reflect.StructOf(fields)).Elem()
 	for index, field := range fields {
-		// A tag leaves out a field that stays nil.
-		if original := value.Field(index); field.Tag == "" || !original.IsZero() {
+		// omitempty and omitzero leave out a field that stays nil.
+		isOmitted := strings.Contains(field.Tag.Get("json"), ",omit")
+		if original := value.Field(index); !isOmitted || !original.IsZero() {
 			copied.Field(index).Set(reflect.ValueOf(Ptr(jsonable(original))))
 		}
 	}
