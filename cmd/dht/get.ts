@@ -7,7 +7,7 @@ import { valueText } from "../store/kv/item_format.ts";
 import { noKey } from "../store/kv/store_options.ts";
 import { printData, printJson, StreamOutput } from "../terminal/stdout.ts";
 import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
-import { itemKey, plainSaltOption } from "./item_key.ts";
+import { itemHash, itemKey, plainSaltOption } from "./item_key.ts";
 import { authorOption, bootstrapOption, given, withDht } from "./open_dht.ts";
 
 /** A watch whose role has gone looks for it again so often, a second apart: it may be restarting. */
@@ -37,7 +37,7 @@ export function getCommand(program: Program): AnyCommand {
     .addOption(bootstrapOption())
     .option("--json", "print { value, hash, author, seq }")
     .action(async (word, { author, immutable, plainSalt, raw, bootstrap, json }) => {
-      const byKey = { ...itemKey(word, plainSalt), ...given({ author }) };
+      const byKey = { ...immutable ? itemHash(word) : itemKey(word, plainSalt), ...given({ author }) };
       const { key } = byKey;
       const found = await withDht(program, bootstrap, async (dht) => {
         if (immutable) return await dht.get({ hash: key });

@@ -13,3 +13,9 @@ export function itemKey(key: string | undefined, plainSalt: true | undefined): {
   const found = key === undefined ? "none" : "an empty word";
   throw new UsageError(`expected a key, found ${found}; an item without a salt needs --plain-salt`);
 }
+
+/** The word that names an immutable item. Throws UsageError if there is none. */
+export function itemHash(hash: string | undefined): { key: string } {
+  if (hash) return { key: hash };
+  throw new UsageError("expected the hash of an immutable value, found none");
+}

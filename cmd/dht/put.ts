@@ -8,7 +8,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { isHash } from "./get.ts";
-import { itemKey, plainSaltOption } from "./item_key.ts";
+import { itemHash, itemKey, plainSaltOption } from "./item_key.ts";
 import { bootstrapOption, given, keyOption, parseTtl, withDht } from "./open_dht.ts";
 
 /** The largest value of the DHT (`lib/dht/values`), which this command does not load. */
@@ -83,7 +83,7 @@ export function rmCommand(program: Program): AnyCommand {
     .addOption(keyOption())
     .addOption(bootstrapOption())
     .action(async (word, { immutable, plainSalt, key: private_key, bootstrap }) => {
-      const named = itemKey(word, plainSalt);
+      const named = immutable ? itemHash(word) : itemKey(word, plainSalt);
       const { key } = named;
       const request = immutable ? { hash: key } : { ...named, ...given({ private_key }) };
       if (await withDht(program, bootstrap, (dht) => dht.remove(request))) return;
