@@ -46,7 +46,7 @@ export async function writeBackup(
 ): Promise<WrittenBackup> {
   const file = resolve(path);
   if (carriesSandboxMark()) {
-    // bubblewrap shows a home without state, whose backup would succeed and replace a whole one.
+    // Under bubblewrap the home looks empty, so an empty backup would replace a complete one.
     const advice = 'Run it at a shell, or write sandbox = "off" below [cell.capsid] in the cell.toml of this service.';
     throw new CellError("PERMISSION_DENIED", `backing up to ${file}: a sandbox hides the node's files. ${advice}`);
   }

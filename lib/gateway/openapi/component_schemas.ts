@@ -22,7 +22,7 @@ export class ComponentSchemas extends JsonSchemas {
     return type.kind === "union" ? this.#tagged(type) ?? withUsableEnums(super.of(type)) : super.of(type);
   }
 
-  /** Undefined unless text tells the objects of a union apart: a discriminator has no other values. */
+  /** The union with a discriminator; undefined unless all tags are strings, which OpenAPI requires. */
   #tagged(union: Extract<Type, { kind: "union" }>): JsonSchema | undefined {
     const { objects } = unionPlan(union, this.types);
     if (objects === undefined || objects.members.some(({ values }) => values.some((tag) => typeof tag !== "string"))) {

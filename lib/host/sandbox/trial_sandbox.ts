@@ -66,7 +66,7 @@ export class TrialSandbox {
     return { launch: this.#confiners[level].wrap(plan, { ...trial, env }), canRead };
   }
 
-  /** A gateway does not know a trial, and would take it for a user. So a trial with its own files gets no addresses. */
+  /** A gateway on loopback cannot identify a trial, and would give it a user's rights. So a confined trial gets no network. */
   #network(): CapsidSettings["network"] {
     const { level, view, settings: { network } } = this.#chosen;
     if (level === "none" || view === "machine" || network !== "all") return network;

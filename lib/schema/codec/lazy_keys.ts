@@ -1,4 +1,7 @@
-/** The keys of objects that have very many, as iterables that can be read several times. A symbol would reach users' proxies. */
+/**
+ * The keys of objects that have very many, as iterables that can be read several times. This is a WeakMap because reading a
+ * symbol property would run the traps of users' proxies.
+ */
 export const LAZY_KEYS: WeakMap<object, Iterable<string>> = new WeakMap();
 
 /** The own keys of an object. An object in `LAZY_KEYS` gives them without a list of them all. */
