@@ -14,6 +14,7 @@ test.each([
   ["git@github.com:acme/exchange.git", { kind: "ssh", host: "git@github.com", port: "", path: "acme/exchange.git" }],
   ["pi:/srv/a b.git", { kind: "ssh", host: "pi", path: "/srv/a b.git" }],
   ["ssh://git@[::1]:2222/~/a%20b.git", { kind: "ssh", host: "git@::1", port: "2222", path: "~/a b.git" }],
+  ["ssh://me%40acme.org@example.org:2022/a", { kind: "ssh", host: "me@acme.org@example.org", port: "2022" }],
   ["mirror.git", { kind: "path", text: "/project/mirror.git" }],
   ["old.git/", { kind: "path", text: "/project/old.git" }],
   ["../a.b/c:d", { kind: "path", path: "/a.b/c:d" }],
@@ -37,6 +38,10 @@ test.each([
   ["ssh://host/a%0Ab", "expected a path"],
 ])("%j is refused", (text, message) => {
   expect(() => parseGitAddress(text)).toThrow(message);
+});
+
+test.each(["https://me:secret/1@example.org/a", "https://me:secret#1@example.org/a"])("%s is not repeated", (text) => {
+  expect(() => parseGitAddress(text)).toThrow('"https://...@example.org/a"');
 });
 
 test.each(["https://me:secret@example.org/a", "me:secret@example.org/a"])("%s is refused, and not repeated", (text) => {

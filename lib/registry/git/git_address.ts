@@ -18,8 +18,8 @@ const WEB_FORM = /^(?:[a-z0-9][a-z0-9-]*\.)+(?!git\/)[a-z0-9-]+(?::\d+)?\/./i;
 const WITH_PASSWORD = /^[^@/:]+:[^@/]+@[^@/]+\//;
 /** A token of GitHub, GitLab or Gitea in the place of the user. It is dropped, because addresses are stored and shown. */
 const TOKEN = /^(?:gh[a-z]_|github_pat_|gl[a-z]+-[\w.-]{20}|[0-9a-z]{40,}$)/i;
-/** Neither part begins with a dash, which ssh would take for an option. */
-const SSH_HOST = /^(?:\w[\w.+-]*@)?[\w:][\w.:-]*$/;
+/** Neither part begins with a dash, which ssh would take for an option. The user may be a mail address. */
+const SSH_HOST = /^(?:\w[\w.+@-]*@)?[\w:][\w.:-]*$/;
 
 /**
  * Reads the address of a repository: a URL (`https`, `http`, `ssh`, `file`), `HOST/PATH` for HTTPS, `USER@HOST:PATH` for
@@ -78,6 +78,6 @@ function atPath(path: string): GitAddress {
 }
 
 function wrong(text: string, why: string): CellError {
-  const shown = text.replace(/\/\/[^/]*@/, "//...@").slice(0, 200);
+  const shown = text.replace(/\/\/.*@/, "//...@").slice(0, 200);
   return new CellError("INVALID_ARGUMENT", `reading the git address ${JSON.stringify(shown)}: ${why}`);
 }

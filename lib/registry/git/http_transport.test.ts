@@ -135,6 +135,7 @@ test.each([
   [403, "Wed, 31 Dec 2025 00:00:00 GMT", 0],
   [429, "-1", undefined],
   [429, "soon", undefined],
+  [429, "1.5", 1500],
   [200, "7", undefined],
 ])("HTTP %d with Retry-After: %s asks for %p ms", (status, text, waitMs) => {
   expect(retryAfterMs(status, { "retry-after": text, date: "Thu, 01 Jan 2026 00:00:00 GMT" })).toBe(waitMs);

@@ -12,7 +12,8 @@ const pauses = new Map<string, { readonly endMs: number; readonly reason: string
 export function retryAfterMs(status: number, headers: Readonly<Record<string, string>>): number | undefined {
   const text = headers["retry-after"]?.trim();
   if (text === undefined || !BUSY_STATUSES.includes(status)) return undefined;
-  if (/^\d+$/.test(text)) return Number(text) * SECOND;
+  // The RFC allows whole seconds only, but some servers send fractions.
+  if (/^\d+(?:\.\d+)?$/.test(text)) return Number(text) * SECOND;
   // The host's clock may differ from this machine's.
   const ms = Date.parse(text) - (Date.parse(headers["date"] ?? "") || Date.now());
   return /^[a-z]{3}/i.test(text) && !Number.isNaN(ms) ? Math.max(ms, 0) : undefined;
