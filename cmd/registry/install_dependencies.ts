@@ -56,7 +56,7 @@ export async function dependenciesOfSource(path: string, name: string | undefine
 }
 
 /**
- * Installs the dependencies of the working folder, exactly as `cell.lock` has them. After the last one has gone, empties that file.
+ * Installs the dependencies of the working folder, exactly as `cell.lock` has them. If none is left, empties that file.
  * Throws UsageError if there is nothing to do.
  */
 export async function installOfFolder(options: Omit<Options, "install">): Promise<readonly InstallOutcome[]> {

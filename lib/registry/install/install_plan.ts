@@ -45,7 +45,7 @@ interface PresentRelease extends Omit<NamedRelease, "name" | "origin"> {
  * Gives each release its name on the node, and says how it meets the releases that are there. Throws ALREADY_EXISTS if two
  * authors' services need one name. A name that the node has given to another author is for the agent to refuse.
  *
- * - A later release that accepts the callers of an earlier one takes its place, and is replaced by it only if that is pinned.
+ * - A later release that accepts the callers of an earlier one replaces it. The earlier one comes back only if it is pinned.
  * - Any other release of another species stays beside the new one: it may have callers.
  * - A withdrawn release gives way.
  */

@@ -172,7 +172,7 @@ async function choose(
   const options = { nowMs: Date.now(), locked: locked ?? [], minAgeMs: registrySettings().minAgeMs };
   const resolve = () => resolveReleases(wants, withoutDependencies(catalog, isCut), options);
   const first = await resolve();
-  // The recorded types choose among several locked releases. If they fit none, they are those of another lock file.
+  // The recorded types choose among several locked releases. Types that fit none belong to another lock file, and are ignored.
   const isPassedOver = first.roots.map((root) => {
     const lines = linesOf(root) ?? [];
     return lines.length > 1 && !lines.some((line) => line.package === root.package);
