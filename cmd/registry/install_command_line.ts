@@ -12,6 +12,7 @@ export function installCommandLine({ authority, service }: PublishedRelease, mir
   return `cell registry trust ${author} ${authority}${option} && cell registry install ${author}/${service}`;
 }
 
-function shellWord(text: string): string {
+/** The text as one word of a shell line. */
+export function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

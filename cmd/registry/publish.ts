@@ -19,11 +19,12 @@ export function publishCommand(): AnyCommand {
     examples: [
       ["cell registry publish ./exchange --mirror github.com/acme/exchange", "over HTTPS"],
       ["cell registry publish ./exchange --mirror git@example.org:cells.git", "over ssh"],
-      ["cell registry publish ./exchange", "to the mirrors of earlier releases"],
+      ["cell registry publish ./exchange", "to the mirrors that have it"],
     ],
     notes: "The token for HTTPS is CELL_GIT_TOKEN, else the answer of git credential fill.\n" +
       "An unchanged service gets no new release, so a failed push can be repeated.\n" +
-      "Every mirror that you have published to gets all your services, with their source.",
+      "A mirror gets a service, with all its releases and their source, once --mirror names it.\n" +
+      "Without --mirror, a new service goes to your mirrors if they all have the same services.",
   })
     .argument("[source]", "the service's folder or file", ".")
     .addOption(mirrorOption("a git repository to push to"))
@@ -35,7 +36,7 @@ export function publishCommand(): AnyCommand {
       const entry = sourceEntry(path, name);
       warn(await verifyPins([entry.file]));
       const { withProposal } = await import("./signed_history_update.ts");
-      const { release, isNew, isFirst, pushed, failures } = await withProposal(() =>
+      const { release, isNew, isFirst, pushed, failures, updated } = await withProposal(() =>
         registry.publishRelease({
           path,
           entry,
@@ -46,7 +47,8 @@ export function publishCommand(): AnyCommand {
         })
       );
       const { service, species, authority } = release;
-      const install = (await import("./install_command_line.ts")).installCommandLine(release, pushed);
+      const { installCommandLine, shellWord } = await import("./install_command_line.ts");
+      const install = installCommandLine(release, pushed);
       if (json) {
         await printJson({
           service,
@@ -66,6 +68,10 @@ export function publishCommand(): AnyCommand {
       }
       if (!isNew) say(`${service} is unchanged, so this is no new release`);
       if (pushed.length === 0) say("only peers can fetch it, while this node is up; --mirror URL puts it into git");
+      for (const { name, lacking } of updated.filter((one) => one.lacking.length > 0)) {
+        const command = `cell registry publish FOLDER --mirror ${shellWord(name)}`;
+        say(`mirror ${name} does not have ${lacking.join(", ")}. To add a service with its source: ${command}`);
+      }
       if (isFirst) say("your keys are new. Take the authority's off this machine: cell registry key export FILE");
       if (!json) ["others install it with:", `  ${install}`].forEach((line) => say(line));
       if (failures.length === 0) return;

@@ -1,6 +1,6 @@
 /** Which mirrors get a release, what they get with it, and in which ref. */
 import { afterAll, afterEach, expect, test } from "bun:test";
-import { rmSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseGitAddress, RemoteGitRepository } from "../../lib/registry/git/mod.ts";
 import { git, GitServer } from "../../lib/registry/git/testing/mod.ts";
@@ -9,7 +9,15 @@ import { AuthorMachine, type Published, releasesIn } from "./author_machine.ts";
 
 const server = new GitServer();
 afterAll(() => server[Symbol.asyncDispose]());
-afterEach(() => void (server.interfere = (_, serve) => serve()));
+afterEach(() => takeDown());
+
+const ASKS_FOR_MIRROR = expect.stringContaining("Name its mirrors with --mirror");
+
+/** Makes these mirrors fail, and all others work. */
+function takeDown(...urls: string[]): void {
+  server.interfere = (request, serve) =>
+    urls.some((url) => request.url.startsWith(url)) ? new Response("", { status: 503 }) : serve();
+}
 
 function refsIn(repository: string, prefix = "refs/cell/"): string[] {
   return git(repository, "for-each-ref", "--format=%(refname)", prefix).split("\n").filter((ref) => ref !== "");
@@ -51,19 +59,99 @@ test("publish remembers a mirror with its user, and shows that user to nobody el
   );
 });
 
-test("every push of a history brings the packages that the mirror lacks, from this machine or another mirror", async () => {
+test.each(["open", "secret"])("a mirror gets only the services that were published to it, %s first", async (first) => {
   await using alice = new AuthorMachine();
-  const [first, second, third] = ["first", "second", "third"].map((name) => server.create(`${name}.git`).path);
+  const mirrors = Object.fromEntries(
+    ["open", "secret"].map((name) => [name, server.create(`${first}-${name}.git`).path]),
+  );
+  const second = first === "open" ? "secret" : "open";
+  const releases = { [first]: [await alice.publish(alice.service(first, 1), [mirrors[first]!])] };
+  const { stdout, stderr } = await alice.cell([
+    ...AuthorMachine.words(alice.service(second, 2), [mirrors[second]!]),
+    "--json",
+  ]);
+  releases[second] = [JSON.parse(stdout)];
+  expect(stderr).toContain(
+    `mirror ${mirrors[second]} does not have ${first}. To add a service with its source: ` +
+      `cell registry publish FOLDER --mirror ${mirrors[second]}\n`,
+  );
+  releases["secret"]!.push(await alice.publish(alice.service("secret", 3)));
+  expect(releases["secret"]![1]!.mirrors).toEqual([mirrors["secret"]!]);
+  expect(await alice.cell(AuthorMachine.words(alice.service("third", 4), []))).toMatchObject({
+    exit: 1,
+    stderr: ASKS_FOR_MIRROR,
+  });
+  expect(await alice.cell(["registry", "alive"])).toMatchObject({ exit: 0 });
+  for (const [name, mirror] of Object.entries(mirrors)) {
+    expect(refsIn(mirror)).toEqual(refsOf(...releases[name]!));
+    expect(releasesIn(mirror, releases[name]![0]!.authority)).toEqual([`${first} 1`, `${second} 1`, "secret 2"]);
+  }
+});
+
+test("a machine without notes takes a signed source as proof that a mirror has a service", async () => {
+  await using alice = new AuthorMachine();
+  const [open, closed] = [server.create("proof-open.git"), server.create("proof-closed.git")];
+  const exchange = await alice.publish(alice.service("exchange", 1), [open.url]);
+  const secret = await alice.publish(alice.service("secret", 2), [closed.url]);
+  const { authority } = secret;
+  const noteOnly = (...mirrors: string[]) =>
+    writeFileSync(join(alice.home, "keys/registry-author.json"), JSON.stringify({ authority, mirrors }));
+  git(open.path, "update-ref", `refs/cell/source/${secret.package}`, `refs/cell/source/${exchange.package}`);
+  const before = refsIn(open.path);
+  const publish = () => alice.cell(AuthorMachine.words(alice.service("secret", 3), []));
+  noteOnly(open.url);
+  expect(await publish()).toMatchObject({ exit: 1, stderr: ASKS_FOR_MIRROR });
+  noteOnly(open.url, closed.url);
+  takeDown(closed.url);
+  expect(await publish()).toMatchObject({ exit: 3, stderr: ASKS_FOR_MIRROR });
+  takeDown();
+  expect(await alice.publish("secret")).toMatchObject({ release: 2, isNew: true, mirrors: [closed.url] });
+  expect(refsIn(open.path)).toEqual(before);
+});
+
+test("every push of a history brings the missing packages of a mirror's services, from this machine or another mirror", async () => {
+  await using alice = new AuthorMachine();
+  const [first, second] = [server.create("first.git"), server.create("second.git")];
   const releases = [
-    await alice.publish(alice.service("ledger", 1)),
-    await alice.publish(alice.service("exchange", 2), [first!]),
-    await alice.publish(alice.service("exchange", 3), [second!]),
+    await alice.publish(alice.service("exchange", 1)),
+    await alice.publish(alice.service("exchange", 2), [first.url]),
+    await alice.publish(alice.service("exchange", 3), [second.url]),
   ];
-  for (const mirror of [first!, second!]) expect(refsIn(mirror)).toEqual(refsOf(...releases));
+  for (const { path } of [first, second]) expect(refsIn(path)).toEqual(refsOf(...releases));
+  takeDown(second.url);
+  for (const price of [4, 5]) {
+    const { exit, stdout } = await alice.cell([...AuthorMachine.words(alice.service("exchange", price), []), "--json"]);
+    expect(exit).toBe(1);
+    releases.push(JSON.parse(stdout));
+  }
+  takeDown();
   await using twin = alice.twin();
-  expect(await twin.cell(["registry", "withdraw", "exchange", "1", "--mirror", third!])).toMatchObject({ exit: 0 });
-  expect(refsIn(third!)).toEqual(refsOf(releases[0]!, releases[2]!));
-  expect(await releaseForUser(third!, releases[0]!.authority)).toBe(2);
+  expect(await twin.cell(["registry", "withdraw", "exchange", "4"])).toMatchObject({ exit: 0 });
+  expect(refsIn(second.path)).toEqual(refsOf(...releases.toSpliced(3, 1)));
+  expect(await releaseForUser(second.url, releases[0]!.authority)).toBe(5);
+});
+
+test("alive or another publish completes a first push that failed, until --mirror names other mirrors", async () => {
+  await using alice = new AuthorMachine();
+  const [open, copy, closed] = [
+    server.create("late-open.git"),
+    server.create("late-copy.git"),
+    server.create("late-closed.git"),
+  ];
+  const fails = async (service: string, ...mirrors: string[]) =>
+    expect((await alice.cell(AuthorMachine.words(service, mirrors))).stderr).toContain("HTTP 503");
+  takeDown(copy.url);
+  await fails(alice.service("exchange", 1), open.url, copy.url);
+  takeDown();
+  await alice.cell(["registry", "alive"]);
+  expect(refsIn(copy.path)).toHaveLength(2);
+  expect((await alice.publish(alice.service("ledger", 2))).mirrors).toEqual([copy.url, open.url]);
+  takeDown(open.url, closed.url);
+  await fails(alice.service("secret", 3), open.url);
+  await fails("secret", closed.url);
+  takeDown();
+  expect(refsOf(await alice.publish("secret"))).toEqual(refsIn(closed.path));
+  for (const { path } of [open, copy]) expect(refsIn(path)).toHaveLength(4);
 });
 
 test("a mirror that refuses a package gets no history, and a package that nobody has is a warning", async () => {
@@ -72,27 +160,24 @@ test("a mirror that refuses a package gets no history, and a package that nobody
   const { authority, package: sha256 } = await alice.publish(alice.service("exchange", 1));
   server.interfere = async (request, serve) =>
     (await request.clone().text()).includes(" refs/cell/package/") ? new Response("", { status: 413 }) : serve();
-  expect((await alice.cell(["registry", "alive", "--mirror", url])).stderr).toContain("HTTP 413");
+  await alice.cell(AuthorMachine.words("exchange", [url]));
+  expect((await alice.cell(["registry", "alive"])).stderr).toContain("HTTP 413");
   expect(refsIn(path, "refs/heads/")).toEqual([]);
   rmSync(join(alice.home, "packages", sha256), { recursive: true });
-  expect(await alice.cell(["registry", "alive", "--mirror", url])).toMatchObject({
+  expect(await alice.cell(["registry", "alive"])).toMatchObject({
     exit: 0,
     stderr: expect.stringContaining("lacks the package of exchange 1"),
   });
   expect(releasesIn(path, authority)).toEqual(["exchange 1"]);
 });
 
-test("a service that was kept out of a mirror goes there only if the mirror is named for it", async () => {
+test("a branch with only an empty commit belongs to a project", async () => {
   await using alice = new AuthorMachine();
-  const [open, closed] = [server.create("open.git").path, server.create("closed.git").path];
-  const first = await alice.publish(alice.service("exchange", 1), [open, closed]);
-  for (const ref of refsOf(first)) git(open, "update-ref", "-d", ref);
-  await alice.cell(["registry", "alive"]);
-  const { stderr } = await alice.cell(AuthorMachine.words(alice.service("exchange", 2), []));
-  expect(stderr).toContain(`mirror ${open} has no package of exchange`);
-  expect(refsIn(open)).toEqual([]);
-  expect(refsIn(closed)).toHaveLength(4);
-  expect(refsOf(first, await alice.publish("exchange", [open]))).toEqual(refsIn(open));
+  const { path } = server.create("begun.git");
+  const commit = git(path, "commit-tree", "-m", "Begin", git(path, "hash-object", "-wt", "tree", "/dev/null"));
+  git(path, "update-ref", "refs/heads/main", commit);
+  await alice.publish(alice.service("exchange", 1), [path]);
+  expect(git(path, "rev-parse", "main")).toBe(commit);
 });
 
 test.each([

@@ -169,13 +169,12 @@ test("with a repository for each service, each has the whole history, and a reco
   await using alice = new AuthorMachine();
   await using bob = new AuthorMachine();
   const [ledger, exchange] = [server.create("ledger.git"), server.create("exchange.git")];
-  const { authority, package: sha256 } = await alice.publish(alice.service("ledger", 1), [ledger.url]);
+  const { authority } = await alice.publish(alice.service("ledger", 1), [ledger.url]);
   const needing = (name: string, url: string) =>
     `[cell]\n${name} = { authority = "${authority}", mirrors = ["${url}"] }\n`;
   alice.write("exchange/cell.toml", needing("ledger", ledger.url));
   await alice.publish(alice.service("exchange", 2), [exchange.url]);
   expect(releasesIn(ledger.path, authority)).toEqual(["ledger 1", "exchange 1"]);
-  git(exchange.path, "update-ref", "-d", `refs/cell/package/${sha256}`);
   bob.write("shop/cell.toml", needing("exchange", exchange.url));
   expect(await bob.cell(["check", `${bob.service("shop", 3)}/index.ts`])).toMatchObject({ exit: 0 });
   expect(readFileSync(join(bob.folder, "shop/cell.lock"), "utf8")).toContain("\nledger ");

@@ -8,7 +8,8 @@
  * **Names are local.** `exchange` means the service of the one trusted author who has that name (`find_author.ts`), and `alice`
  * is this machine's name for a key (`trusted_authors.ts`).
  *
- * `own_signer.ts` and `offline_author_key.ts` store the signing keys. `registry_file_mutex.ts` serializes changes to the files.
+ * `own_signer.ts` and `offline_author_key.ts` store the signing keys. `own_mirrors.ts` notes which mirror gets which service.
+ * `registry_file_mutex.ts` serializes changes to the files.
  */
 export { authorityKeyOf, exportAuthority, readCarriedFile } from "./offline_author_key.ts";
 export { askSources, currentHistory, type HistorySource, refreshHistory, storeBestHistory } from "./fetch_history.ts";
@@ -16,16 +17,17 @@ export { authorTitle, findService, knownAuthors, type SourcesOf } from "./find_a
 export {
   adoptNextReleaseKey,
   existingSigner,
-  forgetOwnMirrors,
   newSigningKey,
   nextReleaseKey,
   noteOwnAuthor,
+  type OwnAuthor,
   ownAuthor,
   type OwnSigner,
   ownSigner,
   requireHistory,
   signRecord,
 } from "./own_signer.ts";
+export { forgetOwnMirrors, notedServices, notePendingMirrors, notePushedMirror, ownMirrors } from "./own_mirrors.ts";
 export { bytesIfThere, readJsonFile } from "./read_registry_file.ts";
 export { registrySettings } from "./registry_settings.ts";
 export { assertSigned, sealOf, signedSources } from "./source_hash_check.ts";

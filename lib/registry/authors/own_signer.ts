@@ -25,11 +25,21 @@ const NEXT_RELEASE_FILE = "registry-release-next.pem";
 /** A key in PEM has 119 bytes. */
 const KEY_FILE_BYTES_MAX = 16 * KIB;
 
+/** A note that a mirror gets all releases of a service. */
+export interface MirroredService {
+  readonly mirror: string;
+  readonly service: string;
+  /** Whether a publish has chosen the mirror, and no push of the service to it has succeeded yet. */
+  readonly isPending: boolean;
+}
+
 /** The author for whom this machine signs. */
 export interface OwnAuthor {
   readonly authority: PublicKey;
   /** The mirrors that it has published to. Withdrawals, new keys and `alive` go there. */
   readonly mirrors: readonly string[];
+  /** It may lack the services that another machine or an earlier version of cell has published. */
+  readonly services: readonly MirroredService[];
 }
 
 /** This machine as a publisher. */
@@ -44,9 +54,18 @@ export interface OwnSigner extends OwnAuthor {
 /** The author for whom this machine signs; undefined before its first `publish`. Loads no cryptography. */
 export function ownAuthor(): OwnAuthor | undefined {
   return readJsonFile(ownAuthorFile(), (value) => {
-    const { authority, mirrors } = value as { authority?: unknown; mirrors?: unknown };
-    return { authority: authorityOf(authority), mirrors: mirrorList(mirrors) };
+    const { authority, mirrors, services = [] } = value as Record<string, unknown>;
+    return { authority: authorityOf(authority), mirrors: mirrorList(mirrors), services: mirroredServices(services) };
   });
+}
+
+function mirroredServices(value: unknown): MirroredService[] {
+  const isValid = Array.isArray(value) &&
+    value.every((one) =>
+      typeof one?.mirror === "string" && typeof one.service === "string" && typeof one.isPending === "boolean"
+    );
+  if (!isValid) throw new Error("expected services to be a list of { mirror, service, isPending }");
+  return value;
 }
 
 /** This machine's keys. The first call makes the authority's key and a release key, and stores the history's first line. */
@@ -62,8 +81,9 @@ export function ownSigner(): Promise<OwnSigner> {
     if (storedHistoryBytes(authority) === undefined) {
       writeHistory(appendRecord(undefined, body, [authorityKey], Date.now()));
     }
-    writeAuthor({ authority, mirrors: [] });
-    return { authority, mirrors: [], releaseKey, authorityKey, isNew: true };
+    const author = { authority, mirrors: [], services: [] };
+    writeAuthor(author);
+    return { ...author, releaseKey, authorityKey, isNew: true };
   });
 }
 
@@ -80,7 +100,7 @@ export async function existingSigner(attempt: string): Promise<OwnSigner> {
 /**
  * Notes that this machine signs for `authority`, and more mirrors of it. Throws FAILED_PRECONDITION if it signs for another.
  */
-export function noteOwnAuthor({ authority, mirrors }: OwnAuthor): Promise<void> {
+export function noteOwnAuthor({ authority, mirrors }: Omit<OwnAuthor, "services">): Promise<void> {
   return underRegistryLock(() => {
     const known = ownAuthor();
     if (known !== undefined && known.authority !== authority) {
@@ -89,22 +109,14 @@ export function noteOwnAuthor({ authority, mirrors }: OwnAuthor): Promise<void> 
         `this home signs for ${known.authority} already. Set CELL_HOME to another folder for a second author.`,
       );
     }
-    writeAuthor({ authority, mirrors: [...new Set([...known?.mirrors ?? [], ...mirrors])].slice(-MIRRORS_MAX) });
+    const all = [...new Set([...known?.mirrors ?? [], ...mirrors])];
+    writeAuthor({ authority, mirrors: all.slice(-MIRRORS_MAX), services: known?.services ?? [] });
   });
 }
 
-/** Stops pushing withdrawals, keys and `alive` to these mirrors. Throws NOT_FOUND for an unknown one, or for none. */
-export function forgetOwnMirrors(mirrors: readonly string[]): Promise<void> {
-  return underRegistryLock(() => {
-    const known = ownAuthor();
-    if (known === undefined || mirrors.length === 0 || mirrors.some((mirror) => !known.mirrors.includes(mirror))) {
-      throw new CellError(
-        "NOT_FOUND",
-        `name one of this machine's own mirrors: ${known?.mirrors.join(", ") || "it has none"}`,
-      );
-    }
-    writeAuthor({ ...known, mirrors: known.mirrors.filter((mirror) => !mirrors.includes(mirror)) });
-  });
+/** Rewrites the file of the author for whom this machine signs. The file must exist. */
+export function changeOwnAuthor(change: (author: OwnAuthor) => OwnAuthor): Promise<void> {
+  return underRegistryLock(() => writeAuthor(change(ownAuthor()!)));
 }
 
 /** The history with one more line, signed by this machine now. Throws as `appendRecord`; UNAVAILABLE without a history. */
@@ -161,5 +173,6 @@ function madeKey(name: string): SigningKey {
 
 function writeAuthor(author: OwnAuthor): void {
   keysDirectory();
-  replaceFile(ownAuthorFile(), `${jsonText(author, 2)}\n`);
+  const services = author.services.filter(({ mirror, isPending }) => isPending || author.mirrors.includes(mirror));
+  replaceFile(ownAuthorFile(), `${jsonText({ ...author, services }, 2)}\n`);
 }

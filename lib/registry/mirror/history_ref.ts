@@ -13,36 +13,30 @@ export const AUTHORS_REF = "refs/cell/authors";
 const HISTORY_PATH = /^authors\/[0-9a-f]{2}\/[0-9a-f]{64}$/;
 const LIST_REMOTES_MS_MAX = 10 * SECOND;
 
-/** The ref to which an author's history is pushed, and the file that is there now. */
-export interface HistoryPlace {
-  readonly ref: string;
-  readonly file: Uint8Array | undefined;
-}
-
 /**
- * Finds the place of an author's history in a repository with these `refs`. A history stays where it is. A new one goes to `main`
- * only if the repository is no project's. `folder` is the author's project. Throws like `RemoteGitRepository`.
+ * Finds the ref for an author's history in a repository with these `refs`. A history stays where it is. A new one goes to `main`
+ * only if the repository does not belong to a project. `folder` is the author's project. Throws like `RemoteGitRepository`.
  */
-export async function findHistoryPlace(
+export async function findHistoryRef(
   repository: RemoteGitRepository,
   refs: ReadonlySet<string>,
   authority: PublicKey,
   folder: string,
-): Promise<HistoryPlace> {
+): Promise<string> {
   const path = authorPath(authority);
-  const file = refs.has(AUTHORS_REF) ? (await repository.read(AUTHORS_REF, [path]))?.get(path) : undefined;
-  if (file !== undefined) return { ref: AUTHORS_REF, file };
+  if (refs.has(AUTHORS_REF) && (await repository.read(AUTHORS_REF, [path]))?.has(path)) return AUTHORS_REF;
   if (!refs.has(MAIN_REF)) {
     const isProject = refs.has(AUTHORS_REF) || refs.values().some((ref) => ref.startsWith("refs/heads/")) ||
       await isWorkedIn(repository.address, folder);
-    return { ref: isProject ? AUTHORS_REF : MAIN_REF, file };
+    return isProject ? AUTHORS_REF : MAIN_REF;
   }
   const main = await repository.read(MAIN_REF, [""]).catch((error: unknown) => {
     // Only a project's branch is too large to read.
     if (toCellError(error).code !== "RESOURCE_EXHAUSTED") throw error;
   });
-  const isOnMain = main !== undefined && (main.has(path) || main.keys().every((name) => HISTORY_PATH.test(name)));
-  return { ref: isOnMain ? MAIN_REF : AUTHORS_REF, file: main?.get(path) };
+  // A project may begin with an empty commit.
+  if (main === undefined || main.size === 0) return AUTHORS_REF;
+  return main.has(path) || main.keys().every((name) => HISTORY_PATH.test(name)) ? MAIN_REF : AUTHORS_REF;
 }
 
 /** Whether an empty repository will get a project's branches: it has a work tree, or is a remote of the project in `folder`. */

@@ -11,19 +11,6 @@ export function treeBytes(files: GitFiles): number {
   return files.values().reduce((sum, { length }) => sum + length, 0);
 }
 
-/**
- * The services that a mirror's own history names, and of which it has no package and no source. The release fdf4ef19 kept each
- * service in the mirrors that were named for it. Such a service may be private, so it is not copied to another mirror unasked.
- */
-export function servicesKeptOut(mirrored: History | undefined, refs: ReadonlySet<string>): Set<string> {
-  const isThere = ({ package: sha256 }: PublishedRelease): boolean =>
-    refs.has(packageRef("package", sha256)) || refs.has(packageRef("source", sha256));
-  const services = mirrored === undefined ? [] : [...releasesByService(mirrored)];
-  const isKeptOut = (releases: readonly PublishedRelease[]): boolean =>
-    !releases.some(isThere) && releases.some(({ withdrawal }) => withdrawal === undefined);
-  return new Set(services.filter(([, releases]) => isKeptOut(releases)).map(([service]) => service));
-}
-
 /** The releases whose package is not among a mirror's refs. A withdrawn release spreads no further. */
 export function missingReleases(history: History, refs: ReadonlySet<string>): PublishedRelease[] {
   return [...releasesByService(history).values()].flat()

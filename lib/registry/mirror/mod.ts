@@ -5,10 +5,13 @@
  * it, so two machines of one author make no fork. `push_journal.ts` records the push that is under way, for a publisher
  * that is killed. `valid_history_prefix.ts` finds the valid lines at the start of a damaged file.
  *
- * `push_to_mirror.ts` does the work for one mirror. `history_ref.ts` keeps the history off the branches of a project, and
- * `missing_packages.ts` finds the packages that the mirror must get before the history.
+ * `push_to_mirror.ts` does the work for one mirror. `history_ref.ts` keeps the history off the branches of a project.
+ *
+ * A mirror has a service wholly or not at all, because a source may be private. `mirror_services.ts` finds a mirror's services, and
+ * `missing_packages.ts` finds their packages that the mirror must get before the history.
  */
 export { GitMirror, mirrorText, packageRef, publicMirrorText } from "./git_mirror.ts";
+export { defaultMirrors } from "./mirror_services.ts";
 export { treeBytes } from "./missing_packages.ts";
 export { type PushedHistory, pushHistory } from "./push_history.ts";
-export type { HistoryChange } from "./push_to_mirror.ts";
+export type { HistoryChange, UpdatedMirror } from "./push_to_mirror.ts";

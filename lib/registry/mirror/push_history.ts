@@ -3,13 +3,14 @@ import { askSources, type HistorySource, storedHistory, storeHistory } from "../
 import type { History, PublicKey } from "../core/mod.ts";
 import { GitMirror, mirrorError, publicMirrorText } from "./git_mirror.ts";
 import { PushJournal } from "./push_journal.ts";
-import { type HistoryChange, type NewRelease, pushToMirror } from "./push_to_mirror.ts";
+import { type HistoryChange, type NewRelease, pushToMirror, type UpdatedMirror } from "./push_to_mirror.ts";
 import { adoptValidParts, damageOf } from "./valid_history_prefix.ts";
 
 /** Further parts of a push. */
 export interface PushOptions {
+  /** Only `mirrors` get it before the line is signed. */
   readonly release?: NewRelease;
-  /** Mirrors that are pushed to after one of the others has the history. Their failures are warnings. */
+  /** Mirrors that get the history once the new line counts. Their failures are warnings. */
   readonly followers?: readonly string[];
   /** Places that get nothing, and may know a longer history. */
   readonly sources?: readonly HistorySource[];
@@ -19,17 +20,19 @@ export interface PushOptions {
 export interface PushedHistory {
   /** It is stored. */
   readonly history: History;
-  /** The mirrors that have it now. */
+  /** Those of `mirrors` that have it now. */
   readonly pushed: readonly string[];
-  /** For each other mirror, the reason with its name. */
+  /** For each other one, the reason with its name. */
   readonly failures: readonly CellError[];
+  /** All mirrors that have it now, followers included. */
+  readonly updated: readonly UpdatedMirror[];
   readonly warnings: readonly string[];
 }
 
 /**
- * Changes an author's history, and pushes it to all mirrors, after the packages that they lack. A new line counts, and is stored,
- * once the first mirror has taken it. Until then it can be signed anew on top of another machine's line, so a race makes no fork.
- * Without mirrors the line is only stored. Throws the errors of `change` as they are, and the mirrors' errors if all fail.
+ * Changes an author's history, and pushes it to all mirrors, after the missing packages of their services. A new line counts, and is
+ * stored, once the first mirror has taken it. Until then it can be signed anew on top of another machine's line, so a race makes no
+ * fork. Without mirrors the line is only stored. Throws the errors of `change` as they are, and the mirrors' errors if all fail.
  */
 export async function pushHistory(
   authority: PublicKey,
@@ -52,22 +55,27 @@ export async function pushHistory(
       throw mirrorError(response.source.name, error);
     }
   }
-  if (names.length === 0) {
-    return { history: await storeHistory(change(storedHistory(authority))), pushed: [], failures: [], warnings };
-  }
-  const pushed: string[] = [];
+  if (names.length === 0) await storeHistory(change(storedHistory(authority)));
+  const updated: UpdatedMirror[] = [];
   const failures: CellError[] = [];
-  const next: HistoryChange = (current) => pushed.length > 0 ? current! : journal.lineAfter(current) ?? change(current);
-  const push = { authority, mirrors: [...names, ...followers], release, next, journal, warnings };
+  const unchanged: HistoryChange = (current) => current!;
+  const next: HistoryChange = (current) =>
+    updated.length > 0 ? current! : journal.lineAfter(current) ?? change(current);
+  const { folder = process.cwd(), snapshots = new Map() } = release ?? {};
+  const push = { authority, mirrors: [...names, ...followers], folder, snapshots, next, journal, warnings };
   for (const name of names) {
-    const failure = await pushToMirror(name, push);
-    if (failure === undefined) pushed.push(name);
-    else failures.push(failure);
+    const outcome = await pushToMirror(name, push);
+    if (outcome instanceof CellError) failures.push(outcome);
+    else updated.push(outcome);
   }
-  if (pushed.length === 0) throw new CellError(failures[0]!.code, failures.map(({ message }) => message).join("\n"));
+  const pushed = updated.map(({ name }) => name);
+  if (pushed.length === 0 && failures.length > 0) {
+    throw new CellError(failures[0]!.code, failures.map(({ message }) => message).join("\n"));
+  }
   for (const name of followers) {
-    const failure = await pushToMirror(name, push);
-    if (failure !== undefined) warnings.push(`${failure.message}. It lags until the next push`);
+    const outcome = await pushToMirror(name, { ...push, snapshots: new Map(), next: unchanged });
+    if (outcome instanceof CellError) warnings.push(`${outcome.message}. It lags until the next push`);
+    else updated.push(outcome);
   }
-  return { history: storedHistory(authority)!, pushed, failures, warnings: [...new Set(warnings)] };
+  return { history: storedHistory(authority)!, pushed, failures, updated, warnings: [...new Set(warnings)] };
 }

@@ -1,18 +1,19 @@
 import { CellError, MS } from "../../base/mod.ts";
 import { type Change, type GitFiles, parseGitAddress, RemoteGitRepository } from "../git/mod.ts";
-import { storedHistory, storeHistory } from "../authors/mod.ts";
+import { notePushedMirror, ownAuthor, storeHistory } from "../authors/mod.ts";
 import {
   authorPath,
   chooseHistory,
   type History,
   type PublicKey,
-  readHistory,
   recordText,
+  releasesByService,
   shortKey,
 } from "../core/mod.ts";
 import { GitMirror, mirrorError, packageRef } from "./git_mirror.ts";
-import { findHistoryPlace } from "./history_ref.ts";
-import { findSnapshots, missingReleases, servicesKeptOut } from "./missing_packages.ts";
+import { findHistoryRef } from "./history_ref.ts";
+import { servicesOfMirror } from "./mirror_services.ts";
+import { findSnapshots, missingReleases } from "./missing_packages.ts";
 import type { PushJournal } from "./push_journal.ts";
 import { adoptValidParts, damageOf, validPart } from "./valid_history_prefix.ts";
 
@@ -27,13 +28,10 @@ export type HistoryChange = (current: History | undefined) => History;
 
 /** A release that is being published. */
 export interface NewRelease {
-  readonly service: string;
   /** The author's project. */
   readonly folder: string;
   /** Its package and source by their refs. A mirror gets them before the line is signed, which may take further signers. */
   readonly snapshots: ReadonlyMap<string, GitFiles>;
-  /** The mirrors that the author has named for it. They get the service even if it was kept out of them. */
-  readonly named: readonly string[];
 }
 
 /** The work for each mirror of one push. */
@@ -41,7 +39,10 @@ export interface Push {
   readonly authority: PublicKey;
   /** All mirrors of the push. Each may have a package that another one lacks. */
   readonly mirrors: readonly string[];
-  readonly release: NewRelease | undefined;
+  /** The author's project. */
+  readonly folder: string;
+  /** See `NewRelease`. */
+  readonly snapshots: ReadonlyMap<string, GitFiles>;
   readonly next: HistoryChange;
   readonly journal: PushJournal;
   readonly warnings: string[];
@@ -53,17 +54,24 @@ interface Target {
   readonly repository: RemoteGitRepository;
   /** It grows with each snapshot that is pushed. */
   readonly refs: Set<string>;
-  /** The services that it does not get. */
-  readonly keptOut: Set<string>;
+}
+
+/** A mirror that has taken the history. */
+export interface UpdatedMirror {
+  readonly name: string;
+  /** The services that the history names and the mirror does not have, without those whose releases are all withdrawn. */
+  readonly lacking: readonly string[];
 }
 
 /**
- * Pushes the packages that a mirror lacks, and then the history. Resolves to the mirror's error, if it fails. Throws the errors of
- * `next`: no other mirror would help.
+ * Pushes the missing packages of a mirror's services, and then the history. Resolves to the mirror's error, if it fails. Throws the
+ * errors of `next`: no other mirror would help.
  */
-export async function pushToMirror(name: string, push: Push): Promise<CellError | undefined> {
-  const { authority, release, next, journal, warnings } = push;
+export async function pushToMirror(name: string, push: Push): Promise<UpdatedMirror | CellError> {
+  const { authority, folder, snapshots, next, journal, warnings } = push;
+  const author = ownAuthor()!;
   let history: History | undefined;
+  let services = new Set<string>();
   let isOwnFault = false;
   const edit = async (target: Target, found: Uint8Array | undefined): ReturnType<Change> => {
     isOwnFault = true;
@@ -77,7 +85,8 @@ export async function pushToMirror(name: string, push: Push): Promise<CellError 
     const valid = damage === undefined ? response : validPart(authority, response, known);
     const { state, text } = chooseHistory(authority, history, [valid]).reports[0]!;
     if (state === "forked") throw new CellError("DATA_LOSS", `it ${text}. ${FORK_ADVICE}`);
-    await pushMissing(target, history, push);
+    services = await servicesOfMirror(author, name, target.refs, history);
+    await pushMissing(target, services, history, push);
     if (damage !== undefined) warnings.push(`mirror ${name} ${damage}; the file is replaced`);
     else if (state === "current") return undefined;
     if (history !== known) journal.begin(name, history);
@@ -89,9 +98,9 @@ export async function pushToMirror(name: string, push: Push): Promise<CellError 
   try {
     const repository = new RemoteGitRepository(parseGitAddress(name));
     const refs = new Set(await repository.refs());
-    const { ref, file } = await findHistoryPlace(repository, refs, authority, release?.folder ?? process.cwd());
-    const target = { name, repository, refs, keptOut: servicesKeptOut(validHistory(name, authority, file), refs) };
-    if (release !== undefined) await pushRelease(target, release, warnings);
+    const ref = await findHistoryRef(repository, refs, authority, folder);
+    const target = { name, repository, refs };
+    await pushSnapshots(target, snapshots);
     await untilNotLost(async () => {
       const outcome = await repository.change(ref, authorPath(authority), (found) => edit(target, found));
       if (outcome === "lost") journal.end(name);
@@ -106,34 +115,26 @@ export async function pushToMirror(name: string, push: Push): Promise<CellError 
   }
   await storeHistory(history!);
   journal.end();
-  return undefined;
-}
-
-function validHistory(name: string, authority: PublicKey, file: Uint8Array | undefined): History | undefined {
-  const known = storedHistory(authority);
-  const { answer } = validPart(authority, { source: { name, kind: "mirror" }, answer: file }, known);
-  return answer instanceof Uint8Array ? readHistory(authority, answer, known) : undefined;
-}
-
-async function pushRelease(
-  target: Target,
-  { service, snapshots, named }: NewRelease,
-  warnings: string[],
-): Promise<void> {
-  if (named.includes(target.name)) target.keptOut.delete(service);
-  if (!target.keptOut.has(service)) await pushSnapshots(target, snapshots);
-  else if (named.length === 0) {
-    warnings.push(`mirror ${target.name} has no package of ${service}, and gets one only if --mirror names it`);
-  }
+  const published = releasesByService(history!);
+  await notePushedMirror(name, services.intersection(published));
+  const lacking = published.entries().filter(([service, releases]) =>
+    !services.has(service) && releases.some(({ withdrawal }) => withdrawal === undefined)
+  );
+  return { name, lacking: lacking.map(([service]) => service).toArray() };
 }
 
 /** A package that nobody has is a warning: it must not hold a revocation or a withdrawal back. */
-async function pushMissing(target: Target, history: History, { mirrors, warnings }: Push): Promise<void> {
+async function pushMissing(
+  target: Target,
+  services: ReadonlySet<string>,
+  history: History,
+  { mirrors, warnings }: Push,
+): Promise<void> {
   // The target is among them: another machine may have pushed to it since its refs were listed.
   const sources = mirrors.map((name) => new GitMirror(name));
   for (const release of missingReleases(history, target.refs)) {
     const { service, release: number, package: sha256 } = release;
-    if (target.keptOut.has(service) || target.refs.has(packageRef("package", sha256))) continue;
+    if (!services.has(service) || target.refs.has(packageRef("package", sha256))) continue;
     const snapshots = await findSnapshots(release, sources);
     if (snapshots !== undefined) {
       await pushSnapshots(
@@ -143,7 +144,7 @@ async function pushMissing(target: Target, history: History, { mirrors, warnings
     } else {
       warnings.push(
         `mirror ${target.name} lacks the package of ${service} ${number}, and neither this machine nor another mirror has ` +
-          `it. Publish ${service} to this mirror from a machine that has it, or withdraw the release`,
+          `it. Run cell registry alive on a machine that has it, or withdraw the release`,
       );
     }
   }

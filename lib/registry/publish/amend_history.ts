@@ -1,5 +1,12 @@
 import { CellError, didYouMean, MINUTE } from "../../base/mod.ts";
-import { noteOwnAuthor, type OwnSigner, readCarriedFile, requireHistory, signRecord } from "../authors/mod.ts";
+import {
+  noteOwnAuthor,
+  ownMirrors,
+  type OwnSigner,
+  readCarriedFile,
+  requireHistory,
+  signRecord,
+} from "../authors/mod.ts";
 import {
   appendProposal,
   type History,
@@ -27,9 +34,13 @@ export async function amendHistory(
 ): Promise<PushedHistory> {
   const { authority } = signer;
   const all = [...signer.mirrors, ...mirrors];
-  const outcome = await pushHistory(authority, all, (current) => change(requireHistory(current, signer)));
+  // A mirror that has never taken a push may be a wrong address, which must not fail the command.
+  const followers = ownMirrors(signer).filter((mirror) => !all.includes(mirror));
+  const outcome = await pushHistory(authority, all, (current) => change(requireHistory(current, signer)), {
+    followers,
+  });
   await noteOwnAuthor({ authority, mirrors: outcome.pushed });
-  return outcome;
+  return { ...outcome, pushed: outcome.updated.map(({ name }) => name) };
 }
 
 /** Withdraws a release. One that is withdrawn already is only pushed. Throws NOT_FOUND, and as `signRecord`. */

@@ -4,10 +4,27 @@ import { GIT_FILES_BYTES_MAX, type GitFiles } from "../git/mod.ts";
 import { offerPackage, packageSchema, type SourceEntry, storeFiles, storeSource } from "../../project/package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { buildIsolated, type IsolatedBuild, sourceBytes, sourceTree, type WorkingSource } from "../build/mod.ts";
-import { MIRRORS_MAX, type PublishedRelease, type ReleaseBody, releasesOf } from "../core/mod.ts";
-import { type HistoryChange, mirrorText, packageRef, publicMirrorText, pushHistory, treeBytes } from "../mirror/mod.ts";
+import { type PublishedRelease, type ReleaseBody, releasesOf } from "../core/mod.ts";
+import {
+  defaultMirrors,
+  type HistoryChange,
+  mirrorText,
+  packageRef,
+  publicMirrorText,
+  pushHistory,
+  treeBytes,
+  type UpdatedMirror,
+} from "../mirror/mod.ts";
 import { provideDependencies } from "../install/mod.ts";
-import { noteOwnAuthor, ownSigner, requireHistory, sealOf, signRecord } from "../authors/mod.ts";
+import {
+  notePendingMirrors,
+  ownAuthor,
+  ownMirrors,
+  ownSigner,
+  requireHistory,
+  sealOf,
+  signRecord,
+} from "../authors/mod.ts";
 import { peerHistorySources } from "../peers/mod.ts";
 
 /** A record lists so much for `search`. The rest is in the package. */
@@ -18,7 +35,7 @@ const METHODS_LISTED_MAX = 100;
 export interface PublishRequest extends Omit<WorkingSource, "name" | "schemas"> {
   /** `sourceEntry` of the path. */
   readonly entry: SourceEntry;
-  /** As `mirrorText` gives them. Without any, those that this machine has published to before. */
+  /** As `mirrorText` gives them. Without any, `defaultMirrors` chooses. */
   readonly mirrors: readonly string[];
   /** See `buildIsolated`. */
   readonly buildCommand: readonly string[];
@@ -35,11 +52,13 @@ export interface Publication {
   readonly pushed: readonly string[];
   /** The error of each mirror that lacks the release. */
   readonly failures: readonly CellError[];
+  /** All mirrors that have taken the history, also those that do not have the service. */
+  readonly updated: readonly UpdatedMirror[];
 }
 
 /**
  * Builds a service, signs its next release, pushes it, and offers it to peers. The first call makes the author's keys. Throws like
- * `buildIsolated`, `signRecord` and `pushHistory`.
+ * `buildIsolated`, `defaultMirrors`, `signRecord` and `pushHistory`.
  */
 export async function publishRelease(request: PublishRequest): Promise<Publication> {
   const { entry, mirrors: named, buildCommand, warn, ...working } = request;
@@ -52,7 +71,8 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
   const source = sourceBytes(build.source);
   const content = { ...releaseContent(entry, schemas, sha256, await packageSchema(sha256)), source: sealOf(source) };
   const signer = await ownSigner();
-  const mirrors = named.length > 0 ? named : signer.mirrors;
+  const mirrors = named.length > 0 ? named : await defaultMirrors(signer, entry.name);
+  await notePendingMirrors(entry.name, mirrors);
   const snapshots = mirrors.length === 0 ? new Map() : snapshotsOf(build, warn);
   const { authority } = signer;
   let isNew = true;
@@ -66,20 +86,19 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
   offerPackage(sha256);
   storeSource(sha256, source);
   // A client that has seen the new line would take a mirror without it for a rollback.
-  const followers = signer.mirrors.filter((mirror) => !mirrors.includes(mirror));
+  const followers = ownMirrors(ownAuthor()!).filter((mirror) => !mirrors.includes(mirror));
   const sources = signer.isNew ? [] : await peerHistorySources(authority);
-  const release = { service: entry.name, folder: entry.folder, snapshots, named };
+  const release = { folder: entry.folder, snapshots };
   const outcome = await pushHistory(authority, mirrors, change, { release, followers, sources });
   outcome.warnings.forEach(warn);
   offerPackage(sha256, { isPinned: snapshots.size < 2 });
-  const added = outcome.pushed.filter((mirror) => !signer.mirrors.includes(mirror));
-  await noteOwnAuthor({ authority, mirrors: added.slice(0, MIRRORS_MAX - signer.mirrors.length) });
   return {
     release: releasesOf(outcome.history, entry.name).findLast((release) => release.package === sha256)!,
     isNew,
     isFirst: signer.isNew,
     pushed: outcome.pushed,
     failures: outcome.failures,
+    updated: outcome.updated,
   };
 }
 
