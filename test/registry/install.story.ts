@@ -189,6 +189,20 @@ test("an earlier cell.lock brings its release back while the service is awake, a
   expect(readFileSync(join(project.cwd, "cell.lock"), "utf8")).toEndWith(` 2 ${windy.package}\n`);
 });
 
+test("an earlier cell.lock keeps a later release that another installed service needs", async () => {
+  const project = { cwd: join(node.folder, "beach") };
+  const source = "export const level = (): number => 1;";
+  const caller = { source, calls: { tide: ledger.authority }, hint: mirror };
+  await publish(alice, { name: "tide", source }, mirror);
+  writeService(node, { name: "beach", ...caller });
+  await node.ok(["registry", "install"], project);
+  await publish(alice, { name: "tide", source: `${source}\nexport const speed = (): number => 9;` });
+  await publish(alice, { name: "sail", ...caller }, mirror);
+  expect(await install("sail")).toMatchObject({ exit: 0 });
+  expect((await node.ok(["registry", "install"], project)).stdout).toContain("tide has several species now");
+  expect(await node.call<number>("tide", "speed")).toBe(9);
+});
+
 test("a path or a version in place of a name exits with 2", async () => {
   const [path, version] = await Promise.all([install("./ledger"), install("ledger@1")]);
   expect(path).toMatchObject({ exit: 2, stderr: expect.stringContaining("is a path") });

@@ -48,6 +48,7 @@ function plan(releases: PublishedRelease[], given: Partial<PlanInput> & { as?: s
     present: [],
     isProvided: () => false,
     isStanding: () => true,
+    isTooOldForOthers: () => false,
     schemaOf: (sha256) => schemas.get(sha256),
     ...given,
   });
@@ -82,6 +83,12 @@ test.each([["a", "install"], ["ab", "install"], ["b", "beside"]])(
     ]);
   },
 );
+
+test("a pinned release runs beside a later one that another service needs", () => {
+  const [first, second] = [release("alice", "ledger", 1), release("alice", "ledger", 2, "ab")];
+  const given = { present: [installed(second)], pinned: new Set([first.package]), isTooOldForOthers: () => true };
+  expect(plan([first], given)).toEqual(["ledger 1: beside"]);
+});
 
 test("a withdrawn release gives way to an earlier one", () => {
   const [first, second] = [release("alice", "ledger", 1), release("alice", "ledger", 2, "ab")];

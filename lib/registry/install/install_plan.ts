@@ -20,6 +20,8 @@ export interface PlanInput {
   isProvided(name: string, authority: string): boolean;
   /** Packages that take the place of a later release that accepts their callers. @default none */
   readonly pinned?: ReadonlySet<string> | undefined;
+  /** Whether an installed service outside of `releases` was built against a species that came after this release. */
+  isTooOldForOthers(release: PublishedRelease): boolean;
   /** Whether an installed release is in its author's history, and not withdrawn. */
   isStanding(origin: Origin, sha256: string): boolean;
   /** Undefined for a package that only the other node has. */
@@ -107,9 +109,10 @@ function stepsOf(name: string, releases: readonly PublishedRelease[], input: Pla
     );
     const [later] = successors;
     if (later !== undefined && !input.pinned?.has(sha256)) return { name, release, successor: later.origin.release };
+    const replaceable = later === undefined || input.isTooOldForOthers(release) ? [] : successors;
     const mustStay = (one: PresentRelease): boolean =>
       releases.some((needed) => needed.package === one.package) ||
-      (isStanding(one) && !successors.includes(one) &&
+      (isStanding(one) && !replaceable.includes(one) &&
         (one.origin.release > release.release || !accepts(sha256, one.package)));
     const isReplacement = installed.some((one) => one.species === species);
     const parallel = !isReplacement && installed.some(mustStay);

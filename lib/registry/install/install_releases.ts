@@ -53,7 +53,20 @@ export interface InstallOutcome {
 /** The steps that an installation would take now. Its packages are on this machine. Throws as `planInstall`. */
 export async function stepsFor({ agent, env, ...wanted }: Installation): Promise<PlanStep[]> {
   const present = await agent.origins().catch(explainOldAgent);
-  const input = { ...wanted, present, isStanding, schemaOf: await schemasOf(wanted.releases, present) };
+  const others = present.flatMap(({ origin }) =>
+    origin === null ||
+      wanted.releases.some((one) => one.authority === origin.authority && one.service === origin.service)
+      ? []
+      : [origin]
+  );
+  const isTooOldForOthers = (release: PublishedRelease) => others.some((caller) => needsLater(caller, release));
+  const input = {
+    ...wanted,
+    present,
+    isStanding,
+    isTooOldForOthers,
+    schemaOf: await schemasOf(wanted.releases, present),
+  };
   return planInstall(input).map((step) => {
     const { name, release, request, successor } = step;
     if (env === undefined || successor !== undefined || !isRoot(step, wanted)) return step;
@@ -112,10 +125,23 @@ function isRoot({ name, release }: PlanStep, { roots }: Pick<Installation, "root
   return roots.some((root) => root.name === name && root.release === release);
 }
 
-/** A release that the authority has struck out is in the history no more. */
-function isStanding({ authority, service, release }: Origin, sha256: string): boolean {
+/** Whether an installed release was built against a species of the service that first came after `release`. */
+function needsLater(caller: Origin, { authority, service, release }: PublishedRelease): boolean {
+  const dependencies = storedReleases(caller)[caller.release - 1]?.dependencies ?? [];
+  return dependencies.some((one) =>
+    one.authority === authority && one.service === service &&
+    (storedReleases(one).find(({ species }) => species === one.species)?.release ?? 0) > release
+  );
+}
+
+function storedReleases({ authority, service }: Pick<Origin, "authority" | "service">): PublishedRelease[] {
   const history = storedHistory(authority);
-  const found = history && releasesOf(history, service)[release - 1];
+  return history === undefined ? [] : releasesOf(history, service);
+}
+
+/** A release that the authority has struck out is in the history no more. */
+function isStanding(origin: Origin, sha256: string): boolean {
+  const found = storedReleases(origin)[origin.release - 1];
   return found !== undefined && found.package === sha256 && found.withdrawal === undefined;
 }
 
