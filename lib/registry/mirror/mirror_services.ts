@@ -9,8 +9,9 @@ import { adoptValidParts } from "./valid_history_prefix.ts";
 const ADVICE = "Name its mirrors with --mirror";
 
 /**
- * The services of a mirror with these `refs`: those that this machine has noted, and those of which the mirror has a signed source.
- * A ref alone proves nothing: the hashes are public, and two services can have one package. Throws like `RemoteGitRepository`.
+ * The services of a mirror with these `refs`: those that this machine has noted, and those of which the mirror has a signed
+ * source. A ref alone proves nothing: the hashes are public, and two services can have one package. Throws like
+ * `RemoteGitRepository`.
  */
 export async function servicesOfMirror(
   author: OwnAuthor,
@@ -37,8 +38,9 @@ async function hasSignedSource(mirror: string, release: PublishedRelease): Promi
 }
 
 /**
- * The mirrors of a `publish` that names none: those that have the service. A new service goes to all mirrors if they have the same
- * services. Otherwise throws FAILED_PRECONDITION, or the error of a mirror that cannot be asked: a guess could expose a source.
+ * The mirrors of a `publish` that names none: those that have the service. A new service goes to all mirrors if they have
+ * the same services. Otherwise throws FAILED_PRECONDITION, or the error of a mirror that cannot be asked: a guess could
+ * expose a source.
  */
 export async function defaultMirrors(author: OwnAuthor, service: string): Promise<string[]> {
   const mirrors = ownMirrors(author);

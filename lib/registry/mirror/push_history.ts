@@ -30,9 +30,10 @@ export interface PushedHistory {
 }
 
 /**
- * Changes an author's history, and pushes it to all mirrors, after the missing packages of their services. A new line counts, and is
- * stored, once the first mirror has taken it. Until then it can be signed anew on top of another machine's line, so a race makes no
- * fork. Without mirrors the line is only stored. Throws the errors of `change` as they are, and the mirrors' errors if all fail.
+ * Changes an author's history, and pushes it to all mirrors, after the missing packages of their services. A new line
+ * counts, and is stored, once the first mirror has taken it. Until then it can be signed anew on top of another machine's
+ * line, so a race makes no fork. Without mirrors the line is only stored. Throws the errors of `change` as they are, and the
+ * mirrors' errors if all fail.
  */
 export async function pushHistory(
   authority: PublicKey,

@@ -64,8 +64,8 @@ export interface UpdatedMirror {
 }
 
 /**
- * Pushes the missing packages of a mirror's services, and then the history. Resolves to the mirror's error, if it fails. Throws the
- * errors of `next`: no other mirror would help.
+ * Pushes the missing packages of a mirror's services, and then the history. Resolves to the mirror's error, if it fails.
+ * Throws the errors of `next`: no other mirror would help.
  */
 export async function pushToMirror(name: string, push: Push): Promise<UpdatedMirror | CellError> {
   const { authority, folder, snapshots, next, journal, warnings } = push;
