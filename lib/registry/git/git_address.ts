@@ -16,10 +16,12 @@ const SCP_FORM = /^((?:[^@/:]+@)?(?:\[[^\]]+\]|[^@/:]+)):(.+)$/;
 const WEB_FORM = /^(?:[a-z0-9][a-z0-9-]*\.)+(?!git\/)[a-z0-9-]+(?::\d+)?\/./i;
 /** `USER:PASSWORD@HOST/PATH`, which would pass for the form of scp. */
 const WITH_PASSWORD = /^[^@/:]+:[^@/]+@[^@/]+\//;
-/** A token in the place of the user: by its prefix, or long and with a digit. It is dropped, because addresses are shown. */
-const TOKEN = /^(?:gh[a-z]_|github_pat_|gl[a-z]+-[\w.-]{20}|[0-9a-z]{40,}$|(?=.*\d)[^@]{20,}$)/i;
-/** Neither part begins with a dash, which ssh would take for an option. */
-const SSH_HOST = /^(?:\w[\w.+-]*@)?[\w:][\w.:-]*$/;
+/** A token of GitHub, GitLab or Gitea in the place of the user. It is dropped, because addresses are stored and shown. */
+const TOKEN = /^(?:gh[a-z]_|github_pat_|gl[a-z]+-[\w.-]{20}|[0-9a-z]{40,}$)/i;
+/** A token of another host: long, and either hexadecimal or a mix of digits and letters of both cases. */
+const RANDOM = /^(?:[0-9a-f]{20,}|(?=.*\d)(?=.*[a-z])(?=.*[A-Z])[^@]{20,})$/;
+/** Neither part begins with a dash, which ssh would take for an option. The user may be a mail address. */
+const SSH_HOST = /^(?:\w[\w.+@-]*@)?[\w:][\w.:-]*$/;
 
 /**
  * Reads the address of a repository: a URL (`https`, `http`, `ssh`, `file`), `HOST/PATH` for HTTPS, `USER@HOST:PATH` for
@@ -62,7 +64,7 @@ function fromUrl(text: string): GitAddress {
 function overHttp(text: string, { origin, pathname, username }: URL): GitAddress {
   const url = `${origin}${pathname}`.replace(/\/+$/, "");
   const named = decodeURIComponent(username);
-  const user = TOKEN.test(named) ? "" : named;
+  const user = TOKEN.test(named) || RANDOM.test(named) ? "" : named;
   if (/[:\p{Cc}]/u.test(user)) throw wrong(text, "expected no colon and no control character in the user");
   return { kind: "http", text: user === "" ? url : url.replace("//", `//${encodeURIComponent(user)}@`), url, user };
 }
@@ -79,6 +81,6 @@ function atPath(path: string): GitAddress {
 }
 
 function wrong(text: string, why: string): CellError {
-  const shown = text.replace(/\/\/[^/]*@/, "//...@").slice(0, 200);
+  const shown = text.replace(/\/\/.*@/, "//...@").slice(0, 200);
   return new CellError("INVALID_ARGUMENT", `reading the git address ${JSON.stringify(shown)}: ${why}`);
 }
