@@ -67,13 +67,16 @@ export function publishCommand(): AnyCommand {
         ]);
       }
       if (!isNew) say(`${service} is unchanged, so this is no new release`);
-      if (pushed.length === 0) say("only peers can fetch it, while this node is up; --mirror URL puts it into git");
+      const isUnpushed = pushed.length === 0 && failures.length > 0;
+      if (pushed.length === 0 && !isUnpushed) {
+        say("only peers can fetch it, while this node is up; --mirror URL puts it into git");
+      }
       for (const { name, lacking } of updated.filter((one) => one.lacking.length > 0)) {
         const command = `cell registry publish FOLDER --mirror ${shellWord(name)}`;
         say(`mirror ${name} does not have ${lacking.join(", ")}. To add a service with its source: ${command}`);
       }
       if (isFirst) say("your keys are new. Take the authority's off this machine: cell registry key export FILE");
-      if (!json) ["others install it with:", `  ${install}`].forEach((line) => say(line));
+      if (!json && !isUnpushed) ["others install it with:", `  ${install}`].forEach((line) => say(line));
       if (failures.length === 0) return;
       const lines = [...failures.map(({ message }) => message), "The same command pushes this release again."];
       throw new OutcomeError(lines.join("\n"), EXIT.failed);
