@@ -57,9 +57,11 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
 
   async previewInstall(requests: InstallRequest[]): Promise<DeployPreview[]> {
     const codes = await this.#codesOf(requests);
-    return await Promise.all(
-      requests.map((one, index) => previewDeploy(this.#releaseOf(one), codes[index]!, this.options.local)),
-    );
+    return await Promise.all(requests.map(async (one, index) => {
+      const preview = await previewDeploy(this.#releaseOf(one), codes[index]!, this.options.local);
+      const skipped = preview.isNew ? await this.#waitingSecretWarnings(one.name) : [];
+      return { ...preview, warnings: [...preview.warnings ?? [], ...skipped] };
+    }));
   }
 
   origins(): Promise<NamedRelease[]> {
@@ -93,6 +95,15 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
       throw new CellError("RESOURCE_EXHAUSTED", `installing: a node holds at most ${SERVICES_MAX} services`);
     }
     return codes;
+  }
+
+  /** Authors choose the names of their dependencies, so installed code takes no secret that waits for a name. */
+  async #waitingSecretWarnings(name: string): Promise<string[]> {
+    const { sealed } = this.options.local;
+    return (await sealed.secretNames(name, await sealed.waiting(name))).map((secret) =>
+      `${name} does not get the secret ${secret}: installed code takes none that was set with --new. ` +
+      `Set it after the installation: cell secret set ${name} ${secret}`
+    );
   }
 
   async #install(request: InstallRequest, code: Code): Promise<DeployAnswer> {
