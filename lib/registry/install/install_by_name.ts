@@ -25,8 +25,6 @@ export interface InstallOptions extends InstallTerms {
   /** Mirrors beside those of the trusted authors. */
   readonly mirrors: readonly string[];
   readonly env?: Record<string, string> | undefined;
-  /** @default this node */
-  readonly node?: string | undefined;
 }
 
 /**

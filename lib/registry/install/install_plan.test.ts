@@ -3,6 +3,7 @@ import type { NamedRelease } from "../../service/agent_api/mod.ts";
 import { finishSchema, type Schema } from "../../schema/mod.ts";
 import type { PublishedRelease, ReleaseDependency } from "../core/mod.ts";
 import { type PlanInput, planInstall } from "./install_plan.ts";
+import { stagesOf } from "./install_stages.ts";
 
 const schemas = new Map<string, Schema>();
 
@@ -40,9 +41,11 @@ function installed(
   return { name, package: sha256, species, origin: { authority, service, release, aliases } };
 }
 
-/** The first release is the root. One line for each step. */
-function plan(releases: PublishedRelease[], given: Partial<PlanInput> & { as?: string } = {}): string[] {
-  const steps = planInstall({
+type Given = Partial<PlanInput> & { as?: string };
+
+/** The first release is the root. */
+function stepsOf(releases: PublishedRelease[], given: Given) {
+  return planInstall({
     roots: [{ name: given.as ?? releases[0]!.service, release: releases[0]! }],
     releases,
     present: [],
@@ -51,7 +54,16 @@ function plan(releases: PublishedRelease[], given: Partial<PlanInput> & { as?: s
     schemaOf: (sha256) => schemas.get(sha256),
     ...given,
   });
-  return steps.map(({ name, release, request, successor }) => {
+}
+
+/** The names in each stage. */
+function stages(releases: PublishedRelease[], given: Given = {}): string[] {
+  return stagesOf(stepsOf(releases, given)).map((stage) => stage.map(({ name }) => name).join(" "));
+}
+
+/** One line for each step. */
+function plan(releases: PublishedRelease[], given: Given = {}): string[] {
+  return stepsOf(releases, given).map(({ name, release, request, successor }) => {
     const aliases = Object.entries(request?.origin.aliases ?? {}).map(([from, to]) => ` ${from}=${to}`).join("");
     const action = request ? request.parallel ? "beside" : "install" : successor ? `keep ${successor}` : "there";
     return `${name} ${release.release}: ${action}${aliases}`;
@@ -121,4 +133,29 @@ test("two authors' services that need one name are refused with the way out", ()
 test("a name that the caller provides is not installed", () => {
   const cycle = [release("bob", "ledger", 1, "a", ["bob/shop"]), release("bob", "shop", 1, "a", ["bob/ledger"])];
   expect(plan(cycle, { isProvided: (name) => name === "shop" })).toEqual(["ledger 1: install"]);
+});
+
+test("a service comes after its dependencies, also behind one that does not change", () => {
+  const shop = release("alice", "shop", 1, "a", ["alice/mail", "alice/tax"]);
+  const tax = release("alice", "tax", 1, "a", ["alice/ledger"]);
+  const releases = [shop, release("alice", "mail", 1), tax, release("alice", "ledger", 1)];
+  expect(stages(releases)).toEqual(["mail ledger", "tax", "shop"]);
+  expect(stages(releases, { present: [installed(tax)] })).toEqual(["mail ledger", "shop"]);
+});
+
+test("the services of a cycle share a stage, and so do the species of one name", () => {
+  expect(stages([
+    release("bob", "front", 1, "a", ["bob/shop"]),
+    release("bob", "shop", 1, "a", ["bob/tax"]),
+    release("bob", "tax", 1, "a", ["bob/shop", "bob/ledger"]),
+    release("bob", "ledger", 1),
+    release("bob", "ledger", 2, "b"),
+  ])).toEqual(["ledger ledger", "shop tax", "front"]);
+});
+
+test("a release that replaces one whose callers it breaks shares the stage of its callers", () => {
+  const releases = [release("alice", "shop", 1, "a", ["alice/ledger"]), release("alice", "ledger", 1)];
+  const present = [installed(release("alice", "ledger", 2, "ab"))];
+  expect(stages(releases, { present, pinned: new Set([releases[1]!.package]) })).toEqual(["ledger shop"]);
+  expect(stages(releases, { present, isStanding: () => false })).toEqual(["ledger shop"]);
 });

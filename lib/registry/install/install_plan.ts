@@ -32,6 +32,8 @@ export interface PlanStep extends NamedRoot {
   readonly request?: InstallRequest;
   /** The number of that later release. */
   readonly successor?: number;
+  /** Whether it takes the place of a release whose callers it does not accept. */
+  readonly breaksCallers?: boolean;
 }
 
 type Identity = Pick<Origin, "authority" | "service">;
@@ -114,8 +116,9 @@ function stepsOf(name: string, releases: readonly PublishedRelease[], input: Pla
     const isReplacement = installed.some((one) => one.species === species);
     const parallel = !isReplacement && installed.some(mustStay);
     const staying = isReplacement || parallel ? installed.filter((one) => one.species !== species) : [];
+    const breaksCallers = !isReplacement && !parallel && installed.some((one) => !accepts(sha256, one.package));
     installed = [...staying, { package: sha256, species, origin }];
-    return { name, release, request: { name, package: sha256, origin, parallel } };
+    return { name, release, request: { name, package: sha256, origin, parallel }, breaksCallers };
   });
 }
 
@@ -130,6 +133,7 @@ export function originOf(name: string, release: PublishedRelease, input: PlanInp
   return { authority, service, release: release.release, aliases };
 }
 
-function isSame(a: Identity, b: Identity): boolean {
+/** Whether both are the same service of the same author. */
+export function isSame(a: Identity, b: Identity): boolean {
   return a.authority === b.authority && a.service === b.service;
 }

@@ -1,4 +1,4 @@
-import type { DeployAnswer, InstallRequest, NamedRelease, Origin } from "../../service/agent_api/mod.ts";
+import type { NamedRelease, Origin } from "../../service/agent_api/mod.ts";
 import { type AgentClient, isTooOld } from "../../service/agent_client/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { isOffered, packageSchema } from "../../project/package/mod.ts";
@@ -7,7 +7,9 @@ import { type PublishedRelease, releasesOf } from "../core/mod.ts";
 import { storedHistory } from "../authors/mod.ts";
 import { checkEventTypes } from "./event_type_check.ts";
 import { originOf, type PlanInput, planInstall, type PlanStep } from "./install_plan.ts";
+import { stagesOf } from "./install_stages.ts";
 import type { RegistryFetcher } from "./registry_fetcher.ts";
+import { rollOut, type RollOutTerms } from "./roll_out.ts";
 
 /** The releases to install, and where. */
 export interface Installation extends Pick<PlanInput, "roots" | "releases" | "isProvided" | "pinned"> {
@@ -16,15 +18,10 @@ export interface Installation extends Pick<PlanInput, "roots" | "releases" | "is
   readonly env?: Record<string, string> | undefined;
 }
 
-/** Hands releases to the agent, and follows them. Resolves to the agent's answers, or to undefined in a dry run. */
-export type DeployReleases = (agent: AgentClient, requests: InstallRequest[]) => Promise<DeployAnswer[] | undefined>;
-
 /** The caller's part in an installation. */
-export interface InstallTerms {
-  readonly deploy: DeployReleases;
+export interface InstallTerms extends RollOutTerms {
   /** Events that do not fit are a warning, and no refusal. @default false */
   readonly isForced?: boolean | undefined;
-  warn(line: string): void;
 }
 
 /** The outcome for one release. */
@@ -63,8 +60,8 @@ export async function stepsFor({ agent, env, ...wanted }: Installation): Promise
 }
 
 /**
- * Fetches the packages, compares their event types, and deploys them. No code of theirs runs, unless a service is awake and is
- * swapped. Throws as `fetchPackage`, `checkEventTypes` and `deploy`.
+ * Fetches the packages, compares their event types, and deploys them, dependencies first. No code of theirs runs, unless a
+ * service is awake and is swapped. Throws as `fetchPackage`, `checkEventTypes` and `rollOut`.
  */
 export async function installReleases(
   installation: Installation,
@@ -77,13 +74,14 @@ export async function installReleases(
   const requests = steps.flatMap(({ request }) => request ?? []);
   const before = await agent.origins();
   await checkEventTypes(agent, without(requests, before), terms);
-  const answers = requests.length === 0 ? [] : await terms.deploy(agent, requests);
-  if (answers === undefined) return [];
+  const answers = await rollOut(agent, stagesOf(steps), before, terms);
+  const isDryRun = answers.size < requests.length;
+  if (isDryRun) return [];
   const gone = without(before, await agent.origins());
   return await Promise.all(steps.map(async (step): Promise<InstallOutcome> => {
     const { name, request, successor, release: { service, authority, release, package: sha256, species } } = step;
-    const isChanged = request !== undefined && answers[requests.indexOf(request)]!.action !== "unchanged";
-    const sandboxWarnings = request && answers[requests.indexOf(request)]!.sandboxWarnings;
+    const isChanged = request !== undefined && answers.get(request)!.action !== "unchanged";
+    const sandboxWarnings = request && answers.get(request)!.sandboxWarnings;
     const untouched = successor === undefined ? "unchanged" : "superseded";
     return {
       name,

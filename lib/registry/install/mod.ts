@@ -3,11 +3,12 @@
  * `lock_file.ts`).
  *
  * Installing resolves, fetches (`registry_fetcher.ts`), plans names and species (`install_plan.ts`), and compares event types
- * (`event_type_check.ts`). Then it hands the result to the caller's deploy (`install_releases.ts`). The agent marks each release
- * for the sandbox.
+ * (`event_type_check.ts`). Then it hands the result to the caller's deploy (`install_releases.ts`, `roll_out.ts`), dependencies
+ * first (`install_stages.ts`). The agent marks each release for the sandbox.
  */
-export type { DeployReleases, InstallOutcome } from "./install_releases.ts";
+export type { InstallOutcome } from "./install_releases.ts";
 export { installByName } from "./install_by_name.ts";
 export { ownReleases, renamedService } from "./installed_releases.ts";
 export { emptyLock } from "./lock_file.ts";
 export { type DependencyOptions, provideDependencies } from "./project_dependencies.ts";
+export type { DeployReleases } from "./roll_out.ts";

@@ -1,0 +1,86 @@
+import { CellError } from "../../base/mod.ts";
+import { readArchive } from "../../project/package/mod.ts";
+import type { DeployAnswer, InstallRequest, NamedRelease } from "../../service/agent_api/mod.ts";
+import { type AgentClient, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { isSame } from "./install_plan.ts";
+
+/** Hands releases to the agent, and follows them. Resolves to the agent's answers, or to undefined in a dry run. */
+export type DeployReleases = (agent: AgentClient, requests: InstallRequest[]) => Promise<DeployAnswer[] | undefined>;
+
+/** The caller's part in a roll-out. */
+export interface RollOutTerms {
+  readonly deploy: DeployReleases;
+  /** The node of the agent. @default this node */
+  readonly node?: string | undefined;
+  warn(line: string): void;
+}
+
+type Stages = readonly InstallRequest[][];
+
+/**
+ * Deploys one stage after the other, and resolves to the answer for each request; a dry run has none. `before` are the releases
+ * of the node. A failure ends the roll-out: it warns which services have changed, and throws as `deploy`.
+ */
+export async function rollOut(
+  agent: AgentClient,
+  stages: Stages,
+  before: readonly NamedRelease[],
+  terms: RollOutTerms,
+): Promise<Map<InstallRequest, DeployAnswer>> {
+  const answers = new Map<InstallRequest, DeployAnswer>();
+  for (const stage of await checkedStages(agent, stages, before, terms)) {
+    try {
+      (await terms.deploy(agent, stage))?.forEach((answer, index) => answers.set(stage[index]!, answer));
+    } catch (error) {
+      const names = new Set(stages.flat().map(({ name }) => name));
+      const isRefusal = !(error instanceof CellError && error.code === "ABORTED");
+      if (names.size === 1 || (isRefusal && answers.size === 0)) throw error;
+      const earlier = [...answers].filter(([, { action }]) => action !== "unchanged").map(([request]) => request);
+      // The error of the roll-out matters more than that of an agent that no longer answers.
+      const passed = await passedOf(agent, stage, before).catch(() => []);
+      const changed = new Set([...earlier, ...passed].map(({ name }) => name));
+      const listOf = (some: Set<string>) => [...some].join(", ") || "nothing";
+      terms.warn(
+        `the installation stopped. Changed: ${listOf(changed)}. Not changed: ${listOf(names.difference(changed))}`,
+      );
+      throw error;
+    }
+  }
+  return answers;
+}
+
+/** The stages to deploy, such that the agent refuses a taken name before it changes any service. */
+async function checkedStages(
+  agent: AgentClient,
+  stages: Stages,
+  before: readonly NamedRelease[],
+  { node }: RollOutTerms,
+): Promise<Stages> {
+  if (stages.length <= 1) return stages;
+  const requests = stages.flat();
+  const isUpdate = ({ name, origin }: InstallRequest): boolean =>
+    before.some((one) => one.name === name && one.origin !== null && isSame(one.origin, origin));
+  // A new service sleeps, so it has no trial to wait for.
+  if (!requests.some(isUpdate)) return [requests];
+  for (const { package: sha256 } of node === undefined ? [] : requests) {
+    await agent.storePackage(sha256, readArchive(sha256));
+  }
+  if (await unlessTooOld(agent.previewInstall(requests)) !== undefined) return stages;
+  // An agent without previews checks names only when it installs, so it gets the new names first.
+  return [requests.filter((one) => !isUpdate(one)), ...stages.map((stage) => stage.filter(isUpdate))]
+    .filter((stage) => stage.length > 0);
+}
+
+/** Waits for the end of a failed stage's other trials, and returns the requests whose package the node has gained. */
+async function passedOf(
+  agent: AgentClient,
+  stage: readonly InstallRequest[],
+  before: readonly NamedRelease[],
+): Promise<InstallRequest[]> {
+  await Promise.allSettled(stage.map(({ name }) => Array.fromAsync(agent.follow(name))));
+  const after = await agent.origins();
+  return stage.filter(({ name, package: sha256 }) => {
+    const isIt = (one: NamedRelease): boolean => one.name === name && one.package === sha256;
+    return after.some(isIt) && !before.some(isIt);
+  });
+}
