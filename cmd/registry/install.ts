@@ -33,13 +33,23 @@ export function installCommand(): AnyCommand {
     .option("--dry-run", "only say what would change")
     .option("--on <node>", ON_NODE)
     .option("--json", "print [{ name, authority, release, action, from, ... }]")
-    .action(async (service, { update, force, on, json, ...given }) => {
+    .action(async (service, { update, force, on, json, dryRun, ...given }) => {
       const { installReport } = await import("./install_report.ts");
+      const previews: DeployPreview[] = [];
+      const dryRunJson = () => previews.map(({ service: name, changes }) => ({ name, dryRun: true, changes }));
       if (service === undefined) {
         if (Object.keys(given).length > 0) throw new UsageError("which service? Name it: cell registry install NAME");
         const { installOfFolder } = await import("./install_dependencies.ts");
-        const installed = await installOfFolder({ node: on, isUpdate: update, isForced: force, json });
-        if (json) return await printJson(installed);
+        const installed = await installOfFolder({
+          node: on,
+          isUpdate: update,
+          isForced: force,
+          json,
+          dryRun,
+          previews,
+        });
+        if (json) return await printJson(dryRun ? dryRunJson() : installed);
+        if (dryRun && previews.length > 0) return;
         return await printLines(
           installed.length === 0
             ? ["all dependencies are installed, as cell.lock has them"]
@@ -52,23 +62,20 @@ export function installCommand(): AnyCommand {
       const { installByName, mirrorText } = await import("../../lib/registry/mod.ts");
       const { environmentFor } = await import("../deploy/build_and_upload.ts");
       const { installer } = await import("../deploy/install_target.ts");
-      const previews: DeployPreview[] = [];
       const installed = await installByName(service, {
         name: given.as,
         mirrors: (given.mirror ?? []).map((mirror) => mirrorText(mirror)),
         env: environmentFor(given),
         node: on,
         isForced: force,
-        deploy: installer({ ...given, on, json }, previews),
+        deploy: installer({ ...given, on, json, ...dryRun && { dryRun } }, previews),
         warn: (line) => warn([line]),
       });
       const changesOf = (name: string) => previews.find((preview) => preview.service === name)?.changes ?? [];
-      if (given.dryRun && previews.length === 0) say(`${service} is installed already`);
+      if (dryRun && previews.length === 0) say(`${service} is installed already`);
       if (!json) return await printLines(installReport(installed, on));
       await printJson(
-        given.dryRun
-          ? previews.map(({ service: name, changes }) => ({ name, dryRun: true, changes }))
-          : installed.map((one) => ({ ...one, changes: changesOf(one.name) })),
+        dryRun ? dryRunJson() : installed.map((one) => ({ ...one, changes: changesOf(one.name) })),
       );
     });
 }

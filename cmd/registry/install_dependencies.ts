@@ -10,14 +10,21 @@ import {
   type ServiceConfig,
   sourceEntry,
 } from "../../lib/project/package/mod.ts";
-import type { DependencyOptions, InstallOutcome } from "../../lib/registry/mod.ts";
+import type { DependencyOptions, DeployReleases, InstallOutcome } from "../../lib/registry/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
-import { onOption } from "../options/on_node_option.ts";
+import type { DeployPreview } from "../../lib/service/agent_api/mod.ts";
+import { onNode, onOption } from "../options/on_node_option.ts";
 import { say } from "../terminal/stderr.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 
-type Options = Omit<DependencyOptions, "warn" | "deploy"> & { readonly json?: true | undefined };
+type Options = Omit<DependencyOptions, "warn" | "deploy"> & {
+  readonly json?: true | undefined;
+  /** Only says what would be installed. */
+  readonly dryRun?: true | undefined;
+  /** Gets the agent's previews. */
+  readonly previews?: DeployPreview[];
+};
 
 /** Provides the dependencies in the `cell.toml` beside a file, and says what was installed. Resolves to their schemas. */
 export function dependenciesOfFile(
@@ -50,9 +57,10 @@ export async function dependenciesToCheck(file: string, name?: string): Promise<
   return await dependenciesOfFile(file, name, { install: "if-up" });
 }
 
-/** The same for what `cell deploy` builds: a file or a folder. */
+/** The same for what `cell deploy` builds: a file or a folder. `install: "no"` stands for its dry run. */
 export async function dependenciesOfSource(path: string, name: string | undefined, options: Options): Promise<void> {
-  await provideAndTell(sourceEntry(path, name), options);
+  const dryRun = { install: "yes", dryRun: true, writes: "types" } as const;
+  await provideAndTell(sourceEntry(path, name), { ...options, ...options.install === "no" && dryRun });
 }
 
 /**
@@ -64,10 +72,16 @@ export async function installOfFolder(options: Omit<Options, "install">): Promis
     const { emptyLock } = await import("../../lib/registry/mod.ts");
     // `configIn` also has none for a file that other users may write.
     const hasNone = existsSync(configFile(".")) && readServiceConfig(".").dependencies === undefined;
-    if (hasNone && emptyLock(process.cwd())) return [];
+    if (hasNone && (options.dryRun || emptyLock(process.cwd()))) return [];
     throw new UsageError("which service? No cell.toml with dependencies is here. Name one: cell registry install NAME");
   }
-  const { installed } = await provide(sourceEntry(".", undefined), { ...options, install: "yes", isPinned: true });
+  const writes = options.dryRun ? "nothing" : "all";
+  const { installed } = await provide(sourceEntry(".", undefined), {
+    ...options,
+    install: "yes",
+    isPinned: true,
+    writes,
+  });
   return installed;
 }
 
@@ -95,11 +109,16 @@ async function provideAndTell(source: Source, options: Options): Promise<Readonl
 
 /** The registry is loaded only for a file with dependencies. */
 async function provide({ config: { dependencies = {} }, ...source }: Source, options: Options) {
-  const { provideDependencies } = await import("../../lib/registry/mod.ts");
+  const { authorTitle, provideDependencies } = await import("../../lib/registry/mod.ts");
   const { installer } = await import("../deploy/install_target.ts");
-  return await provideDependencies({ ...source, dependencies }, {
-    ...options,
-    deploy: installer({ on: options.node, json: options.json }),
-    warn: (line) => warn([line]),
-  });
+  const { node: on, json, dryRun, previews } = options;
+  const install = installer({ on, json, ...dryRun && { dryRun } }, previews);
+  const deploy: DeployReleases = (agent, requests) => {
+    for (const { name, origin: { service, release, authority } } of dryRun ? requests : []) {
+      const alias = name === service ? "" : ` as ${name}`;
+      say(`the dependency ${service} ${release} of ${authorTitle(authority)} would be installed${alias}${onNode(on)}`);
+    }
+    return install(agent, requests);
+  };
+  return await provideDependencies({ ...source, dependencies }, { ...options, deploy, warn: (line) => warn([line]) });
 }

@@ -46,8 +46,8 @@ export interface DependencyOptions extends Omit<InstallTerms, "deploy"> {
   readonly deploy?: InstallTerms["deploy"];
   /** "if-up" leaves them uninstalled where no agent runs, and "no" always does. */
   readonly install: "yes" | "if-up" | "no";
-  /** @default this node */
-  readonly node?: string | undefined;
+  /** The files of the project that it writes. A dry run that builds needs the types. @default "all" */
+  readonly writes?: "all" | "types" | "nothing" | undefined;
   /** Chooses the newest releases, whatever the lock file and the recorded types say. @default false */
   readonly isUpdate?: boolean | undefined;
   /** Installs the locked releases even where the node has later ones that accept their callers. @default false */
@@ -103,7 +103,7 @@ export async function provideDependencies(
     ? []
     : await installReleases({ ...target, ...choice }, fetcher, { ...options, deploy });
   choice.notes.forEach((line) => warn(line));
-  return { schemas: await record(project, choice, { isUpdate, warn }), installed };
+  return { schemas: await record(project, choice, options), installed };
 }
 
 /** Services of one author may share a folder and its `cell.toml`. Throws INVALID_ARGUMENT if the namesake is another author's. */
@@ -199,15 +199,21 @@ async function providerOf(
 async function record(
   { file, folder, isPartial }: DependentProject,
   { roots, releases }: Choice,
-  { isUpdate, warn }: Pick<DependencyOptions, "isUpdate" | "warn">,
+  { isUpdate, writes = "all", warn }: Pick<DependencyOptions, "isUpdate" | "writes" | "warn">,
 ): Promise<Map<string, Schema>> {
   const schemas = new Map<string, Schema>();
   for (const { name, release } of roots) schemas.set(name, await packageSchema(release.package));
+  if (writes === "nothing") return schemas;
   const stale = [...schemas].filter(([name, schema]) =>
     !Bun.deepEquals(findPinnedSchema(file, name), { ...schema, name })
   );
+  if (writes === "types" && stale.length > 0) {
+    warn(
+      `this dry run writes the types of ${stale.map(([name]) => name).join(", ")} to .cell/types: the build needs them`,
+    );
+  }
   try {
-    if (!isPartial) writeLock(folder, releases);
+    if (!isPartial && writes === "all") writeLock(folder, releases);
     if (stale.length > 0) (await import("../../project/mod.ts")).recordServices(file, stale);
   } catch (error) {
     const message = `writing ${LOCK_FILE} and the types of the dependencies: ${toCellError(error).message}`;
