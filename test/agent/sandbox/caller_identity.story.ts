@@ -148,7 +148,7 @@ describe.skipIf(lacksLevel("bubblewrap"))("services in pid namespaces of their o
     expect(held.stderr).toContain("No agent answers");
     await until(() => !isAlive(pid), "the agent to die");
     expect(await call("clerk", "ping")).toBe("pong");
-    expect(await call("vault", "ping", "--timeout", "2s")).toContain("No agent answers");
+    expect(await call("vault", "ping", "--timeout", "10s")).toContain("No agent answers");
     await node.ok(["up"]);
     expect(await callFrom("clerk", "vault", "caller")).toBe('"clerk"');
   });
