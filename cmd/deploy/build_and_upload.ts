@@ -181,7 +181,7 @@ async function build(
   { on, dryRun, guardsOf }: BuildTerms,
 ): Promise<BuiltPackage> {
   warnUntrustedFiles([path]);
-  await dependenciesOfSource(path, name, { install: dryRun ? "no" : "yes", node: on });
+  await dependenciesOfSource(path, name, { dryRun, node: on });
   const { file } = sourceEntry(path, name);
   warn(await verifyPins([file]));
   const line = new ProgressLine();

@@ -57,10 +57,17 @@ export async function dependenciesToCheck(file: string, name?: string): Promise<
   return await dependenciesOfFile(file, name, { install: "if-up" });
 }
 
-/** The same for what `cell deploy` builds: a file or a folder. `install: "no"` stands for its dry run. */
-export async function dependenciesOfSource(path: string, name: string | undefined, options: Options): Promise<void> {
-  const dryRun = { install: "yes", dryRun: true, writes: "types" } as const;
-  await provideAndTell(sourceEntry(path, name), { ...options, ...options.install === "no" && dryRun });
+/** The same for what `cell deploy` builds: a file or a folder. A dry run writes only the types, which its build needs. */
+export async function dependenciesOfSource(
+  path: string,
+  name: string | undefined,
+  options: Omit<Options, "install">,
+): Promise<void> {
+  await provideAndTell(sourceEntry(path, name), {
+    ...options,
+    install: "yes",
+    ...options.dryRun && { writes: "types" },
+  });
 }
 
 /**
