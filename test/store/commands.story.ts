@@ -77,6 +77,18 @@ test.concurrent("numbers are compared as numbers, and buyers at one moment take 
   });
 });
 
+test.concurrent("an order of a number and a text is a warning, whichever side the number is on", async () => {
+  await kv("txn", "put mixed/number 5", "put mixed/text 1e3");
+  const warningOf = async (...lines: string[]) => (await kv("txn", ...lines)).stderr;
+  for (const text of ["1,000", "1_000", "1e3", "20x"]) {
+    expect(await warningOf(`if mixed/number > ${text}`, "get mixed/number")).toContain(`"${text}" is no number`);
+  }
+  expect(await warningOf("if mixed/text < 20", "get mixed/text")).toContain('has "1e3", which is no number');
+  expect(await warningOf("if mixed/text < pear", "get mixed/text")).toBe("");
+  const json = { if: [{ key: "mixed/number", is: "greater", value: "1,000" }], then: [{ op: "range", key: "mixed/" }] };
+  expect(await warningOf(JSON.stringify(json))).toContain('"1,000" is no number');
+});
+
 test.concurrent("a terminal is shown what it would obey", async () => {
   await kv("put", "shown/\x1b[31m", "\x1b]0;title\x07");
   for (const args of [["get", "shown/\x1b[31m"], ["ls", "shown/"], ["txn", "ls shown/"]]) {

@@ -16,13 +16,25 @@ import type { WrittenTxn } from "./txn_parser.ts";
 
 /** Commands that were in each other's way try again after a random part of this. */
 const PAUSE_MS_MAX = 50 * MS;
-/** Blanks count as for `add`: `echo 5 | cell kv put stock -` stores a line end. */
-const DECIMAL = /^\s*([+-]?\d+)(?:\.(\d+))?\s*$/;
+/**
+ * Blanks count as for `add`: `echo 5 | cell kv put stock -` stores a line end. There is no exponent, because `00001e10` may be a
+ * hash or a hexadecimal counter, whose order is that of text.
+ */
+const DECIMAL = /^\s*([+-]?(?=\.?\d)\d*)(?:\.(\d*))?\s*$/;
 const SIGNS = { equal: [0], different: [-1, 1], less: [-1], greater: [1] };
 
-/** Whether a condition asks for a value below or above a number. */
-export function hasNumericCondition(txn: WrittenTxn): boolean {
-  return txn.if.some(isNumeric);
+/** Whether a condition asks for a value below or above another one. */
+export function ordersValues({ is, value }: Condition): boolean {
+  return (is === "less" || is === "greater") && value !== undefined;
+}
+
+/** Warns of the numbers that the store will order as text in a transaction of the JSON notation. */
+export async function warnOfNumbersInJson(store: StoreClient, txn: WrittenTxn): Promise<void> {
+  const orders = txn.if.filter(ordersValues);
+  if (orders.some(({ value }) => decimalOf(value) !== undefined)) {
+    return warn(["JSON compares values as text, so 5 is greater than 20. `if KEY > 20` compares numbers"]);
+  }
+  for (const condition of orders) warn(textOrderWarning(condition, await store.read({ key: condition.key })));
 }
 
 /** Does a transaction of the line notation in one revision, like `runCounterTransaction`. */
@@ -51,18 +63,21 @@ export function conditionHolds(condition: Condition, item: Item | null): boolean
   if (exists !== undefined) return exists === (item !== null);
   if (value === undefined) return SIGNS[is].includes(Math.sign((item?.mod_revision ?? 0) - mod_revision));
   if (item === null) return is === "different";
-  const byValue = isNumeric(condition) ? compareDecimals(item.value, value) : undefined;
+  const byValue = ordersValues(condition) ? compareDecimals(item.value, value) : undefined;
   return SIGNS[is].includes(byValue ?? Buffer.compare(Buffer.from(item.value), Buffer.from(value)));
 }
 
-function isNumeric({ is, value }: Condition): boolean {
-  return (is === "less" || is === "greater") && decimalOf(value) !== undefined;
-}
-
+/** A warning if exactly one side of `<` or `>` is a number. */
 function textOrderWarning(condition: Condition, item: Item | null): string[] {
-  if (item === null || !isNumeric(condition) || decimalOf(item.value) !== undefined) return [];
+  if (item === null || !ordersValues(condition)) return [];
+  const hasNumber = decimalOf(item.value) !== undefined;
+  if (hasNumber === (decimalOf(condition.value) !== undefined)) return [];
+  const quoted = (value: Value): string => `"${shortened(valueText(value), 40)}"`;
+  const stored = `"${condition.key}" has ${quoted(item.value)}`;
   return [
-    `"${condition.key}" has "${shortened(valueText(item.value), 40)}", which is no number: it was compared as text`,
+    hasNumber
+      ? `${stored}, and ${quoted(condition.value!)} is no number such as 1000 or 0.5: they were compared as text`
+      : `${stored}, which is no number: it was compared as text`,
   ];
 }
 

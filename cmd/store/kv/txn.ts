@@ -13,9 +13,8 @@ import { readStdin } from "../../terminal/read_bounded.ts";
 import { printData, printJson } from "../../terminal/stdout.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 import { onOneLine } from "../../terminal/escape_controls.ts";
-import { warn } from "../../terminal/warn.ts";
 import { itemJson, valueText } from "./item_format.ts";
-import { decideInCommand, hasNumericCondition } from "./numeric_conditions.ts";
+import { decideInCommand, ordersValues, warnOfNumbersInJson } from "./numeric_conditions.ts";
 import { withStore } from "./open_store.ts";
 import { conditionFailed, timeoutOption } from "./store_options.ts";
 import { assertLength, depthCheck, readTxnText, type WrittenTxn } from "./txn_parser.ts";
@@ -93,11 +92,8 @@ async function transact(
   if (then.length + otherwise.length === 0) throw new UsageError("the transaction has no operation, such as get KEY");
   const txn: WrittenTxn = { if: conditions, then, else: otherwise };
   assertLength(txn);
-  const isNumeric = hasNumericCondition(txn);
-  if (isNumeric && isJson) {
-    warn(["JSON compares values as text, so 5 is greater than 20. `if KEY > 20` compares numbers"]);
-  }
-  const { succeeded, revision, results, sums } = isNumeric && !isJson
+  if (isJson) await warnOfNumbersInJson(store, txn);
+  const { succeeded, revision, results, sums } = !isJson && conditions.some(ordersValues)
     ? await decideInCommand(store, txn)
     : await runCounterTransaction(store, txn);
   const operations = succeeded ? then : otherwise;
