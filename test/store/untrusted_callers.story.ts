@@ -123,7 +123,8 @@ describe.skipIf(lacksLevel("bubblewrap") || lacksTools("git"))("a store without 
     const rules = [taken[0]!, ...closing, taken[1]!];
     expect(await ask(here, "plain", ...rules.map((rule): Call => ["set_rule", rule]))).toEqual(rules.map(() => "null"));
     expect(await ask(there, "boxed", ["read", { key: KEY }])).toEqual([expect.stringContaining(KEY)]);
-    expect((await there.cell(["kv", "get", "cellar"])).stderr).toContain("needs the right");
+    expect((await there.cell(["kv", "get", "cellar"])).stderr).toContain('"read" for the key "cellar"');
+    expect((await there.cell(["kv", "txn", "put cell/a 1", "put a 1"])).stderr).toContain('"write" for the key "a"');
     await there.ok(["call", "consensus", "set_rule", "prefix=", "caller=cell", "access=admin"]);
     expect((await there.ok(["kv", "get", "cellar"])).stdout).toBe("a\n");
     for (const { prefix, caller } of [...rules, { prefix: "", caller: "cell" }]) {

@@ -5,10 +5,10 @@ import type { Action, Command, Transaction } from "./command.ts";
 import { LeaseAccess } from "./lease_access.ts";
 import { changesToEnd, newLease, orderedName } from "./leases.ts";
 import { CHANGES_MAX } from "./store_limits.ts";
-import { ALL_KEYS, boundsOf } from "./key_selection.ts";
+import { neededRights } from "./needed_rights.ts";
 import { changedSettings } from "./store_settings.ts";
 import type { State } from "./state.ts";
-import { checkPermissions, runTransaction } from "./run_transaction.ts";
+import { runTransaction } from "./run_transaction.ts";
 
 /**
  * Does a command, once if it is numbered. Everything that it depends on is in the command and the state. Whatever is
@@ -37,6 +37,9 @@ export function refusing<T>(act: () => T): T | Extract<Answer, { kind: "refused"
 }
 
 function act(state: State, index: number, caller: string, action: Action): Answer {
+  if (state.permissions.rules.length > 0) {
+    for (const right of neededRights(action)) state.permissions.checkInLog(caller, ...right);
+  }
   switch (action.kind) {
     case "transaction":
       return transact(state, caller, action);
@@ -52,15 +55,12 @@ function act(state: State, index: number, caller: string, action: Action): Answe
       state.sessions.use({ id: index, caller, lease: action.lease, firstOpen: 1, answers: [] });
       return { kind: "session", session: index };
     case "set_rule":
-      state.permissions.check(caller, boundsOf({ prefix: action.rule.prefix }), "admin");
       state.permissions = state.permissions.with(action.rule, caller);
       return { kind: "done" };
     case "remove_rule":
-      state.permissions.check(caller, boundsOf({ prefix: action.prefix }), "admin");
       state.permissions = state.permissions.without(action, caller);
       return { kind: "done" };
     case "configure":
-      state.permissions.check(caller, ALL_KEYS, "admin");
       state.settings = changedSettings(state.settings, action.settings);
       state.history.trim(state.settings);
       return { kind: "done" };
@@ -68,7 +68,6 @@ function act(state: State, index: number, caller: string, action: Action): Answe
 }
 
 function transact(state: State, caller: string, action: Transaction): Answer {
-  checkPermissions(state.permissions, caller, action);
   const { keyspace, settings: { bytesMax } } = state;
   const bytesBefore = keyspace.bytes;
   const changes = new RevisionWriteBatch(keyspace, state.revision + 1);

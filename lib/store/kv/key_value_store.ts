@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import type { Answer, Page } from "./answer.ts";
 import { checkpointOf } from "./checkpoint/checkpoint_writer.ts";
-import type { RangeOptions } from "./command.ts";
+import type { Action, RangeOptions } from "./command.ts";
 import { COMMAND_VERSION, commandVersionOf, decodeCommand } from "./codec/command_codec.ts";
 import { keyValueOf } from "./key_entry.ts";
 import { execute, refusing } from "./execute_command.ts";
@@ -9,10 +9,11 @@ import type { Change, ChangeBatch } from "./change_history.ts";
 import { textOf } from "./key.ts";
 import { LeaseAccess } from "./lease_access.ts";
 import { type Lease, type LeasesNow, orderedName } from "./leases.ts";
+import { neededRights } from "./needed_rights.ts";
 import { PastRevisions } from "./past_revisions.ts";
 import type { Rule } from "./permissions.ts";
 import { readRangePage } from "./read_range_page.ts";
-import { ALL_KEYS, boundsOf, type Selection } from "./key_selection.ts";
+import { boundsOf, type Selection } from "./key_selection.ts";
 import type { Settings } from "./store_settings.ts";
 import { State } from "./state.ts";
 
@@ -85,7 +86,12 @@ export class KeyValueStore {
 
   /** Throws PERMISSION_DENIED unless the caller may do everything. */
   assertAdmin(caller: string): void {
-    this.state.permissions.check(caller, ALL_KEYS, "admin");
+    this.state.permissions.check(caller, { prefix: "" }, "admin");
+  }
+
+  /** Throws PERMISSION_DENIED, which names the keys of the action, unless the rules let the caller do it. */
+  assertRights(caller: string, action: Action): void {
+    for (const right of neededRights(action)) this.state.permissions.check(caller, ...right);
   }
 
   /** The keys that go with a lease, in order. */
@@ -118,7 +124,7 @@ export class KeyValueStore {
    * is too old or ahead, and PERMISSION_DENIED.
    */
   range(caller: string, selection: Selection, options: RangeOptions & { readonly revision?: number } = {}): RangePage {
-    this.state.permissions.check(caller, boundsOf(selection), "read");
+    this.state.permissions.check(caller, selection, "read");
     const { revision = this.revision } = options;
     const page = readRangePage(this.#past.at(revision, this.revision), selection, options);
     if (page.hasMore && page.items.length > 0 && revision === this.revision) this.#past.keep(revision);
@@ -130,9 +136,8 @@ export class KeyValueStore {
    * store's revision has grown. Throws OUT_OF_RANGE if some are no longer kept, and PERMISSION_DENIED.
    */
   changes(caller: string, selection: Selection, from: number): ChangeBatch {
-    const bounds = boundsOf(selection);
-    this.state.permissions.check(caller, bounds, "read");
-    const { changes, next } = this.state.history.read(from, this.revision, bounds);
+    this.state.permissions.check(caller, selection, "read");
+    const { changes, next } = this.state.history.read(from, this.revision, boundsOf(selection));
     return { changes: changes.map(withText), next };
   }
 

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { thrownBy } from "../../base/testing/mod.ts";
-import { type Access, EVERYBODY } from "./mod.ts";
+import { type Access, EVERYBODY, type Selection } from "./mod.ts";
 import { checkpointBytes, loadStore } from "./testing/checkpoint_bytes.ts";
 import { DirectClient, put } from "./testing/direct_client.ts";
 
@@ -45,6 +45,28 @@ test("the longest prefix decides, and the name of a caller before everybody", ()
   expect([mayRead(user, "api", "web/a"), mayRead(user, "api", "web/"), mayRead(user, "api", "")])
     .toEqual([true, false, false]);
   expect(thrownBy(() => user.store.changes("api", { prefix: "" }, 1)).message).toContain('begin with "web/secret"');
+});
+
+test("a refusal names the keys that were asked for, and the answer that members store keeps its words", () => {
+  const user = new DirectClient();
+  allow(user, "", "root", "admin");
+  allow(user, "web/", "web", "write");
+  allow(user, "web/secret", "web", "none");
+  const refusalOf = (selection: Selection) => thrownBy(() => user.store.range("web", selection)).message;
+  expect(refusalOf({ key: "a" })).toBe('web needs the right "read" for the key "a": an admin can give it');
+  expect(refusalOf({ prefix: "a" })).toContain('for keys that begin with "a":');
+  expect(refusalOf({ prefix: "" })).toContain("for all keys:");
+  expect(refusalOf({ from: "a", to: "c" })).toContain('for the keys at or after "a" and before "c":');
+  expect(refusalOf({ from: "a" })).toContain('for the keys at or after "a":');
+  expect(refusalOf({ prefix: "web/" })).toContain('"web/", and lacks it for keys that begin with "web/secret":');
+
+  const write = { kind: "transaction", conditions: [], success: [put("web/a"), put("a")], failure: [] } as const;
+  expect(thrownBy(() => user.store.assertRights("web", write)).message).toContain('"write" for the key "a":');
+  const removal = { kind: "remove_rule", prefix: "a", caller: "root" } as const;
+  expect(thrownBy(() => user.store.assertRights("web", removal)).message).toContain('for keys that begin with "a":');
+  expect(user.send(write, "web")).toMatchObject({
+    message: 'web needs the right "write" for all keys: an admin can give it',
+  });
 });
 
 test("an admin of a prefix changes the rules below it, and no others", () => {

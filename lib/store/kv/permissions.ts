@@ -1,7 +1,7 @@
-import { CellError } from "../../base/mod.ts";
+import { CellError, shortened } from "../../base/mod.ts";
 import { endOfPrefix, type StoredKey, storedKey, textOf } from "./key.ts";
-import { RULES_MAX } from "./store_limits.ts";
-import { ALL_KEYS, type Bounds, overlaps } from "./key_selection.ts";
+import { KEY_BYTES_MAX, RULES_MAX } from "./store_limits.ts";
+import { ALL_KEYS, type Bounds, boundsOf, overlaps, type Selection } from "./key_selection.ts";
 
 /** Each may do what those before it may. An admin changes the rules of a prefix and of all prefixes below it. */
 export const ACCESSES = ["none", "read", "write", "admin"] as const;
@@ -55,16 +55,25 @@ export class Permissions {
     return this.rules.length === 0 || caller === "" || this.#deniedIn(caller, ALL_KEYS, "admin") === undefined;
   }
 
-  /** Throws PERMISSION_DENIED unless the caller may do this with all keys in the bounds. */
-  check(caller: string, bounds: Bounds, needed: Access): void {
-    if (this.rules.length === 0 || caller === "") return;
-    const denied = this.#deniedIn(caller, bounds, needed);
+  /** Throws PERMISSION_DENIED, which names the selected keys, unless the caller may do this with all of them. */
+  check(caller: string, selection: Selection, needed: Access): void {
+    const denied = this.#deniedTo(caller, selection, needed);
     if (denied === undefined) return;
-    const where = denied === "" ? "all keys" : `keys that begin with "${textOf(denied)}"`;
-    throw new CellError(
-      "PERMISSION_DENIED",
-      `${caller} needs the right "${needed}" for ${where}: an admin can give it`,
-    );
+    const part = covers(denied, boundsOf(selection)) ? "" : `, and lacks it for ${prefixText(textOf(denied))}`;
+    throw refusal(caller, needed, selectionText(selection) + part);
+  }
+
+  /**
+   * As `check`, for a command of the log. Sessions store this refusal and count its length, so members of all versions must
+   * give the same words. They name the prefix at which the right is missing.
+   */
+  checkInLog(caller: string, selection: Selection, needed: Access): void {
+    const denied = this.#deniedTo(caller, selection, needed);
+    if (denied !== undefined) throw refusal(caller, needed, prefixText(textOf(denied)));
+  }
+
+  #deniedTo(caller: string, selection: Selection, needed: Access): StoredKey | undefined {
+    return this.rules.length === 0 || caller === "" ? undefined : this.#deniedIn(caller, boundsOf(selection), needed);
   }
 
   #others({ prefix, caller }: Pick<Rule, "prefix" | "caller">): Rule[] {
@@ -118,6 +127,23 @@ export class Permissions {
     const callers = this.#byPrefix.get(prefix);
     return callers?.get(caller) ?? callers?.get(EVERYBODY);
   }
+}
+
+function refusal(caller: string, needed: Access, keys: string): CellError {
+  return new CellError("PERMISSION_DENIED", `${caller} needs the right "${needed}" for ${keys}: an admin can give it`);
+}
+
+function prefixText(prefix: string): string {
+  return prefix === "" ? "all keys" : `keys that begin with "${prefix}"`;
+}
+
+function selectionText(selection: Selection): string {
+  // The length of a key is checked after the rights.
+  const short = (key: string): string => shortened(key, KEY_BYTES_MAX);
+  if ("key" in selection) return `the key "${short(selection.key)}"`;
+  if ("prefix" in selection) return prefixText(short(selection.prefix));
+  const { from, to } = selection;
+  return `the keys at or after "${short(from)}"${to === undefined ? "" : ` and before "${short(to)}"`}`;
 }
 
 /** By prefix and caller: the order in which rules were made does not matter to anybody. */

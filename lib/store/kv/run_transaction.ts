@@ -6,22 +6,8 @@ import type { Entry } from "./key_entry.ts";
 import { storedKey, validKey } from "./key.ts";
 import type { Keyspace } from "./keyspace.ts";
 import { ANSWER_BYTES_MAX, CHANGES_MAX } from "./store_limits.ts";
-import type { Permissions } from "./permissions.ts";
 import { readRangePage } from "./read_range_page.ts";
 import { boundsOf } from "./key_selection.ts";
-
-/**
- * Throws PERMISSION_DENIED unless the caller may do all that a transaction might: whichever branch is taken would tell
- * of a key that it may not read.
- */
-export function checkPermissions(permissions: Permissions, caller: string, transaction: Transaction): void {
-  if (permissions.rules.length === 0) return;
-  for (const { key } of transaction.conditions) permissions.check(caller, boundsOf({ key }), "read");
-  for (const operation of [...transaction.success, ...transaction.failure]) {
-    const bounds = boundsOf(operation.kind === "put" ? { key: operation.key } : operation.selection);
-    permissions.check(caller, bounds, operation.kind === "range" ? "read" : "write");
-  }
-}
 
 /**
  * Does a transaction. `assertLease` throws unless its caller may use a lease. Throws a `CellError` if it can't be done

@@ -193,7 +193,11 @@ export class StoreService {
     if (guard.applies) await guard.assertAction(action);
     const command = encodeCommand({ caller, request: numberedRequest(request), action });
     const answer = await this.member.commands.execute(command, answerByMs());
-    if (answer.kind === "refused") throw new CellError(answer.code, answer.message);
-    return answer;
+    if (answer.kind !== "refused") return answer;
+    // The log's refusal names a rule's prefix. This member checks again, to name the keys that were asked for.
+    if (answer.code === "PERMISSION_DENIED") {
+      (await this.member.storeFor().catch(() => undefined))?.assertRights(caller, action);
+    }
+    throw new CellError(answer.code, answer.message);
   }
 }
