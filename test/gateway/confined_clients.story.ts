@@ -71,6 +71,13 @@ for (const level of LEVELS) {
       expect(answer.includes(`the access list of billing lacks ${guest}`), answer).toBe(level !== "landlock");
     });
 
+    test("finds in /openapi.json only the services that it may call", async () => {
+      const document = await gateway.node.json<string>(["call", guest, "text", `${gateway.url}/openapi.json`]);
+      expect(document).toContain("/shop/greet");
+      expect(document.includes("billing")).toBe(level === "landlock");
+      expect(await statusFrom(guest, "/openapi.json?service=billing")).toBe(level === "landlock" ? 200 : 403);
+    });
+
     test("takes nothing from the machine's users, and from a service that sees the machine", async () => {
       expect([await ownStatus(LOGS), await ownStatus("/shop/greet"), await statusFrom("plain", LOGS)]).toEqual([
         200,
