@@ -94,7 +94,12 @@ export const ROLES: readonly RoleEntry[] = [{
     { flags: "--dns <address>", description: "default: 127.0.0.1:8600; or false", variable: "GATEWAY_DNS" },
     { flags: "--hosts <names>", description: "names under which clients reach it", variable: "GATEWAY_HOSTS" },
     { flags: "--origins <urls>", description: "origins of web pages that may call", variable: "GATEWAY_ORIGINS" },
-    { flags: "--tokens", description: "ask for tokens on loopback, too", variable: "GATEWAY_TOKENS" },
+    {
+      flags: "--tokens",
+      description: "ask for tokens on loopback, too",
+      variable: "GATEWAY_TOKENS",
+      guard: "serve every user of its machine without a token",
+    },
   ],
   idempotent: ["status"],
   schema: async () => (await import("../lib/gateway/role_schema.json")).default as never,

@@ -6,6 +6,8 @@ import {
   UNKNOWN_VALUE,
 } from "../../lib/service/agent_api/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
+import type { RoleEntry } from "../../lib/service/role/mod.ts";
+import { negatedFlag } from "../options/role_options.ts";
 import { onNode } from "../options/on_node_option.ts";
 import { nameList } from "../terminal/name_list.ts";
 import { say } from "../terminal/stderr.ts";
@@ -21,14 +23,19 @@ export interface NodePreview {
 /** A change, and the nodes that it concerns where several are asked. */
 type Change = DeployChange & { nodes?: string[] };
 
+/** A change for the user to read. `opens` is set if it turns off the guard of a role: what the role may do then. */
+type NamedChange = Change & { opens?: string };
+
 /** The key of a changed variable is this prefix and the variable's name. */
 export const VARIABLE_PREFIX = "env.";
+/** The prefixes of the keys that are listed by name alone. An option's key is its flag. */
+const NAMED = { options: "--", variables: VARIABLE_PREFIX } as const;
 
 /**
  * Says the changes of each service on stderr, warns of those that open it or take a variable away, and returns them. Only a dry run
  * lists a first release's settings, and a change of code. Throws FAILED_PRECONDITION for a dry run if an agent is too old to tell.
  */
-export function sayChanges(answers: readonly NodePreview[], isDryRun: boolean): Change[] {
+export function sayChanges(answers: readonly NodePreview[], isDryRun: boolean, role?: RoleEntry): Change[] {
   const old = answers.filter(({ preview }) => preview === undefined);
   if (old.length > 0) {
     const nodes = old.flatMap(({ node }) => node ?? []);
@@ -39,14 +46,22 @@ export function sayChanges(answers: readonly NodePreview[], isDryRun: boolean): 
     say(line);
   }
   for (const [service, own] of Map.groupBy(answers, ({ preview }) => preview?.service)) {
-    if (service !== undefined) sayChangesOf(service, own, answers.length, isDryRun);
+    if (service !== undefined) sayChangesOf(service, own, answers.length, isDryRun, role);
   }
   return merged(answers);
 }
 
-function sayChangesOf(service: string, answers: readonly NodePreview[], nodeCount: number, isDryRun: boolean): void {
+function sayChangesOf(
+  service: string,
+  answers: readonly NodePreview[],
+  nodeCount: number,
+  isDryRun: boolean,
+  role: RoleEntry | undefined,
+): void {
   const shown = merged(answers.filter(({ preview }) => isDryRun || !preview?.isNew));
-  const lines = changeLines(shown.filter(({ key }) => isDryRun || key !== "package"), nodeCount);
+  const turnsOff = answers.flatMap(({ preview }) => preview?.turnsOff ?? []);
+  const named = withOptionNames(shown, role, turnsOff);
+  const lines = changeLines(named.filter(({ key }) => isDryRun || key !== "package"), nodeCount);
   if (isDryRun && answers.every(({ preview }) => preview?.isNew)) {
     say(`${service} would be deployed for the first time:`);
   } else if (lines.length > 0) say(`${service} ${isDryRun ? "would change" : "changes"}:`);
@@ -57,7 +72,10 @@ function sayChangesOf(service: string, answers: readonly NodePreview[], nodeCoun
   const ofSandboxes = answers.flatMap(({ node, preview }) =>
     preview?.sandboxWarnings?.map((line) => `${service}${onNode(node)}: ${line}`) ?? []
   );
-  warn([...warningsOf(service, shown), ...new Set(ofAgents), ...isDryRun ? ofSandboxes : []]);
+  const why = role === undefined
+    ? "--env, --env-file and [cell.env] together replace all that it had"
+    : "The options and variables of a deploy replace all that it had";
+  warn([...warningsOf(service, named, why), ...new Set(ofAgents), ...isDryRun ? ofSandboxes : []]);
 }
 
 function merged(answers: readonly NodePreview[]): Change[] {
@@ -69,11 +87,14 @@ function merged(answers: readonly NodePreview[]): Change[] {
 }
 
 function changeLines(changes: readonly Change[], nodeCount: number): string[] {
-  const variables = (["adds", "changes", "removes"] as const).flatMap((verb) => {
-    const names = variableNames(changes, verb);
-    return names.length === 0 ? [] : [`${verb} ${names.join(", ")}`];
+  const named = Object.entries(NAMED).flatMap(([kind, prefix]) => {
+    const parts = (["adds", "changes", "removes"] as const).flatMap((verb) => {
+      const names = namesOf(changes, prefix, verb);
+      return names.length === 0 ? [] : [`${verb} ${names.join(", ")}`];
+    });
+    return parts.length === 0 ? [] : [`${kind}: ${parts.join("; ")}`];
   });
-  const settings = changes.filter(({ key }) => !key.startsWith(VARIABLE_PREFIX)).map(
+  const settings = changes.filter(({ key }) => !Object.values(NAMED).some((prefix) => key.startsWith(prefix))).map(
     ({ key, before, after, nodes }) => {
       const what = key === "package"
         ? "code"
@@ -81,27 +102,58 @@ function changeLines(changes: readonly Change[], nodeCount: number): string[] {
       return nodes === undefined || nodes.length === nodeCount ? what : `${what} (on ${nameList(nodes)})`;
     },
   );
-  return variables.length === 0 ? settings : [...settings, `variables: ${variables.join("; ")}`];
+  return [...settings, ...named];
 }
 
-function variableNames(changes: readonly Change[], verb: "adds" | "changes" | "removes"): string[] {
+/** Gives each variable that an option of the role sets that option's flag as its key. */
+function withOptionNames(
+  changes: readonly Change[],
+  role: RoleEntry | undefined,
+  turnsOff: readonly string[],
+): NamedChange[] {
+  return changes.map((change) => {
+    const option = role?.options?.find(({ variable }) => change.key === VARIABLE_PREFIX + variable);
+    if (option === undefined) return change;
+    const { flags, variable, guard } = option;
+    if (guard !== undefined && turnsOff.includes(variable)) return { ...change, key: flags, after: null, opens: guard };
+    const wasOff = guard !== undefined && change.after === null;
+    return { ...change, key: wasOff ? negatedFlag(option) : flags.split(" ")[0]! };
+  });
+}
+
+function namesOf(changes: readonly Change[], prefix: string, verb: "adds" | "changes" | "removes"): string[] {
   const verbOf = ({ before, after }: Change) => before === null ? "adds" : after === null ? "removes" : "changes";
-  return changes.filter((change) => change.key.startsWith(VARIABLE_PREFIX) && verbOf(change) === verb)
-    .map(({ key }) => key.slice(VARIABLE_PREFIX.length))
+  return changes.filter((change) => change.key.startsWith(prefix) && verbOf(change) === verb)
+    .map(({ key }) => key.replace(VARIABLE_PREFIX, ""))
     .map((name) => name === "*" ? "those that this node cannot read" : name);
 }
 
-function warningsOf(service: string, changes: readonly Change[]): string[] {
-  const removed = variableNames(changes, "removes").join(", ");
-  const why = "--env, --env-file and [cell.env] together replace all that it had";
-  const isUnknown = changes.some(({ before }) => before === UNKNOWN_VALUE);
+/** The warnings that a deploy with the changes of this rollback would give. */
+export function lossWarnings(
+  { service, changes, turnsOff = [] }: DeployPreview,
+  role: RoleEntry | undefined,
+): string[] {
+  const why = "A rollback brings back those of the earlier release";
+  return warningsOf(service, withOptionNames(changes, role, turnsOff), why);
+}
+
+/** `why` explains the loss of options and variables. */
+function warningsOf(service: string, changes: readonly NamedChange[], why: string): string[] {
+  const losses = Object.entries(NAMED).flatMap(([kind, prefix]) => {
+    const removed = namesOf(changes.filter(({ opens }) => opens === undefined), prefix, "removes");
+    return removed.length === 0 ? [] : [`${service} loses ${kind}: ${removed.join(", ")}. ${why}`];
+  });
+  const isUnknown = changes.some(({ before, after }) => before === UNKNOWN_VALUE || after === UNKNOWN_VALUE);
   return [
     ...isUnknown ? [unknownGuardsWarning(service)] : [],
     ...openingWarnings(service, {
       access: !isUnknown && changes.some(({ key, after }) => key === "access.allow" && after === null),
-      sandbox: changes.some(({ key, before }) => key === "sandbox" && before === "own files"),
+      sandbox: changes.some(({ key, before, after }) =>
+        key === "sandbox" && before === "own files" && after !== UNKNOWN_VALUE
+      ),
     }),
-    ...removed === "" ? [] : [`${service} loses variables: ${removed}. ${why}`],
+    ...new Set(changes.flatMap(({ key, opens }) => opens ? [`${service} loses ${key}, and may then ${opens}`] : [])),
+    ...losses,
   ];
 }
 

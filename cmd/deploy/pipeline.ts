@@ -6,6 +6,7 @@
 import type { DeployChange, DeployRequest, ScaledDeployRequest } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { assertCapsidPaths, type BuiltPackage } from "../../lib/project/package/mod.ts";
+import type { RoleEntry } from "../../lib/service/role/mod.ts";
 import { firstExample } from "../call/example_call.ts";
 import { checkEvents } from "../events/deploy_compatibility_check.ts";
 import { schemaChangeLine } from "../project/schema_change_line.ts";
@@ -18,6 +19,7 @@ import type { ReleaseOptions } from "./deploy_options.ts";
 import type { DeploySource } from "./deploy_source.ts";
 import { InheritedGuards } from "./inherited_guards.ts";
 import { validationChanges } from "./input_validation_changes.ts";
+import { keepingGuards } from "./role_guards.ts";
 
 /** A source, and the name that it is deployed under. */
 export interface Release {
@@ -57,8 +59,9 @@ export async function deployTo<Request, Report>(
   request: Request,
   packages: readonly Pick<BuiltPackage, "service" | "schema">[],
   { dryRun }: Pick<ReleaseOptions, "dryRun">,
+  role?: RoleEntry,
 ): Promise<{ changes: DeployChange[]; report?: Report }> {
-  const changes = sayChanges(await target.preview(agent, request), dryRun === true);
+  const changes = sayChanges(await target.preview(agent, request), dryRun === true, role);
   for (const one of packages) {
     for (const change of await validationChanges(agent, one)) say(`  ${schemaChangeLine(change, stderrStyle())}`);
   }
@@ -79,9 +82,11 @@ export async function buildAndDeploy(target: SourceTarget, release: Release, opt
   // The agent checks the paths, too, but does not know their lines.
   if (target.reach === "here" && folder !== undefined && config.capsid) assertCapsidPaths(folder, config.capsid);
   const prepared = { ...release, built, request: requestOf(release.mode, built, env, options) };
-  const { changes, report: wantsExample } = await deployTo(target, agent, prepared, [built], options);
+  const role = typeof release.source === "string" ? undefined : release.source;
+  const guarded = role === undefined ? target : keepingGuards(target, role);
+  const { changes, report: wantsExample } = await deployTo(guarded, agent, prepared, [built], options, role);
   if (options.dryRun && options.json) await printJson({ service, species, package: sha256, dryRun: true, changes });
   if (!wantsExample) return;
-  const example = firstExample(service, schema, typeof release.source === "string" ? config : { role: release.source });
+  const example = firstExample(service, schema, role === undefined ? config : { role });
   if (example !== undefined) say(stderrStyle().dim(`Try: ${example}`));
 }

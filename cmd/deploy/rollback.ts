@@ -1,7 +1,7 @@
 import type { KeptRelease, KeptService } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { formatDuration } from "../options/duration.ts";
 import { knownParties, rollbackWarnings } from "../events/release_warnings.ts";
@@ -11,7 +11,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { UsageError } from "../cli/usage_error.ts";
-import { guardWarnings } from "./change_summary.ts";
+import { lossWarnings } from "./change_summary.ts";
 import { meansCluster, requireKept } from "./kept/fleet_queries.ts";
 import { settleRelease } from "./kept/follow_rollout.ts";
 import { upText } from "./kept/status_text.ts";
@@ -32,7 +32,7 @@ const COLUMNS: readonly Column[] = [
 ];
 
 /** `cell rollback` */
-export function command(): AnyCommand {
+export function command({ roles }: Program): AnyCommand {
   return createCommand("rollback", {
     description: "Bring back an earlier release of a service, under a new number and without losing a call. " +
       "Five releases are remembered. A kept service goes back on all nodes at once.",
@@ -58,9 +58,10 @@ export function command(): AnyCommand {
       if (list) return await (options.json ? printJson(before.releases) : printLines(releaseLines(before, Date.now())));
       // The events of a release are read from its package, which another node does not send.
       const parties = options.on === undefined ? await knownParties(agent) : [];
-      const guards = await unlessTooOld(agent.guards(service));
+      const preview = await unlessTooOld(agent.previewRollback(service, to));
       const answer = await agent.rollback(service, to);
-      answer.warnings.push(...guardWarnings(service, guards, await unlessTooOld(agent.guards(service))));
+      if (preview === undefined) say("the agent is too old to say what a rollback removes");
+      else answer.warnings.push(...lossWarnings(preview, roles.find(({ name }) => name === preview.role)));
       // A rollback is never refused for its events: a publisher and its handler go back one after the other.
       const earlier = before.releases.find(({ number }) => number === answer.again);
       if (earlier !== undefined && answer.action !== "unchanged") {

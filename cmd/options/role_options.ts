@@ -1,15 +1,25 @@
 import { Option } from "@commander-js/extra-typings";
-import type { RoleEntry } from "../../lib/service/role/mod.ts";
+import type { RoleEntry, RoleOption } from "../../lib/service/role/mod.ts";
 import type { AnyCommand } from "../cli/command.ts";
 import type { ReleaseOptions } from "../deploy/deploy_options.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
 /** Adds the options of a role to a command. `cell deploy` takes those of all roles, and leaves them to the roles' help. */
 export function addRoleOptions(command: AnyCommand, { options = [] }: RoleEntry, shown?: "hidden"): void {
-  for (const { flags, description } of options) {
-    const option = new Option(flags, description).hideHelp(shown === "hidden");
+  const isHidden = shown === "hidden";
+  for (const one of options) {
+    const option = new Option(one.flags, one.description).hideHelp(isHidden);
     command.addOption(option.required ? option.argParser(joined) : option);
+    if (one.guard === undefined) continue;
+    command.addOption(
+      new Option(negatedFlag(one), `turn ${one.flags} off; deploys keep it otherwise`).hideHelp(isHidden),
+    );
   }
+}
+
+/** The flag that turns a guard off: `--no-tokens`. */
+export function negatedFlag({ flags }: RoleOption): string {
+  return flags.replace("--", "--no-");
 }
 
 /** The variables that the parsed options of a command set for a role. */

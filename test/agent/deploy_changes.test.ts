@@ -55,7 +55,10 @@ test.concurrent.each(TARGETS)("a service on the target %s is never opened in sil
   }
 
   expect((await machine.ok(["rollback", name])).stderr).not.toContain("opens to every caller");
-  expect((await machine.ok(["rollback", name])).stderr).toContain("opens to every caller");
+  const back = await machine.ok(["rollback", name]);
+  for (const words of ["opens to every caller", "see the whole machine", "loses variables: URL"]) {
+    expect(back.stderr).toContain(words);
+  }
 });
 
 test.concurrent("a dry run deploys nothing, and fails where the deploy would be refused", async () => {

@@ -6,14 +6,16 @@ import type {
   ServiceGuards,
 } from "../../service/agent_api/mod.ts";
 import { decodeRules } from "../../service/scaling_rules/mod.ts";
-import { orElse } from "../../base/mod.ts";
+import { CellError, orElse } from "../../base/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import type { DesiredStateEditor, Fleet, ReleaseArtifacts, Sizing } from "../../cluster/fleet/mod.ts";
 import { packageManifest } from "../../project/package/mod.ts";
 import type { AgentService } from "../api/mod.ts";
-import { type LocalServices, previewOf, type ServiceDescription } from "../services/mod.ts";
+import { earlierRelease, type LocalServices, previewOf, previousOf, type ServiceDescription } from "../services/mod.ts";
+import type { ReleaseCode } from "../state/mod.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 import { UNREADABLE } from "./local_sealed_settings.ts";
+import { deployedByHand } from "./takeover.ts";
 import type { TakeoverSettings } from "./takeover_settings.ts";
 
 /** The parts of the agent that previews ask. */
@@ -70,6 +72,21 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
     return { ...preview, sandboxWarnings: [...sandbox?.warnings ?? []] };
   }
 
+  async previewRollback(service: string, to?: number): Promise<DeployPreview> {
+    const { sealed } = this.local;
+    const stored = await deployedByHand(this.local, this.parts.fleet, service);
+    if (stored === undefined) return await this.#previewKeptRollback(service, to);
+    const earlier = earlierRelease(stored, to);
+    const current = previousOf(stored.releases, earlier)!;
+    const describe = async (release: ReleaseCode): Promise<ServiceDescription> => ({
+      ...release,
+      env: await sealed.variablesOf(service, release),
+      settings: {},
+    });
+    const secrets = await sealed.secretNames(service, current.marks.sealed);
+    return previewOf(service, await describe(current), await describe(earlier), { secrets });
+  }
+
   async guards(service: string): Promise<ServiceGuards | null> {
     const here = this.#deployedHere(service);
     const release = await this.#keptRelease(service) ?? (here?.marks.origin === undefined ? here : undefined);
@@ -82,6 +99,24 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
   sandboxWarnings(service: string): Promise<string[]> {
     const release = this.#deployedHere(service);
     return Promise.resolve([...(release && this.local.supervisor.sandboxes?.choose(release))?.warnings ?? []]);
+  }
+
+  async #previewKeptRollback(service: string, to: number | undefined): Promise<DeployPreview> {
+    const current = await this.#keptRelease(service);
+    const found = current && this.parts.fleet.session?.changes.earlier(service, to);
+    if (current === undefined || found === undefined) {
+      throw new CellError("NOT_FOUND", `rolling ${service} back: it has no release here or in the cluster`);
+    }
+    const earlier = { ...current, package: found.package, settings: found.settings };
+    await this.parts.artifacts.obtain({ ...earlier, settings: undefined }).catch(() => {});
+    const describe = async (release: ReleaseArtifacts): Promise<ServiceDescription> => ({
+      package: release.package,
+      marks: {},
+      env: await this.#variablesOf(release),
+      settings: {},
+    });
+    const secrets = await this.local.sealed.secretNames(service, current.settings);
+    return previewOf(service, await describe(current), await describe(earlier), { secrets });
   }
 
   /** The deployment by hand that a first kept release continues: this node's, or else another one's. */

@@ -1,7 +1,13 @@
 /** Compares a service before a deploy with the service after it. */
 import { type DeployChange, type DeployPreview, UNKNOWN_VALUE } from "../../service/agent_api/mod.ts";
-import { orElse } from "../../base/mod.ts";
-import { packageManifest, releaseSettings, settingTexts, type SettingValues } from "../../project/package/mod.ts";
+import { orElse, parseBoolean } from "../../base/mod.ts";
+import {
+  packageManifest,
+  releaseSettings,
+  roleOf,
+  settingTexts,
+  type SettingValues,
+} from "../../project/package/mod.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT, type Settings } from "../deployed/mod.ts";
 import type { ReleaseCode, ReleaseMarks } from "../state/mod.ts";
 
@@ -70,7 +76,12 @@ export function previewOf(
   ];
   // The number of a kept service is `cluster.keep`.
   const isShown = ({ key }: DeployChange): boolean => key !== "instances" || after.cluster === undefined;
-  return { service, isNew: before === undefined, changes: changes.filter(isShown), warnings };
+  const preview = { service, isNew: before === undefined, changes: changes.filter(isShown), warnings };
+  const role = roleOf(after.package);
+  if (role === undefined) return preview;
+  const isOn = (value = ""): boolean => parseBoolean(value.trim()) === true;
+  const turnsOff = [...variablesOf(before?.env)].filter(([name, value]) => isOn(value) && !isOn(after.env[name]));
+  return { ...preview, role, turnsOff: turnsOff.map(([name]) => name) };
 }
 
 function differences(before: ReadonlyMap<string, string>, after: ReadonlyMap<string, string>): DeployChange[] {

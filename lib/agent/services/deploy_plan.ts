@@ -102,7 +102,10 @@ function refuseCanary({ service, parallel }: ScaledDeployRequest, canary: number
 }
 
 /** The release that a new one continues: where several species run side by side, that of its own, else the newest. */
-function previousOf(releases: readonly StoredRelease[], { species }: Code): StoredRelease | undefined {
+export function previousOf(
+  releases: readonly StoredRelease[],
+  { species }: Pick<Code, "species">,
+): StoredRelease | undefined {
   const newest = releases.at(-1);
   if (newest?.role === "candidate" && !newest.parallel) return newest;
   return releases.findLast((release) => release.species === species) ?? newest;

@@ -7,12 +7,12 @@
  * `repeat_release.ts` makes the releases of a rollback and of a change of secrets.
  * `service_status.ts` turns the core's views into the answers that callers of the agent see.
  */
-export type { Code, ReleaseRequest } from "./deploy_plan.ts";
+export { type Code, previousOf, type ReleaseRequest } from "./deploy_plan.ts";
 export { type ComparedManifest, comparedManifest, previewOf, type ServiceDescription } from "./deploy_changes.ts";
 export { codeOf, deploy, previewDeploy, refuseTaken, staysStopped } from "./deploy_release.ts";
 export { LocalRoles, type RolesOptions } from "./local_roles.ts";
 export { LocalServices } from "./local_services.ts";
-export { changeSecrets, historyOf, rollBack } from "./repeat_release.ts";
+export { changeSecrets, earlierRelease, historyOf, rollBack } from "./repeat_release.ts";
 export type { SealedPort, SecretValues } from "./sealed_port.ts";
 export { waitForSecretsTrial } from "./trial_wait.ts";
 export { healthOf, withError } from "./service_status.ts";

@@ -28,6 +28,10 @@ export interface DeployPreview {
   sandboxWarnings?: string[];
   /** Of a deploy to one node: whether a new release would start beside the one that runs. */
   isSwap?: boolean;
+  /** Set if the service plays a role. */
+  role?: string;
+  /** Of a role: the variables that are true now, and would be false or not set. */
+  turnsOff?: string[];
 }
 
 /** The settings that close a service. */
@@ -41,6 +45,8 @@ export interface PreviewApi {
   previewDeploy(request: ScaledDeployRequest, canaryShare?: number): Promise<DeployPreview>; // @remote @idempotent
   previewKeep(request: KeepRequest): Promise<DeployPreview>; // @remote @idempotent
   previewInstall(requests: InstallRequest[]): Promise<DeployPreview[]>; // @remote @idempotent
+  /** The changes of `FleetApi.rollback` to the package's settings and to the variables. Throws NOT_FOUND as that does. */
+  previewRollback(service: string, to?: number): Promise<DeployPreview>; // @remote @idempotent
   /** The guards of the newest release of a service that is kept, or deployed here from files; null for any other name. */
   guards(service: string): Promise<ServiceGuards | null>; // @remote @idempotent
   /** The wishes of a service's newest release for its sandbox that this node does not meet, one line each. */

@@ -8,6 +8,11 @@ export interface RoleOption {
   readonly flags: string;
   readonly description: string;
   readonly variable: string;
+  /**
+   * Set for an option without a value that closes the role: what the role may do without it. Later deploys keep such an option
+   * until `--no-NAME` turns it off.
+   */
+  readonly guard?: string;
 }
 
 /** What is known of a role before its code is loaded: one row of the program's table of roles. */
