@@ -11,6 +11,7 @@ import { CellError, jsonText } from "../../../base/mod.ts";
 import type { Language, LanguageOptions } from "../language.ts";
 import type { Declaration, Model, RecursiveShape } from "../intermediate_model.ts";
 import { indented, type Lines, lines } from "../source_lines.ts";
+import { hasEarlierRuntime } from "../earlier_runtimes.ts";
 import { clientType, methodTables } from "./go_client.ts";
 import { constantCodec, enumCodec, enumString, enumType } from "./go_enums.ts";
 import { fileNameProblem } from "./go_file_name_check.ts";
@@ -32,6 +33,7 @@ export const go: Language = {
   lineComment: "//",
   hasPackages: true,
   fileNameProblem,
+  isEquivalent: (existing, current) => hasEarlierRuntime(existing, current, RUNTIME_TEXT.trim()),
   generate,
 };
 

@@ -12,6 +12,7 @@ import { pascalCase, Scope } from "../identifiers.ts";
 import type { Language, LanguageOptions } from "../language.ts";
 import type { Model } from "../intermediate_model.ts";
 import { indented, lines } from "../source_lines.ts";
+import { hasEarlierRuntime } from "../earlier_runtimes.ts";
 import { codecs, methodStatement } from "./python_codecs.ts";
 import { fileNameProblem } from "./python_file_name_check.ts";
 import { PythonMethods } from "./python_methods.ts";
@@ -33,6 +34,7 @@ export const python: Language = {
   extension: ".py",
   lineComment: "#",
   fileNameProblem,
+  isEquivalent: (existing, current) => hasEarlierRuntime(existing, current, RUNTIME.trim()),
   generate,
 };
 

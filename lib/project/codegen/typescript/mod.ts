@@ -12,7 +12,7 @@ import { jsonText } from "../../../base/mod.ts";
 import { numberFormats, type Schema, TypePrinter } from "../../../schema/mod.ts";
 import type { Language } from "../language.ts";
 import { lines } from "../source_lines.ts";
-import { hasEarlierRuntime } from "./equivalent_runtime_hashes.ts";
+import { hasEarlierRuntime } from "../earlier_runtimes.ts";
 import { runtimeText } from "./embed_runtime.ts" with { type: "macro" };
 import { clientClass } from "./typescript_class.ts";
 import { typeNames } from "./typescript_names.ts";
@@ -20,13 +20,17 @@ import { typeNames } from "./typescript_names.ts";
 /** Keys of a schema that only people read, where their value is text. */
 const DESCRIPTIONS: ReadonlySet<string> = new Set(["doc", "title", "deprecated"]);
 
+/** The first line of the bundled runtime, which is the rest of the file. */
+const RUNTIME_START = "\nfunction runtimeCode(): string {\n";
+
 /** TypeScript. */
 export const typescript: Language = {
   name: "typescript",
   aliases: ["ts"],
   extension: ".ts",
   lineComment: "//",
-  isEquivalent: hasEarlierRuntime,
+  isEquivalent: (existing, current) =>
+    hasEarlierRuntime(existing, current, current.slice(current.lastIndexOf(RUNTIME_START) + 1)),
   generate({ schema }, { warn }) {
     const printer = new TypePrinter(schema.types, "types", typeNames(schema, warn));
     return lines(

@@ -1,0 +1,23 @@
+import { createHash } from "node:crypto";
+
+/**
+ * The SHA-256 of the runtimes that earlier releases put into clients, and that behave like today's. Remove a hash as soon as
+ * the runtime gets a fix that those clients lack.
+ */
+const EQUIVALENT_RUNTIMES: ReadonlySet<string> = new Set([
+  // TypeScript of fdf4ef19. The bundle has Cell's own paths and names in it, so its text changes when a file is renamed.
+  "000b29bb666535d13657882c00429a82ff3978fbe8e12e95066b3218788b6450",
+  // Python of fdf4ef19, in which pyright finds errors that never occur.
+  "7481fedfca83cd887e2b1efaf8977d46a89979b738115f8a696f2b2134aad501",
+  // Go of fdf4ef19, which lacks `MarshalAnyJSON`.
+  "09a8736b18cf1f6430dd7bb700026d537efa1e0f65b9d87b2d8161d9b29a504b",
+]);
+
+/** Whether the client `existing` is the client `current` with the runtime of an earlier release in place of `runtime`. */
+export function hasEarlierRuntime(existing: string, current: string, runtime: string): boolean {
+  const start = current.lastIndexOf(runtime);
+  const [before, after] = [current.slice(0, start), current.slice(start + runtime.length)];
+  if (!existing.startsWith(before) || !existing.endsWith(after)) return false;
+  const earlier = existing.slice(start, existing.length - after.length);
+  return EQUIVALENT_RUNTIMES.has(createHash("sha256").update(earlier).digest("hex"));
+}
