@@ -1,4 +1,5 @@
 import { afterEach, expect, test } from "bun:test";
+import { join } from "node:path";
 import { collectorAuthorityFiles, workerEnvironment } from "./worker_environment.ts";
 
 const saved = process.env["CELL_TRANSPORT"];
@@ -14,10 +15,13 @@ test("a worker's calls take the transport that the agent was started with, unles
 });
 
 test("a worker gets the agent's collector and certificates, and neither its headers nor its name", () => {
+  // This file has the first line of a key in it, and the other one has not.
+  const [combined, authorities] = [import.meta.path, join(import.meta.dir, "mod.ts")];
   const passed = {
     OTEL_EXPORTER_OTLP_ENDPOINT: "url",
-    OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE: import.meta.path,
-    OTEL_EXPORTER_OTLP_CLIENT_KEY: import.meta.path,
+    OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE: authorities,
+    OTEL_EXPORTER_OTLP_CERTIFICATE: combined,
+    OTEL_EXPORTER_OTLP_CLIENT_KEY: combined,
   };
   const given = {
     ...passed,
@@ -30,7 +34,7 @@ test("a worker gets the agent's collector and certificates, and neither its head
   try {
     const names = Object.keys(workerEnvironment("hello@1", {}));
     expect(names.filter((name) => name.startsWith("OTEL_"))).toEqual(Object.keys(passed));
-    expect(collectorAuthorityFiles()).toEqual([import.meta.path]);
+    expect(collectorAuthorityFiles()).toEqual([authorities]);
   } finally {
     process.env = before;
   }

@@ -1,4 +1,4 @@
-import { existsSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import { orElse } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
@@ -11,8 +11,8 @@ const PASSED_ON = new Set(["PATH", "HOME", "USER", "LOGNAME", "SHELL", "LANG", "
 const TRACE_SETTING =
   /^OTEL_(?:EXPORTER_OTLP_(?:TRACES_)?(?:ENDPOINT|PROTOCOL|COMPRESSION|TIMEOUT|CERTIFICATE|CLIENT_CERTIFICATE|CLIENT_KEY)|TRACES_\w+|BSP_SCHEDULE_DELAY|RESOURCE_ATTRIBUTES|SDK_DISABLED)$/;
 
-/** These are passed on only if the path exists: a session's temporary folder may be gone, and a key may stand in place of its path. */
-const PATH_SETTING = /^(?:TMPDIR|OTEL_\w+_(?:CERTIFICATE|KEY))$/;
+/** The first line of a private key in PEM. */
+const PRIVATE_KEY = /-----BEGIN [\w ]*PRIVATE KEY/;
 
 /** Tells a worker which instance it is; by it and CELL_HOME its children are known, too. */
 export const INSTANCE_VARIABLE = "CELL_INSTANCE";
@@ -26,7 +26,10 @@ export function workerEnvironment(
   const passedOn = Object.entries(process.env).filter(([name]) =>
     PASSED_ON.has(name) || name.startsWith("LC_") || TRACE_SETTING.test(name)
   );
-  const usable = passedOn.filter(([name, value = ""]) => !PATH_SETTING.test(name) || existsSync(value));
+  // The temporary folder of the session that started the agent may be gone. Somebody may have given a key in place of its path.
+  const usable = passedOn.filter(([name, value = ""]) =>
+    name === "TMPDIR" ? existsSync(value) : !PRIVATE_KEY.test(value)
+  );
   return {
     ...Object.fromEntries(usable) as Record<string, string>,
     ...own,
@@ -36,9 +39,11 @@ export function workerEnvironment(
   };
 }
 
-/** The files with the authorities of the agent's collector. They are no secret, and every worker may read them. */
+/** The files with the authorities of the agent's collector. Every worker may read them, unless they also hold a key. */
 export function collectorAuthorityFiles(): string[] {
   return ["OTEL_EXPORTER_OTLP_CERTIFICATE", "OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE"]
     .flatMap((name) => process.env[name] ?? [])
-    .filter((path) => isAbsolute(path) && orElse(() => statSync(path).isFile(), false));
+    .filter((path) =>
+      isAbsolute(path) && orElse(() => statSync(path).isFile() && !PRIVATE_KEY.test(readFileSync(path, "utf8")), false)
+    );
 }
