@@ -24,14 +24,19 @@ const DECIMAL = /^\s*([+-]?(?=\.?\d)\d*)(?:\.(\d*))?\s*$/;
 const SIGNS = { equal: [0], different: [-1, 1], less: [-1], greater: [1] };
 
 /** Whether a condition asks for a value below or above another one. */
-export function ordersValues({ is, value }: Condition): boolean {
+function ordersValues({ is, value }: Condition): boolean {
   return (is === "less" || is === "greater") && value !== undefined;
 }
 
-/** Warns of the numbers that the store will order as text in a transaction of the JSON notation. */
-export async function warnOfNumbersInJson(store: StoreClient, txn: WrittenTxn): Promise<void> {
+/** Whether a condition asks for a value below or above a number. */
+export function ordersByNumber(condition: Condition): boolean {
+  return ordersValues(condition) && decimalOf(condition.value) !== undefined;
+}
+
+/** Warns of the numbers that the store will order as text, in a transaction that the store decides. */
+export async function warnOfTextOrder(store: StoreClient, txn: WrittenTxn): Promise<void> {
   const orders = txn.if.filter(ordersValues);
-  if (orders.some(({ value }) => decimalOf(value) !== undefined)) {
+  if (orders.some(ordersByNumber)) {
     return warn(["JSON compares values as text, so 5 is greater than 20. `if KEY > 20` compares numbers"]);
   }
   for (const condition of orders) warn(textOrderWarning(condition, await store.read({ key: condition.key })));

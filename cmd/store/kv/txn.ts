@@ -14,7 +14,7 @@ import { printData, printJson } from "../../terminal/stdout.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 import { onOneLine } from "../../terminal/escape_controls.ts";
 import { itemJson, valueText } from "./item_format.ts";
-import { decideInCommand, ordersValues, warnOfNumbersInJson } from "./numeric_conditions.ts";
+import { decideInCommand, ordersByNumber, warnOfTextOrder } from "./numeric_conditions.ts";
 import { withStore } from "./open_store.ts";
 import { conditionFailed, timeoutOption } from "./store_options.ts";
 import { assertLength, depthCheck, readTxnText, type WrittenTxn } from "./txn_parser.ts";
@@ -92,8 +92,9 @@ async function transact(
   if (then.length + otherwise.length === 0) throw new UsageError("the transaction has no operation, such as get KEY");
   const txn: WrittenTxn = { if: conditions, then, else: otherwise };
   assertLength(txn);
-  if (isJson) await warnOfNumbersInJson(store, txn);
-  const { succeeded, revision, results, sums } = !isJson && conditions.some(ordersValues)
+  const isNumeric = !isJson && conditions.some(ordersByNumber);
+  if (!isNumeric) await warnOfTextOrder(store, txn);
+  const { succeeded, revision, results, sums } = isNumeric
     ? await decideInCommand(store, txn)
     : await runCounterTransaction(store, txn);
   const operations = succeeded ? then : otherwise;
