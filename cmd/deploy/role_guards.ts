@@ -7,7 +7,7 @@ import { warn } from "../terminal/warn.ts";
 import { type NodePreview, VARIABLE_PREFIX } from "./change_summary.ts";
 import type { Prepared, Target } from "./pipeline.ts";
 
-/** `target`, with each guard added to the request that the request does not mention and would turn off on some node. */
+/** Wraps `target`. If a request omits a guard that some node has on, the wrapper adds that guard to the request. */
 export function keepingGuards<Report>(
   target: Target<Prepared, Report>,
   { options = [] }: RoleEntry,
@@ -23,11 +23,17 @@ export function keepingGuards<Report>(
         const { flags } = option;
         if (kept.includes(option)) {
           say(`${service} keeps ${flags} of the release before. ${negatedFlag(option)} turns it off`);
-        } else if (answers.some(({ preview }) => preview === undefined)) {
-          warn([`if ${service} has ${flags}, it loses it: the agent is too old to tell. To keep it, give it again`]);
+        } else if (answers.some(({ preview }) => preview?.changes.some(isUnreadable) ?? true)) {
+          const why = `the agent cannot tell whether ${service} has ${flags}, and this deploy turns the option off`;
+          warn([`${why}. To keep it, deploy with ${flags}`]);
         }
       }
-      return answers.map((answer) => withoutChangesOf(kept, answer));
+      // The summary sees no values, and would take a guard that stays off for one that is added.
+      const off = options.filter(({ variable, guard }) => guard && env?.[variable] === "false");
+      return answers.map((answer) => {
+        const stillOff = off.filter(({ variable }) => !answer.preview?.turnsOff?.includes(variable));
+        return withoutChangesOf([...kept, ...stillOff], answer);
+      });
     },
     apply(agent, prepared, changes) {
       if (kept.length === 0) return target.apply(agent, prepared, changes);
@@ -37,8 +43,14 @@ export function keepingGuards<Report>(
   };
 }
 
-function withoutChangesOf(kept: readonly RoleOption[], answer: NodePreview): NodePreview {
+function withoutChangesOf(options: readonly RoleOption[], answer: NodePreview): NodePreview {
   const { preview } = answer;
-  const isLeft = ({ key }: DeployChange): boolean => !kept.some(({ variable }) => key === VARIABLE_PREFIX + variable);
+  const isLeft = ({ key }: DeployChange): boolean =>
+    !options.some(({ variable }) => key === VARIABLE_PREFIX + variable);
   return { ...answer, preview: preview && { ...preview, changes: preview.changes.filter(isLeft) } };
+}
+
+/** The change that stands for all variables of a kept service, on a node that may not read them. */
+function isUnreadable({ key }: DeployChange): boolean {
+  return key === `${VARIABLE_PREFIX}*`;
 }

@@ -1,5 +1,5 @@
 import type { KeptRelease, KeptService } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { parseCount } from "../options/parse_count.ts";
@@ -58,9 +58,10 @@ export function command({ roles }: Program): AnyCommand {
       if (list) return await (options.json ? printJson(before.releases) : printLines(releaseLines(before, Date.now())));
       // The events of a release are read from its package, which another node does not send.
       const parties = options.on === undefined ? await knownParties(agent) : [];
-      const preview = await unlessTooOld(agent.previewRollback(service, to));
+      // A rollback is an emergency, so it goes on without a preview.
+      const preview = await agent.previewRollback(service, to).catch(() => undefined);
       const answer = await agent.rollback(service, to);
-      if (preview === undefined) say("the agent is too old to say what a rollback removes");
+      if (preview === undefined) say("the agent cannot say what this rollback removes");
       else answer.warnings.push(...lossWarnings(preview, roles.find(({ name }) => name === preview.role)));
       // A rollback is never refused for its events: a publisher and its handler go back one after the other.
       const earlier = before.releases.find(({ number }) => number === answer.again);

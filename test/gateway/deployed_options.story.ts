@@ -30,6 +30,7 @@ test.concurrent.each(TARGETS)("a gateway on the target %s is never opened in sil
   expect(await isOpen()).toBe(true);
   const open = await deploy();
   expect(open).toContain("gateway loses options: --no-tokens.");
+  expect(await deploy("--no-tokens", "--dry-run")).not.toContain("adds --tokens");
   expect(open).not.toContain(KEEPS);
 
   await deploy("--tokens");

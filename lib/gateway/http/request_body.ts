@@ -146,7 +146,7 @@ async function* unpacked(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint
     yield* pipeline(Readable.from(chunks, { highWaterMark: 1 }), createGunzip(), () => {});
   } catch (error) {
     if (!errorCode(error)?.startsWith("Z_")) throw error;
-    throw refusal("INVALID_ARGUMENT", "the body: Content-Encoding says gzip, but it is cut off or is no gzip");
+    throw refusal("INVALID_ARGUMENT", "the body: Content-Encoding says gzip, but it is cut off or is not gzip");
   }
 }
 
