@@ -14,18 +14,23 @@ const ADDRESS_LENGTH_MAX = 1024;
 const SCP_FORM = /^((?:[^@/:]+@)?(?:\[[^\]]+\]|[^@/:]+)):(.+)$/;
 /** `HOST/PATH` or `HOST:PORT/PATH`. A host has a dot, and `old.git/mirror` is a folder. */
 const WEB_FORM = /^(?:[a-z0-9][a-z0-9-]*\.)+(?!git\/)[a-z0-9-]+(?::\d+)?\/./i;
+/** `USER@REST`. The user may be a mail address. */
+const WITH_USER = /^([^/:]+)@(.+)$/;
 /** `USER:PASSWORD@HOST/PATH`, which would pass for the form of scp. */
 const WITH_PASSWORD = /^[^@/:]+:[^@/]+@[^@/]+\//;
 /** A token of GitHub, GitLab or Gitea in the place of the user. It is dropped, because addresses are stored and shown. */
 const TOKEN = /^(?:gh[a-z]_|github_pat_|gl[a-z]+-[\w.-]{20}|[0-9a-z]{40,}$)/i;
-/** A token of another host: long, and either hexadecimal or a mix of digits and letters of both cases. */
-const RANDOM = /^(?:[0-9a-f]{20,}|(?=.*\d)(?=.*[a-z])(?=.*[A-Z])[^@]{20,})$/;
+/**
+ * A token of another host: long, and either hexadecimal or a mix of digits and letters of both cases. A mix is a name if it has
+ * `.` or `-at-`, or digits only at its end.
+ */
+const RANDOM = /^(?:[0-9a-f]{20,}|(?!.*-at-)(?=.*\d\D)(?=.*[a-z])(?=.*[A-Z])[^@.]{20,})$/;
 /** Neither part begins with a dash, which ssh would take for an option. The user may be a mail address. */
 const SSH_HOST = /^(?:\w[\w.+@-]*@)?[\w:][\w.:-]*$/;
 
 /**
- * Reads the address of a repository: a URL (`https`, `http`, `ssh`, `file`), `HOST/PATH` for HTTPS, `USER@HOST:PATH` for
- * ssh, or a path, which starts from `folder`. Throws INVALID_ARGUMENT.
+ * Reads the address of a repository: a URL (`https`, `http`, `ssh`, `file`), `[USER@]HOST/PATH` for HTTPS, `USER@HOST:PATH`
+ * for ssh, or a path, which starts from `folder`. Throws INVALID_ARGUMENT.
  */
 export function parseGitAddress(given: string, folder: string = process.cwd()): GitAddress {
   const text = given.trim();
@@ -34,10 +39,16 @@ export function parseGitAddress(given: string, folder: string = process.cwd()): 
   }
   if (/^[a-z][a-z0-9+]*:\/\//i.test(text)) return fromUrl(text);
   if (WEB_FORM.test(text)) return { ...fromUrl(`https://${text}`), text: text.replace(/\/+$/, "") };
-  if (WITH_PASSWORD.test(text)) return fromUrl(`https://${text}`);
+  if (WITH_PASSWORD.test(text) || isWebFormWithUser(text)) return fromUrl(`https://${text}`);
   const [, host, path] = SCP_FORM.exec(text) ?? [];
   if (host !== undefined && path !== undefined) return overSsh(text, host, "", path);
   return atPath(resolve(folder, text.replace(/^~(?=\/)/, homedir)));
+}
+
+/** `git@example.org:2024/cells.git` is the form of scp, so only a token can come with a port. */
+function isWebFormWithUser(text: string): boolean {
+  const [, user = "", rest = ""] = WITH_USER.exec(text) ?? [];
+  return WEB_FORM.test(rest) && (!/^[^/]*:/.test(rest) || TOKEN.test(user));
 }
 
 function fromUrl(text: string): GitAddress {
