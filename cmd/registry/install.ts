@@ -48,8 +48,8 @@ export function installCommand(): AnyCommand {
           dryRun,
           previews,
         });
-        if (json) return await printJson(dryRun ? dryRunJson() : installed);
-        if (dryRun && previews.length > 0) return;
+        if (json) return await printJson(dryRun ? dryRunJson() : installed ?? []);
+        if (installed === undefined || (dryRun && previews.length > 0)) return;
         return await printLines(
           installed.length === 0
             ? ["all dependencies are installed, as cell.lock has them"]

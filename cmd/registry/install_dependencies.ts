@@ -71,15 +71,21 @@ export async function dependenciesOfSource(
 }
 
 /**
- * Installs the dependencies of the working folder, exactly as `cell.lock` has them. If none is left, empties that file.
- * Throws UsageError if there is nothing to do.
+ * Installs the dependencies of the working folder, exactly as `cell.lock` has them. If none is left, empties that file, says
+ * so, and resolves to undefined. Throws UsageError if there is nothing to do.
  */
-export async function installOfFolder(options: Omit<Options, "install">): Promise<readonly InstallOutcome[]> {
+export async function installOfFolder(
+  options: Omit<Options, "install">,
+): Promise<readonly InstallOutcome[] | undefined> {
   if (configIn(process.cwd()).dependencies === undefined) {
-    const { emptyLock } = await import("../../lib/registry/mod.ts");
+    const { LOCK_FILE, writeLock } = await import("../../lib/registry/mod.ts");
     // `configIn` also has none for a file that other users may write.
     const hasNone = existsSync(configFile(".")) && readServiceConfig(".").dependencies === undefined;
-    if (hasNone && (options.dryRun || emptyLock(process.cwd()))) return [];
+    if (hasNone && existsSync(LOCK_FILE)) {
+      if (!options.dryRun) writeLock(process.cwd(), []);
+      say(`cell.toml has no dependencies, so ${LOCK_FILE} ${options.dryRun ? "would be" : "is"} emptied`);
+      return undefined;
+    }
     throw new UsageError("which service? No cell.toml with dependencies is here. Name one: cell registry install NAME");
   }
   const writes = options.dryRun ? "nothing" : "all";

@@ -88,11 +88,12 @@ export { verifyRelease } from "./verify_release.ts";
 export {
   type DependencyOptions,
   type DeployReleases,
-  emptyLock,
   installByName,
   type InstallOutcome,
+  LOCK_FILE,
   ownReleases,
   provideDependencies,
   renamedService,
+  writeLock,
 } from "./install/mod.ts";
 export { announceToDht, peerHistorySources, serveItem, startItemServer } from "./peers/mod.ts";

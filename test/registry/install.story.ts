@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { GitServer } from "../../lib/registry/git/testing/mod.ts";
 import { type ClusterNode, TestCluster } from "../harness/mod.ts";
@@ -157,8 +157,16 @@ test("check keeps a later release, and install goes back to cell.lock, and empti
   const { stdout } = await node.ok(["registry", "install"], { cwd: join(node.folder, "tally") });
   expect(stdout).toBe("scanner 1 of alice, from this node's copy, instead of release 2\n");
   writeService(node, { name: "tally", source: TALLY });
-  await node.ok(["registry", "install"], { cwd: join(node.folder, "tally") });
-  expect(readFileSync(join(node.folder, "tally/cell.lock"), "utf8")).toBe("");
+  const [project, lock] = [{ cwd: join(node.folder, "tally") }, join(node.folder, "tally/cell.lock")];
+  expect(await node.ok(["registry", "install", "--dry-run"], project)).toMatchObject({
+    stdout: "",
+    stderr: "cell.toml has no dependencies, so cell.lock would be emptied\n",
+  });
+  expect(readFileSync(lock, "utf8")).not.toBe("");
+  await node.ok(["registry", "install"], project);
+  expect(readFileSync(lock, "utf8")).toBe("");
+  rmSync(lock);
+  expect(await node.cell(["registry", "install", "--dry-run"], project)).toMatchObject({ exit: 2 });
 });
 
 test("an earlier cell.lock brings its release back while the service is awake, and its types", async () => {

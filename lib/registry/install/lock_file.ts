@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, decodeText, formatPublicKey, MIB, publicKeyIn, tolerating } from "../../base/mod.ts";
 import { isServiceName } from "../../host/home/mod.ts";
@@ -28,13 +28,6 @@ export function readLock(folder: string): LockedRelease[] {
 export function writeLock(folder: string, releases: readonly LockedRelease[]): void {
   const text = lockText(releases);
   if (!hasLines(folder, text)) replaceFile(join(folder, LOCK_FILE), text, FILE_MODE);
-}
-
-/** Takes all lines out of a folder's lock file. False if it has no such file. Throws as `writeLock`. */
-export function emptyLock(folder: string): boolean {
-  if (!existsSync(join(folder, LOCK_FILE))) return false;
-  writeLock(folder, []);
-  return true;
 }
 
 function hasLines(folder: string, text: string): boolean {

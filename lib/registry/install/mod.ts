@@ -9,6 +9,6 @@
 export type { InstallOutcome } from "./install_releases.ts";
 export { installByName } from "./install_by_name.ts";
 export { ownReleases, renamedService } from "./installed_releases.ts";
-export { emptyLock } from "./lock_file.ts";
+export { LOCK_FILE, writeLock } from "./lock_file.ts";
 export { type DependencyOptions, provideDependencies } from "./project_dependencies.ts";
 export type { DeployReleases } from "./roll_out.ts";
