@@ -6,3 +6,10 @@ export function mirrorOption(description: string) {
   return new Option("-m, --mirror <url>", `${description}; repeatable`)
     .argParser(collect);
 }
+
+/** `--no-mirror`. It has the key `noMirror`: as a negation it would share the key of `--mirror`, and the later one would win. */
+export function noMirrorOption(description: string): Option<"--noMirror"> {
+  const option = new Option("--no-mirror", description).conflicts("mirror");
+  option.negate = false;
+  return option as unknown as Option<"--noMirror">;
+}

@@ -9,7 +9,7 @@ import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { mirrorOption } from "./mirror_option.ts";
+import { mirrorOption, noMirrorOption } from "./mirror_option.ts";
 
 /** `cell registry publish` */
 export function publishCommand(): AnyCommand {
@@ -28,15 +28,16 @@ export function publishCommand(): AnyCommand {
   })
     .argument("[source]", "the service's folder or file", ".")
     .addOption(mirrorOption("a git repository to push to"))
+    .addOption(noMirrorOption("sign it for peers only, and push nothing"))
     .option("-n, --name <name>", "the service's name (default: as for cell deploy)", parseDeployedName)
     .option("--json", "print { service, release, package, species, authority, isNew, mirrors, install }")
-    .action(async (path, { mirror = [], name, json }) => {
+    .action(async (path, { mirror, noMirror, name, json }) => {
       const registry = await import("../../lib/registry/mod.ts");
-      const mirrors = mirror.map((text) => registry.mirrorText(text));
+      const mirrors = noMirror ? [] : mirror?.map((text) => registry.mirrorText(text));
       const entry = sourceEntry(path, name);
       warn(await verifyPins([entry.file]));
-      const { withProposal } = await import("./signed_history_update.ts");
-      const { release, isNew, isFirst, pushed, failures, updated } = await withProposal(() =>
+      const { sayLacking, withProposal } = await import("./signed_history_update.ts");
+      const { release, isNew, isFirst, pushed, failures, updated, noted } = await withProposal(() =>
         registry.publishRelease({
           path,
           entry,
@@ -47,7 +48,7 @@ export function publishCommand(): AnyCommand {
         })
       );
       const { service, species, authority } = release;
-      const { installCommandLine, shellWord } = await import("./install_command_line.ts");
+      const { installCommandLine } = await import("./install_command_line.ts");
       const install = installCommandLine(release, pushed);
       if (json) {
         await printJson({
@@ -70,11 +71,14 @@ export function publishCommand(): AnyCommand {
       const isUnpushed = pushed.length === 0 && failures.length > 0;
       if (pushed.length === 0 && !isUnpushed) {
         say("only peers can fetch it, while this node is up; --mirror URL puts it into git");
+        if (noted.length > 0) {
+          say(`the next push, such as the weekly alive, sends this release with its source to ${noted.join(", ")}`);
+        }
       }
-      for (const { name, lacking } of updated.filter((one) => one.lacking.length > 0)) {
-        const command = `cell registry publish FOLDER --mirror ${shellWord(name)}`;
-        say(`mirror ${name} does not have ${lacking.join(", ")}. To add a service with its source: ${command}`);
+      for (const { name } of updated.filter((one) => !pushed.includes(one.name) && one.completed.has(service))) {
+        say(`mirror ${name} got the source of ${service} too, because you have published ${service} there before`);
       }
+      sayLacking(updated);
       if (isFirst) say("your keys are new. Take the authority's off this machine: cell registry key export FILE");
       if (!json && !isUnpushed) ["others install it with:", `  ${install}`].forEach((line) => say(line));
       if (failures.length === 0) return;

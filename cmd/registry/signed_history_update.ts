@@ -14,6 +14,7 @@ import { OutcomeError } from "../cli/negative_outcome_error.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
+import { shellWord } from "./install_command_line.ts";
 
 /** The options of every command that changes the own history. */
 export interface AmendOptions {
@@ -34,10 +35,19 @@ export async function amend(
   warn(warnings);
   if (json) await printJson({ authority: history.authority, lines: history.lines.length, mirrors: pushed });
   else say(`${done(outcome)}; pushed to ${counted(pushed.length, "mirror")}`);
+  sayLacking(outcome.updated);
   if (failures.length === 0) return;
   const advice =
     "cell registry alive pushes the history again. cell registry trust self --remove --mirror URL forgets a mirror.";
   throw new OutcomeError([...failures.map(({ message }) => message), advice].join("\n"), EXIT.failed);
+}
+
+/** Says which services each mirror lacks, and how to add one. */
+export function sayLacking(updated: PushedHistory["updated"]): void {
+  for (const { name, lacking } of updated.filter((one) => one.lacking.length > 0)) {
+    const command = `cell registry publish FOLDER --mirror ${shellWord(name)}`;
+    say(`mirror ${name} does not have ${lacking.join(", ")}. To add a service with its source: ${command}`);
+  }
 }
 
 /**

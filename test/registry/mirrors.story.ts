@@ -131,7 +131,7 @@ test("every push of a history brings the missing packages of a mirror's services
   expect(await releaseForUser(second.url, releases[0]!.authority)).toBe(5);
 });
 
-test("alive or another publish completes a first push that failed, until --mirror names other mirrors", async () => {
+test("only a publish of the same service completes a first push that failed", async () => {
   await using alice = new AuthorMachine();
   const [open, copy, closed] = [
     server.create("late-open.git"),
@@ -144,7 +144,8 @@ test("alive or another publish completes a first push that failed, until --mirro
   await fails(alice.service("exchange", 1), open.url, copy.url);
   takeDown();
   await alice.cell(["registry", "alive"]);
-  expect(refsIn(copy.path)).toHaveLength(2);
+  expect(refsIn(copy.path, "refs/")).toEqual([]);
+  await alice.publish("exchange", [open.url, copy.url]);
   expect((await alice.publish(alice.service("ledger", 2))).mirrors).toEqual([copy.url, open.url]);
   takeDown(open.url, closed.url);
   await fails(alice.service("secret", 3), open.url);
@@ -154,21 +155,54 @@ test("alive or another publish completes a first push that failed, until --mirro
   for (const { path } of [open, copy]) expect(refsIn(path)).toHaveLength(4);
 });
 
+test("a refused publish and --no-mirror leave a source off the mirror, and the commands say what it gets", async () => {
+  await using alice = new AuthorMachine();
+  const [open, other] = [server.create("kept-open.git"), server.create("kept-other.git")];
+  const run = (...words: string[]) => alice.cell(["registry", ...words]);
+  const first = await alice.publish(alice.service("exchange", 1), [open.url]);
+  expect(await run("publish", alice.service("secret", 2), "--no-mirror")).toMatchObject({ exit: 0 });
+  expect(releasesIn(open.path, first.authority)).toEqual(["exchange 1"]);
+  expect(await run("publish", "secret", "--no-mirror", "--mirror", open.url)).toMatchObject({ exit: 2 });
+  takeDown(open.url);
+  expect(await run("publish", "secret", "--mirror", open.url)).toMatchObject({ exit: 3 });
+  takeDown();
+  expect((await run("alive", "--mirror", other.url)).stderr).toContain(`${other.url} does not have exchange, secret.`);
+  const { stderr } = await run("publish", alice.service("exchange", 3), "--no-mirror");
+  expect(stderr).toContain(`sends this release with its source to ${open.url}\n`);
+  expect(refsIn(open.path)).toEqual(refsOf(first));
+  expect((await run("publish", "exchange", "--mirror", other.url)).stderr).toContain(
+    `mirror ${open.url} got the source of exchange too`,
+  );
+  expect(refsIn(open.path)).toEqual(refsIn(other.path));
+  expect(refsIn(open.path)).toHaveLength(4);
+});
+
+test("a release that an earlier version has kept off a mirror stays off it", async () => {
+  await using alice = new AuthorMachine();
+  const [open, closed] = [server.create("earlier-open.git"), server.create("earlier-closed.git")];
+  const first = await alice.publish(alice.service("exchange", 1), [open.url]);
+  const withoutNotes = JSON.stringify({ authority: first.authority, mirrors: [open.url] });
+  writeFileSync(join(alice.home, "keys/registry-author.json"), withoutNotes);
+  await alice.publish(alice.service("exchange", 2), [closed.url]);
+  expect(await alice.cell(["registry", "alive"])).toMatchObject({ exit: 0 });
+  expect(refsIn(open.path)).toEqual(refsOf(first));
+});
+
 test("a mirror that refuses a package gets no history, and a package that nobody has is a warning", async () => {
   await using alice = new AuthorMachine();
   const { path, url } = server.create("refusing.git");
   const { authority, package: sha256 } = await alice.publish(alice.service("exchange", 1));
   server.interfere = async (request, serve) =>
     (await request.clone().text()).includes(" refs/cell/package/") ? new Response("", { status: 413 }) : serve();
-  await alice.cell(AuthorMachine.words("exchange", [url]));
-  expect((await alice.cell(["registry", "alive"])).stderr).toContain("HTTP 413");
+  expect((await alice.cell(AuthorMachine.words("exchange", [url]))).stderr).toContain("HTTP 413");
   expect(refsIn(path, "refs/heads/")).toEqual([]);
+  takeDown();
   rmSync(join(alice.home, "packages", sha256), { recursive: true });
-  expect(await alice.cell(["registry", "alive"])).toMatchObject({
+  expect(await alice.cell(AuthorMachine.words(alice.service("exchange", 2), [url]))).toMatchObject({
     exit: 0,
     stderr: expect.stringContaining("lacks the package of exchange 1"),
   });
-  expect(releasesIn(path, authority)).toEqual(["exchange 1"]);
+  expect(releasesIn(path, authority)).toEqual(["exchange 1", "exchange 2"]);
 });
 
 test("a branch with only an empty commit belongs to a project", async () => {

@@ -27,7 +27,13 @@ export {
   requireHistory,
   signRecord,
 } from "./own_signer.ts";
-export { forgetOwnMirrors, notedServices, notePendingMirrors, notePushedMirror, ownMirrors } from "./own_mirrors.ts";
+export {
+  forgetOwnMirrors,
+  notedServices,
+  notePendingMirrors,
+  notePushedMirror,
+  pendingMirrors,
+} from "./own_mirrors.ts";
 export { bytesIfThere, readJsonFile } from "./read_registry_file.ts";
 export { registrySettings } from "./registry_settings.ts";
 export { assertSigned, sealOf, signedSources } from "./source_hash_check.ts";

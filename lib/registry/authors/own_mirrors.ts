@@ -2,19 +2,19 @@ import { CellError } from "../../base/mod.ts";
 import { MIRRORS_MAX } from "../core/mod.ts";
 import { changeOwnAuthor, type MirroredService, type OwnAuthor, ownAuthor } from "./own_signer.ts";
 
-/** The remembered mirrors, and then those whose first push has not succeeded yet. */
-export function ownMirrors({ mirrors, services }: OwnAuthor): string[] {
-  return [...new Set([...mirrors, ...services.map(({ mirror }) => mirror)])];
+/** The services that this machine has published to a mirror with success. Only their sources go there without a `publish`. */
+export function notedServices({ services }: OwnAuthor, mirror: string): Set<string> {
+  return new Set(services.filter((one) => one.mirror === mirror && !one.isPending).map(({ service }) => service));
 }
 
-/** The services that this machine has noted for a mirror, pending ones included. */
-export function notedServices({ services }: OwnAuthor, mirror: string): Set<string> {
-  return new Set(services.filter((one) => one.mirror === mirror).map(({ service }) => service));
+/** The mirrors at which the last publish of a service has not succeeded. */
+export function pendingMirrors({ services }: OwnAuthor, service: string): string[] {
+  return services.filter((one) => one.service === service && one.isPending).map(({ mirror }) => mirror);
 }
 
 /**
- * Notes the mirrors of a publish before it pushes, so that a later push can complete it. Drops the pending notes of an earlier
- * publish of the service: the author may be correcting a wrong address.
+ * Notes the mirrors of a publish before it pushes, so that the next publish of the service chooses no others. Drops the pending
+ * notes of an earlier one: the author may be correcting a wrong address.
  */
 export function notePendingMirrors(service: string, mirrors: readonly string[]): Promise<void> {
   return changeOwnAuthor((author) => {
@@ -39,7 +39,9 @@ export function notePushedMirror(mirror: string, services: ReadonlySet<string>):
 /** Stops all pushes to these mirrors, and forgets their services. Throws NOT_FOUND for an unknown mirror, or for none. */
 export async function forgetOwnMirrors(mirrors: readonly string[]): Promise<void> {
   const known = ownAuthor();
-  const all = known === undefined ? [] : ownMirrors(known);
+  const all = known === undefined
+    ? []
+    : [...new Set([...known.mirrors, ...known.services.map(({ mirror }) => mirror)])];
   if (mirrors.length === 0 || mirrors.some((mirror) => !all.includes(mirror))) {
     throw new CellError("NOT_FOUND", `name one of this machine's own mirrors: ${all.join(", ") || "it has none"}`);
   }

@@ -1,19 +1,19 @@
 import { CellError, toCellError } from "../../base/mod.ts";
-import { askSources, notedServices, type OwnAuthor, ownMirrors, sealOf, signedSources } from "../authors/mod.ts";
+import { askSources, notedServices, type OwnAuthor, pendingMirrors, sealOf, signedSources } from "../authors/mod.ts";
 import { sourceBytes } from "../build/mod.ts";
 import { type History, type PublishedRelease, releasesByService } from "../core/mod.ts";
 import { parseGitAddress, RemoteGitRepository } from "../git/mod.ts";
 import { GitMirror, mirrorError, packageRef } from "./git_mirror.ts";
 import { adoptValidParts } from "./valid_history_prefix.ts";
 
-const ADVICE = "Name its mirrors with --mirror";
+const ADVICE = "Name its mirrors with --mirror, or publish to peers only with --no-mirror";
 
 /**
  * The services of a mirror with these `refs`: those that this machine has noted, and those of which the mirror has a signed
  * source. A ref alone proves nothing: the hashes are public, and two services can have one package. Throws like
  * `RemoteGitRepository`.
  */
-export async function servicesOfMirror(
+async function servicesOfMirror(
   author: OwnAuthor,
   mirror: string,
   refs: ReadonlySet<string>,
@@ -38,21 +38,23 @@ async function hasSignedSource(mirror: string, release: PublishedRelease): Promi
 }
 
 /**
- * The mirrors of a `publish` that names none: those that have the service. A new service goes to all mirrors if they have
- * the same services. Otherwise throws FAILED_PRECONDITION, or the error of a mirror that cannot be asked: a guess could
- * expose a source.
+ * The mirrors of a `publish` that names none: those that have the service, else those of its failed publish. A new service
+ * goes to all mirrors if they have the same services. Otherwise throws FAILED_PRECONDITION, or the error of a mirror that
+ * cannot be asked: a guess could expose a source.
  */
 export async function defaultMirrors(author: OwnAuthor, service: string): Promise<string[]> {
-  const mirrors = ownMirrors(author);
+  const [mirrors, pending] = [[...author.mirrors], pendingMirrors(author, service)];
+  if (mirrors.length === 0) return pending;
   if (mirrors.every((mirror) => notedServices(author, mirror).has(service))) return mirrors;
   const responses = await askSources(author.authority, mirrors.map((mirror) => new GitMirror(mirror)));
   const history = await adoptValidParts(author.authority, responses);
   const surveys = await Promise.all(mirrors.map((mirror) => survey(author, mirror, history)));
   const having = mirrors.filter((_, at) => surveys[at]!.services.has(service));
   if (having.length > 0) return having;
+  if (pending.length > 0) return pending;
   const failure = surveys.find((one) => one.failure !== undefined)?.failure;
   if (failure !== undefined) {
-    throw new CellError(failure.code, `publishing ${service}: ${failure.message}\n${ADVICE}, or try again.`);
+    throw new CellError(failure.code, `publishing ${service}: ${failure.message}\n${ADVICE}. Or try again.`);
   }
   const refusal = (why: string): CellError =>
     new CellError(

@@ -7,8 +7,9 @@
  *
  * `push_to_mirror.ts` does the work for one mirror. `history_ref.ts` keeps the history off the branches of a project.
  *
- * A mirror has a service wholly or not at all, because a source may be private. `mirror_services.ts` finds a mirror's
- * services, and `missing_packages.ts` finds their packages that the mirror must get before the history.
+ * A mirror gets only the services that this machine has published to it, because a source may be private.
+ * `missing_packages.ts` finds their packages that the mirror must get before the history. `mirror_services.ts` chooses the
+ * mirrors of a `publish` that names none.
  */
 export { GitMirror, mirrorText, packageRef, publicMirrorText } from "./git_mirror.ts";
 export { defaultMirrors } from "./mirror_services.ts";

@@ -62,8 +62,8 @@ export async function pushHistory(
   const unchanged: HistoryChange = (current) => current!;
   const next: HistoryChange = (current) =>
     updated.length > 0 ? current! : journal.lineAfter(current) ?? change(current);
-  const { folder = process.cwd(), snapshots = new Map() } = release ?? {};
-  const push = { authority, mirrors: [...names, ...followers], folder, snapshots, next, journal, warnings };
+  const { service, folder = process.cwd(), snapshots = new Map() } = release ?? {};
+  const push = { authority, mirrors: [...names, ...followers], folder, service, snapshots, next, journal, warnings };
   for (const name of names) {
     const outcome = await pushToMirror(name, push);
     if (outcome instanceof CellError) failures.push(outcome);
@@ -74,7 +74,7 @@ export async function pushHistory(
     throw new CellError(failures[0]!.code, failures.map(({ message }) => message).join("\n"));
   }
   for (const name of followers) {
-    const outcome = await pushToMirror(name, { ...push, snapshots: new Map(), next: unchanged });
+    const outcome = await pushToMirror(name, { ...push, service: undefined, snapshots: new Map(), next: unchanged });
     if (outcome instanceof CellError) warnings.push(`${outcome.message}. It lags until the next push`);
     else updated.push(outcome);
   }

@@ -1,6 +1,6 @@
 import { CellError, MS } from "../../base/mod.ts";
 import { type Change, type GitFiles, parseGitAddress, RemoteGitRepository } from "../git/mod.ts";
-import { notePushedMirror, ownAuthor, storeHistory } from "../authors/mod.ts";
+import { notedServices, notePushedMirror, ownAuthor, storeHistory } from "../authors/mod.ts";
 import {
   authorPath,
   chooseHistory,
@@ -12,7 +12,6 @@ import {
 } from "../core/mod.ts";
 import { GitMirror, mirrorError, packageRef } from "./git_mirror.ts";
 import { findHistoryRef } from "./history_ref.ts";
-import { servicesOfMirror } from "./mirror_services.ts";
 import { findSnapshots, missingReleases } from "./missing_packages.ts";
 import type { PushJournal } from "./push_journal.ts";
 import { adoptValidParts, damageOf, validPart } from "./valid_history_prefix.ts";
@@ -28,6 +27,7 @@ export type HistoryChange = (current: History | undefined) => History;
 
 /** A release that is being published. */
 export interface NewRelease {
+  readonly service: string;
   /** The author's project. */
   readonly folder: string;
   /** Its package and source by their refs. A mirror gets them before the line is signed, which may take further signers. */
@@ -41,6 +41,8 @@ export interface Push {
   readonly mirrors: readonly string[];
   /** The author's project. */
   readonly folder: string;
+  /** The service that is being published to the mirror. The mirror gets it beside the noted ones. */
+  readonly service: string | undefined;
   /** See `NewRelease`. */
   readonly snapshots: ReadonlyMap<string, GitFiles>;
   readonly next: HistoryChange;
@@ -54,12 +56,16 @@ interface Target {
   readonly repository: RemoteGitRepository;
   /** It grows with each snapshot that is pushed. */
   readonly refs: Set<string>;
+  /** See `UpdatedMirror`. */
+  readonly completed: Set<string>;
 }
 
 /** A mirror that has taken the history. */
 export interface UpdatedMirror {
   readonly name: string;
-  /** The services that the history names and the mirror does not have, without those whose releases are all withdrawn. */
+  /** The services of which it has got missing releases. */
+  readonly completed: ReadonlySet<string>;
+  /** The services of which it lacks a release that is not withdrawn, and which this machine does not send to it. */
   readonly lacking: readonly string[];
 }
 
@@ -68,12 +74,13 @@ export interface UpdatedMirror {
  * Throws the errors of `next`: no other mirror would help.
  */
 export async function pushToMirror(name: string, push: Push): Promise<UpdatedMirror | CellError> {
-  const { authority, folder, snapshots, next, journal, warnings } = push;
-  const author = ownAuthor()!;
+  const { authority, folder, service, snapshots, next, journal, warnings } = push;
+  const services = notedServices(ownAuthor()!, name);
+  if (service !== undefined) services.add(service);
   let history: History | undefined;
-  let services = new Set<string>();
+  let target: Target;
   let isOwnFault = false;
-  const edit = async (target: Target, found: Uint8Array | undefined): ReturnType<Change> => {
+  const edit = async (found: Uint8Array | undefined): ReturnType<Change> => {
     isOwnFault = true;
     const response = { source: { name, kind: "mirror" }, answer: found } as const;
     const known = await adoptValidParts(authority, [response]);
@@ -85,7 +92,6 @@ export async function pushToMirror(name: string, push: Push): Promise<UpdatedMir
     const valid = damage === undefined ? response : validPart(authority, response, known);
     const { state, text } = chooseHistory(authority, history, [valid]).reports[0]!;
     if (state === "forked") throw new CellError("DATA_LOSS", `it ${text}. ${FORK_ADVICE}`);
-    services = await servicesOfMirror(author, name, target.refs, history);
     await pushMissing(target, services, history, push);
     if (damage !== undefined) warnings.push(`mirror ${name} ${damage}; the file is replaced`);
     else if (state === "current") return undefined;
@@ -99,10 +105,10 @@ export async function pushToMirror(name: string, push: Push): Promise<UpdatedMir
     const repository = new RemoteGitRepository(parseGitAddress(name));
     const refs = new Set(await repository.refs());
     const ref = await findHistoryRef(repository, refs, authority, folder);
-    const target = { name, repository, refs };
+    target = { name, repository, refs, completed: new Set() };
     await pushSnapshots(target, snapshots);
     await untilNotLost(async () => {
-      const outcome = await repository.change(ref, authorPath(authority), (found) => edit(target, found));
+      const outcome = await repository.change(ref, authorPath(authority), (found) => edit(found));
       if (outcome === "lost") journal.end(name);
       return outcome;
     });
@@ -115,12 +121,9 @@ export async function pushToMirror(name: string, push: Push): Promise<UpdatedMir
   }
   await storeHistory(history!);
   journal.end();
-  const published = releasesByService(history!);
-  await notePushedMirror(name, services.intersection(published));
-  const lacking = published.entries().filter(([service, releases]) =>
-    !services.has(service) && releases.some(({ withdrawal }) => withdrawal === undefined)
-  );
-  return { name, lacking: lacking.map(([service]) => service).toArray() };
+  await notePushedMirror(name, services.intersection(releasesByService(history!)));
+  const incomplete = new Set(missingReleases(history!, target.refs).map((release) => release.service));
+  return { name, completed: target.completed, lacking: [...incomplete.difference(services)] };
 }
 
 /** A package that nobody has is a warning: it must not hold a revocation or a withdrawal back. */
@@ -141,6 +144,7 @@ async function pushMissing(
         target,
         new Map([...snapshots].filter(([ref]) => !target.refs.has(ref))),
       );
+      if (snapshots.size > 0) target.completed.add(service);
     } else {
       warnings.push(
         `mirror ${target.name} lacks the package of ${service} ${number}, and neither this machine nor another mirror has ` +

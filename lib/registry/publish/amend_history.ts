@@ -1,12 +1,5 @@
 import { CellError, didYouMean, MINUTE } from "../../base/mod.ts";
-import {
-  noteOwnAuthor,
-  ownMirrors,
-  type OwnSigner,
-  readCarriedFile,
-  requireHistory,
-  signRecord,
-} from "../authors/mod.ts";
+import { noteOwnAuthor, type OwnSigner, readCarriedFile, requireHistory, signRecord } from "../authors/mod.ts";
 import {
   appendProposal,
   type History,
@@ -34,13 +27,9 @@ export async function amendHistory(
 ): Promise<PushedHistory> {
   const { authority } = signer;
   const all = [...signer.mirrors, ...mirrors];
-  // A mirror that has never taken a push may be a wrong address, which must not fail the command.
-  const followers = ownMirrors(signer).filter((mirror) => !all.includes(mirror));
-  const outcome = await pushHistory(authority, all, (current) => change(requireHistory(current, signer)), {
-    followers,
-  });
+  const outcome = await pushHistory(authority, all, (current) => change(requireHistory(current, signer)));
   await noteOwnAuthor({ authority, mirrors: outcome.pushed });
-  return { ...outcome, pushed: outcome.updated.map(({ name }) => name) };
+  return outcome;
 }
 
 /** Withdraws a release. One that is withdrawn already is only pushed. Throws NOT_FOUND, and as `signRecord`. */

@@ -7,6 +7,7 @@ import { buildIsolated, type IsolatedBuild, sourceBytes, sourceTree, type Workin
 import { type PublishedRelease, type ReleaseBody, releasesOf } from "../core/mod.ts";
 import {
   defaultMirrors,
+  GitMirror,
   type HistoryChange,
   mirrorText,
   packageRef,
@@ -17,9 +18,9 @@ import {
 } from "../mirror/mod.ts";
 import { provideDependencies } from "../install/mod.ts";
 import {
+  notedServices,
   notePendingMirrors,
   ownAuthor,
-  ownMirrors,
   ownSigner,
   requireHistory,
   sealOf,
@@ -35,8 +36,8 @@ const METHODS_LISTED_MAX = 100;
 export interface PublishRequest extends Omit<WorkingSource, "name" | "schemas"> {
   /** `sourceEntry` of the path. */
   readonly entry: SourceEntry;
-  /** As `mirrorText` gives them. Without any, `defaultMirrors` chooses. */
-  readonly mirrors: readonly string[];
+  /** As `mirrorText` gives them. If undefined, `defaultMirrors` chooses. If empty, no mirror gets anything. */
+  readonly mirrors: readonly string[] | undefined;
   /** See `buildIsolated`. */
   readonly buildCommand: readonly string[];
   warn(line: string): void;
@@ -54,6 +55,8 @@ export interface Publication {
   readonly failures: readonly CellError[];
   /** All mirrors that have taken the history, also those that do not have the service. */
   readonly updated: readonly UpdatedMirror[];
+  /** The mirrors to which this machine has published the service. Every push sends them its missing releases. */
+  readonly noted: readonly string[];
 }
 
 /**
@@ -71,7 +74,7 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
   const source = sourceBytes(build.source);
   const content = { ...releaseContent(entry, schemas, sha256, await packageSchema(sha256)), source: sealOf(source) };
   const signer = await ownSigner();
-  const mirrors = named.length > 0 ? named : await defaultMirrors(signer, entry.name);
+  const mirrors = named ?? await defaultMirrors(signer, entry.name);
   await notePendingMirrors(entry.name, mirrors);
   const snapshots = mirrors.length === 0 ? new Map() : snapshotsOf(build, warn);
   const { authority } = signer;
@@ -86,12 +89,18 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
   offerPackage(sha256);
   storeSource(sha256, source);
   // A client that has seen the new line would take a mirror without it for a rollback.
-  const followers = ownMirrors(ownAuthor()!).filter((mirror) => !mirrors.includes(mirror));
-  const sources = signer.isNew ? [] : await peerHistorySources(authority);
-  const release = { folder: entry.folder, snapshots };
+  const others = signer.mirrors.filter((mirror) => !mirrors.includes(mirror));
+  const followers = mirrors.length === 0 ? [] : others;
+  const sources = [
+    // Another machine of the author may have pushed a line that this one must sign on top of.
+    ...mirrors.length === 0 ? others.map((mirror) => new GitMirror(mirror)) : [],
+    ...signer.isNew ? [] : await peerHistorySources(authority),
+  ];
+  const release = { service: entry.name, folder: entry.folder, snapshots };
   const outcome = await pushHistory(authority, mirrors, change, { release, followers, sources });
   outcome.warnings.forEach(warn);
   offerPackage(sha256, { isPinned: snapshots.size < 2 });
+  const author = ownAuthor()!;
   return {
     release: releasesOf(outcome.history, entry.name).findLast((release) => release.package === sha256)!,
     isNew,
@@ -99,6 +108,7 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
     pushed: outcome.pushed,
     failures: outcome.failures,
     updated: outcome.updated,
+    noted: author.mirrors.filter((mirror) => notedServices(author, mirror).has(entry.name)),
   };
 }
 
