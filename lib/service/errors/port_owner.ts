@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
 import { CONTROLS, orElse } from "../../base/mod.ts";
 import { formatInstanceId, instanceOfProcess } from "../../host/home/mod.ts";
-import { allPids, mentionsPort, openPorts, socketsOf } from "../../host/sys/mod.ts";
+import { allPids, mentionsPort, openPorts, processEntry, socketsOf } from "../../host/sys/mod.ts";
 import { listenFailureOf } from "./listen_failure.ts";
 
 const UNSEEN = new RegExp(`[${CONTROLS}]`, "gu");
@@ -27,7 +27,9 @@ export function portOwner(error: unknown): string[] {
 export function ownerOfPortIn(message: string): string | undefined {
   const ports = [...openPorts()].filter(([, { port }]) => mentionsPort(message, port));
   if (ports.length === 0) return undefined;
-  for (const pid of allPids()) {
+  // Children inherit sockets, so the oldest process is the one that has opened the port.
+  const processes = allPids().flatMap((pid) => processEntry(pid) ?? []).sort((a, b) => a.startTicks - b.startTicks);
+  for (const { pid } of processes) {
     const sockets = new Set(socketsOf(pid));
     const found = ports.find(([inode]) => sockets.has(inode));
     if (found !== undefined) return `${nameOf(pid)} has port ${found[1].port}`;
