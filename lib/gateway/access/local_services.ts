@@ -11,6 +11,8 @@ import { EMPTY_GRANT, type Grant } from "./request_permissions.ts";
 
 /** The times of files are coarse: a folder that has changed so recently may change again and keep its time. */
 const SETTLED_MS = 50 * MS;
+/** The folder is checked at most this often. A worker needs far longer from its record to its first request. */
+const CHECK_EVERY_MS = 1 * MS;
 /** Connections whose process is remembered. */
 const CONNECTIONS_MAX = 4096;
 /** Before Linux 5.15, every socket reports the root control group once `net_cls` is in use. */
@@ -25,6 +27,7 @@ export class LocalServices {
   /** The sandboxes of the confined services, and the time of their folder when it was read. */
   #confined: readonly StoredSandbox[] = [];
   #readAtChangeMs: number | undefined;
+  #checkedAtMs = -Infinity;
   /** The service of each connection's process, by the inode and port of the client's socket. */
   readonly #services = new Map<string, string>();
   /** One for each service, because limits on streams count by grant. */
@@ -51,6 +54,9 @@ export class LocalServices {
   }
 
   #confinedSandboxes(): readonly StoredSandbox[] {
+    const nowMs = performance.now();
+    if (nowMs - this.#checkedAtMs < CHECK_EVERY_MS) return this.#confined;
+    this.#checkedAtMs = nowMs;
     const changeMs = statSync(this.#folder, { throwIfNoEntry: false })?.mtimeMs ?? 0;
     if (changeMs === this.#readAtChangeMs) return this.#confined;
     const isSettled = Math.abs(Date.now() - changeMs) > SETTLED_MS;
