@@ -30,7 +30,7 @@ test("a worker gets the agent's collector and certificates, and neither its head
     OTEL_SERVICE_NAME: "agent",
   };
   const before = process.env;
-  process.env = given;
+  process.env = { ...given, OTEL_EXPORTER_OTLP_CLIENT_CERTIFICATE: "LS0tLS1CRUdJTg==" };
   try {
     const names = Object.keys(workerEnvironment("hello@1", {}));
     expect(names.filter((name) => name.startsWith("OTEL_"))).toEqual(Object.keys(passed));

@@ -11,6 +11,9 @@ const PASSED_ON = new Set(["PATH", "HOME", "USER", "LOGNAME", "SHELL", "LANG", "
 const TRACE_SETTING =
   /^OTEL_(?:EXPORTER_OTLP_(?:TRACES_)?(?:ENDPOINT|PROTOCOL|COMPRESSION|TIMEOUT|CERTIFICATE|CLIENT_CERTIFICATE|CLIENT_KEY)|TRACES_\w+|BSP_SCHEDULE_DELAY|RESOURCE_ATTRIBUTES|SDK_DISABLED)$/;
 
+/** These are passed on only as absolute paths, because somebody may have given a key in place of its path. */
+const PEM_SETTING = /^OTEL_\w+_(?:CERTIFICATE|KEY)$/;
+
 /** The first line of a private key in PEM. */
 const PRIVATE_KEY = /-----BEGIN [\w ]*PRIVATE KEY/;
 
@@ -26,9 +29,9 @@ export function workerEnvironment(
   const passedOn = Object.entries(process.env).filter(([name]) =>
     PASSED_ON.has(name) || name.startsWith("LC_") || TRACE_SETTING.test(name)
   );
-  // The temporary folder of the session that started the agent may be gone. Somebody may have given a key in place of its path.
+  // The temporary folder of the session that started the agent may be gone.
   const usable = passedOn.filter(([name, value = ""]) =>
-    name === "TMPDIR" ? existsSync(value) : !PRIVATE_KEY.test(value)
+    name === "TMPDIR" ? existsSync(value) : !PEM_SETTING.test(name) || isAbsolute(value)
   );
   return {
     ...Object.fromEntries(usable) as Record<string, string>,

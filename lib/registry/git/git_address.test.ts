@@ -18,6 +18,7 @@ test.each([
   ["https://Build2Deploy-at-123456789012@example.org/a", { user: "Build2Deploy-at-123456789012" }],
   ["https://Alice2.Smith.Engineering@example.org/a", { user: "Alice2.Smith.Engineering" }],
   ["https://ContosoEngineering2024@example.org/a", { user: "ContosoEngineering2024" }],
+  [`https://eyJ${"a".repeat(30)}.eyJ${"b".repeat(30)}.c@example.org/a`, { user: "", text: "https://example.org/a" }],
   ["ghp_xxx@example.org/acme/x", { kind: "http", user: "", text: "https://example.org/acme/x" }],
   ["ghp_xxx@example.org:8443/x", { kind: "http", user: "", text: "https://example.org:8443/x" }],
   ["deploy@example.org/acme/x", { kind: "http", user: "deploy", url: "https://example.org/acme/x" }],

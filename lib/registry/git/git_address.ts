@@ -22,9 +22,9 @@ const WITH_PASSWORD = /^[^@/:]+:[^@/]+@[^@/]+\//;
 const TOKEN = /^(?:gh[a-z]_|github_pat_|gl[a-z]+-[\w.-]{20}|[0-9a-z]{40,}$)/i;
 /**
  * A token of another host: long, and either hexadecimal or a mix of digits and letters of both cases. A mix is a name if it has
- * `.` or `-at-`, or digits only at its end.
+ * `.` or `-at-`, or digits only at its end, and is below 64 characters.
  */
-const RANDOM = /^(?:[0-9a-f]{20,}|(?!.*-at-)(?=.*\d\D)(?=.*[a-z])(?=.*[A-Z])[^@.]{20,})$/;
+const RANDOM = /^(?:[^@]{64,}|[0-9a-f]{20,}|(?!.*-at-)(?=.*\d\D)(?=.*[a-z])(?=.*[A-Z])[^@.]{20,})$/;
 /** Neither part begins with a dash, which ssh would take for an option. The user may be a mail address. */
 const SSH_HOST = /^(?:\w[\w.+@-]*@)?[\w:][\w.:-]*$/;
 
