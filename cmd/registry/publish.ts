@@ -28,7 +28,7 @@ export function publishCommand(): AnyCommand {
   })
     .argument("[source]", "the service's folder or file", ".")
     .addOption(mirrorOption("a git repository to push to"))
-    .addOption(noMirrorOption("sign it for peers only, and push nothing"))
+    .addOption(noMirrorOption("sign it and push nothing now; peers can fetch it"))
     .option("-n, --name <name>", "the service's name (default: as for cell deploy)", parseDeployedName)
     .option("--json", "print { service, release, package, species, authority, isNew, mirrors, install }")
     .action(async (path, { mirror, noMirror, name, json }) => {
@@ -82,7 +82,10 @@ export function publishCommand(): AnyCommand {
       if (isFirst) say("your keys are new. Take the authority's off this machine: cell registry key export FILE");
       if (!json && !isUnpushed) ["others install it with:", `  ${install}`].forEach((line) => say(line));
       if (failures.length === 0) return;
-      const lines = [...failures.map(({ message }) => message), "The same command pushes this release again."];
+      const lines = [
+        ...failures.map(({ message }) => message),
+        "To push this release again, repeat the command with --mirror for each of these mirrors.",
+      ];
       throw new OutcomeError(lines.join("\n"), EXIT.failed);
     });
 }

@@ -9,7 +9,7 @@ export interface RoleOption {
   readonly description: string;
   readonly variable: string;
   /**
-   * Marks a flag that restricts access to the role. The text says what the role may do without the flag. Later deploys keep such an option
+   * Marks a flag that restricts access. The text says what the role may do without it. Later deploys keep such an option
    * until `--no-NAME` turns it off.
    */
   readonly guard?: string;
