@@ -10,6 +10,9 @@ setDefaultTimeout(180_000);
 const SIZE = 8 * MIB;
 const TALLY = `export const numbers = (list: number[]) => list.length;
 export const rows = (list: { id: number; at?: Date }[]) => list.length;
+/** @uniqueItems */
+type Distinct = { id: number }[];
+export const distinct = (list: Distinct) => list.length;
 export const record = (record: Record<string, number>) => Object.keys(record).length;`;
 
 const node = new ClusterNode("pi");
@@ -19,6 +22,7 @@ afterAll(() => node[Symbol.asyncDispose]());
 test.skipIf(process.platform !== "linux").each<[string, string, (index: number) => string]>([
   ["numbers", "[]", () => "12345"],
   ["rows", "[]", () => '{"id":1,"at":0}'],
+  ["distinct", "[]", (index) => `{"id":${1e6 + index}}`],
   ["record", "{}", (index) => `"key${1e6 + index}":10`],
 ])(
   "%s of 8 MiB arrive whole, and the gateway grows by less than ten times that",
@@ -37,3 +41,10 @@ test.skipIf(process.platform !== "linux").each<[string, string, (index: number) 
     expect(grownBytes).toBeLessThan(10 * SIZE);
   },
 );
+
+test("a long list with @uniqueItems is refused if an item repeats", async () => {
+  const gateway = await TestGateway.start(node);
+  const list = Array.from({ length: 100_000 }, (_, index) => ({ id: index % 99_999 }));
+  const response = await gateway.post("/tally/distinct", JSON.stringify(list));
+  expect([response.status, await response.text()]).toEqual([400, expect.stringContaining("expected different items")]);
+});

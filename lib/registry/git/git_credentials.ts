@@ -14,7 +14,8 @@ export interface GitCredentials {
 
 /**
  * The credentials for a repository: `CELL_GIT_TOKEN` (`TOKEN` or `USER:TOKEN`), else the answer of `git credential fill`.
- * `user` is that of the address, or empty. Throws UNAUTHENTICATED when there are none, and when they would cross a network in plain text.
+ * `user` is that of the address, or empty. Throws UNAUTHENTICATED when there are none, and when they would
+ * cross a network in plain text.
  */
 export async function gitCredentials(url: URL, user: string, signal: AbortSignal): Promise<GitCredentials> {
   if (url.protocol !== "https:" && !LOOPBACK.test(url.hostname)) {

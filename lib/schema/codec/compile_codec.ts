@@ -30,7 +30,7 @@ import { findValue, FORBIDDEN_KEY } from "./property_key_table.ts";
 import { readFloat32, readFloat64 } from "./fixed_width_numbers.ts";
 import { isNumberLead, readBigint, readNumber, writeInteger, writeNumber } from "./number_codec.ts";
 import { CodecSourceBuilder, type KnownValues, REFUSED } from "./codec_source_builder.ts";
-import { keysOf } from "./lazy_keys.ts";
+import { keysOf, LAZY_LISTS } from "./lazy_keys.ts";
 import { skip } from "./skip_value.ts";
 import { readKeyText, readText, writeText } from "./text_codec.ts";
 import { readTimestamp, writeTimestamp } from "./timestamp_codec.ts";
@@ -163,6 +163,7 @@ function isContainer(value: unknown): boolean {
 }
 
 const ENCODER_RUNTIME = {
+  LAZY_LISTS,
   REFUSED,
   chosen,
   encodeFirst,

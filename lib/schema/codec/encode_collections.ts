@@ -23,9 +23,11 @@ export function sequenceFunction(
   const loop = isArray
     ? `for (let i = 0; i < n; i++) {\nlet x = v[i];\n${item}}\n`
     : `let i = 0;\nfor (let x of v) {\n${item}i++;\n}\n`;
+  // The comparison would hold all items of a lazy list at once. The receiver compares them again in any case.
+  const compared = (): string => `LAZY_LISTS.has(v) ? [] : ${arrivingItems(source, type.items)}`;
   return source.defineNested(name, before, [
     { code: "const start = p;\np = writeArrayHeader(b, p, n);\n", bytesMax: HEADER_BYTES_MAX },
-    { code: loop + uniqueCode(program, type, () => arrivingItems(source, type.items), "at"), bytesMax: undefined },
+    { code: loop + uniqueCode(program, type, compared, "at"), bytesMax: undefined },
   ]);
 }
 

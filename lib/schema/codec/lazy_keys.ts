@@ -4,6 +4,9 @@
  */
 export const LAZY_KEYS: WeakMap<object, Iterable<string>> = new WeakMap();
 
+/** Lists that make each item when it is read, because all items together would take too much memory. */
+export const LAZY_LISTS: WeakSet<object> = new WeakSet();
+
 /** The own keys of an object. An object in `LAZY_KEYS` gives them without a list of them all. */
 export function keysOf(object: object): Iterable<string> {
   return LAZY_KEYS.get(object) ?? Object.keys(object);

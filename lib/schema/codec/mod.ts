@@ -46,7 +46,7 @@ import { CompiledCodec } from "./compile_codec.ts";
 import { argumentList } from "./wire_layout.ts";
 
 export type { Codec, MethodCodec } from "./codec.ts";
-export { keysOf, LAZY_KEYS } from "./lazy_keys.ts";
+export { keysOf, LAZY_KEYS, LAZY_LISTS } from "./lazy_keys.ts";
 export { compileCheck } from "./compile_codec.ts";
 
 /** The codecs of a method. Their code is made at their first use; keep them. */

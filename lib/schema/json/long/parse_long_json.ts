@@ -10,8 +10,8 @@ const VALUES_PER_PIECE = 2048;
 /** The pieces that were read last stay parsed. */
 const PARSED_PIECES_MAX = 4;
 /**
- * Garbage is collected after so many values, where a key and an object count as three. Left to itself, the runtime lets the heap grow by
- * 100 MiB and more first.
+ * Garbage is collected after so many values, where a key and an object count as three. Left to itself, the runtime
+ * lets the heap grow by 100 MiB and more first.
  */
 const VALUES_PER_COLLECTION = 40 * VALUES_PER_PIECE;
 /** Stands for a long value while the piece around it is parsed. No client can know it. */

@@ -1,5 +1,5 @@
 /** Lists, objects, Sets and Maps that make their values when they are read. They answer what `fromJson` and the codecs ask. */
-import { LAZY_KEYS } from "../../codec/mod.ts";
+import { LAZY_KEYS, LAZY_LISTS } from "../../codec/mod.ts";
 import { KeyIndex } from "./key_index.ts";
 
 /** The members of an object in the order of its text. `index` has each key's last position, which is the one that counts. */
@@ -12,12 +12,11 @@ export interface Members {
 
 type Convert = (value: unknown, position: number) => unknown;
 
-const lists = new WeakSet<object>();
 const objects = new WeakMap<object, Members>();
 
 /** Whether a value is the view of a list or of an object. */
 export function isView(value: unknown): boolean {
-  return typeof value === "object" && value !== null && (lists.has(value) || objects.has(value));
+  return typeof value === "object" && value !== null && (LAZY_LISTS.has(value) || objects.has(value));
 }
 
 /** An array whose `map` gives another view. */
@@ -45,7 +44,7 @@ export function listView(length: number, itemAt: (position: number) => unknown):
         ? descriptorOf(() => itemAt(positionOf(key)))
         : Reflect.getOwnPropertyDescriptor(array, key),
   });
-  lists.add(view);
+  LAZY_LISTS.add(view);
   return view;
 }
 
