@@ -132,3 +132,15 @@ test("an access check that fails lets nobody in", async () => {
   expect(await rejection(client.call("add", [1, 2]))).toMatchObject({ code: "INTERNAL", message: "the disk is gone" });
   expect(calls).toEqual([]);
 });
+
+test("a hello is answered while the access check cannot decide, and a later call asks again", async () => {
+  let isKnown = false;
+  const { server } = serve(() => {
+    if (!isKnown) throw new CellError("UNAVAILABLE", "no agent answers");
+    return undefined;
+  });
+  const client = connectAs(server, { kind: "process", uid: 0, pid: 1 });
+  expect((await client.hello()).isRefused).toBe(true);
+  isKnown = true;
+  expect(await client.call("add", [1, 2])).toBe(3);
+});

@@ -1,4 +1,4 @@
-import { CellError, type Code } from "../../base/mod.ts";
+import { CellError, type Code, orElse } from "../../base/mod.ts";
 import { describePeer, type Link, type LinkReceiver } from "../../net/mod.ts";
 import {
   CANCEL_LATE,
@@ -392,7 +392,10 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     const answer = frame.method === Reflection.timing && !isUnauthenticated(peer)
       ? this.timing ?? null
       : reflection.answer(peer, frame.method, frame.bytes, argsStart, frame.end, this.negotiated);
-    if (frame.method === Reflection.hello && this.refusal() !== undefined) (answer as Hello).isRefused = true;
+    // A hello is also answered while the access check cannot decide.
+    if (frame.method === Reflection.hello && orElse(() => this.refusal() !== undefined, true)) {
+      (answer as Hello).isRefused = true;
+    }
     this.frames.reflection(frame, (writer) => reflection.encode(answer, writer));
     this.commit();
   }
