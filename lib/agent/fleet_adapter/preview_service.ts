@@ -108,6 +108,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
       throw new CellError("NOT_FOUND", `rolling ${service} back: it has no release here or in the cluster`);
     }
     const earlier = { ...current, package: found.package, settings: found.settings };
+    // Without the package, the preview reports its guards as unknown.
     await this.parts.artifacts.obtain({ ...earlier, settings: undefined }).catch(() => {});
     const describe = async (release: ReleaseArtifacts): Promise<ServiceDescription> => ({
       package: release.package,

@@ -41,8 +41,8 @@ export function findAbove(source: string, name: string): FoundAbove {
 }
 
 /**
- * What lies around a source file or folder and does not count, each with the reason, and the ambiguous amounts in its
- * `cell.toml`: for people, before the source is read.
+ * The warnings that a command prints before it reads a source file or folder: each ignored file near it, with the reason,
+ * and each ambiguous amount in its `cell.toml`.
  */
 export function passedOver(source: string): string[] {
   const users = usersThatCount(source);

@@ -20,7 +20,7 @@ interface WriteOptions {
   readonly replacer?: (key: string, value: unknown) => unknown;
 }
 
-/** What `read` makes of a file; undefined if it is missing or damaged. An error of `read` counts as damage. */
+/** The result of `read` for a file's JSON; undefined if the file is missing or damaged. An error of `read` counts as damage. */
 export function readJson<Json, T>(path: string, read: (json: Json) => T, options: ReadOptions = {}): T | undefined {
   let bytes: Buffer | undefined;
   try {

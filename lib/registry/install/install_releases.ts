@@ -43,7 +43,7 @@ export interface InstallOutcome {
   readonly isRoot: boolean;
   /** The numbers of the releases whose place it took. */
   readonly replaced: readonly number[];
-  /** What its sandbox lacks on the node, or that it has none. Absent if nothing, and for an unchanged service. */
+  /** Warnings that its sandbox on the node is incomplete or missing. Absent without any, and for an unchanged service. */
   readonly sandboxWarnings?: readonly string[];
 }
 

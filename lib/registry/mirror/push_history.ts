@@ -20,7 +20,7 @@ export interface PushOptions {
 export interface PushedHistory {
   /** It is stored. */
   readonly history: History;
-  /** Those of `mirrors` that have it now. */
+  /** The mirrors of `mirrors` that have the history now. */
   readonly pushed: readonly string[];
   /** For each other one, the reason with its name. */
   readonly failures: readonly CellError[];

@@ -7,7 +7,7 @@ const REASON_LENGTH_MAX = 300;
 const KEY_LENGTH_MIN = 6;
 const CONTROL = new RegExp(`[${CONTROLS}]`, "gu");
 
-/** What the body of a collector's response says. */
+/** The content of a collector's response. */
 export interface CollectorAnswer {
   /** Spans that the collector has refused in spite of a status of success. */
   readonly rejectedSpans: number;
@@ -42,7 +42,7 @@ async function textOf({ body }: Response): Promise<string> {
       if ((bytes += chunk.length) >= ANSWER_BYTES_MAX) break;
     }
   } catch {
-    // What has arrived before the connection broke may still hold the reason.
+    // The bytes that arrived before the connection broke may still hold the reason.
   }
   return Buffer.concat(chunks).toString("utf8", 0, ANSWER_BYTES_MAX);
 }

@@ -10,7 +10,7 @@ import { convertedObject, DEPTH_MAX, isView, mapView, setView } from "./long/mod
 import { refuseMisspeltKeys } from "./misspelt_key.ts";
 import { jsonOfText } from "./unquoted_text.ts";
 
-/** What a property is read as that the type does not declare. */
+/** The value of a property that the type does not declare. */
 const SKIPPED = Symbol("skipped");
 
 /** How strictly JSON is read. */

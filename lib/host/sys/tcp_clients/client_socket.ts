@@ -34,7 +34,7 @@ interface Address {
   readonly port: number;
 }
 
-/** What the kernel knows of a socket that a process has open. */
+/** The kernel's record of a socket that a process has open. */
 export interface ClientSocket {
   readonly uid: number;
   readonly inode: number;
