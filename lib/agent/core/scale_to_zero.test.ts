@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import { SupervisorCore } from "./mod.ts";
 
 const HELLO = { service: "hello", number: 1 };
+const SECOND = { service: "hello", number: 2 };
 const ASLEEP = {
   name: "hello",
   replicas: 0,
@@ -23,4 +24,28 @@ test("scaling to 0 again ends what a call has woken meanwhile, and the next call
   core.onExit(HELLO, 7, { code: 0, signal: null }, 5);
   expect(core.instances()).toEqual([]);
   expect(core.demand("hello", 6)).toMatchObject([{ kind: "spawn", id: HELLO }]);
+});
+
+/** A core whose service has two species and was just woken. The instance of the older species is up. */
+function wakingWithTwoSpecies(): SupervisorCore {
+  const core = new SupervisorCore({}, () => 0.5);
+  core.setSpec({ ...ASLEEP, releases: [...ASLEEP.releases, { ...ASLEEP.releases[0], number: 2 }] }, 0);
+  core.demand("hello", 1);
+  core.onSpawned(HELLO, 7, 2);
+  core.onSpawned(SECOND, 8, 2);
+  core.onRegistered(HELLO, 7, "old", 3);
+  return core;
+}
+
+test("the callers of a service that wakes with two species wait for both", () => {
+  const core = wakingWithTwoSpecies();
+  expect([core.isUp("hello"), core.isCallable("hello")]).toEqual([true, false]);
+  core.onRegistered(SECOND, 8, "new", 4);
+  expect(core.isCallable("hello")).toBe(true);
+});
+
+test("a species that fails to start does not keep callers from the other", () => {
+  const core = wakingWithTwoSpecies();
+  core.onExit(SECOND, 8, { code: 1, signal: null }, 4);
+  expect(core.isCallable("hello")).toBe(true);
 });

@@ -41,6 +41,19 @@ export class ServiceReconciler {
     return this.slots.all().some(({ isUp }) => isUp);
   }
 
+  /**
+   * Whether waiting callers may go on. A caller chooses among the species that are up, so the callers of a service that wakes
+   * with several species wait for the first start of each.
+   */
+  get isCallable(): boolean {
+    // In a stop-first swap, the slots of the active release wait for the end of the candidate's trial.
+    if (this.desired.candidate !== undefined) return this.isUp;
+    return this.isUp && !this.desired.active.some(({ number }) => {
+      const slots = this.slots.of(number);
+      return !slots.some(({ isUp }) => isUp) && slots.some((slot) => slot.isPromising && slot.restarts === 0);
+    });
+  }
+
   /** Nothing is left to look after. */
   get isForgotten(): boolean {
     return this.desired.spec === undefined && this.slots.size === 0;

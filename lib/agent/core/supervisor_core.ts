@@ -236,6 +236,11 @@ export class SupervisorCore {
     return this.#services.get(name)?.isUp === true;
   }
 
+  /** Whether the callers that wait for a service may go on: see `ServiceReconciler.isCallable`. */
+  isCallable(name: string): boolean {
+    return this.#services.get(name)?.isCallable === true;
+  }
+
   /** The course of an input: time first, then the event, then the instances that may start because of it. */
   #step(now: number, body: (step: StepContext) => void): Effect[] {
     const step = this.#begin(now);

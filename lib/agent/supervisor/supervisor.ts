@@ -389,7 +389,9 @@ export class Supervisor {
 
   #availability(service: string): Availability {
     const up = this.core.service(service)?.up ?? 0;
-    if (this.core.isUp(service)) return { kind: "up", instances: up };
+    if (this.core.isUp(service)) {
+      return this.core.isCallable(service) ? { kind: "up", instances: up } : { kind: "wait" };
+    }
     const error = this.#refusal(service);
     return error === undefined ? { kind: "wait" } : { kind: "failed", error };
   }
