@@ -3,6 +3,7 @@
  * instance. `lib/host/home` says how a name is held, and how a process is known.
  *
  *     scaling_rules/  scaling rules as people write them
+ *     proxy_protocol/ HTTP requests, WebSockets and TCP connections as calls
  *     agent_api/      the methods and types of the node agent
  *     errors/         errors of user code as text
  *     process/        the own service's name, uncaught errors, signal handlers

@@ -10,6 +10,8 @@ import type { StoredPackage } from "./store/package_draft.ts";
 import { packCode } from "./pack_bundle_or_tree.ts";
 import { recordImports } from "./record_imports.ts";
 import { NO_CONFIG, type ServiceConfig } from "./config/service_config.ts";
+import { withProxyMethods } from "../../service/proxy_protocol/mod.ts";
+import { programSettings } from "./config/program_settings.ts";
 import { type SourceEntry, sourceEntry } from "./find_source_entry.ts";
 import { writePackage } from "./store/write_package.ts";
 
@@ -66,7 +68,8 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
   const hasConfig = entry.config !== NO_CONFIG;
   const config: ServiceConfig = hasConfig ? entry.config : await options.guardsOf?.(name) ?? {};
   const { source, code } = await consistentSource({ ...entry, config }, options);
-  const { schema, origins, defaultClass } = source;
+  const { origins, defaultClass } = source;
+  const schema = withProxyMethods(source.schema, programSettings(config));
   const recorded = await recordImports({ file, name, remoteImports: source.remoteImports, services: code.services });
   const files = new Map(code.files);
   files.set(SCHEMA_FILE, new TextEncoder().encode(`${JSON.stringify(schema)}\n`));

@@ -38,6 +38,15 @@ import {
   scalingRule,
   SERVICE_NAME,
 } from "./cell_value_types.ts";
+import {
+  COMMAND,
+  EMPTY_TABLE,
+  HOSTS,
+  INNER_FOLDER,
+  PATH_PREFIX,
+  REQUEST_TARGET,
+  STOP_SIGNAL,
+} from "./program_value_types.ts";
 
 const IDLE_TIME = between(
   IDLE_MS_MIN,
@@ -113,6 +122,10 @@ export const CELL_KEYS = {
     files: key("cell.files", listOf(text('a list such as ["templates/**"]')), {
       doc: "Patterns of files that a deploy takes along, relative to the folder.",
     }),
+    build: key("cell.build", COMMAND, {
+      example: '["npm", "run", "build"]',
+      doc: "A command that a deploy runs in the folder before it packs the files.",
+    }),
     env: key("cell.env", ENVIRONMENT, {
       option: "deploy --env <name=value>",
       flag: {
@@ -126,7 +139,7 @@ export const CELL_KEYS = {
     minReplicas: key("cell.biology.min_replicas", wholeNumber(0, INSTANCES_MAX), {
       unset: "`--instances`, or 1",
       option: "deploy --min <count>",
-      flag: { help: "keep this many when nobody calls (HTTP requests are no calls); 0 lets it sleep" },
+      flag: { help: "keep this many when nobody calls; 0 lets it sleep" },
       doc: "The number of instances that stay when nobody calls. 0 lets the service sleep.",
     }),
     maxReplicas: key("cell.biology.max_replicas", wholeNumber(1, INSTANCES_MAX), {
@@ -153,6 +166,46 @@ export const CELL_KEYS = {
       doc:
         "How long the calls and signal handlers of an instance may [take to finish](../releases.md#timeouts) when it has to end.",
     }),
+  },
+  // The manifest holds these two groups, too: see `programSettings`.
+  program: {
+    command: key("cell.command", COMMAND, {
+      unset: "the TypeScript entry",
+      doc:
+        "The [program](../programs.md) and its arguments. `{host}`, `{port}` and `{data}` are replaced. No shell reads it.",
+    }),
+    stopSignal: key("cell.stop_signal", STOP_SIGNAL, {
+      default: "SIGTERM",
+      doc: "The signal that asks the program to end.",
+    }),
+    uses: key("cell.uses", listOf({ ...SERVICE_NAME, expected: 'a list of at most 32 services such as ["pg"]' }, 32), {
+      default: [],
+      doc:
+        "Services with `[cell.tcp]` or `[cell.http]`. Each gets a loopback port, named in `NAME_HOST` and `NAME_PORT`.",
+    }),
+    tcp: key("cell.tcp", EMPTY_TABLE, {
+      doc: "The empty table `[cell.tcp]` says that the service speaks another protocol than HTTP at `$PORT`.",
+    }),
+  },
+  http: {
+    hosts: key("cell.http.hosts", HOSTS, {
+      default: [],
+      doc: "The host names under which gateways [publish the service](../http.md). One may begin with `*.`.",
+    }),
+    path: key("cell.http.path", PATH_PREFIX, {
+      default: "/",
+      doc: "The prefix of the service's paths at its hosts. The longest prefix wins. The program sees the whole path.",
+    }),
+    health: key("cell.http.health", REQUEST_TARGET, {
+      unset: "any answer below 500 at `path`",
+      doc: "The path of the health check. It has to answer with a status below 400.",
+    }),
+    static: key("cell.http.static", INNER_FOLDER, { doc: "A folder of files, which answer before the program does." }),
+    spa: key("cell.http.spa", BOOLEAN, {
+      default: false,
+      doc: "Whether `index.html` answers for pages that have no file.",
+    }),
+    methods: key("cell.http.methods", PATH_PREFIX, { doc: "The path below which browsers call the typed methods." }),
   },
   scaling: {
     cpuTarget: key("cell.biology.cpu_target", CPU_TARGET, {

@@ -1,0 +1,61 @@
+import { expect, test } from "bun:test";
+import type { ProgramSettings } from "../../../service/proxy_protocol/mod.ts";
+import { programSettings } from "./program_settings.ts";
+import { parseServiceConfig } from "./service_config.ts";
+
+const settingsOf = (text: string): ProgramSettings => programSettings(parseServiceConfig("cell.toml", text));
+
+test("a file without the tables has no settings, and an empty table counts", () => {
+  expect(parseServiceConfig("cell.toml", "[cell]").settings).toBeUndefined();
+  expect(settingsOf("[cell]")).toEqual({ stopSignal: "SIGTERM", uses: [], isTcp: false });
+  expect(settingsOf("[cell.http]").http).toEqual({ hosts: [], path: "/", spa: false });
+  expect(settingsOf("[cell.tcp]").isTcp).toBe(true);
+});
+
+test("other spellings mean the same", () => {
+  const { http, ...program } = settingsOf(`[cell]
+command = ["redis-server", "--port", 0]
+stop_signal = "int"
+uses = "pg"
+[cell.http]
+hosts = ["HTTPS://Shop.Example.com/", "shop.example.com.", "*.Bücher.example"]
+path = "café/"
+health = "up?full=1"
+static = "./dist/"`);
+  expect(program).toEqual({
+    command: ["redis-server", "--port", "0"],
+    stopSignal: "SIGINT",
+    uses: ["pg"],
+    isTcp: false,
+  });
+  expect(http).toEqual({
+    hosts: ["shop.example.com", "*.xn--bcher-kva.example"],
+    path: "/caf%C3%A9",
+    health: "/up?full=1",
+    static: "dist",
+    spa: false,
+  });
+});
+
+test.each([
+  ['[cell]\ncommand = "python3 app.py"', 'Write ["python3", "app.py"]'],
+  ['[cell]\ncommand = "app --port $PORT"', 'Write ["sh", "-c", "app --port $PORT"]'],
+  ["[cell]\ncommand = []", "expected a list of words"],
+  ['[cell]\ncommand = ["a"]\nentry = "b.ts"', "has both"],
+  ["[cell.http]\n[cell.tcp]", "has both"],
+  ["[cell.tcp]\nport = 5432", "a table without keys"],
+  ['[cell.http]\nhosts = ["shop.example.com:8080"]', "hosts: expected"],
+  ['[cell.http]\nhosts = ["*"]', "hosts: expected"],
+  ['[cell.http]\nstatic = "../dist"', "within the service's folder"],
+  ["[cell.http]\nspa = true", 'static = "dist"'],
+  ['[cell.http]\npath = "/api"\nmethods = "/apiary"', "a path below /api"],
+])("%j is refused", (text, message) => {
+  expect(() => settingsOf(text)).toThrow(message);
+});
+
+test("a dependency may still be called http or tcp", () => {
+  const table = `{ authority = "ed25519:${"ab".repeat(32)}" }`;
+  const config = parseServiceConfig("cell.toml", `[cell]\nhttp = ${table}\ntcp = ${table}`);
+  expect(Object.keys(config.dependencies!)).toEqual(["http", "tcp"]);
+  expect(config.settings).toBeUndefined();
+});

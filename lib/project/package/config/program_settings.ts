@@ -1,0 +1,45 @@
+import { type KeyReader, valuesOrDefaults } from "../../../host/toml/mod.ts";
+import type { ProgramSettings } from "../../../service/proxy_protocol/mod.ts";
+import { CELL_KEYS } from "./cell_keys.ts";
+import type { WrittenSettings } from "./release_settings.ts";
+
+/** Among the written settings, this entry says that the file has the table, which may be empty. */
+const HTTP_TABLE = "cell.http";
+
+/** The settings of a manifest or a configuration for a foreign program, HTTP and TCP. */
+export function programSettings({ settings }: { readonly settings?: WrittenSettings }): ProgramSettings {
+  const { tcp, ...program } = valuesOrDefaults(CELL_KEYS.program, settings);
+  const hasHttp = settings?.[HTTP_TABLE] !== undefined;
+  return { ...program, isTcp: tcp === true, ...hasHttp && { http: valuesOrDefaults(CELL_KEYS.http, settings) } };
+}
+
+/** These settings as a `cell.toml` has them. Throws for keys that contradict each other. */
+export function writtenProgramSettings(reader: KeyReader): WrittenSettings {
+  const settings = {
+    ...reader.written(CELL_KEYS.program),
+    ...reader.table("cell", "http") && { [HTTP_TABLE]: {}, ...reader.written(CELL_KEYS.http) },
+  };
+  const { command, http, isTcp } = programSettings({ settings });
+  if (command !== undefined && reader.read(CELL_KEYS.service).entry !== undefined) {
+    throw reader.refused(["cell", "entry"], "a service has a command or an entry, and this one has both");
+  }
+  if (http === undefined) return settings;
+  if (isTcp) throw reader.errorAt(["cell", "tcp"], "a service has [cell.http] or [cell.tcp], and this one has both");
+  if (http.spa && http.static === undefined) {
+    throw reader.refused(
+      ["cell", "http", "spa"],
+      'it needs the folder of index.html. Write for example static = "dist"',
+    );
+  }
+  if (http.methods === undefined) return settings;
+  if (command !== undefined) {
+    throw reader.refused(
+      ["cell", "http", "methods"],
+      "only a TypeScript entry has methods, and this service has a command",
+    );
+  }
+  if (http.path !== "/" && !`${http.methods}/`.startsWith(`${http.path}/`)) {
+    throw reader.refused(["cell", "http", "methods"], `expected a path below ${http.path}, found ${http.methods}`);
+  }
+  return settings;
+}

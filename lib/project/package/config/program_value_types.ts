@@ -1,0 +1,90 @@
+import { isTable, listOf, refined, text, type ValueType } from "../../../host/toml/mod.ts";
+
+/** Each host is part of a record that all nodes hold. */
+const HOSTS_MAX = 16;
+const HOST_NAME = /^(?:\*\.)?(?:[a-z0-9_](?:[a-z0-9_-]{0,61}[a-z0-9])?\.)*[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
+const STOP_SIGNALS: readonly NodeJS.Signals[] = [
+  "SIGTERM",
+  "SIGINT",
+  "SIGQUIT",
+  "SIGHUP",
+  "SIGUSR1",
+  "SIGUSR2",
+  "SIGWINCH",
+];
+
+/** A program and its arguments. One text with spaces is refused, because no shell would split it. */
+export const COMMAND: ValueType<string[]> = {
+  expected: 'a list of words in quotes such as ["python3", "app.py"]',
+  read(value) {
+    if (typeof value === "string" && /\s/.test(value.trim())) {
+      const words = /[|&;<>$`"'*=]/.test(value) ? ["sh", "-c", value] : value.trim().split(/\s+/);
+      throw new RangeError(`expected a list of words, found one text. Write [${words.map(quoted).join(", ")}]`);
+    }
+    const words: unknown[] = Array.isArray(value) ? value : [value];
+    const isWord = (word: unknown): boolean =>
+      typeof word === "number" || (typeof word === "string" && !word.includes("\0"));
+    return words.length > 0 && words[0] !== "" && words.every(isWord) ? words.map(String) : undefined;
+  },
+};
+
+/** The name of a signal, in any letter case, with or without "SIG". */
+export const STOP_SIGNAL: ValueType<NodeJS.Signals> = refined(
+  text(`one of ${STOP_SIGNALS.map(quoted).join(", ")}`),
+  (name) => STOP_SIGNALS.find((signal) => signal === name.trim().toUpperCase().replace(/^(?:SIG)?/, "SIG")),
+);
+
+/** Host names as a client sends them: in lower case, and with Punycode for other letters than ASCII. */
+export const HOSTS: ValueType<string[]> = refined(
+  listOf(
+    refined(text(`a list of at most ${HOSTS_MAX} names such as ["shop.example.com", "*.example.com"]`), hostName),
+    HOSTS_MAX,
+  ),
+  (hosts) => [...new Set(hosts)],
+);
+
+/** A path as a client sends it, without a slash at its end. */
+export const PATH_PREFIX: ValueType<string> = refined(
+  text(
+    'a path in quotes such as "/api", without "?", "#" and "*"',
+    (path) => path.length <= 200 && !/[?#*]/.test(path),
+  ),
+  (path) => targetOf(path).replace(/(?<=.)\/+$/, ""),
+);
+
+/** A path with an optional query. */
+export const REQUEST_TARGET: ValueType<string> = refined(
+  text('a path in quotes such as "/up"', (path) => !path.includes("://")),
+  targetOf,
+);
+
+/** A folder within the service's folder. */
+export const INNER_FOLDER: ValueType<string> = refined(
+  text('a folder within the service\'s folder, such as "dist"', (path) => path !== "" && !path.startsWith("/")),
+  (path) => {
+    const names = path.split(/[/\\]/).filter((name) => name !== "" && name !== ".");
+    return names.includes("..") ? undefined : names.join("/") || ".";
+  },
+);
+
+/** A table that has no keys. Its value is true. */
+export const EMPTY_TABLE: ValueType<true> = {
+  expected: "a table without keys",
+  read: (value) => isTable(value) && Object.keys(value).length === 0 ? true : undefined,
+};
+
+/** Also takes a URL without a path, as people copy it from a browser. */
+function hostName(written: string): string | undefined {
+  const [, wildcard = "", rest = ""] = /^(?:https?:\/\/)?(\*\.)?([^/:@?#*\s]+?)\.?\/?$/i.exec(written.trim()) ?? [];
+  const name = wildcard + (URL.parse(`http://${rest}`)?.hostname ?? "");
+  return name.length <= 253 && HOST_NAME.test(name) ? name : undefined;
+}
+
+function targetOf(path: string): string {
+  const { pathname, search } = new URL(`http://host/${path.trim().replace(/^\/+/, "")}`);
+  return pathname + search;
+}
+
+function quoted(word: string): string {
+  return JSON.stringify(word);
+}

@@ -1,0 +1,29 @@
+/**
+ * HTTP requests, WebSockets and TCP connections as calls. `docs/protocol.md` has the messages.
+ *
+ * A service with `[cell.http]` or `[cell.tcp]` gets *proxy methods* in its schema, beside the typed ones. So balancing, retries,
+ * waking, canaries, draining, encryption, the relay, traces and figures treat a request as they treat any call.
+ *
+ * Programs that list a service's methods for people, or generate clients, hide the proxy methods with `withoutProxyMethods`.
+ *
+ * **Turned down.**
+ * - Method indexes outside the schema, like those of `hello` and `stats`: the balancer, the counters and the rules for
+ *   retries all go by the schema.
+ * - One method for all requests: a call with a stream parameter cannot be repeated, and `idempotent` belongs to a method.
+ */
+export type {
+  HttpSettings,
+  ProgramSettings,
+  RequestHead,
+  ResponseHead,
+  ResponsePart,
+  SocketMessage,
+  SocketPart,
+} from "./types.ts";
+export {
+  INLINE_BODY_BYTES_MAX,
+  isProxyMethod,
+  PROXY_METHODS,
+  withoutProxyMethods,
+  withProxyMethods,
+} from "./proxy_methods.ts";

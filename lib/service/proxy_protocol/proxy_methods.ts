@@ -1,0 +1,89 @@
+import { CellError, KIB } from "../../base/mod.ts";
+import { finishSchema, type Method, type Schema, type Type } from "../../schema/mod.ts";
+import type { ProgramSettings } from "./types.ts";
+
+/** The names of the proxy methods. `types.ts` has their messages. */
+export const PROXY_METHODS = {
+  /** `(head: RequestHead): AsyncIterable<ResponsePart>`, for GET and HEAD. It is idempotent. */
+  get: "$cell_get",
+  /** `(head: RequestHead, body: Uint8Array): AsyncIterable<ResponsePart>` */
+  request: "$cell_request",
+  /** `(head: RequestHead, body: AsyncIterable<Uint8Array>): AsyncIterable<ResponsePart>` */
+  upload: "$cell_upload",
+  /** `(head: RequestHead, messages: AsyncIterable<SocketMessage>): AsyncIterable<SocketPart>` */
+  webSocket: "$cell_websocket",
+  /** `(bytes: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array>`. An empty item from the server closes its direction. */
+  tcp: "$cell_tcp",
+} as const;
+
+/** A body of known length up to this size goes to `request`, and any other to `upload`. */
+export const INLINE_BODY_BYTES_MAX: number = 64 * KIB;
+
+const NAMES: ReadonlySet<string> = new Set(Object.values(PROXY_METHODS));
+
+/** Whether a method's name is that of a proxy method. */
+export function isProxyMethod(name: string): boolean {
+  return NAMES.has(name);
+}
+
+/** The schema that a service with these settings serves. Throws INVALID_ARGUMENT if one of its methods has a reserved name. */
+export function withProxyMethods(schema: Schema, { http, isTcp }: Pick<ProgramSettings, "http" | "isTcp">): Schema {
+  if (http === undefined && !isTcp) return schema;
+  const taken = Object.keys(schema.methods).find(isProxyMethod);
+  if (taken !== undefined) {
+    throw new CellError("INVALID_ARGUMENT", `${schema.name} exports ${taken}, and cell needs this name. Rename it.`);
+  }
+  return finishSchema({ ...schema, methods: { ...schema.methods, ...isTcp ? tcpMethods() : httpMethods() } });
+}
+
+/** The typed methods of a schema, under the species that they have alone. */
+export function withoutProxyMethods(schema: Schema): Schema {
+  const typed = Object.entries(schema.methods).filter(([name]) => !isProxyMethod(name));
+  if (typed.length === Object.keys(schema.methods).length) return schema;
+  return finishSchema({
+    ...schema,
+    methods: Object.fromEntries(typed.map(([name, { gene: _, ...rest }]) => [name, rest])),
+  });
+}
+
+type Signatures = { [name: string]: Omit<Method, "gene"> };
+
+const BYTES: Type = { kind: "bytes" };
+const TEXT: Type = { kind: "string" };
+const U16: Type = { kind: "integer", format: "u16" };
+
+function tcpMethods(): Signatures {
+  return {
+    [PROXY_METHODS.tcp]: { params: [{ name: "bytes", type: BYTES, stream: true }], result: BYTES, resultStream: true },
+  };
+}
+
+function httpMethods(): Signatures {
+  const headers: Type = { kind: "array", items: TEXT };
+  const head = { name: "head", type: object({ method: TEXT, target: TEXT, headers, address: TEXT }) };
+  const response = object({ bytes: BYTES, isLast: { kind: "boolean" } }, { head: object({ status: U16, headers }) });
+  const kind: Type = {
+    kind: "union",
+    members: ["binary", "close", "text"].map((value) => ({ kind: "literal", value })),
+  };
+  const message = object({ kind, bytes: BYTES }, { code: U16 });
+  const answers = { result: response, resultStream: true } as const;
+  return {
+    [PROXY_METHODS.get]: { params: [head], ...answers, idempotent: true },
+    [PROXY_METHODS.request]: { params: [head, { name: "body", type: BYTES }], ...answers },
+    [PROXY_METHODS.upload]: { params: [head, { name: "body", type: BYTES, stream: true }], ...answers },
+    [PROXY_METHODS.webSocket]: {
+      params: [head, { name: "messages", type: message, stream: true }],
+      result: object({}, { response, message }),
+      resultStream: true,
+    },
+  };
+}
+
+function object(required: Record<string, Type>, optional: Record<string, Type> = {}): Type {
+  const properties = Object.fromEntries([
+    ...Object.entries(required).map(([name, type]) => [name, { type }]),
+    ...Object.entries(optional).map(([name, type]) => [name, { type, optional: true }]),
+  ]);
+  return { kind: "object", properties };
+}

@@ -1,0 +1,67 @@
+/** `[cell.http]` of a `cell.toml`. */
+export interface HttpSettings {
+  /** In lower case and ASCII. One may begin with "*.". */
+  readonly hosts: readonly string[];
+  /** The prefix of the paths that belong to the service: "/", or a path without a slash at its end. */
+  readonly path: string;
+  /** The path of the health check. Without it, any answer below 500 to `GET path` passes. */
+  readonly health?: string;
+  /** The folder of static files, relative to the service's folder. */
+  readonly static?: string;
+  readonly spa: boolean;
+  /** The path below which the typed methods answer. */
+  readonly methods?: string;
+}
+
+/** The keys of a `cell.toml` that concern a foreign program, HTTP and TCP. */
+export interface ProgramSettings {
+  readonly command?: readonly string[];
+  readonly stopSignal: NodeJS.Signals;
+  readonly uses: readonly string[];
+  readonly http?: HttpSettings;
+  readonly isTcp: boolean;
+}
+
+/** An HTTP request without its body. */
+export interface RequestHead {
+  readonly method: string;
+  /** The path and the query. */
+  readonly target: string;
+  /** Names in lower case and values, in turn. Each character is one byte. `host` is there; hop-by-hop headers are not. */
+  readonly headers: readonly string[];
+  /** The client's IP address. */
+  readonly address: string;
+}
+
+/** An HTTP response without its body. */
+export interface ResponseHead {
+  readonly status: number;
+  /** As in `RequestHead`. A name may repeat. */
+  readonly headers: readonly string[];
+}
+
+/** An item of a response. After a response with a status of 500 or more, the call ends with the error UNKNOWN. */
+export interface ResponsePart {
+  /** In the first part, and only there. */
+  readonly head?: ResponseHead;
+  readonly bytes: Uint8Array;
+  /** Whether the body is complete. A call that ends before such a part has a broken response. */
+  readonly isLast: boolean;
+}
+
+/** A whole message of a WebSocket. Text is UTF-8. A close has its reason as bytes, and is the last message of its direction. */
+export interface SocketMessage {
+  readonly kind: "text" | "binary" | "close";
+  readonly bytes: Uint8Array;
+  /** Of a close that has one. */
+  readonly code?: number;
+}
+
+/**
+ * An item from the server of a WebSocket; it has one of the two fields. The response to the handshake comes first, and messages
+ * follow if its status is 101.
+ */
+export interface SocketPart {
+  readonly response?: ResponsePart;
+  readonly message?: SocketMessage;
+}
