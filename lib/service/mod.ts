@@ -13,6 +13,7 @@
  *     client/         clients of a service by its name
  *     access/         who may call
  *     server/         serves handlers under a name, and drains
+ *     http/           answers HTTP requests by a program, a `fetch` export or static files
  *     loader/         reads, compiles and imports a user's file
  *     publishing/     publishes events from a user's process
  *     runner/         runs a file as a service or as a script

@@ -1,0 +1,133 @@
+import { outsideCalls } from "../../rpc/mod.ts";
+import { Connection, type ProgramAddress } from "./connection.ts";
+
+/** An idle connection is not used after this time. Servers close theirs after a second or more, and a request could cross that. */
+const IDLE_MS_MAX = 500;
+/** A connect on loopback ends at once, unless the program's backlog is full. After this time it counts as dropped. */
+const DIAL_STALL_MS = 10;
+/** The kernel repeats a dropped connect after a second. One that ends sooner was not dropped: this process was busy. */
+const DIAL_REPEAT_MS = 900;
+/** When requests wait this long for the backlog, one more connect is tried: the program may have accepted and be slow. */
+const PROBE_MS = 20;
+/** The most dropped connects that the kernel still repeats. */
+const DIALS_MAX = 64;
+
+/** A request that needs a connection. */
+export interface ConnectionWaiter {
+  onConnection(connection: Connection): void;
+  onRefused(error: Error): void;
+}
+
+/**
+ * The keep-alive connections to one program.
+ *
+ * Some servers have a backlog of five connections, and a connect beyond it takes a second or more. So the pool connects one at a
+ * time. When a connect is dropped, the number of connections without an answer is taken for the size of the backlog, and further
+ * requests wait here, in order.
+ */
+export class ConnectionPool {
+  /** The newest is last. */
+  #idle: Connection[] = [];
+  readonly #waiters = new Set<ConnectionWaiter>();
+  #unanswered = 0;
+  #backlog = Infinity;
+  #dials = 0;
+  #isDialing = false;
+  #isClosed = false;
+  #probeTimer: Timer | undefined;
+  #sweepTimer: Timer | undefined;
+
+  constructor(private readonly address: ProgramAddress) {}
+
+  /** Gives `waiter` a connection, now or later. */
+  acquire(waiter: ConnectionWaiter): void {
+    const oldestMs = performance.now() - IDLE_MS_MAX;
+    for (let idle = this.#idle.pop(); idle !== undefined; idle = this.#idle.pop()) {
+      if (!idle.isClosed && idle.idleSinceMs > oldestMs) return waiter.onConnection(idle);
+      idle.close();
+    }
+    this.#waiters.add(waiter);
+    this.#dialIfNeeded();
+  }
+
+  /** The waiter needs no connection any more. */
+  withdraw(waiter: ConnectionWaiter): void {
+    this.#waiters.delete(waiter);
+  }
+
+  /** Takes back a connection that can carry another request. */
+  release(connection: Connection): void {
+    connection.user = undefined;
+    connection.setPaused(false);
+    if (this.#isClosed) return connection.close();
+    if (this.#waiters.size > 0) return this.#nextWaiter()!.onConnection(connection);
+    connection.idleSinceMs = performance.now();
+    this.#idle.push(connection);
+    this.#sweepTimer ??= setTimeout(() => this.#sweep(), IDLE_MS_MAX).unref();
+  }
+
+  /** Closes the idle connections, and the others when they are released. */
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#sweepTimer);
+    for (const connection of this.#idle.splice(0)) connection.close();
+  }
+
+  #nextWaiter(): ConnectionWaiter | undefined {
+    const [waiter] = this.#waiters;
+    this.#waiters.delete(waiter!);
+    return waiter;
+  }
+
+  #dialIfNeeded(): void {
+    if (this.#waiters.size === 0 || this.#isDialing || this.#dials >= DIALS_MAX) return;
+    if (this.#unanswered < this.#backlog) {
+      clearTimeout(this.#probeTimer);
+      this.#probeTimer = undefined;
+      return void outsideCalls(() => this.#dial());
+    }
+    this.#probeTimer ??= setTimeout(() => {
+      this.#probeTimer = undefined;
+      this.#backlog = this.#unanswered + 1;
+      this.#dialIfNeeded();
+    }, PROBE_MS);
+  }
+
+  async #dial(): Promise<void> {
+    const startedMs = performance.now();
+    let isStalled = false;
+    const timer = setTimeout(() => {
+      isStalled = true;
+      this.#isDialing = false;
+      this.#backlog = Math.max(0, this.#unanswered - 1);
+      this.#dialIfNeeded();
+    }, DIAL_STALL_MS);
+    this.#isDialing = true;
+    this.#dials++;
+    const outcome = await Connection.open(this.address, () => this.#onAnswered()).catch((error: Error) => error);
+    clearTimeout(timer);
+    this.#dials--;
+    if (!isStalled) this.#isDialing = false;
+    else if (performance.now() - startedMs < DIAL_REPEAT_MS) this.#backlog = Infinity;
+    const waiter = this.#nextWaiter();
+    if (outcome instanceof Connection) {
+      this.#unanswered++;
+      // A server with one thread would wait for a request on an unused connection, and serve nobody else.
+      if (waiter === undefined) outcome.close();
+      else waiter.onConnection(outcome);
+    } else waiter?.onRefused(outcome);
+    this.#dialIfNeeded();
+  }
+
+  #onAnswered(): void {
+    this.#unanswered--;
+    this.#dialIfNeeded();
+  }
+
+  #sweep(): void {
+    const oldestMs = performance.now() - IDLE_MS_MAX;
+    for (const connection of this.#idle) if (connection.idleSinceMs <= oldestMs) connection.close();
+    this.#idle = this.#idle.filter(({ isClosed }) => !isClosed);
+    this.#sweepTimer = this.#idle.length === 0 ? undefined : setTimeout(() => this.#sweep(), IDLE_MS_MAX).unref();
+  }
+}

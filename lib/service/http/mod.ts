@@ -1,0 +1,15 @@
+/**
+ * The worker's side of HTTP: the handlers of the proxy methods (`../proxy_protocol`). A request is answered by a static file, or
+ * by the service's *source*: a program that listens at a port, or a module's default export with `fetch`.
+ *
+ * Every answer is written to a `Reply`, the result stream of its call. A reply is no generator, because a generator that waits
+ * hears of a cancel only after its next item. A small answer is one part.
+ *
+ * The client to a program speaks HTTP/1.1 on plain sockets (`exchange.ts`, `response_parser.ts`, `connection_pool.ts`).
+ *
+ * **Turned down.**
+ * - `fetch` as the client: it adds headers, joins repeated ones, and resolves `..` in the path.
+ * - The runtime's `WebSocket` as the client: it hides the program's refusal of a handshake, and has no backpressure.
+ */
+export { type FetchExport, isFetchExport } from "./fetch_export.ts";
+export { type HttpOptions, type HttpService, serveHttp } from "./serve_http.ts";

@@ -1,0 +1,15 @@
+import type { ProgramAddress } from "./connection.ts";
+import { ConnectionPool } from "./connection_pool.ts";
+import { Exchange } from "./exchange.ts";
+import type { Source } from "./request.ts";
+import { openWebSocket } from "./websocket_bridge.ts";
+
+/** The source for a program that speaks HTTP/1.x at an address. `warn` hears why a response is broken. */
+export function programSource(address: ProgramAddress, warn: (message: string) => void): Source {
+  const owner = { pool: new ConnectionPool(address), warn };
+  return {
+    request: (head, body, reply) => new Exchange(owner, head, body, reply).start(),
+    webSocket: (head, messages, reply) => openWebSocket(owner, head, messages, reply),
+    close: () => owner.pool.close(),
+  };
+}

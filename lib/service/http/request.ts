@@ -1,0 +1,117 @@
+import { CellError, shortened } from "../../base/mod.ts";
+import { ownRefusal } from "../../rpc/mod.ts";
+import type { RequestHead, SocketMessage } from "../proxy_protocol/mod.ts";
+import type { Reply } from "./reply.ts";
+
+/** The body of a request: whole, or as a stream. */
+export type RequestBody = Uint8Array | AsyncIterable<Uint8Array>;
+
+/** What answers a service's requests. It gets only heads that `checkedHead` has returned. */
+export interface Source {
+  request(head: RequestHead, body: RequestBody, reply: Reply): void;
+  webSocket(head: RequestHead, messages: AsyncIterable<SocketMessage>, reply: Reply): void;
+  close(): void;
+}
+
+/** Headers that concern one connection (RFC 9110, 7.6.1). */
+export const HOP_BY_HOP: ReadonlySet<string> = new Set([
+  "connection",
+  "keep-alive",
+  "proxy-connection",
+  "te",
+  "transfer-encoding",
+  "upgrade",
+]);
+
+/** A header's name in lower case. */
+export const HEADER_NAME = /^[a-z0-9!#$%&'*+.^_`|~-]+$/;
+/** A header's value: bytes, without line breaks and other control characters. */
+export const HEADER_VALUE = /^[\t -~\x80-\xff]*$/;
+/** The value of Content-Length. */
+export const LENGTH = /^\d{1,15}$/;
+
+const METHOD = /^[A-Za-z0-9!#$%&'*+.^_`|~-]+$/;
+const TARGET = /^(?:\/[!-~\x80-\xff]*|\*)$/;
+
+/** The first value of a header. */
+export function headerOf(headers: readonly string[], name: string): string | undefined {
+  for (let i = 0; i < headers.length; i += 2) if (headers[i] === name) return headers[i + 1];
+  return undefined;
+}
+
+/** The headers without those whose names `isDropped` accepts. */
+export function withoutHeaders(headers: readonly string[], isDropped: (name: string) => boolean): string[] {
+  return headers.filter((_, i) => !isDropped(headers[i & ~1]!));
+}
+
+/**
+ * A caller's head without hop-by-hop headers, and with the length of a whole body. Throws INVALID_ARGUMENT for a head that could
+ * be read as another request than it is. `bodyBytes` is undefined for a stream, and "none" where the method has no body.
+ */
+export function checkedHead(head: RequestHead, bodyBytes: number | "none" | undefined): RequestHead {
+  const { method, target, headers } = head;
+  const isMethod = bodyBytes === "none"
+    ? method === "GET" || method === "HEAD"
+    : METHOD.test(method) && method.toUpperCase() !== "CONNECT";
+  if (!isMethod) throw badRequest("its method", method);
+  if (!TARGET.test(target)) throw badRequest("its target", target);
+  let length: string | undefined;
+  let hosts = 0;
+  let hasHopByHop = false;
+  for (let i = 0; i < headers.length; i += 2) {
+    const name = headers[i]!;
+    const value = headers[i + 1];
+    if (!HEADER_NAME.test(name) || value === undefined || !HEADER_VALUE.test(value)) {
+      throw badRequest("its header", name);
+    }
+    if (name === "host") hosts++;
+    else if (name === "content-length") {
+      if (length !== undefined || !LENGTH.test(value)) throw badRequest("its content-length", value);
+      length = value;
+    } else hasHopByHop ||= HOP_BY_HOP.has(name);
+  }
+  if (hosts !== 1) throw badRequest("its number of host headers", `${hosts}`);
+  if (typeof bodyBytes === "number" && Number(length ?? bodyBytes) !== bodyBytes) {
+    throw badRequest("its content-length", length!);
+  }
+  // The gateway's server drops the body of a GET, and leaves its length.
+  const dropsLength = bodyBytes === "none" && Number(length) > 0;
+  const addsLength = typeof bodyBytes === "number" && bodyBytes > 0 && length === undefined;
+  if (!hasHopByHop && !dropsLength && !addsLength) return head;
+  const kept = withoutHeaders(headers, (name) => HOP_BY_HOP.has(name) || (dropsLength && name === "content-length"));
+  return { ...head, headers: addsLength ? [...kept, "content-length", `${bodyBytes}`] : kept };
+}
+
+/**
+ * A streamed body that has the length which its head declares; else it throws INVALID_ARGUMENT. The bytes that complete it are
+ * held back until the stream has ended, so that nobody takes a longer body for a complete one.
+ */
+export async function* checkedBody(head: RequestHead, body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const length = headerOf(head.headers, "content-length");
+  let left = Number(length ?? Infinity);
+  let last: Uint8Array | undefined;
+  for await (const bytes of body) {
+    if (bytes.length === 0) continue;
+    left -= bytes.length;
+    if (left < 0) break;
+    if (left === 0) last = bytes;
+    else yield bytes;
+  }
+  if (length !== undefined && left !== 0) {
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `the body of the request does not have its content-length, ${length} bytes`,
+    );
+  }
+  if (last !== undefined) yield last;
+}
+
+/** A request for a log line. The query is left out, because it may hold secrets. */
+export function describeRequest({ method, target }: RequestHead): string {
+  return `${method} ${shortened(target.split("?", 1)[0]!, 200)}`;
+}
+
+function badRequest(what: string, found: string): CellError {
+  const message = `the request is not valid HTTP: ${what} is ${JSON.stringify(shortened(found, 80))}`;
+  return ownRefusal(new CellError("INVALID_ARGUMENT", message));
+}
