@@ -16,7 +16,8 @@ import {
   packRole,
   parseEnvironment,
   readArchive,
-  sourceEntry,
+  runBuildCommand,
+  serviceSource,
 } from "../../lib/project/package/mod.ts";
 import { type RoleEntry, roleSchema } from "../../lib/service/role/mod.ts";
 import type { Change } from "../../lib/schema/mod.ts";
@@ -181,9 +182,11 @@ async function build(
   { on, dryRun, guardsOf }: BuildTerms,
 ): Promise<BuiltPackage> {
   warnUntrustedFiles([path]);
+  await runBuildCommand(path, say);
   await dependenciesOfSource(path, name, { dryRun, node: on });
-  const { file } = sourceEntry(path, name);
-  warn(await verifyPins([file]));
+  const source = serviceSource(path, name);
+  const files = source.kind === "typescript" ? [source.file] : [];
+  warn(await verifyPins(files));
   const line = new ProgressLine();
   line.update(`building ${path}`);
   try {
@@ -195,7 +198,7 @@ async function build(
       ...guardsOf && { guardsOf },
     });
     // A type may have been edited meanwhile.
-    await verifyPins([file]);
+    await verifyPins(files);
     return built;
   } finally {
     line.clear();

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { orElse } from "../../lib/base/mod.ts";
 import { isServiceName, NUCLEUS } from "../../lib/host/home/mod.ts";
-import { sourceEntry } from "../../lib/project/package/mod.ts";
+import { serviceSource } from "../../lib/project/package/mod.ts";
 import type { RoleEntry } from "../../lib/service/role/mod.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
@@ -23,7 +23,7 @@ export type DeploySource = string | RoleEntry;
 export function deploySource(text: string, roles: readonly RoleEntry[]): DeploySource {
   if (existsSync(text) || !isServiceName(text)) return text;
   if (existsSync(`${text}.ts`)) return `${text}.ts`;
-  if (orElse(() => sourceEntry(".", undefined).name, undefined) === text) return ".";
+  if (orElse(() => serviceSource(".", undefined).name, undefined) === text) return ".";
   const role = roles.find(({ name }) => name === text);
   if (role !== undefined) return role;
   const instead = BUILT_IN.get(text);

@@ -8,6 +8,7 @@ import {
   configOf,
   readServiceConfig,
   type ServiceConfig,
+  serviceSource,
   sourceEntry,
 } from "../../lib/project/package/mod.ts";
 import type { DependencyOptions, DeployReleases, InstallOutcome } from "../../lib/registry/mod.ts";
@@ -63,7 +64,17 @@ export async function dependenciesOfSource(
   name: string | undefined,
   options: Omit<Options, "install">,
 ): Promise<void> {
-  await provideAndTell(sourceEntry(path, name), {
+  const source = serviceSource(path, name);
+  if (source.kind !== "typescript") {
+    if (source.config.dependencies === undefined) return;
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `reading ${
+        configFile(source.folder)
+      }: only a TypeScript entry has dependencies. Install them with cell registry install NAME`,
+    );
+  }
+  await provideAndTell(source, {
     ...options,
     install: "yes",
     ...options.dryRun && { writes: "types" },

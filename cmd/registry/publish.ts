@@ -1,6 +1,6 @@
 import { counted } from "../../lib/base/mod.ts";
 import { verifyPins } from "../../lib/project/macros/mod.ts";
-import { sourceEntry } from "../../lib/project/package/mod.ts";
+import { runBuildCommand, sourceEntry } from "../../lib/project/package/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { OutcomeError } from "../cli/negative_outcome_error.ts";
@@ -34,6 +34,7 @@ export function publishCommand(): AnyCommand {
     .action(async (path, { mirror, noMirror, name, json }) => {
       const registry = await import("../../lib/registry/mod.ts");
       const mirrors = noMirror ? [] : mirror?.map((text) => registry.mirrorText(text));
+      await runBuildCommand(path, say);
       const entry = sourceEntry(path, name);
       warn(await verifyPins([entry.file]));
       const { sayLacking, withProposal } = await import("./signed_history_update.ts");

@@ -1,7 +1,7 @@
 import type { DeployChange, KeepRequest } from "../../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
 import { orElse } from "../../../lib/base/mod.ts";
-import { packageManifest, type ServiceConfig, sourceEntry } from "../../../lib/project/package/mod.ts";
+import { packageManifest, type ServiceConfig, serviceIdentity } from "../../../lib/project/package/mod.ts";
 import { stderrStyle } from "../../terminal/color.ts";
 import type { ReleaseOptions } from "../deploy_options.ts";
 import { warnOfNodes } from "../node_warnings.ts";
@@ -118,7 +118,7 @@ async function isKeptAlready(service: string, on: string | undefined): Promise<b
 /** The name and the cell.toml of a source; undefined if they cannot be read. The build then says why. */
 function entryOf({ source, name }: Release): { name: string; config: ServiceConfig } | undefined {
   if (typeof source !== "string") return { name: name ?? source.name, config: {} };
-  return orElse(() => sourceEntry(source, name), name === undefined ? undefined : { name, config: {} });
+  return orElse(() => serviceIdentity(source, name), name === undefined ? undefined : { name, config: {} });
 }
 
 function assertOneRelease({ parallel, canary }: ReleaseOptions): void {

@@ -20,6 +20,7 @@ import { isLinkIntoPackage, packageManifest } from "../../project/package/mod.ts
 const CACHE_TAG = "CACHEDIR.TAG";
 const CACHE_SIGNATURE = "Signature: 8a477f597d28d172789f06886806bc55";
 const CACHE_FOLDER = ".cache";
+const PYTHON_CACHE = "__pycache__";
 /** The runtime's own cache, in a sandbox whose `HOME` is the folder. */
 const RUNTIME_CACHE = join(".bun", "install", "cache");
 /** A link or a list that `linkFiles` is about to rename. */
@@ -45,6 +46,7 @@ export function hasData(service: string, onFolder: (path: string) => void = () =
       for (const entry of entries) {
         const path = join(folder, entry.name);
         if (entry.name === CACHE_FOLDER && !entry.isFile() || path === join(root, RUNTIME_CACHE)) continue;
+        if (entry.name === PYTHON_CACHE) continue;
         if (entry.isDirectory()) folders.push(path);
         else if (isData(entry, path)) return true;
       }

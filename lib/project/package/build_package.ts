@@ -2,17 +2,17 @@ import { realpathSync } from "node:fs";
 import { basename } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
-import type { Schema } from "../../schema/mod.ts";
+import { finishSchema, type Schema } from "../../schema/mod.ts";
 import { problemLines, type ReadResult } from "../../schema/typescript/mod.ts";
 import { assertRunnable, keyWarnings, readSourceSchema } from "../../service/mod.ts";
-import { PACKAGE_FORMAT, SCHEMA_FILE, TREE_FORMAT } from "./format/manifest.ts";
+import { PACKAGE_FORMAT, type PackageManifest, PROGRAM_FORMAT, SCHEMA_FILE, TREE_FORMAT } from "./format/manifest.ts";
 import type { StoredPackage } from "./store/package_draft.ts";
-import { packCode } from "./pack_bundle_or_tree.ts";
+import { packCode, type PackedCode } from "./pack_bundle_or_tree.ts";
 import { recordImports } from "./record_imports.ts";
-import { NO_CONFIG, type ServiceConfig } from "./config/service_config.ts";
+import type { ServiceConfig } from "./config/service_config.ts";
 import { withProxyMethods } from "../../service/proxy_protocol/mod.ts";
-import { programSettings } from "./config/program_settings.ts";
-import { type SourceEntry, sourceEntry } from "./find_source_entry.ts";
+import { needsProgramFormat, programSettings } from "./config/program_settings.ts";
+import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_source_entry.ts";
 import { writePackage } from "./store/write_package.ts";
 
 /** How a package is built. */
@@ -57,40 +57,29 @@ export interface BuiltPackage extends StoredPackage, Pick<ReadResult, "events" |
 const ATTEMPTS_MAX = 3;
 
 /**
- * Makes a package of a file, or of a folder with an obvious entry, and stores it under the hash of its content. Throws
- * INVALID_ARGUMENT with the problems of the source and their places, and RESOURCE_EXHAUSTED when the disk is full; then
- * nothing was stored.
+ * Makes a package of a file, or of a folder (`serviceSource`), and stores it under the hash of its content. It runs no
+ * `[cell] build`. Throws INVALID_ARGUMENT with the problems of the source and their places, and RESOURCE_EXHAUSTED
+ * when the disk is full; then nothing was stored.
  */
 export async function buildPackage(fileOrFolder: string, options: BuildOptions = {}): Promise<BuiltPackage> {
-  const entry = sourceEntry(fileOrFolder, options.name);
-  const { file, name } = entry;
+  const entry = serviceSource(fileOrFolder, options.name);
+  const { name, hasConfig } = entry;
   assertUserServiceName(name);
-  const hasConfig = entry.config !== NO_CONFIG;
-  const config: ServiceConfig = hasConfig ? entry.config : await options.guardsOf?.(name) ?? {};
+  const config: ServiceConfig = hasConfig ? entry.config : { ...entry.config, ...await options.guardsOf?.(name) };
+  if (entry.kind !== "typescript") return { ...await buildFolder({ ...entry, config }), hasConfig };
+  const { file } = entry;
   const { source, code } = await consistentSource({ ...entry, config }, options);
   const { origins, defaultClass } = source;
   const schema = withProxyMethods(source.schema, programSettings(config));
   const recorded = await recordImports({ file, name, remoteImports: source.remoteImports, services: code.services });
-  const files = new Map(code.files);
-  files.set(SCHEMA_FILE, new TextEncoder().encode(`${JSON.stringify(schema)}\n`));
-  const stored = writePackage({
-    format: code.tree === undefined ? PACKAGE_FORMAT : TREE_FORMAT,
-    service: name,
+  const stored = store(name, config, schema, code, {
     entry: basename(file),
-    species: schema.species,
     defaultClass,
     origins,
     remoteImports: recorded.remoteImports,
     imports: recorded.imports,
-    ...(config.allow === undefined ? {} : { allow: config.allow }),
-    ...(config.isPublic && { isPublic: true }),
-    ...(config.routing === undefined ? {} : { routing: config.routing }),
-    ...(config.capsid === undefined ? {} : { capsid: config.capsid }),
     ...(source.events === undefined ? {} : { events: source.events }),
-    ...(config.swap === undefined ? {} : { swap: config.swap }),
-    ...(config.settings === undefined ? {} : { settings: config.settings }),
-    ...(code.tree === undefined ? {} : { tree: code.tree }),
-  }, files);
+  });
   await code.tryStored?.(stored.sha256);
   const warnings = [
     ...problemLines(source.warnings ?? []),
@@ -112,6 +101,46 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
       : code.notes,
     folder: entry.folder,
   };
+}
+
+/** The package of a foreign program or a site. It has no methods but those of its table. */
+async function buildFolder({ name, config, folder }: ServiceIdentity): Promise<BuiltPackage> {
+  const settings = programSettings(config);
+  const code = (await import("./unbundled/mod.ts")).packFolder(realpathSync(folder), config);
+  const schema = withProxyMethods(finishSchema({ name, methods: {}, types: {} }), settings);
+  const stored = store(name, config, schema, code, {
+    entry: settings.command?.[0] ?? "",
+    defaultClass: false,
+    origins: {},
+    remoteImports: {},
+    imports: {},
+  });
+  const { warnings, notes } = code;
+  return { ...stored, service: name, species: schema.species, schema, config, warnings, notes, folder };
+}
+
+function store(
+  service: string,
+  config: ServiceConfig,
+  schema: Schema,
+  code: PackedCode,
+  ofEntry: Pick<PackageManifest, "entry" | "defaultClass" | "origins" | "remoteImports" | "imports" | "events">,
+): StoredPackage {
+  const files = new Map(code.files);
+  files.set(SCHEMA_FILE, new TextEncoder().encode(`${JSON.stringify(schema)}\n`));
+  return writePackage({
+    format: needsProgramFormat(config) ? PROGRAM_FORMAT : code.tree === undefined ? PACKAGE_FORMAT : TREE_FORMAT,
+    service,
+    species: schema.species,
+    ...ofEntry,
+    ...(config.allow === undefined ? {} : { allow: config.allow }),
+    ...(config.isPublic && { isPublic: true }),
+    ...(config.routing === undefined ? {} : { routing: config.routing }),
+    ...(config.capsid === undefined ? {} : { capsid: config.capsid }),
+    ...(config.swap === undefined ? {} : { swap: config.swap }),
+    ...(config.settings === undefined ? {} : { settings: config.settings }),
+    ...(code.tree === undefined ? {} : { tree: code.tree }),
+  }, files);
 }
 
 /** Schema and code of the same state of the source, also when it is being edited. */

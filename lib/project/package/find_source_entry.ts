@@ -1,50 +1,104 @@
-import { lstatSync, readdirSync, realpathSync, statSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, join, relative, resolve } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
 import { serviceNameOf } from "../../host/home/mod.ts";
 import { resolveSourceFile } from "../../service/mod.ts";
 import { inspectPath, usersThatCount } from "../../host/file_trust/mod.ts";
+import { programSettings, withStaticRoot } from "./config/program_settings.ts";
 import { CONFIG_FILE, configFile, NO_CONFIG, readServiceConfig, type ServiceConfig } from "./config/service_config.ts";
 
-/** Which file is built, as what. */
-export interface SourceEntry {
-  /** Absolute. */
-  readonly file: string;
+/** What is known of a service before its `[cell] build` has run. */
+export interface ServiceIdentity {
   readonly name: string;
   readonly config: ServiceConfig;
-  /** Where the `cell.toml` is looked for. */
+  /** Where the `cell.toml` is looked for; absolute. */
   readonly folder: string;
 }
+
+/** Which file is built, as what. */
+export interface SourceEntry extends ServiceIdentity {
+  /** Absolute. */
+  readonly file: string;
+}
+
+/** A TypeScript entry, the folder of a foreign program, or a folder of static files. */
+export type ServiceSource =
+  & (SourceEntry & { readonly kind: "typescript" } | ServiceIdentity & { readonly kind: "program" | "site" })
+  & { /** Whether a `cell.toml` counts. A site without one has settings all the same. */ readonly hasConfig: boolean };
 
 const SOURCE_EXTENSIONS: readonly string[] = [".ts", ".tsx", ".mts", ".js", ".mjs"];
 const ENTRY_NAMES: readonly string[] = ["index", "main", "mod"];
 /** An error lists no more files than these. */
 const FILES_LISTED_MAX = 5;
 
-/**
- * Finds what is to be built: a file with the `cell.toml` beside it, unless that names another file; or of a folder the
- * entry that its `cell.toml` names, else index, main or mod, else the file that is named like the folder, else the only
- * one. A folder's service is named like the folder. Throws INVALID_ARGUMENT when nothing is clear.
- */
-export function sourceEntry(fileOrFolder: string, name: string | undefined): SourceEntry {
+/** The name and the configuration of a file or a folder. A folder's service is named like the folder. */
+export function serviceIdentity(fileOrFolder: string, name: string | undefined): ServiceIdentity {
   const path = resolve(fileOrFolder);
-  if (!isFolder(path)) {
-    const file = resolveSourceFile(fileOrFolder);
-    const config = configOf(file);
-    return { file, name: name ?? config.name ?? serviceNameOf(file), config, folder: dirname(file) };
+  if (isFolder(path)) {
+    const config = countedConfig(path, path);
+    return { name: name ?? config.name ?? serviceNameOf(join(path, "index.ts")), config, folder: path };
   }
-  const config = countedConfig(path, path);
-  const file = config.entry === undefined ? entryOf(path) : configuredEntry(path, config.entry);
-  return { file, name: name ?? config.name ?? serviceNameOf(join(path, "index.ts")), config, folder: path };
+  const folder = dirname(path);
+  if (
+    existsSync(path) &&
+    programSettings(countedConfig(folder, path)).command?.some((word) => resolve(folder, word) === path)
+  ) {
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `reading ${fileOrFolder}: the command in ${
+        configFile(folder)
+      } runs this file. Name the folder instead: ${folder}`,
+    );
+  }
+  const file = resolveSourceFile(fileOrFolder);
+  const config = configOf(file);
+  return { name: name ?? config.name ?? serviceNameOf(file), config, folder: dirname(file) };
 }
 
 /**
- * The configuration beside a file (absolute path), unless it is that of another file in the same folder. Throws like
- * `readServiceConfig`.
+ * Finds what is to be built: a file with the `cell.toml` beside it, unless that names another file. Of a folder it is the
+ * command or the entry that its `cell.toml` names, else index, main or mod, else the file that is named like the folder, else
+ * the only one, else `main` or `bin` of its package.json, else its static files. Throws INVALID_ARGUMENT when nothing is clear.
+ */
+export function serviceSource(fileOrFolder: string, name: string | undefined): ServiceSource {
+  const identity = serviceIdentity(fileOrFolder, name);
+  const { folder, config } = identity;
+  const found = { ...identity, hasConfig: config !== NO_CONFIG };
+  if (!isFolder(resolve(fileOrFolder))) return { ...found, kind: "typescript", file: resolveSourceFile(fileOrFolder) };
+  const { command, http } = programSettings(config);
+  if (command !== undefined) return { ...found, kind: "program" };
+  if (config.entry !== undefined) return { ...found, kind: "typescript", file: configuredEntry(folder, config.entry) };
+  const mayBeEntry = (file: string): boolean => http?.static === undefined || !isPartOfSite(folder, http.static, file);
+  const sources = sourcesIn(folder).filter(mayBeEntry);
+  const entry = obviousEntry(folder, sources) ?? npmEntries(folder).find(mayBeEntry);
+  if (entry !== undefined) return { ...found, kind: "typescript", file: join(folder, entry) };
+  if (sources.length > 0) throw unclearEntry(folder, sources);
+  if (http?.static !== undefined) return { ...found, kind: "site" };
+  const mayBeSite = http !== undefined || !existsSync(configFile(folder));
+  if (!mayBeSite || !existsSync(join(folder, "index.html"))) throw unclearEntry(folder, sources);
+  return { ...found, kind: "site", config: { ...config, settings: withStaticRoot(config.settings) } };
+}
+
+/** `serviceSource` for a command that needs a TypeScript entry. Throws INVALID_ARGUMENT for a foreign program and a site. */
+export function sourceEntry(fileOrFolder: string, name: string | undefined): SourceEntry {
+  const source = serviceSource(fileOrFolder, name);
+  const { folder, config } = source;
+  if (source.kind === "typescript") return { file: source.file, name: source.name, config, folder };
+  const what = source.kind === "site" ? "is a site of static files" : `has a command in its ${CONFIG_FILE}`;
+  throw new CellError(
+    "INVALID_ARGUMENT",
+    `reading the folder ${folder}: this needs a TypeScript entry, and the folder ${what}. cell run and cell deploy take it`,
+  );
+}
+
+/**
+ * The configuration beside a file (absolute path), unless it is that of another file or of a program in the same folder. Throws
+ * like `readServiceConfig`.
  */
 export function configOf(file: string): ServiceConfig {
   const folder = dirname(file);
   const config = countedConfig(folder, file);
+  if (programSettings(config).command !== undefined) return NO_CONFIG;
   return config.entry === undefined || resolve(folder, config.entry) === file ? config : NO_CONFIG;
 }
 
@@ -85,24 +139,45 @@ function configuredEntry(folder: string, entry: string): string {
   return path;
 }
 
-function entryOf(folder: string): string {
-  const sources = sourcesIn(folder);
+function obviousEntry(folder: string, sources: readonly string[]): string | undefined {
   for (const name of [...ENTRY_NAMES, basename(folder)]) {
     const found = sources.find((source) => basename(source, extname(source)) === name);
-    if (found !== undefined) return join(folder, found);
+    if (found !== undefined) return found;
   }
-  const [only, ...others] = sources;
-  if (only !== undefined && others.length === 0) return join(folder, only);
+  return sources.length === 1 ? sources[0] : undefined;
+}
+
+/** The files in the folder that `main` and a single `bin` of its package.json name, relative to the folder. */
+function npmEntries(folder: string): string[] {
+  const path = join(folder, "package.json");
+  if (inspectPath(path, usersThatCount(folder))?.objection !== undefined) return [];
+  const { main, bin } = orElse(() => Object(Bun.JSONC.parse(readFileSync(path, "utf8"))), {});
+  const commands: unknown[] = typeof bin === "object" && bin !== null ? Object.values(bin) : [bin];
+  return [main, ...commands.length === 1 ? commands : []]
+    .flatMap((name) => typeof name === "string" ? [name, `${name}.js`, `${name}/index.js`] : [])
+    .map((name) => relative(folder, resolve(folder, name)))
+    .filter((name) => !name.startsWith("../") && orElse(() => statSync(join(folder, name)).isFile(), false));
+}
+
+/** Whether a file is for browsers or for a site's build: it is served, or a tool's configuration, or a script of index.html. */
+function isPartOfSite(folder: string, staticFolder: string, file: string): boolean {
+  const isServed = staticFolder === "." ? /\.m?js$/.test(file) : file.startsWith(`${staticFolder}/`);
+  const page = orElse(() => readFileSync(join(folder, "index.html"), "utf8"), "");
+  const scripts = [...page.matchAll(/\bsrc=["']?(?:\.?\/)?([^"'\s>?]+)/g)].map(([, name]) => name);
+  return isServed || /\.config\.[a-z]+$/.test(file) || scripts.includes(file);
+}
+
+function unclearEntry(folder: string, sources: readonly string[]): CellError {
   const found = sources.length === 0
     ? "no TypeScript file"
     : `${sources.slice(0, FILES_LISTED_MAX).join(", ")}${sources.length > FILES_LISTED_MAX ? ", ..." : ""}`;
-  throw new CellError(
+  return new CellError(
     "INVALID_ARGUMENT",
     `reading the folder ${folder}: which file is the service? Expected index.ts, main.ts, mod.ts, ` +
       `${
         basename(folder)
       }.ts or a single file, found ${found}. Name the file, or write its name into ${CONFIG_FILE}: ` +
-      '[cell] entry = "FILE"',
+      '[cell] entry = "FILE", or for another program command = ["python3", "app.py"]',
   );
 }
 

@@ -25,7 +25,7 @@
  * **A bundle or a tree** (`pack_bundle_or_tree.ts`). Most services become one bundle with everything that they import by name.
  * "cell" and "cell:NAME" stay imports, and stacks show the source's files and lines. Code that depends on where its files
  * lie cannot be bundled: native addons, workers, computed imports, templates. Such a service is packed as a tree: its
- * files as they were, below `app/`, run as `cell run` runs them (`unbundled/`).
+ * files as they were, below `app/`, run as `cell run` runs them (`unbundled/`). So are a foreign program and a site.
  *
  * **Bun's macros run in a child process** (`bun_macros/spawn_bundler.ts`), because only a process can be ended in an
  * endless loop. The bundler first runs here with macros refused. So a source without macros starts no child and has no
@@ -52,7 +52,7 @@ export { CELL_KEYS } from "./config/cell_keys.ts";
 export { readArchive, storeArchive } from "./store/archive.ts";
 export { ArchiveReader, PREFIX_BYTES } from "./store/archive_reader.ts";
 export { type BuildOptions, buildPackage, type BuiltPackage } from "./build_package.ts";
-export { programSettings } from "./config/program_settings.ts";
+export { needsProgramFormat, programSettings } from "./config/program_settings.ts";
 export { releaseSettings } from "./config/release_settings.ts";
 export { checkEnvironment, parseEnvironment } from "./environment/parse_environment.ts";
 export { macroFailuresOfTests, throwMacroFailure } from "./bun_macros/explain_failure.ts";
@@ -66,6 +66,7 @@ export {
   packageManifest,
   packagePath,
   packageSchema,
+  serviceFiles,
   verifiedPackage,
 } from "./store/open_package.ts";
 export {
@@ -90,9 +91,18 @@ export {
   type ServiceConfig,
 } from "./config/service_config.ts";
 export { packRole, roleOf } from "./built_in_role_package.ts";
-export { configIn, configOf, type SourceEntry, sourceEntry } from "./find_source_entry.ts";
+export {
+  configIn,
+  configOf,
+  serviceIdentity,
+  type ServiceSource,
+  serviceSource,
+  type SourceEntry,
+  sourceEntry,
+} from "./find_source_entry.ts";
 export { isLinkIntoPackage, linkFiles } from "./store/working_directory_links.ts";
 export { type BuildInputs, listBuildInputs } from "./list_build_inputs.ts";
+export { runBuildCommand } from "./run_build_command.ts";
 export { runTrial, TRIAL_LAUNCHER } from "./npm_trial_start_child.ts";
 export { withPaths } from "./format/tree_manifest.ts";
 export { settingTexts, type SettingValues } from "./config/setting_texts.ts";

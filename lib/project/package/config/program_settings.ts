@@ -13,6 +13,17 @@ export function programSettings({ settings }: { readonly settings?: WrittenSetti
   return { ...program, isTcp: tcp === true, ...hasHttp && { http: valuesOrDefaults(CELL_KEYS.http, settings) } };
 }
 
+/** Whether a node has to know these settings to run the service. */
+export function needsProgramFormat(written: { readonly settings?: WrittenSettings }): boolean {
+  const { command, uses, http, isTcp } = programSettings(written);
+  return command !== undefined || uses.length > 0 || http !== undefined || isTcp;
+}
+
+/** The settings of a site that serves its whole folder. */
+export function withStaticRoot(settings: WrittenSettings | undefined): WrittenSettings {
+  return { ...settings, [HTTP_TABLE]: {}, [CELL_KEYS.http.static.path]: "." };
+}
+
 /** These settings as a `cell.toml` has them. Throws for keys that contradict each other. */
 export function writtenProgramSettings(reader: KeyReader): WrittenSettings {
   const settings = {

@@ -11,6 +11,11 @@ import { isTreeName, parseTree, type TreeManifest } from "./tree_manifest.ts";
 export const PACKAGE_FORMAT = 1;
 /** That of a package with a tree of files. A version of cell that reads only bundles refuses it by this number. */
 export const TREE_FORMAT = 2;
+/**
+ * That of a bundle or a tree with `command`, `uses`, `[cell.http]` or `[cell.tcp]`. A version of cell that would ignore those
+ * keys refuses it by this number.
+ */
+export const PROGRAM_FORMAT = 3;
 /** The bundled code. */
 export const CODE_FILE = "service.js";
 /** What the code offers. */
@@ -20,10 +25,10 @@ export const MANIFEST_FILE = "manifest.json";
 
 /** What `manifest.json` says. */
 export interface PackageManifest {
-  format: typeof PACKAGE_FORMAT | typeof TREE_FORMAT;
+  format: typeof PACKAGE_FORMAT | typeof TREE_FORMAT | typeof PROGRAM_FORMAT;
   /** The service's name, which the code was built for. */
   service: string;
-  /** The name of the source file, without folders. */
+  /** The name of the source file, without folders. Of a foreign program it is the command's first word; of a site it is empty. */
   entry: string;
   /** The fingerprint of the schema. */
   species: string;
@@ -102,25 +107,26 @@ export function isFileName(name: string): boolean {
 function checked(value: unknown, path: string): PackageManifest {
   const fields = record(value, "manifest");
   const format = fields["format"];
-  if (format !== PACKAGE_FORMAT && format !== TREE_FORMAT) {
+  if (format !== PACKAGE_FORMAT && format !== TREE_FORMAT && format !== PROGRAM_FORMAT) {
     throw new CellError(
       "FAILED_PRECONDITION",
       `reading ${path}: its format is ${JSON.stringify(format)}, and this version of cell reads ` +
-        `${PACKAGE_FORMAT} and ${TREE_FORMAT}. Use the cell that built it, or deploy it again.`,
+        `${PACKAGE_FORMAT} to ${PROGRAM_FORMAT}. Use the cell that built it, or deploy it again.`,
     );
   }
+  const isTree = format === TREE_FORMAT || (format === PROGRAM_FORMAT && fields["tree"] !== undefined);
   const service = text(fields, "service");
   assertServiceName(service);
   const files: PackageManifest["files"] = {};
   const names = Object.entries(record(fields["files"], "files"));
   if (names.length > PACKAGE_FILES_MAX) throw wrong("files", `at most ${PACKAGE_FILES_MAX}`, names.length);
   for (const [name, hash] of names) {
-    const isInside = isFileName(name) || (format === TREE_FORMAT && isTreeName(name));
+    const isInside = isFileName(name) || (isTree && isTreeName(name));
     if (!isInside || name === MANIFEST_FILE) throw wrong("files", "names of files in the package", name);
     if (typeof hash !== "string" || !/^[0-9a-f]{64}$/.test(hash)) throw wrong(`files.${name}`, "a SHA-256", hash);
     files[name] = hash;
   }
-  for (const name of format === TREE_FORMAT ? [SCHEMA_FILE] : [CODE_FILE, SCHEMA_FILE]) {
+  for (const name of isTree ? [SCHEMA_FILE] : [CODE_FILE, SCHEMA_FILE]) {
     if (!Object.hasOwn(files, name)) throw wrong("files", `${name} among them`, Object.keys(files));
   }
   if (typeof fields["defaultClass"] !== "boolean") throw wrong("defaultClass", "true or false", fields["defaultClass"]);
@@ -141,7 +147,7 @@ function checked(value: unknown, path: string): PackageManifest {
     // A value of a later version is for the agent to decide.
     ...(fields["swap"] === "beside" || fields["swap"] === "after" ? { swap: fields["swap"] } : {}),
     ...(fields["settings"] === undefined ? {} : { settings: record(fields["settings"], "settings") }),
-    ...(format === TREE_FORMAT ? { tree: parseTree(fields["tree"], Object.keys(files)) } : {}),
+    ...(isTree ? { tree: parseTree(fields["tree"], Object.keys(files)) } : {}),
     files,
   };
 }

@@ -11,8 +11,10 @@ const NAME_LENGTH_MAX = 1024;
 
 /** What the manifest says of a package that holds files as they were. All paths are relative to the package. */
 export interface TreeManifest {
-  /** The source file that is run. */
-  entry: string;
+  /** The source file that is run. A foreign program and a site have none. */
+  entry?: string;
+  /** The folder of the service's `cell.toml`. Only packages of `PROGRAM_FORMAT` have it. */
+  folder?: string;
   /** The options of the project's tsconfig.json. */
   options: BunTsconfigOptions;
   /** The target of each symbolic link. */
@@ -23,6 +25,8 @@ export interface TreeManifest {
   native: { [npmPackage: string]: string[] };
   /** The files that the working directory shows, by their path there. */
   shown: { [name: string]: string };
+  /** The folders without files that the working directory has, by their path there. */
+  emptyFolders?: string[];
 }
 
 /** Whether a path lies in the tree of a package: no way leads out of it. */
@@ -34,9 +38,14 @@ export function isTreeName(name: string): boolean {
 
 /** Reads the `tree` of a manifest with these files. Throws INVALID_ARGUMENT when a path of it leads out of the package. */
 export function parseTree(value: unknown, files: readonly string[]): TreeManifest {
-  const { entry, options, links, executables, native, shown } = (value ?? {}) as Partial<TreeManifest>;
+  const { entry, folder, options, links, executables, native, shown, emptyFolders } = (value ?? {}) as Partial<
+    TreeManifest
+  >;
   const known = new Set(files);
-  if (typeof entry !== "string" || !isTreeName(entry) || !known.has(entry)) throw wrong("entry", "one of the files");
+  if (folder !== undefined && !isPath(folder)) throw wrong("folder", "a path in the package");
+  if (entry === undefined ? folder === undefined : !isPath(entry) || !known.has(entry)) {
+    throw wrong("entry", "one of the files");
+  }
   if (!isTable(options)) throw wrong("options", "an object");
   const isPaths = (list: unknown): boolean => Array.isArray(list) && list.every(isPath);
   if (!isPath(options.baseUrl ?? PROJECT_FOLDER) || !Object.values(options.paths ?? {}).every(isPaths)) {
@@ -56,7 +65,19 @@ export function parseTree(value: unknown, files: readonly string[]): TreeManifes
   ) {
     throw wrong("shown", "names of paths in the package");
   }
-  return { entry, options, links, executables, native, shown };
+  if (!isTexts(emptyFolders ?? []) || emptyFolders?.some((name) => !name.split("/").every(isPlainName))) {
+    throw wrong("emptyFolders", "relative paths");
+  }
+  return {
+    ...entry !== undefined && { entry },
+    ...folder !== undefined && { folder },
+    options,
+    links,
+    executables,
+    native,
+    shown,
+    ...emptyFolders && { emptyFolders },
+  };
 }
 
 /** The same options with each path of theirs changed; a path that becomes undefined is left out. */

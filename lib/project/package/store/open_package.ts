@@ -16,7 +16,7 @@ import { parseSchema, type Schema } from "../../../schema/mod.ts";
 import { sha256Of } from "../format/sha256.ts";
 import { MANIFEST_BYTES_MAX, PACKAGE_BYTES_MAX } from "../format/package_limits.ts";
 import { CODE_FILE, MANIFEST_FILE, type PackageManifest, parseManifest, SCHEMA_FILE } from "../format/manifest.ts";
-import type { TreeManifest } from "../format/tree_manifest.ts";
+import { PROJECT_FOLDER, type TreeManifest } from "../format/tree_manifest.ts";
 import { atOnce, type DiskSteps, inTurns } from "./disk_steps.ts";
 
 /** A package that has been found to be what its name says. */
@@ -24,7 +24,7 @@ export interface Package {
   readonly sha256: string;
   /** Its folder. */
   readonly path: string;
-  /** The code. */
+  /** The code, if `serviceFiles` says that there is an entry. */
   readonly entry: string;
   readonly manifest: PackageManifest;
   readonly schema: Schema;
@@ -48,6 +48,15 @@ export async function openPackage(sha256: string): Promise<Package> {
   const { tree } = manifest;
   if (tree !== undefined) await inTurns(completion(path, tree));
   return { sha256, path, entry: join(path, tree?.entry ?? CODE_FILE), manifest, schema: readSchema(path, manifest) };
+}
+
+/**
+ * The absolute folder in a package that stands for the folder of the service's `cell.toml`, and whether the package has a
+ * TypeScript entry. A foreign program and a site have none.
+ */
+export function serviceFiles({ path, manifest: { tree } }: Package): { folder: string; hasEntry: boolean } {
+  if (tree === undefined) return { folder: path, hasEntry: true };
+  return { folder: join(path, tree.folder ?? PROJECT_FOLDER), hasEntry: tree.entry !== undefined };
 }
 
 /** Makes the links of a restored package, for a worker that may not write there. Throws like `packageManifest`. */

@@ -1,6 +1,17 @@
-import { lstatSync, mkdirSync, readlinkSync, renameSync, rmdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  linkSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  readlinkSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { orElse, SECOND } from "../../../base/mod.ts";
+import { orElse, SECOND, tolerating } from "../../../base/mod.ts";
 import { dataDirectory, HERE_SUFFIX, ownersOf } from "../../../host/home/mod.ts";
 import { textIfReadable } from "../../../host/sys/mod.ts";
 import type { Package } from "./open_package.ts";
@@ -12,15 +23,22 @@ const INTO_PACKAGE = /^(?:\.\.\/)+packages\/[0-9a-f]{64}\//;
 /** Holds the hash of the package that is shown, then the paths of the links. The folder may be too large to search. */
 const RECORD_FILE = `.shown${HERE_SUFFIX}`;
 const SEPARATOR = "\0";
+/** A program opens such a file for writing even if it only reads. */
+const DATABASE_NAME = /\.(?:db|sqlite3?)$/i;
 
 /**
  * Makes the files that `[cell] files` names appear in the service's working directory, as links into the package. Their
  * folders are real, so what the service writes there outlasts the package. Releases share the working directory, so the
  * links belong to the newest release that runs. A file that the service has put there stays.
+ *
+ * A foreign program gets its whole folder so. Its databases are copied once instead, and are its own data from then on.
  */
 export function linkFiles({ sha256, path, manifest }: Package, release: number, warn: (line: string) => void): void {
   const folder = dataDirectory(manifest.service);
-  const shown = manifest.tree?.shown ?? {};
+  const { shown: packed = {}, emptyFolders = [], entry } = manifest.tree ?? {};
+  const isSeed = (name: string): boolean =>
+    entry === undefined && DATABASE_NAME.test(name) && Object.hasOwn(manifest.files, packed[name]!);
+  const shown = Object.fromEntries(Object.entries(packed).filter(([name]) => !isSeed(name)));
   const names = Object.keys(shown);
   const record = join(folder, RECORD_FILE);
   /** Returns the names that something else has. */
@@ -28,6 +46,7 @@ export function linkFiles({ sha256, path, manifest }: Package, release: number, 
     for (const name of (textIfReadable(record)?.split(SEPARATOR) ?? []).slice(1)) {
       if (!Object.hasOwn(shown, name)) remove(folder, name);
     }
+    for (const name of emptyFolders) makeFolder(folder, name);
     const hidden = names.filter((name) => !point(folder, name, join(path, shown[name]!)));
     if (names.length === 0) rmSync(record, { force: true });
     else replace(record, (draft) => writeFileSync(draft, [sha256, ...names].join(SEPARATOR)));
@@ -36,6 +55,7 @@ export function linkFiles({ sha256, path, manifest }: Package, release: number, 
   for (const name of show()) {
     warn(`${join(folder, name)} is there already, and hides the file of this name that was deployed`);
   }
+  for (const name of Object.keys(packed).filter(isSeed)) copyOnce(folder, name, join(path, packed[name]!));
   if (names.length === 0) return;
   setInterval(() => {
     if ((textIfReadable(record)?.split(SEPARATOR) ?? [])[0] === sha256) return;
@@ -57,6 +77,16 @@ function point(folder: string, name: string, file: string): boolean {
   if (lstatSync(link, { throwIfNoEntry: false }) !== undefined && !isLinkIntoPackage(link)) return false;
   replace(link, (draft) => symlinkSync(target, draft));
   return true;
+}
+
+/** Instances may start together, so the copy gets its name by a hard link, which replaces nothing. */
+function copyOnce(folder: string, name: string, file: string): void {
+  const path = join(folder, name);
+  if (!makeFolder(folder, dirname(name)) || lstatSync(path, { throwIfNoEntry: false }) !== undefined) return;
+  const draft = draftBeside(path);
+  writeFileSync(draft, readFileSync(file), { flush: true });
+  tolerating(["EEXIST"], () => linkSync(draft, path));
+  rmSync(draft);
 }
 
 /** False when a file or a link of the service is in the way. */
@@ -81,10 +111,14 @@ function remove(folder: string, name: string): void {
 }
 
 function replace(path: string, make: (draft: string) => void): void {
-  const draft = join(dirname(path), `.draft-${process.pid}`);
-  rmSync(draft, { force: true });
+  const draft = draftBeside(path);
   make(draft);
   renameSync(draft, path);
+}
+
+/** The number is random, because workers in sandboxes have the same pid. */
+function draftBeside(path: string): string {
+  return join(dirname(path), `.draft-${Math.floor(Math.random() * Number.MAX_SAFE_INTEGER)}`);
 }
 
 function targetOf(link: string | Buffer): string | undefined {

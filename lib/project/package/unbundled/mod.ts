@@ -18,7 +18,10 @@
  *
  * A second trial loads the npm packages from the stored package. So a package that cannot run there fails the deploy.
  *
+ * **A foreign program or a site** has no imports to follow, so its folder is the package (`pack_folder.ts`).
+ *
  * **Turned down** (decision 0045): a bundle beside copied packages, which would load a shared dependency twice; copying
  * all of `node_modules`; and running the user's own code on trial, which would migrate databases and send mail.
  */
+export { packFolder } from "./pack_folder.ts";
 export { listTreeInputs, packTree } from "./pack_tree.ts";

@@ -19,6 +19,8 @@ import {
   packageInSpecifier,
 } from "./npm_packages.ts";
 import { type Reference, referenceReader, type Requirement } from "./file_references.ts";
+import { programSettings } from "../config/program_settings.ts";
+import { listStaticFolder } from "./folder_files.ts";
 import { TreeContent } from "./tree_layout.ts";
 
 /** What an import without an extension may mean. */
@@ -74,6 +76,7 @@ export class NeededFiles {
     const { files = [], external = [] } = this.request.config;
     await this.#visit(await this.#graphOf([this.entry], isInstalled));
     this.#addConfigured(files);
+    this.#addStatic();
     for (const name of external) this.#addExternal(name);
     for (let followed = 0; followed < this.#scripts.size;) {
       const entries = [...this.#scripts].slice(followed);
@@ -300,6 +303,17 @@ export class NeededFiles {
         this.#show(path);
       }
     }
+  }
+
+  /** Scripts among the static files are for browsers, so their imports are not followed. */
+  #addStatic(): void {
+    const { config, configFolder } = this.request;
+    const name = programSettings(config).http?.static;
+    if (name === undefined) return;
+    const { files, links } = listStaticFolder(configFolder, name);
+    this.content.follow(join(configFolder, name));
+    for (const file of files) if (!this.#isExcluded(file)) this.content.add(file);
+    for (const link of links) this.content.addLinkToContent(link);
   }
 
   #addExternal(name: string): void {

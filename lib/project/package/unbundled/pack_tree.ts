@@ -1,21 +1,21 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
-import { CellError, counted, KIB, MIB } from "../../../base/mod.ts";
+import { CellError, counted } from "../../../base/mod.ts";
 import { isInstalled } from "../bundler/import_graph.ts";
+import { needsProgramFormat } from "../config/program_settings.ts";
+import { configFile } from "../config/service_config.ts";
 import { ownPlatform, platformsOf, runsOn } from "../format/native_platform.ts";
 import { openPackage } from "../store/open_package.ts";
 import type { CodeRequest, PackedCode } from "../pack_bundle_or_tree.ts";
-import { PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/package_limits.ts";
 import { type TreeManifest, withPaths } from "../format/tree_manifest.ts";
 import type { TrialImport } from "../npm_trial_start_child.ts";
 import { NeededFiles } from "./needed_files.ts";
 import { npmManifestOf, packageFolderOf, packageNameOf } from "./npm_packages.ts";
 import { TreeLayout } from "./tree_layout.ts";
+import { assertSize, listed, sizeText } from "./tree_size.ts";
 import { TrialStarts } from "./npm_trial_start.ts";
 import { trialPaths } from "./trial_paths.ts";
 
-/** Lists in messages name so many. */
-const NAMES_LISTED_MAX = 6;
 /** The package that people miss most: its addon is written against V8. */
 const SQLITE = "better-sqlite3";
 /** The errors of a write to a stored package, under bubblewrap and under Landlock. */
@@ -33,8 +33,12 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
   for (const file of request.opened ?? []) needed.addFile(file);
   const trials = trialsOf(needed);
   const loaded = trials === undefined ? [] : await tryInPlace(needed, trials);
-  assertSize(needed);
-  const layout = new TreeLayout(needed.content, needed.entry);
+  assertSize(needed.content, needed.entry);
+  const layout = new TreeLayout(
+    needed.content,
+    needed.entry,
+    needsProgramFormat(request.config) ? [configFile(request.configFolder)] : [],
+  );
   const nameOf = (path: string): string => layout.nameOf(path)!;
   const contents = new Map([...needed.content.files].sort().map((file) => [file, readFileSync(file)]));
   const links = [...needed.content.links].filter(([, target]) => layout.nameOf(target) !== undefined);
@@ -42,6 +46,7 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
     (bytes.subarray(0, 2).toString() === "#!" || platformsOf(bytes).length > 0) && (statSync(file).mode & 0o100) !== 0;
   const tree: TreeManifest = {
     entry: nameOf(needed.entry),
+    ...needsProgramFormat(request.config) && { folder: nameOf(request.configFolder) },
     options: withPaths(request.options, (path) => layout.nameOf(path)),
     links: Object.fromEntries(links.map((link) => link.map(nameOf))),
     executables: [...contents].filter(isProgram).map(([file]) => nameOf(file)),
@@ -189,19 +194,6 @@ function nativePlatforms(
   return Object.fromEntries(owners.filter(([, platforms]) => runsOn(ownPlatform(), platforms)));
 }
 
-function assertSize({ content: { files }, entry }: NeededFiles): void {
-  const sizes = new Map<string, number>();
-  for (const file of files) sizes.set(packageNameOf(file), (sizes.get(packageNameOf(file)) ?? 0) + statSync(file).size);
-  const bytes = sizes.values().reduce((sum, size) => sum + size, 0);
-  if (bytes <= PACKAGE_BYTES_MAX && files.size < PACKAGE_FILES_MAX) return;
-  const largest = [...sizes].sort(([, a], [, b]) => b - a).map(([name, size]) => `${name} (${sizeText(size)})`);
-  throw new CellError(
-    "RESOURCE_EXHAUSTED",
-    `packing ${entry}: it needs ${files.size} files with ${sizeText(bytes)}, and a package holds at most ` +
-      `${PACKAGE_FILES_MAX} files with ${sizeText(PACKAGE_BYTES_MAX)}. The largest are ${listed(largest)}.`,
-  );
-}
-
 function noteOn(
   contents: ReadonlyMap<string, Uint8Array>,
   { wholePackages, named }: NeededFiles,
@@ -212,12 +204,4 @@ function noteOn(
   const names = [...[...named].map((path) => relative(root, path)), ...whole.map(([folder]) => packageNameOf(folder))];
   const count = counted(contents.size, "file");
   return `packed as ${count}, ${sizeText(bytes)}${names.length === 0 ? "" : `, with ${listed(names.sort())}`}`;
-}
-
-function sizeText(bytes: number): string {
-  return bytes < MIB ? `${Math.ceil(bytes / KIB)} KiB` : `${(bytes / MIB).toFixed(1)} MiB`;
-}
-
-function listed(names: readonly string[]): string {
-  return names.slice(0, NAMES_LISTED_MAX).join(", ") + (names.length > NAMES_LISTED_MAX ? ", ..." : "");
 }

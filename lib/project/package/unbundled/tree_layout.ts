@@ -1,9 +1,10 @@
 import { lstatSync, realpathSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { orElse } from "../../../base/mod.ts";
 import { isInstalled } from "../bundler/import_graph.ts";
 import { commonFolder } from "../bundler/source_map.ts";
 import { LINKED_FOLDER, PROJECT_FOLDER } from "../format/tree_manifest.ts";
-import { isInside } from "./file_patterns.ts";
+import { isInside, kindOf } from "./file_patterns.ts";
 
 /** The files and the links that a tree will hold, by their paths on this machine. */
 export class TreeContent {
@@ -18,6 +19,20 @@ export class TreeContent {
     const real = this.follow(path);
     this.files.add(real);
     return real;
+  }
+
+  /** Whether a path leads to one of the files, or to a folder with one. */
+  holds(path: string): boolean {
+    const real = orElse(() => realpathSync(path), undefined);
+    if (real === undefined || this.files.has(real)) return real !== undefined;
+    return kindOf(real) === "folder" && this.files.values().some((file) => isInside(file, real));
+  }
+
+  /** Adds a link if it leads to what the tree holds, and not to a folder around itself. Returns whether it does. */
+  addLinkToContent(link: string): boolean {
+    if (!this.holds(link) || isInside(link, realpathSync(link))) return false;
+    this.follow(link);
+    return true;
   }
 
   /** Adds the links on the way to a path; returns its real path. A path that leads nowhere stays as it is. */
@@ -44,9 +59,9 @@ export class TreeLayout {
   readonly root: string;
   readonly #outside: string[];
 
-  /** `entry` is one of the files. */
-  constructor({ files, links }: TreeContent, entry: string) {
-    const paths = [...files, ...links.keys()];
+  /** `entry` and `others` get a name below `app`, even if they are not among the files. */
+  constructor({ files, links }: TreeContent, entry: string, others: readonly string[] = []) {
+    const paths = [...files, ...links.keys(), ...others];
     const own = paths.filter((path) => !isInstalled(`${path}/`));
     const parents = [...new Set(paths.filter((path) => isInstalled(`${path}/`)).map(parentOfModules))];
     const above = parents.filter((parent) => [entry, ...own].some((path) => path.startsWith(`${parent}/`)));

@@ -1,0 +1,37 @@
+import { statSync } from "node:fs";
+import { CellError, orElse, toCellError } from "../../base/mod.ts";
+import { describeUser } from "../../host/file_trust/mod.ts";
+import { configFile } from "./config/service_config.ts";
+import { serviceIdentity } from "./find_source_entry.ts";
+
+const ROOT = 0;
+const STDERR = 2;
+
+/**
+ * Runs `[cell] build` of a file or folder, if it has one, with its output on stderr. `tell` gets a line before it starts, or a
+ * warning if another user owns the folder or its `cell.toml`: then nothing runs. Throws FAILED_PRECONDITION when it fails.
+ */
+export async function runBuildCommand(fileOrFolder: string, tell: (line: string) => void): Promise<void> {
+  const { folder, config: { build } } = serviceIdentity(fileOrFolder, "unnamed");
+  if (build === undefined) return;
+  const text = build.join(" ");
+  for (const path of [configFile(folder), folder]) {
+    const { uid } = statSync(path);
+    if (uid === ROOT || uid === process.geteuid?.()) continue;
+    return tell(`warning: ${path} belongs to ${describeUser(uid)}, so its [cell] build does not run: ${text}`);
+  }
+  tell(`running ${text}`);
+  const failed = (why: string) => new CellError("FAILED_PRECONDITION", `[cell] build in ${folder}: ${why}`);
+  const env = { ...process.env, PWD: folder, PATH: `${folder}/node_modules/.bin:${process.env["PATH"] ?? ""}` };
+  if (orElse(() => Bun.which(build[0]!, { cwd: folder, PATH: env.PATH }), null) === null) {
+    throw failed(`the program ${build[0]} was not found, or may not be executed`);
+  }
+  let child: Bun.Subprocess;
+  try {
+    child = Bun.spawn([...build], { cwd: folder, env, stdio: ["ignore", STDERR, STDERR] });
+  } catch (error) {
+    throw failed(`${text} did not start: ${toCellError(error).message}`);
+  }
+  const code = await child.exited;
+  if (code !== 0) throw failed(`${text} ended with ${child.signalCode ?? `exit code ${code}`}`);
+}

@@ -1,0 +1,98 @@
+import { existsSync, readdirSync, realpathSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
+import ignore, { type Ignore } from "ignore";
+import { CellError } from "../../../base/mod.ts";
+import { foldersAbove } from "../../../host/file_trust/mod.ts";
+import { textIfReadable } from "../../../host/sys/mod.ts";
+import { configFile } from "../config/service_config.ts";
+import { PACKAGE_FILES_MAX } from "../format/package_limits.ts";
+import { isInside, kindOf } from "./file_patterns.ts";
+
+/** No walk takes these, at any depth. */
+const PRIVATE_NAME = /^(?:\.git|\.env(?:\..*)?|\.cell|__pycache__)$/;
+
+/** The absolute paths in a folder. No link was followed. */
+export interface FolderListing {
+  readonly files: string[];
+  readonly links: string[];
+  /** Also those of which everything stays out. */
+  readonly emptyFolders: string[];
+}
+
+/** Tells whether a path stays out. A walk does not enter a folder that stays out. */
+export type PathFilter = (path: string, isFolder: boolean) => boolean;
+
+/** Lists a folder. Throws RESOURCE_EXHAUSTED when it has more files than a package holds. */
+export function listFolder(root: string, staysOut: PathFilter): FolderListing {
+  const listing: FolderListing = { files: [], links: [], emptyFolders: [] };
+  const walk = (folder: string): void => {
+    const entries = readdirSync(folder, { withFileTypes: true })
+      .filter((entry) => !PRIVATE_NAME.test(entry.name) && !staysOut(join(folder, entry.name), entry.isDirectory()));
+    if (entries.length === 0 && folder !== root) listing.emptyFolders.push(folder);
+    for (const entry of entries) {
+      const path = join(folder, entry.name);
+      if (entry.isDirectory()) walk(path);
+      else if (entry.isSymbolicLink()) listing.links.push(path);
+      else if (entry.isFile()) listing.files.push(path);
+    }
+    if (listing.files.length <= PACKAGE_FILES_MAX) return;
+    throw new CellError(
+      "RESOURCE_EXHAUSTED",
+      `packing ${root}: a package holds at most ${PACKAGE_FILES_MAX} files, and ${folder} exceeds that. ` +
+        "Name what the service does not need in .gitignore",
+    );
+  };
+  walk(root);
+  return listing;
+}
+
+/**
+ * The filter of the `.gitignore` files in and below a folder, and of those above it in its repository. The latter do not
+ * count if they name the folder itself, because nothing would be left.
+ */
+export function gitignoreFilter(root: string): PathFilter {
+  const rules = new Map<string, Ignore | undefined>();
+  const rulesOf = (folder: string): Ignore | undefined => {
+    if (!rules.has(folder)) {
+      const text = textIfReadable(join(folder, ".gitignore"));
+      rules.set(folder, text ? ignore({ ignorecase: false, allowRelativePaths: true }).add(text) : undefined);
+    }
+    return rules.get(folder);
+  };
+  const isIgnored = (path: string, isFolder: boolean, top: string): boolean => {
+    // The nearest file that names the path decides.
+    for (let folder = path; folder !== top;) {
+      folder = dirname(folder);
+      const result = rulesOf(folder)?.test(relative(folder, path) + (isFolder ? "/" : ""));
+      if (result?.ignored || result?.unignored) return result.ignored;
+    }
+    return false;
+  };
+  const repository = foldersAbove(root).find((folder) => existsSync(join(folder, ".git"))) ?? root;
+  const top = isIgnored(root, true, repository) ? root : repository;
+  return (path, isFolder) => isIgnored(path, isFolder, top);
+}
+
+/**
+ * Lists `[cell.http] static` of the service in `folder`, without the names that no request gets. `.gitignore` counts only if
+ * the static folder is the service's own. Throws INVALID_ARGUMENT if it is missing or lies elsewhere.
+ */
+export function listStaticFolder(folder: string, name: string): FolderListing {
+  const path = join(folder, name);
+  if (kindOf(path) !== "folder") {
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `[cell.http] static: there is no folder ${path}. If a command makes it, name that: [cell] build = ["npm", "run", "build"]`,
+    );
+  }
+  const root = realpathSync(path);
+  if (!isInside(root, folder)) {
+    throw new CellError("INVALID_ARGUMENT", `[cell.http] static: the link ${path} leads out of ${folder}`);
+  }
+  const config = configFile(folder);
+  const isIgnored = root === folder ? gitignoreFilter(folder) : () => false;
+  return listFolder(
+    root,
+    (path, isFolder) => /^\.(?!well-known$)/.test(basename(path)) || path === config || isIgnored(path, isFolder),
+  );
+}

@@ -1,0 +1,163 @@
+import { expect, spyOn, test } from "bun:test";
+import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { dataDirectory } from "../../../host/home/mod.ts";
+import { PROXY_METHODS } from "../../../service/proxy_protocol/mod.ts";
+import { TestHome } from "../../../service/testing/mod.ts";
+import {
+  buildPackage,
+  linkFiles,
+  openPackage,
+  type Package,
+  runBuildCommand,
+  serviceFiles,
+  serviceSource,
+  sourceEntry,
+} from "../mod.ts";
+
+const PROGRAM = '[cell]\ncommand = ["python3", "app.py"]\n';
+const SITE = '[cell.http]\nstatic = "dist"\n';
+
+/** Writes files into the folder `repo/web`, and returns it. */
+function write(place: TestHome, files: Record<string, string>): string {
+  for (const [name, text] of Object.entries(files)) place.write(join("repo/web", name), text);
+  return join(dirname(place.write("repo/.git/HEAD", "")), "../web");
+}
+
+const pack = async (folder: string): Promise<Package> => await openPackage((await buildPackage(folder)).sha256);
+
+function namesIn({ manifest }: Package): string[] {
+  return Object.keys(manifest.files).filter((name) => name.startsWith("app/")).map((name) => name.slice("app/".length));
+}
+
+function show(opened: Package): string {
+  // The timer would outlive the home of the test.
+  using _ = spyOn(globalThis, "setInterval").mockReturnValue({ unref() {} } as never);
+  linkFiles(opened, 1, () => expect.unreachable());
+  return dataDirectory("web");
+}
+
+test("a program's folder is packed without its secrets and what git ignores", async () => {
+  await using place = new TestHome();
+  const folder = write(place, {
+    "cell.toml": `${PROGRAM}files = ["model.bin", "!notes"]\n${SITE}`,
+    "../.gitignore": "*.log\n/web/tmp\n",
+    ".gitignore": "dist/\r\n*.bin\r\n",
+    "lib/.gitignore": "!kept.log\nlocal\n",
+    ...Object.fromEntries(
+      ["app.py", ".env", "lib/.env.local", "a.log", "tmp/x", "lib/kept.log", "lib/local/x", "A.LOG", "notes/x"]
+        .concat("dist/index.html", "dist/.hidden", "model.bin", "other.bin", "run.sh").map((name) => [name, ""]),
+    ),
+  });
+  chmodSync(join(folder, "run.sh"), 0o755);
+  symlinkSync("lib", join(folder, "current"));
+  symlinkSync(".env", join(folder, "secret"));
+  const { sha256, warnings } = await buildPackage(folder);
+  const opened = await openPackage(sha256);
+  expect(namesIn(opened)).toEqual(
+    [".gitignore", "A.LOG", "app.py", "dist/index.html", "lib/.gitignore", "lib/kept.log", "model.bin", "run.sh"],
+  );
+  expect(warnings).toEqual([expect.stringContaining("secret is left out")]);
+  expect(opened.manifest).toMatchObject({
+    format: 3,
+    tree: { executables: ["app/run.sh"], links: { "app/current": "app/lib" } },
+  });
+  expect(serviceFiles(opened)).toEqual({ folder: join(opened.path, "app"), hasEntry: false });
+  expect(Object.keys(opened.schema.methods)).toContain(PROXY_METHODS.get);
+});
+
+test("the command's own file is packed although git ignores it, and a missing one is refused", async () => {
+  await using place = new TestHome();
+  const folder = write(place, { "cell.toml": '[cell]\ncommand = ["./server"]', "../.gitignore": "server" });
+  await expect(buildPackage(folder)).rejects.toThrow("there is no file");
+  write(place, { server: "#!/bin/sh" });
+  expect((await pack(folder)).manifest.tree!.executables).toEqual(["app/server"]);
+});
+
+test("only the production packages are packed, with their commands", async () => {
+  await using place = new TestHome();
+  const folder = write(place, {
+    "cell.toml": PROGRAM,
+    ".gitignore": "node_modules",
+    "package.json": '{ "dependencies": { "@a/b": "1" }, "devDependencies": { "tool": "1" } }',
+    "node_modules/@a/b/package.json": '{ "dependencies": { "c": "1" } }',
+    "node_modules/c/cli.js": "",
+    "node_modules/c/types.d.ts": "",
+    "node_modules/tool/cli.js": "",
+  });
+  mkdirSync(join(folder, "node_modules/.bin"));
+  for (const name of ["c", "tool"]) symlinkSync(`../${name}/cli.js`, join(folder, "node_modules/.bin", name));
+  const modules = join(show(await pack(folder)), "node_modules");
+  const isThere = (name: string): boolean => existsSync(join(modules, name));
+  expect(["@a/b/package.json", "c/types.d.ts", ".bin/c", ".bin/tool", "tool"].map(isThere))
+    .toEqual([true, true, true, false, false]);
+});
+
+test("what a program writes stays in its data folder, and leaves the package whole", async () => {
+  await using place = new TestHome();
+  const folder = write(place, { "cell.toml": PROGRAM, "app.py": "1", "instance/app.db": "seed" });
+  mkdirSync(join(folder, "uploads"));
+  const first = await pack(folder);
+  const data = show(first);
+  writeFileSync(join(data, "instance/app.db"), "orders");
+  writeFileSync(join(data, "uploads/x"), "");
+  await openPackage(first.sha256);
+  show(await pack(write(place, { "app.py": "2", "instance/app.db": "another seed" })));
+  expect(["app.py", "instance/app.db", "uploads/x"].map((name) => readFileSync(join(data, name), "utf8")))
+    .toEqual(["2", "orders", ""]);
+});
+
+test("a site holds only its static files, and a TypeScript entry takes them along", async () => {
+  await using place = new TestHome();
+  const folder = write(place, { "cell.toml": SITE, "dist/a.js": "import 'absent'", "README.md": "" });
+  expect(namesIn(await pack(folder))).toEqual(["dist/a.js"]);
+  const opened = await pack(
+    write(place, { "cell.toml": `[cell]\nentry = "src/a.ts"\n${SITE}`, "src/a.ts": "export const f = () => 1;" }),
+  );
+  expect(namesIn(opened)).toEqual(["dist/a.js", "src/a.ts"]);
+  expect(serviceFiles(opened)).toEqual({ folder: join(opened.path, "app"), hasEntry: true });
+});
+
+test.each(["uses = ['pg']", "[cell.tcp]", "[cell.http]"])(
+  "a bundle with %s has the format of programs",
+  async (key) => {
+    await using place = new TestHome();
+    const folder = write(place, { "cell.toml": `[cell]\n${key}`, "index.ts": "export const f = () => 1;" });
+    expect((await pack(folder)).manifest.format).toBe(3);
+  },
+);
+
+test.each<[Record<string, string>, string]>([
+  [{ "index.html": "" }, "site"],
+  [{ "index.html": "", "cell.toml": "[cell.http]" }, "site"],
+  [{ "index.html": "", "app.js": "" }, "app.js"],
+  [{ "cell.toml": SITE, "vite.config.ts": "", "main.js": "", "index.html": '<script src="/main.js">' }, "site"],
+  [{ "cell.toml": '[cell.http]\nstatic = "."', "index.js": "" }, "site"],
+  [{ "cell.toml": SITE, "server.ts": "", "vite.config.ts": "" }, "server.ts"],
+  [{ "cell.toml": PROGRAM, "index.ts": "" }, "program"],
+  [{ "package.json": '{ "main": "./out/a" }', "out/a.js": "" }, "out/a.js"],
+  [{ "package.json": '{ "main": "index.js", "bin": { "b": "b.js" } }', "a.js": "", "b.js": "" }, "b.js"],
+  [{ "package.json": '{ "main": "out/a.js" }', "out/a.js": "", "index.ts": "" }, "index.ts"],
+])("the folder %j is %s", async (files, expected) => {
+  await using place = new TestHome();
+  const folder = write(place, files);
+  const source = serviceSource(folder, undefined);
+  expect(source.kind === "typescript" ? source.file.slice(folder.length + 1) : source.kind).toBe(expected);
+  if (source.kind !== "typescript") expect(() => sourceEntry(folder, undefined)).toThrow("needs a TypeScript entry");
+});
+
+test("the build runs in the folder, and its failure is thrown", async () => {
+  await using place = new TestHome();
+  const folder = write(place, { "cell.toml": '[cell]\nbuild = ["sh", "-c", "touch built; exit 3"]' });
+  await expect(runBuildCommand(folder, () => {})).rejects.toThrow("exit code 3");
+  expect(existsSync(join(folder, "built"))).toBe(true);
+});
+
+test.if(process.geteuid!() === 0)("the build of another user does not run", async () => {
+  await using place = new TestHome();
+  const folder = write(place, { "cell.toml": '[cell]\nbuild = ["false"]' });
+  for (const path of [folder, join(folder, "cell.toml")]) chownSync(path, 65534, 65534);
+  const lines: string[] = [];
+  await runBuildCommand(folder, (line) => lines.push(line));
+  expect(lines).toEqual([expect.stringContaining("does not run")]);
+});

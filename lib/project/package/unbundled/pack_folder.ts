@@ -1,0 +1,115 @@
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import { CellError, counted } from "../../../base/mod.ts";
+import { programSettings } from "../config/program_settings.ts";
+import { CONFIG_FILE, configFile, type ServiceConfig } from "../config/service_config.ts";
+import { platformsOf } from "../format/native_platform.ts";
+import type { TreeManifest } from "../format/tree_manifest.ts";
+import type { PackedCode } from "../pack_bundle_or_tree.ts";
+import { exclusionsOf, filesMatching, isInside, kindOf, matcherOf } from "./file_patterns.ts";
+import { type FolderListing, gitignoreFilter, listFolder, listStaticFolder } from "./folder_files.ts";
+import { addProductionPackages } from "./production_packages.ts";
+import { TreeContent, TreeLayout } from "./tree_layout.ts";
+import { assertSize, sizeText } from "./tree_size.ts";
+
+/** The part of a path that the working directory links to: a whole npm package, and any other file by itself. */
+const SHOWN_PART = /^node_modules\/(?:@[^/]+\/)?[^/]+|^.*/s;
+const NO_FILES: FolderListing = { files: [], links: [], emptyFolders: [] };
+
+/**
+ * Packs the folder of a program, or the static files of a site. `folder` has no links in its path. Throws INVALID_ARGUMENT for
+ * what `cell.toml` names in vain, and RESOURCE_EXHAUSTED when all is too large.
+ */
+export function packFolder(folder: string, config: ServiceConfig): PackedCode {
+  const { command, http } = programSettings(config);
+  const { files: patterns = [] } = config;
+  const isExcluded = matcherOf(folder, exclusionsOf(patterns));
+  const own = command === undefined ? NO_FILES : listOwnFiles(folder, isExcluded);
+  const served = http?.static === undefined ? NO_FILES : listStaticFolder(folder, http.static);
+  const content = new TreeContent();
+  const warnings: string[] = [];
+  for (const file of [...own.files, ...served.files, ...configuredFiles(folder, patterns)]) {
+    if (!isExcluded(file)) content.add(file);
+  }
+  if (http?.static !== undefined) content.follow(join(folder, http.static));
+  const missing = command === undefined ? [] : addProductionPackages(content, folder);
+  if (missing.length > 0) warnings.push(`package.json needs ${missing.join(", ")}. Run npm install, and deploy again`);
+  const program = command && addProgram(content, folder, command[0]!);
+  for (const link of new Set([...own.links, ...served.links])) {
+    if (!isExcluded(link) && !content.addLinkToContent(link)) {
+      warnings.push(`${link} is left out: the link leads to nothing that is packed. ${advice(folder, link)}`);
+    }
+  }
+  warnings.push(...unpackedArguments(content, folder, command?.slice(1) ?? []));
+  assertSize(content, folder);
+
+  const layout = new TreeLayout(content, join(folder, CONFIG_FILE));
+  const nameOf = (path: string): string => layout.nameOf(path)!;
+  const contents = new Map([...content.files].sort().map((file) => [file, readFileSync(file)]));
+  const platforms = program === undefined ? [] : platformsOf(contents.get(program)!);
+  const inner = [...content.files, ...content.links.keys()].filter((path) => isInside(path, folder));
+  const shown = command === undefined ? [] : inner.map((path) => SHOWN_PART.exec(relative(folder, path))![0]);
+  const tree: TreeManifest = {
+    folder: nameOf(folder),
+    options: {},
+    links: Object.fromEntries([...content.links].map((link) => link.map(nameOf))),
+    executables: [...contents.keys()].filter((file) => file === program || statSync(file).mode & 0o100).map(nameOf),
+    native: platforms.length === 0 ? {} : { [command![0]!]: platforms },
+    shown: Object.fromEntries(shown.map((name) => [name, nameOf(join(folder, name))])),
+    emptyFolders: own.emptyFolders.map((path) => relative(folder, path)).sort(),
+  };
+  const bytes = contents.values().reduce((sum, { length }) => sum + length, 0);
+  return {
+    files: new Map([...contents].map(([file, bytes]) => [nameOf(file), bytes])),
+    services: [],
+    warnings,
+    notes: [`packed as ${counted(contents.size, "file")}, ${sizeText(bytes)}`],
+    tree,
+  };
+}
+
+/** The cell.toml stays out, because its variables may be passwords. A package.json decides about `node_modules`. */
+function listOwnFiles(folder: string, isExcluded: (path: string) => boolean): FolderListing {
+  const isIgnored = gitignoreFilter(folder);
+  const others = [
+    configFile(folder),
+    ...existsSync(join(folder, "package.json")) ? [join(folder, "node_modules")] : [],
+  ];
+  return listFolder(folder, (path, isFolder) => others.includes(path) || isExcluded(path) || isIgnored(path, isFolder));
+}
+
+function configuredFiles(folder: string, patterns: readonly string[]): string[] {
+  return patterns.filter((pattern) => !pattern.startsWith("!")).flatMap((pattern) => {
+    const found = filesMatching(resolve(folder, pattern));
+    if (found.length > 0) return found;
+    throw new CellError("INVALID_ARGUMENT", `[cell] files: no file matches ${JSON.stringify(pattern)} in ${folder}`);
+  });
+}
+
+/**
+ * Adds the file that the command's first word names, and returns its real path; undefined for a program of the machine.
+ * `.gitignore` names nearly every compiled program, so it does not count here.
+ */
+function addProgram(content: TreeContent, folder: string, word: string): string | undefined {
+  if (word.startsWith("/") || word.includes("{")) return undefined;
+  const path = join(folder, word);
+  if (!word.includes("/")) {
+    return kindOf(path) === "file" && statSync(path).mode & 0o100 ? content.add(path) : undefined;
+  }
+  const refused = (why: string) => new CellError("INVALID_ARGUMENT", `[cell] command: ${why}`);
+  if (kindOf(path) !== "file") throw refused(`there is no file ${path}`);
+  const file = content.follow(path);
+  if (content.files.has(file) || isInside(file, folder)) return content.add(path);
+  throw refused(`${word} is ${file}, which lies outside of ${folder}. Name a program of the machine by its name`);
+}
+
+/** A warning for each argument that names a file which stays out. */
+function unpackedArguments(content: TreeContent, folder: string, words: readonly string[]): string[] {
+  return words.map((word) => resolve(folder, word))
+    .filter((path) => isInside(path, folder) && kindOf(path) === "file" && !content.holds(path))
+    .map((path) => `the command names ${relative(folder, path)}, which is not packed. ${advice(folder, path)}`);
+}
+
+function advice(folder: string, path: string): string {
+  return `To pack it: [cell] files = [${JSON.stringify(relative(folder, path).split("/")[0])}]`;
+}
