@@ -1,4 +1,5 @@
 import type { DeployPreview } from "../../lib/service/agent_api/mod.ts";
+import { parseHosts } from "../../lib/project/package/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
 import { collect } from "../options/repeatable.ts";
@@ -28,6 +29,7 @@ export function installCommand(): AnyCommand {
     .addOption(mirrorOption("one more git repository to ask"))
     .option("-e, --env <name=value>", "its environment, instead of the one before; repeatable", collect)
     .option("--env-file <file>", "the same, NAME=VALUE lines of a file; repeatable; --env wins", collect)
+    .option("--host <name>", "a host name for its [cell.http], instead of those before; repeatable", collect)
     .option("--update", "choose this folder's dependencies anew")
     .option("--force", "install it even if its event types do not fit")
     .option("--dry-run", "only say what would change")
@@ -66,6 +68,7 @@ export function installCommand(): AnyCommand {
         name: given.as,
         mirrors: (given.mirror ?? []).map((mirror) => mirrorText(mirror)),
         env: environmentFor(given),
+        hosts: given.host && parseHosts(given.host, "--host"),
         node: on,
         isForced: force,
         deploy: installer({ ...given, on, json, ...dryRun && { dryRun } }, previews),

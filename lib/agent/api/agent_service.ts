@@ -111,6 +111,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
       const loss = this.#supervisor.lostPorts.lossOf(name);
       return loss === undefined ? [] : [`${name}: ${loss}`];
     });
+    const lostHosts = this.local.sites.owners().losses();
     const instances = this.local.instances();
     const [gatewayLines, ofStore] = await Promise.all([
       this.#gatewayProblems.of("gateway", instances),
@@ -118,7 +119,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     ]);
     const ofGateway = gatewayLines.map((line) => `gateway: ${line}`);
     // A restart of the machine, which a watchdog may order, helps with none of these.
-    return { healthy, problems: [...problems, ...losses, ...ofGateway, ...ofStore, ...diskProblems()] };
+    return { healthy, problems: [...problems, ...losses, ...lostHosts, ...ofGateway, ...ofStore, ...diskProblems()] };
   }
 
   deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer> {

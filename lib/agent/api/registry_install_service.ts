@@ -12,7 +12,7 @@ import type {
 import { CellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { assertUserServiceName, home } from "../../host/home/mod.ts";
-import { checkEnvironment, offerPackage, roleOf } from "../../project/package/mod.ts";
+import { checkEnvironment, offerPackage, parseHosts, roleOf } from "../../project/package/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import {
   type Code,
@@ -123,7 +123,13 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
     const isAsleep = core.instances().every(({ id, pid }) => id.service !== name || pid === undefined);
     const settings = { ...deployed.get(name) === undefined && { replicas: 0, minReplicas: 0 }, ...env && { env } };
     const release = { service: name, package: sha256, mode: "deploy", parallel, force: true } as const;
-    return { ...release, ...settings, origin, isUntried: isAsleep || parallel };
+    const hosts = origin.hosts ?? deployed.get(name)?.releases.at(-1)?.marks.origin?.hosts;
+    return {
+      ...release,
+      ...settings,
+      origin: { ...origin, ...hosts && { hosts: parseHosts(hosts, "its hosts") } },
+      isUntried: isAsleep || parallel,
+    };
   }
 
   /** Callers without a schema reach the release with the highest number. That has to be the author's latest. */

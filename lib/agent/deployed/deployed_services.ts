@@ -11,6 +11,8 @@ const NUMBERS_KEPT = 8;
 export class DeployedServices {
   /** Grows with every change of a service. */
   revision = 0;
+  /** Hears of each service that was read again. */
+  onChange: (name: string) => void = () => {};
   readonly #services = new Map<string, StoredService>();
   /** Why the last change of a service was undone, until something else is asked for. */
   readonly #failures = new Map<string, CellError>();
@@ -55,6 +57,7 @@ export class DeployedServices {
       this.#services.delete(name);
       this.#served.delete(name);
     }
+    this.onChange(name);
     return service;
   }
 
@@ -62,6 +65,7 @@ export class DeployedServices {
   refresh(name: string): void {
     const service = this.store.service(name);
     if (service !== undefined && this.#services.has(name)) this.#put(service);
+    this.onChange(name);
   }
 
   /** The number of a release that people are told: of a kept service it is the cluster's. */

@@ -25,7 +25,12 @@ export class DeployChecks implements DeployPort {
     }
     await this.local.roles.assertFits(request, this.local.supervisor.deployed.get(service));
     await waitForSecretsTrial(this.local.supervisor, service);
+    await this.assertHostsFree(service, request.package);
     return species;
+  }
+
+  assertHostsFree(service: string, sha256: string): Promise<void> {
+    return this.local.sites.assertFree(service, sha256);
   }
 
   /** `species` names the schema of a package that this node may not hold. */

@@ -17,6 +17,7 @@ import { PreviewService } from "./preview_service.ts";
 import { SecretsService } from "./secrets_service.ts";
 import { LocalSealedSettings } from "./local_sealed_settings.ts";
 import { RollbackService } from "./rollback_service.ts";
+import { SitesService } from "./sites_service.ts";
 import { TakeoverSettings } from "./takeover_settings.ts";
 import { FailoverWait } from "./failover_wait.ts";
 
@@ -90,8 +91,10 @@ export class FleetWiring {
       leases,
       sealKey,
       onDesiredState,
+      onSites: () => sites.review(),
       log,
     });
+    const sites: SitesService = new SitesService(local, fleet);
     cluster.answer({
       holdLoad: (caller, service, sha256, sealed) =>
         this.artifacts.manager.hold({ service, package: sha256, settings: sealed || undefined }, caller.node),
@@ -133,6 +136,7 @@ export class FleetWiring {
       scaling,
       routing,
       service,
+      sites,
       new RollbackService(local, fleet, service),
       new SecretsService(local, this),
       new PreviewService(local, node, this),

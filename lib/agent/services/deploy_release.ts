@@ -77,7 +77,7 @@ export async function previewDeploy(
 async function checkedPlan(
   request: ReleaseRequest,
   code: Code,
-  { supervisor, sealed }: LocalServices,
+  { supervisor, sealed, sites }: LocalServices,
 ): Promise<{ before: StoredService | undefined; plan: DeployPlan; sandboxWarnings: readonly string[] }> {
   const { service } = request;
   refuseTaken(service);
@@ -89,6 +89,7 @@ async function checkedPlan(
     if (before === undefined) return request.origin === undefined ? await sealed.waiting(service) : undefined;
     return request.env === undefined ? settings : await sealed.withVariables(service, settings, undefined);
   });
+  await sites.assertFree(service, code.sha256, plan.marks.origin);
   const sandboxWarnings = supervisor.sandboxes?.choose({ package: code.sha256, marks: plan.marks })?.warnings ?? [];
   const { rules, maxReplicas } = plan.settings;
   const idleMemoryBytes = plan.release === undefined ? undefined : supervisor.scaled.idleMemoryBytes(service);

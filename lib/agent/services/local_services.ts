@@ -2,6 +2,7 @@ import type { InstanceStatus, ServiceStatus } from "../../service/agent_api/mod.
 import { KeyedMutex, toCellError } from "../../base/mod.ts";
 import { prunePackages, trimOffered } from "../../project/package/mod.ts";
 import type { LocalRoles } from "./local_roles.ts";
+import { LocalSites } from "./local_sites.ts";
 import { scalingModeOf } from "../deployed/mod.ts";
 import { neededReleases, type StateStore } from "../state/mod.ts";
 import { endingError, type Supervisor } from "../supervisor/mod.ts";
@@ -16,6 +17,7 @@ export class LocalServices {
   announce: () => Promise<void> = () => Promise.resolve();
   /** Set before the agent answers calls. */
   sealed!: SealedPort;
+  readonly sites: LocalSites;
   readonly #changes = new KeyedMutex();
   #isEnding = false;
 
@@ -24,7 +26,9 @@ export class LocalServices {
     readonly supervisor: Supervisor,
     readonly roles: LocalRoles,
     private readonly log: (line: string) => void,
-  ) {}
+  ) {
+    this.sites = new LocalSites(store);
+  }
 
   get isEnding(): boolean {
     return this.#isEnding;

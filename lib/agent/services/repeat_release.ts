@@ -28,6 +28,7 @@ export function rollBack(local: LocalServices, name: string, to: number | undefi
     const request = { service: name, package: earlier.package, mode: "swap" } as const;
     const { schema } = await codeOf({ ...request, service: earlier.marks.origin?.service ?? name });
     await local.roles.assertFits(request, service);
+    await local.sites.assertFree(name, earlier.package, earlier.marks.origin);
     assertRulesFit(earlier.rules, { schema, maxReplicas: service.maxReplicas });
     const sealed = await local.sealed.withVariables(name, service.releases.at(-1)!.marks.sealed, earlier.marks.sealed);
     return await repeat(local, name, earlier, sealed, 0);

@@ -55,6 +55,8 @@ export interface LeasePort extends FleetLeases {
 export interface DeployPort {
   /** Checks a request as a deploy to one node does. Returns the species of its package. */
   inspect(request: KeepRequest): Promise<string>;
+  /** Throws ALREADY_EXISTS if a package claims a host and path of another service. */
+  assertHostsFree(service: string, sha256: string): Promise<void>;
   /** The check of scaling rules against the code of a package. */
   ruleCheck(service: string, sha256: string): Promise<RuleCheck>;
   /** Throws FAILED_PRECONDITION when the package breaks the callers of `current`, or of a deployment that it takes over. */

@@ -92,6 +92,7 @@ export class DesiredStateEditor {
       if (earlier.id === current?.id && trial === undefined) return answerOf(service, earlier, "unchanged", []);
       const release = { service, package: earlier.package, settings: earlier.settings, where };
       const { settings, warnings } = await this.options.artifacts.prepare(release, { env: undefined, current });
+      await this.options.deploys.assertHostsFree(service, earlier.package);
       this.#assertStill(session, service, current);
       const code = changes.rollback(service, earlier, settings);
       await session.commit(service, changes.publish(service, changes.require(service).size, code));

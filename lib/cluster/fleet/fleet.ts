@@ -37,6 +37,8 @@ export interface FleetOptions {
   sealKey(): Uint8Array;
   /** The code, size or secrets of a service have changed; without a name, that of any service may have. */
   onDesiredState(service?: string): void;
+  /** A record of a site has come or gone, or another session has begun. */
+  onSites(): void;
   log(line: string): void;
 }
 
@@ -266,6 +268,7 @@ export class Fleet {
       const link = cluster.network?.fleet;
       this.#session = new FleetSession({ ...this.#sessionOptions(), identity, link });
       [this.#isUsed, this.#isRetained, this.#failure] = [true, false, undefined];
+      this.options.onSites();
     } else if (!this.ended.aborted) this.#resumeAll();
     this.stepped.notify();
   }
@@ -285,6 +288,7 @@ export class Fleet {
       leases,
       heldBack: host.heldBack(),
       onRecord: (record) => {
+        if (record.body.kind === "site") this.options.onSites();
         if (record.body.kind === "code" || record.body.kind === "size" || record.body.kind === "secret") {
           this.#isRetained = false;
           this.#changed?.add(serviceOf(record));

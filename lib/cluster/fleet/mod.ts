@@ -20,6 +20,8 @@
  * **Secrets** (`core/secret_changes.ts`). Each change of a secret has a record of its own. A release that lacks one is
  * written again with it, so secrets merge apart from code.
  *
+ * **Hosts** (`core/site_claims.ts`). Each node signs the hosts and paths of its services, kept or not. The oldest claim wins.
+ *
  * **A roll-out** (`core/rollout_waves.ts`) goes through the chosen nodes in waves of 1, 2, 4. Each node reads the
  * statuses of the nodes before it. One status that says "failed" takes every node back to the release before. The
  * writer or its deputy then signs the outcome into the code record (`core/record_endorser.ts`), and later failures undo nothing.
@@ -50,9 +52,14 @@ export {
   type Order,
   place,
   type Plan,
+  publishClaims,
+  recordedClaims,
   type Release,
   scoreOf,
   type SecretChange,
+  type SiteClaim,
+  SiteOwners,
+  siteText,
   type Sizing,
   type SupervisorPort,
 } from "./core/mod.ts";

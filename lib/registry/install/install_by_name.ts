@@ -25,6 +25,8 @@ export interface InstallOptions extends InstallTerms {
   /** Mirrors beside those of the trusted authors. */
   readonly mirrors: readonly string[];
   readonly env?: Record<string, string> | undefined;
+  /** See `Installation.hosts`. */
+  readonly hosts?: string[] | undefined;
 }
 
 /**
@@ -32,7 +34,7 @@ export interface InstallOptions extends InstallTerms {
  * needs. Throws as `findService`, `resolveReleases` and `installReleases`.
  */
 export async function installByName(text: string, options: InstallOptions): Promise<InstallOutcome[]> {
-  const { mirrors, env, node, warn } = options;
+  const { mirrors, env, hosts, node, warn } = options;
   await using agent = await connectToAgent({ node });
   const present = await releasesAt(agent);
   const renamed = renamedService(text, present);
@@ -56,7 +58,11 @@ export async function installByName(text: string, options: InstallOptions): Prom
   notes.forEach((line) => warn(line));
   const name = options.name ?? (renamed === undefined ? service : text.trim().toLowerCase());
   const roots = [{ name, release: root! }];
-  const installed = await installReleases({ agent, roots, releases, env, isProvided: () => false }, fetcher, options);
+  const installed = await installReleases(
+    { agent, roots, releases, env, hosts, isProvided: () => false },
+    fetcher,
+    options,
+  );
   for (const other of namesBehind(root!, present)) {
     if (other === name || installed.some((one) => one.name === other)) continue;
     const on = node === undefined ? "" : ` --on ${node}`;

@@ -104,7 +104,8 @@ function stepsOf(name: string, releases: readonly PublishedRelease[], input: Pla
     const { package: sha256, species } = release;
     const origin = originOf(name, release, input);
     const same = installed.find((one) => one.package === sha256);
-    if (same !== undefined && Bun.deepEquals(same.origin, origin)) return { name, release };
+    // The agent keeps the operator's hosts.
+    if (same !== undefined && Bun.deepEquals({ ...same.origin, hosts: undefined }, origin)) return { name, release };
     const successors = installed.filter((one) =>
       same === undefined && one.origin.release > release.release && isStanding(one) &&
       (one.species === species || accepts(one.package, sha256))

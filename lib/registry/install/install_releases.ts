@@ -16,6 +16,8 @@ export interface Installation extends Pick<PlanInput, "roots" | "releases" | "is
   readonly agent: AgentClient;
   /** The environment of the roots, instead of the one before. */
   readonly env?: Record<string, string> | undefined;
+  /** The hosts of the roots, instead of those before. */
+  readonly hosts?: string[] | undefined;
 }
 
 /** The caller's part in an installation. */
@@ -48,7 +50,7 @@ export interface InstallOutcome {
 }
 
 /** The steps that an installation would take now. Its packages are on this machine. Throws as `planInstall`. */
-export async function stepsFor({ agent, env, ...wanted }: Installation): Promise<PlanStep[]> {
+export async function stepsFor({ agent, env, hosts, ...wanted }: Installation): Promise<PlanStep[]> {
   const present = await agent.origins().catch(explainOldAgent);
   const others = present.flatMap(({ origin }) =>
     origin === null ||
@@ -66,9 +68,10 @@ export async function stepsFor({ agent, env, ...wanted }: Installation): Promise
   };
   return planInstall(input).map((step) => {
     const { name, release, request, successor } = step;
-    if (env === undefined || successor !== undefined || !isRoot(step, wanted)) return step;
+    if ((env ?? hosts) === undefined || successor !== undefined || !isRoot(step, wanted)) return step;
     const again = { name, package: release.package, origin: originOf(name, release, input), parallel: false };
-    return { ...step, request: { ...request ?? again, env } };
+    const asked = request ?? again;
+    return { ...step, request: { ...asked, ...env && { env }, ...hosts && { origin: { ...asked.origin, hosts } } } };
   });
 }
 

@@ -9,6 +9,7 @@ import type { RegistryApi } from "./registry_api.ts";
 import type { SandboxApi } from "./sandbox_api.ts";
 import type { ScalingApi } from "./scaling_api.ts";
 import type { SecretsApi } from "./secrets_api.ts";
+import type { SitesApi } from "./sites_api.ts";
 
 /** The methods of the service `nucleus`. Each signature ends with its tags, which `mod.ts` explains. */
 export type AgentMethods =
@@ -22,4 +23,5 @@ export type AgentMethods =
   & RegistryApi
   & AuthorityApi
   & ReadingsApi
+  & SitesApi
   & EventsApi;

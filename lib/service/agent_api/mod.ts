@@ -40,4 +40,5 @@ export { AGENT_SCHEMA, METHOD_LISTS } from "./agent_schema.ts";
 export type * from "./registry_api.ts";
 export { CANARY_VARIABLE, FENCE_VARIABLE, INSTALLED_VARIABLE, originIn } from "./release_variables.ts";
 export type * from "./secrets_api.ts";
+export type * from "./sites_api.ts";
 export { STOPPED_NOTE } from "./stopped_scaling_note.ts";

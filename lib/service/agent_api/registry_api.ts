@@ -11,6 +11,8 @@ export interface Origin {
   release: number;
   /** The names on this node of the services that the code calls by other names. */
   aliases: { [imported: string]: string };
+  /** The hosts that the operator has given a service with `[cell.http]`. */
+  hosts?: string[];
 }
 
 /** One release to install. */

@@ -280,7 +280,7 @@ export class FleetCore {
     const { kind } = record.body;
     if (replaced !== undefined) this.#endorser.onReplaced(replaced, record);
     if (kind === "node") [this.#membership, this.#isAllDue] = [undefined, true];
-    else if (kind !== "note") this.#due.add(serviceOf(record));
+    else if (kind !== "note" && kind !== "site") this.#due.add(serviceOf(record));
     this.options.onRecord(record);
     this.options.wake();
   }

@@ -25,4 +25,5 @@ export type { ListedName, SecretChange } from "./secret_changes.ts";
 export { type Absence, absenceOf, whereaboutsOf } from "./service_whereabouts.ts";
 export { type DesiredState, desiredStateOf, type Plan } from "./service_plan.ts";
 export { isPersonal, isRecordSubject, readRecord, serviceOf } from "./signed_record.ts";
+export { publishClaims, recordedClaims, SiteOwners, siteText } from "./site_claims.ts";
 export type { FleetKeys, RecordWriter } from "./writer_certificates.ts";

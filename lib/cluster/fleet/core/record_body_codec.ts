@@ -13,6 +13,7 @@ import {
   type Release,
   type SecretRecord,
   type SecretValue,
+  type SiteRecord,
   type SizeRecord,
   type SizeTrial,
   type Sizing,
@@ -51,6 +52,10 @@ const ATTEMPTS = ["none", "starting", "standby", "skipped", "failed"] as const;
  * word as its change: they store it and pass it on, and no service of theirs has its subject.
  */
 const SECRET_CHANGE = "secret";
+/** The claim of a site travels in the same way, as a conflict of size. */
+const SITE_CHANGE = "site";
+const HOST_BYTES_MAX = 253;
+const PATH_BYTES_MAX = 200;
 
 const CONTROL_PATTERN = new RegExp(`[${CONTROLS}]`, "gu");
 const ENCODER = new TextEncoder();
@@ -71,6 +76,8 @@ export function writeBody(writer: ByteWriter, body: RecordBody): void {
       return writeBytes(writer, body.bytes);
     case "secret":
       return writeSecret(writer, body);
+    case "site":
+      return writeSite(writer, body);
     case "code-conflict":
     case "size-conflict":
       writer.hex(body.winner).ascii(body.node).ascii(body.change).uint48(body.atMs);
@@ -78,7 +85,7 @@ export function writeBody(writer: ByteWriter, body: RecordBody): void {
 }
 
 /** Reads the fields of a body. A later version may append more, which are passed over. Throws `MalformedError`. */
-export function readBody(reader: ByteReader, kind: Exclude<RecordBody["kind"], "secret">): RecordBody {
+export function readBody(reader: ByteReader, kind: Exclude<RecordBody["kind"], "secret" | "site">): RecordBody {
   switch (kind) {
     case "code":
       return readCode(reader);
@@ -271,15 +278,33 @@ function readAttempt(reader: ByteReader): Attempt | undefined {
   return state === "none" ? undefined : { state, release: reader.hex(8, "a release"), reason: readText(reader) };
 }
 
-function readConflict(reader: ByteReader, kind: Conflict["kind"]): Conflict | SecretRecord {
+function readConflict(reader: ByteReader, kind: Conflict["kind"]): Conflict | SecretRecord | SiteRecord {
   const [winner, node, change] = [reader.hex(8, "the winner"), readWord(reader), readWord(reader)];
   const atMs = reader.uint48("the time");
+  if (kind === "size-conflict" && change === SITE_CHANGE) return readSite(reader, node, atMs);
   if (kind !== "code-conflict" || change !== SECRET_CHANGE) return { kind, winner, node, change, atMs };
   const phase = readChoice(reader, SECRET_PHASES, "the phase");
   const { hasEarlier } = readFlags(reader, ["hasEarlier"]);
   const [life, name, value] = [reader.uint32("the life"), readWord(reader), readSecretValue(reader, atMs)];
   const earlier = hasEarlier ? readSecretValue(reader, reader.uint48("the earlier time")) : undefined;
   return { kind: "secret", release: winner, phase, service: node, life, name, value, earlier };
+}
+
+function writeSite(writer: ByteWriter, site: SiteRecord): void {
+  writer.hex(NO_VERSION).ascii(site.service).ascii(SITE_CHANGE).uint48(site.sinceMs);
+  writer.uint8(bitsOf([site.isWithdrawn, site.isKept])).ascii(site.host).ascii(site.path).ascii(site.methods);
+}
+
+function readSite(reader: ByteReader, service: string, sinceMs: number): SiteRecord {
+  return {
+    kind: "site",
+    service,
+    sinceMs,
+    ...readFlags(reader, ["isWithdrawn", "isKept"]),
+    host: reader.ascii(HOST_BYTES_MAX, "the host"),
+    path: reader.ascii(PATH_BYTES_MAX, "the path"),
+    methods: reader.ascii(PATH_BYTES_MAX, "the path of the methods"),
+  };
 }
 
 /** By its bytes, a later phase of a change replaces an earlier one. */

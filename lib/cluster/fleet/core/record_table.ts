@@ -31,7 +31,10 @@ export class RecordTable {
   }
 
   /** The records that the nodes have written of one service. */
-  group<Kind extends "node" | "holding" | "note" | "secret">(kind: Kind, subject: string): Signed<BodyOf<Kind>>[] {
+  group<Kind extends "node" | "holding" | "note" | "secret" | "site">(
+    kind: Kind,
+    subject: string,
+  ): Signed<BodyOf<Kind>>[] {
     return [...this.#groups.get(`${kind} ${subject}`)?.values() ?? []] as Signed<BodyOf<Kind>>[];
   }
 

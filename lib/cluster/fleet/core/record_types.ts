@@ -234,8 +234,27 @@ export interface SecretRecord {
   readonly earlier: SecretValue | undefined;
 }
 
+/** A service's claim to a host and path. */
+export interface SiteClaim {
+  readonly service: string;
+  /** Empty in the claim that only says that the service speaks HTTP. */
+  readonly host: string;
+  readonly path: string;
+  /** The path of the typed methods; empty for none. */
+  readonly methods: string;
+  readonly isKept: boolean;
+}
+
+/** A claim of a service on the writer's node. The subject is derived from the service, the node, the host and the path. */
+export interface SiteRecord extends SiteClaim {
+  readonly kind: "site";
+  /** When the service first made the claim, on any node. */
+  readonly sinceMs: number;
+  readonly isWithdrawn: boolean;
+}
+
 /** The content of a record. */
-export type RecordBody = CodeRecord | SizeRecord | NodeSpec | NodeStatus | Conflict | Note | SecretRecord;
+export type RecordBody = CodeRecord | SizeRecord | NodeSpec | NodeStatus | Conflict | Note | SecretRecord | SiteRecord;
 
 /** A node that has written or signed a record. */
 export interface Author {

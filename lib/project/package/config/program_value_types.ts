@@ -1,7 +1,9 @@
+import { CellError } from "../../../base/mod.ts";
 import { isTable, listOf, refined, text, type ValueType } from "../../../host/toml/mod.ts";
 
 /** Each host is part of a record that all nodes hold. */
 const HOSTS_MAX = 16;
+const PATH_BYTES_MAX = 200;
 const HOST_NAME = /^(?:\*\.)?(?:[a-z0-9_](?:[a-z0-9_-]{0,61}[a-z0-9])?\.)*[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
 const STOP_SIGNALS: readonly NodeJS.Signals[] = [
   "SIGTERM",
@@ -43,11 +45,18 @@ export const HOSTS: ValueType<string[]> = refined(
   (hosts) => [...new Set(hosts)],
 );
 
+/** Reads host names that no `cell.toml` has. Throws INVALID_ARGUMENT, which begins with `what`. */
+export function parseHosts(names: readonly string[], what: string): string[] {
+  const hosts = HOSTS.read([...names]);
+  if (hosts !== undefined) return hosts;
+  throw new CellError("INVALID_ARGUMENT", `${what}: expected ${HOSTS.expected}, found ${JSON.stringify(names)}`);
+}
+
 /** A path as a client sends it, without a slash at its end. */
 export const PATH_PREFIX: ValueType<string> = refined(
   text(
-    'a path in quotes such as "/api", without "?", "#" and "*"',
-    (path) => path.length <= 200 && !/[?#*]/.test(path),
+    `a path in quotes such as "/api", of at most ${PATH_BYTES_MAX} bytes, without "?", "#" and "*"`,
+    (path) => targetOf(path).length <= PATH_BYTES_MAX && !/[?#*]/.test(path),
   ),
   (path) => targetOf(path).replace(/(?<=.)\/+$/, ""),
 );

@@ -1,0 +1,42 @@
+import { DAY } from "../../base/mod.ts";
+import { type Fleet, publishClaims, recordedClaims } from "../../cluster/fleet/mod.ts";
+import type { HttpSite, SitesApi } from "../../service/agent_api/mod.ts";
+import type { LocalServices } from "../services/mod.ts";
+
+/** Tells the cluster of this node's hosts, and answers with those of all nodes. */
+export class SitesService implements SitesApi {
+  /** The session whose records say what this node claims. */
+  #published: unknown;
+
+  constructor(private readonly local: LocalServices, private readonly fleet: Fleet) {
+    local.sites.cluster = {
+      informed: () => fleet.informed(),
+      claims: () => {
+        this.#publish();
+        return fleet.session && recordedClaims(fleet.session.core.context);
+      },
+    };
+    local.supervisor.deployed.onChange = (name) => {
+      if (local.sites.reload(name)) this.review();
+    };
+    setInterval(() => this.review(), DAY).unref();
+  }
+
+  async sites(): Promise<HttpSite[]> {
+    await this.fleet.loaded();
+    return this.local.sites.owners().sites();
+  }
+
+  /** Schedules a comparison of this node's records with its claims. */
+  review(): void {
+    this.#published = undefined;
+    setImmediate(() => this.#publish());
+  }
+
+  #publish(): void {
+    const { session } = this.fleet;
+    if (session === undefined || session === this.#published || this.local.isEnding) return;
+    publishClaims(this.local.sites.claims(), session.core.self.id, session.core.context, Date.now());
+    this.#published = session;
+  }
+}

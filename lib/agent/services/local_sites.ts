@@ -1,0 +1,78 @@
+import { CellError, orElse } from "../../base/mod.ts";
+import { type SiteClaim, SiteOwners, siteText } from "../../cluster/fleet/mod.ts";
+import { packageManifest, programSettings } from "../../project/package/mod.ts";
+import type { Origin } from "../../service/agent_api/mod.ts";
+import type { StateStore, StoredService } from "../state/mod.ts";
+
+/** The claims of the whole cluster. */
+export interface ClusterSites {
+  /** Resolves when this node has heard the other nodes' claims. */
+  informed(): Promise<unknown>;
+  /** With this node's own; undefined for a single machine. */
+  claims(): readonly SiteClaim[] | undefined;
+}
+
+/** The hosts and paths that this node's services claim, and the check of a new claim. */
+export class LocalSites {
+  /** Set before the agent answers calls. */
+  cluster: ClusterSites = { informed: () => Promise.resolve(), claims: () => undefined };
+  /** By service. Read at the first need, because that opens the manifest of every service. */
+  #claims: Map<string, readonly SiteClaim[]> | undefined;
+
+  constructor(private readonly store: StateStore) {}
+
+  /** Those of all releases that are active or on trial. */
+  claims(): SiteClaim[] {
+    this.#claims ??= new Map(this.store.services().map((service) => [service.name, claimsOfService(service)]));
+    return [...this.#claims.values()].flat();
+  }
+
+  /** Reads a service that has changed. Returns whether its claims may have. */
+  reload(name: string): boolean {
+    if (this.#claims === undefined) return true;
+    const service = this.store.service(name);
+    const [before, after] = [this.#claims.get(name) ?? [], service === undefined ? [] : claimsOfService(service)];
+    if (after.length === 0) this.#claims.delete(name);
+    else this.#claims.set(name, after);
+    return before.length + after.length > 0;
+  }
+
+  owners(): SiteOwners {
+    return new SiteOwners(this.cluster.claims() ?? this.claims());
+  }
+
+  /** Throws ALREADY_EXISTS, with the owner's name, if a package claims a host and path of another service. */
+  async assertFree(service: string, sha256: string, origin?: Origin): Promise<void> {
+    const claims = claimsOfPackage(service, sha256, origin).filter(({ host }) => host !== "");
+    if (claims.length === 0) return;
+    await this.cluster.informed();
+    const owners = this.owners();
+    const taken = claims.find((claim) => owners.rivalOf(claim) !== undefined);
+    if (taken === undefined) return;
+    const owner = owners.rivalOf(taken);
+    throw new CellError(
+      "ALREADY_EXISTS",
+      `deploying ${service}: ${
+        siteText(taken)
+      } belongs to ${owner}. Choose another host or path, or deploy ${owner} without it first.`,
+      { data: { started: false } },
+    );
+  }
+}
+
+/** Of two releases with the same host and path, the older one says where the methods are. */
+function claimsOfService({ name, releases }: StoredService): SiteClaim[] {
+  const claims = releases.flatMap(({ package: sha256, marks }) =>
+    claimsOfPackage(name, sha256, marks.origin)
+      .map((claim) => ({ ...claim, isKept: marks.kept !== undefined }))
+  );
+  return [...Map.groupBy(claims, ({ host, path }) => host + path).values()].map(([first]) => first!);
+}
+
+/** An installed service has the hosts that its operator has named, and not its author's. A damaged package claims nothing. */
+function claimsOfPackage(service: string, sha256: string, origin: Origin | undefined): Omit<SiteClaim, "isKept">[] {
+  const http = orElse(() => programSettings(packageManifest(sha256)).http, undefined);
+  if (http === undefined) return [];
+  const hosts = origin === undefined ? http.hosts : origin.hosts ?? [];
+  return ["", ...hosts].map((host) => ({ service, host, path: http.path, methods: http.methods ?? "" }));
+}

@@ -1,0 +1,69 @@
+import { expect, test } from "bun:test";
+import { SECOND } from "../../../base/mod.ts";
+import { publishClaims, recordedClaims, type SiteClaim, SiteOwners } from "./mod.ts";
+import { withHello } from "./testing/hello_service_fixture.ts";
+import type { SimulatedAgent } from "./testing/simulated_agent.ts";
+import { SimulatedFleet } from "./testing/simulated_fleet.ts";
+
+const SHOP = "shop.example.com";
+
+function claim(node: SimulatedAgent, ...claims: (Partial<SiteClaim> & { service: string })[]): void {
+  const whole = claims.flatMap((one) =>
+    ["", one.host ?? SHOP].map((host) => ({ path: "/", methods: "", isKept: false, ...one, host }))
+  );
+  publishClaims(whole, node.id, node.core.context, node.gossip.machine.clock.nowMs);
+}
+
+const ownersAt = (node: SimulatedAgent): SiteOwners => new SiteOwners(recordedClaims(node.core.context));
+const hostsAt = (node: SimulatedAgent): string[] =>
+  ownersAt(node).sites().map(({ service, hosts, path }) => `${service} ${hosts.join()}${path}`);
+
+test("of two claims that raced, all nodes choose the older one, also while its node is away", () => {
+  const world = new SimulatedFleet({ nodes: 3 });
+  const [ann, bob, cid] = world.nodes;
+  claim(bob!, { service: "shop" }, { service: "api", path: "/api" });
+  world.run(1);
+  claim(ann!, { service: "blog" });
+  world.settle();
+  const expected = [`api ${SHOP}/api`, "blog /", `shop ${SHOP}/`];
+  for (const node of world.nodes) expect(hostsAt(node)).toEqual(expected);
+  expect(ownersAt(ann!).losses()).toEqual([`blog: it gets no requests for ${SHOP}, which belongs to shop`]);
+  bob!.crash();
+  world.run(60 * SECOND);
+  expect(hostsAt(cid!)).toEqual(expected);
+  world.expel(bob!);
+  expect(hostsAt(cid!)).toEqual([`blog ${SHOP}/`]);
+});
+
+test("a service keeps its host when it moves, and a withdrawn claim frees it", () => {
+  const world = new SimulatedFleet({ nodes: 3 });
+  const [ann, bob, cid] = world.nodes;
+  for (const [node, service] of [[ann!, "shop"], [bob!, "blog"], [cid!, "shop"]] as const) {
+    claim(node, { service });
+    world.settle();
+  }
+  claim(ann!);
+  world.settle();
+  expect(hostsAt(bob!)).toEqual(["blog /", `shop ${SHOP}/`]);
+  claim(cid!);
+  world.settle();
+  expect(hostsAt(ann!)).toEqual([`blog ${SHOP}/`]);
+});
+
+test("a lost node's claim for a kept service ends when another node has the service", () => {
+  const { world, holders: [lost], others: [other] } = withHello({ nodes: 2 }, { keep: 1 });
+  claim(lost!, { service: "hello", isKept: true });
+  world.settle();
+  lost!.crash();
+  expect(hostsAt(other!)).toEqual([`hello ${SHOP}/`]);
+  world.until(() => world.running("hello").length > 0, "the replacement");
+  claim(other!, { service: "hello", host: "new.example.com", isKept: true });
+  expect(hostsAt(other!)).toEqual(["hello new.example.com/"]);
+});
+
+test("the longest claim fits into a record", () => {
+  const [node] = new SimulatedFleet({ nodes: 1 }).nodes;
+  const path = "/".repeat(200);
+  claim(node!, { service: "s".repeat(63), host: "h".repeat(253), path, methods: path });
+  expect(ownersAt(node!).sites()).toMatchObject([{ hosts: ["h".repeat(253)], methods: path }]);
+});

@@ -1,0 +1,104 @@
+/**
+ * A host and path belong to one service. Each node signs a record for every host and path of the services that it has. Where two
+ * services claim the same, the older claim wins, so nodes with the same records agree on the owner.
+ */
+import { compareText } from "../../../base/mod.ts";
+import type { HttpSite } from "../../../service/agent_api/mod.ts";
+import { type RecordStore, REFRESH_MS } from "./record_store.ts";
+import type { Signed, SiteClaim, SiteRecord } from "./record_types.ts";
+import type { PlanContext } from "./service_plan.ts";
+import { isSameBody } from "./signed_record.ts";
+
+/** A single machine has no records, so its claims have no date. */
+type DatedClaim = SiteClaim & { readonly sinceMs?: number };
+
+/** The claim that has won each host and path. */
+export class SiteOwners {
+  readonly #claims: readonly DatedClaim[];
+  readonly #winners = new Map<string, DatedClaim>();
+
+  constructor(claims: readonly DatedClaim[]) {
+    this.#claims = claims.toSorted((one, other) =>
+      (one.sinceMs ?? 0) - (other.sinceMs ?? 0) || compareText(one.service, other.service) ||
+      compareText(one.methods, other.methods)
+    );
+    for (const claim of this.#claims) if (!this.#winners.has(keyOf(claim))) this.#winners.set(keyOf(claim), claim);
+  }
+
+  /** The other service that owns the host and path of a claim; undefined if they are free or its own. */
+  rivalOf(claim: Pick<SiteClaim, "service" | "host" | "path">): string | undefined {
+    const owner = this.#winners.get(keyOf(claim))?.service;
+    return owner === claim.service ? undefined : owner;
+  }
+
+  /** Dates a new claim: as its service's on other nodes, or else after the owner's, whatever the clocks say. */
+  sinceMsOf(claim: SiteClaim, nowMs: number): number {
+    const { service, sinceMs = 0 } = this.#winners.get(keyOf(claim)) ?? {};
+    return service === claim.service ? sinceMs : Math.max(Math.floor(nowMs), sinceMs + 1);
+  }
+
+  /** A sentence for each host and path that a service has lost, by the service's name. */
+  losses(): string[] {
+    const lines = this.#claims.filter((claim) => this.rivalOf(claim) !== undefined).map((claim) =>
+      `${claim.service}: it gets no requests for ${siteText(claim)}, which belongs to ${this.rivalOf(claim)}`
+    );
+    return [...new Set(lines)].sort();
+  }
+
+  /** See `SitesApi.sites`. */
+  sites(): HttpSite[] {
+    const groups = Map.groupBy(this.#winners.values(), ({ service, path, methods }) => `${service} ${path} ${methods}`);
+    return [...groups.values()].map((same) => {
+      const { service, path, methods } = same[0]!;
+      return { service, hosts: same.flatMap(({ host }) => host || []).sort(), path, methods: methods || null };
+    }).sort((one, other) => compareText(one.service, other.service));
+  }
+}
+
+/** A host and path as people write them. */
+export function siteText({ host, path }: Pick<SiteClaim, "host" | "path">): string {
+  return path === "/" ? host : host + path;
+}
+
+/**
+ * The claims of all members. A node that is away cannot withdraw its claims. So those for a kept service count only until the
+ * service is removed, or a live node has it.
+ */
+export function recordedClaims({ records, membership }: PlanContext): SiteRecord[] {
+  const all = records.table.group("site", "").filter(({ body, writer }) =>
+    !body.isWithdrawn && membership.has(writer) && records.writers.get(writer)?.isVouched === true
+  );
+  const isServed = (service: string): boolean =>
+    records.table.group("holding", service).some(({ body, writer }) => body.isHeld && membership.get(writer)?.isLive);
+  const isOutdated = (service: string): boolean =>
+    records.table.get("code", service)?.body.phase === "removed" || isServed(service);
+  return all.filter(({ body, writer }) => !body.isKept || membership.get(writer)!.isLive || !isOutdated(body.service))
+    .map(({ body }) => body);
+}
+
+/** Makes the records of the node `self` say these claims, and withdraws its others. */
+export function publishClaims(claims: readonly SiteClaim[], self: string, context: PlanContext, wallMs: number): void {
+  const { records, sha256 } = context;
+  const said = new Map(ownRecords(records, self).map((record) => [record.subject, record]));
+  const owners = new SiteOwners(recordedClaims(context));
+  for (const claim of claims) {
+    const subject = `site-${sha256(`${claim.service}/${self}/${claim.host}${claim.path}`).toHex().slice(0, 32)}`;
+    const before = said.get(subject);
+    said.delete(subject);
+    const sinceMs = before?.body.sinceMs ?? owners.sinceMsOf(claim, wallMs);
+    const body: SiteRecord = { ...claim, kind: "site", sinceMs, isWithdrawn: false };
+    if (before === undefined || before.clock < wallMs - REFRESH_MS || !isSameBody(before.body, body)) {
+      records.write(subject, body);
+    }
+  }
+  for (const [subject, { body }] of said) records.write(subject, { ...body, isWithdrawn: true });
+}
+
+function ownRecords(records: RecordStore, self: string): Signed<SiteRecord>[] {
+  return records.table.group("site", "").filter(({ body, writer }) => writer === self && !body.isWithdrawn);
+}
+
+/** Every service has a claim without a host, which no other one contests. */
+function keyOf({ service, host, path }: Pick<SiteClaim, "service" | "host" | "path">): string {
+  return host === "" ? ` ${service}${path}` : host + path;
+}

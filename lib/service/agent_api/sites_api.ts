@@ -1,0 +1,17 @@
+/** The agent's methods about programs and their hosts: part of `AgentMethods`. */
+
+/** A service with `[cell.http]`. While two of its releases differ in `path` or `methods`, it has one entry for each. */
+export interface HttpSite {
+  service: string;
+  /** The hosts at which `path` belongs to this service. One may begin with "*.". */
+  hosts: string[];
+  path: string;
+  /** The path below which the typed methods answer. */
+  methods: string | null;
+}
+
+/** Gateways ask every second, so the agent answers from memory. */
+export interface SitesApi {
+  /** Those of the whole cluster, by name: also the sleeping and stopped ones, and those of nodes that are away. */
+  sites(): Promise<HttpSite[]>; // @remote @idempotent
+}
