@@ -95,6 +95,11 @@ export const ROLES: readonly RoleEntry[] = [{
     { flags: "--hosts <names>", description: "names under which clients reach it", variable: "GATEWAY_HOSTS" },
     { flags: "--origins <urls>", description: "origins of web pages that may call", variable: "GATEWAY_ORIGINS" },
     {
+      flags: "--trusted-proxies <ips>",
+      description: "whose X-Forwarded-* to believe",
+      variable: "GATEWAY_TRUSTED_PROXIES",
+    },
+    {
       flags: "--tokens",
       description: "ask for tokens on loopback, too",
       variable: "GATEWAY_TOKENS",

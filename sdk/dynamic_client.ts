@@ -1,6 +1,7 @@
 import type { CallOptions, Client, ClientOf, Route } from "cell";
 import { CellError } from "../lib/base/mod.ts";
 import type { RemoteService } from "../lib/rpc/routing/mod.ts";
+import { isProxyMethod } from "../lib/service/proxy_protocol/mod.ts";
 
 /** What a client needs of a service, or of the mock of one. */
 export interface Callee
@@ -50,7 +51,7 @@ class DynamicClient implements Client {
   }
 
   async methods(): Promise<string[]> {
-    return Object.keys((await this.remote.schema()).methods);
+    return Object.keys((await this.remote.schema()).methods).filter((name) => !isProxyMethod(name));
   }
 
   close(): Promise<void> {

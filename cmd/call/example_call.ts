@@ -3,6 +3,7 @@ import { exampleWords } from "../../lib/schema/json/mod.ts";
 import type { RoleEntry } from "../../lib/service/role/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
 import { isAllowed, parseAccessList } from "../../lib/service/mod.ts";
+import { withoutProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";
 
 /** The facts about a service that its first example depends on. */
 export interface ExampleFacts {
@@ -23,7 +24,7 @@ export function exampleCall(service: string, method: string, schema: Schema): st
 export function firstExample(service: string, schema: Schema, { role, allow }: ExampleFacts): string | undefined {
   if (allow !== undefined && !isAllowed(parseAccessList(allow), COMMAND_SERVICE)) return undefined;
   if (role?.example !== undefined && role.name === service) return role.example;
-  const names = Object.keys(schema.methods);
+  const names = Object.keys(withoutProxyMethods(schema).methods);
   const first = names.find((name) => !schema.methods[name]!.macro);
   if (first !== undefined) return exampleCall(service, first, schema);
   return names.length === 0 ? undefined : `/** @expand ${service}.${names[0]} */ on an interface, then: cell expand`;

@@ -5,6 +5,7 @@ import type { RemoteCallOptions, RemoteService } from "../../lib/rpc/routing/mod
 import { isAnswered, markAnswered } from "../cli/exit_code.ts";
 import { findMethod } from "./find_method.ts";
 import { stdinJson } from "../terminal/stdin_json.ts";
+import { withoutProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";
 
 /** A method of a running service, and the arguments that a command line gives it. */
 export class Invocation {
@@ -19,7 +20,7 @@ export class Invocation {
 
   /** Finds the method and reads the words. Throws NOT_FOUND for the method, INVALID_ARGUMENT for the words. */
   static async prepare(service: RemoteService, methodName: string, words: readonly string[]): Promise<Invocation> {
-    const schema = await service.schema();
+    const schema = withoutProxyMethods(await service.schema());
     const method = findMethod(schema, methodName);
     const { args, stdin } = readArguments(words, methodName, method, schema.types);
     return new Invocation(service, schema, methodName, method, args, stdin);

@@ -1,6 +1,7 @@
 import { NUCLEUS, servedNames } from "../../lib/host/home/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
 import { UsageError } from "../cli/usage_error.ts";
+import { withoutProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";
 
 /** More names than this do not help. */
 const LISTED_MAX = 12;
@@ -22,7 +23,7 @@ export async function whichService(): Promise<UsageError> {
 export async function whichMethod(serviceName: string): Promise<UsageError> {
   const service = await connectService(serviceName);
   try {
-    const names = Object.keys((await service.schema()).methods);
+    const names = Object.keys(withoutProxyMethods(await service.schema()).methods);
     return new UsageError(`which method? ${serviceName} has ${list(names)}.`);
   } finally {
     await service.close();

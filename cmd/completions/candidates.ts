@@ -9,6 +9,7 @@ import { type CommandEntry, commandsOf, type Operand } from "../cli/commands.ts"
 import { Deadline } from "../options/deadline.ts";
 import { TOPICS } from "../cli/help.ts";
 import { MEMBERS_SUBCOMMANDS } from "../cluster/members_subcommands.ts";
+import { withoutProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";
 
 /** Somebody waits with a finger on the key: what is not known by then is left out. */
 const ANSWER_TIMEOUT_MS = 3 * SECOND;
@@ -321,7 +322,7 @@ async function schemaOf(name: string | undefined): Promise<Schema | undefined> {
     const deadline = new Deadline(ANSWER_TIMEOUT_MS);
     const service = await deadline.within(connectService(name ?? ""), "connecting");
     try {
-      return await deadline.within(service.schema(), "asking for types");
+      return withoutProxyMethods(await deadline.within(service.schema(), "asking for types"));
     } finally {
       await service.close();
     }

@@ -8,6 +8,8 @@
  *     access/        the gate: Host, Origin and tokens
  *     context/       the `Gateway` that each serving part gets: routes, listeners, request counts
  *     openapi/       `/openapi.json`, made from the schemas
+ *     websocket/     the WebSocket of a client
+ *     proxy/         requests for services with `[cell.http]`, by Host and path
  *     http/          the listener, and calls as `/SERVICE/METHOD`, with their streams
  *     catalog/       the cluster's services for Consul's API, DNS and Prometheus's discovery
  *     poller/        readings of the processes of all nodes, for the next two

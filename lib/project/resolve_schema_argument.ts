@@ -4,6 +4,7 @@ import { CellError, decodeText, errorCode, SECOND } from "../base/mod.ts";
 import { configOf, sourceEntry } from "./package/mod.ts";
 import { parseSchema, type Schema } from "../schema/mod.ts";
 import { connectService, readSchema } from "../service/mod.ts";
+import { withoutProxyMethods } from "../service/proxy_protocol/mod.ts";
 
 /** A service that runs answers within this time. */
 const CONNECT_TIMEOUT_MS = 5 * SECOND;
@@ -37,7 +38,7 @@ export async function schemaOf(reference: string, schemaCommand: readonly string
   if (isFile(reference)) return await readSource(reference, schemaCommand);
   const service = await connectService(reference, { timeoutMs: CONNECT_TIMEOUT_MS });
   try {
-    return { kind: "service", schema: await service.schema() };
+    return { kind: "service", schema: withoutProxyMethods(await service.schema()) };
   } finally {
     await service.close();
   }

@@ -32,7 +32,7 @@ export function withContext<T>(options: ContextOptions, action: () => T): T {
 }
 
 function contextOf(
-  { caller, event, timeoutMs, signal, service = UNNAMED, method = UNNAMED }: ContextOptions,
+  { caller, event, request, timeoutMs, signal, service = UNNAMED, method = UNNAMED }: ContextOptions,
 ): CallContext {
   const deadline = timeoutMs === undefined ? undefined : Date.now() + timeoutMs;
   const signals = [signal ?? [], timeoutMs === undefined ? [] : AbortSignal.timeout(Math.ceil(timeoutMs))].flat();
@@ -45,5 +45,7 @@ function contextOf(
     service,
     method,
     event: event && { id: newEventId(), attempt: 1, publishedAt: Date.now(), ...event },
+    request: request &&
+      { method: "POST", path: `/${method}`, address: "127.0.0.1", ...request, headers: new Headers(request.headers) },
   };
 }

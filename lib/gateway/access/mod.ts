@@ -19,7 +19,7 @@
 export { assertListAdmits } from "./access_list_check.ts";
 export { LocalServices } from "./local_services.ts";
 export { ProxyWarning } from "./proxy_warning.ts";
-export { Gate } from "./request_gate.ts";
+export { Gate, withoutToken } from "./request_gate.ts";
 export { AllowedHosts } from "./allowed_hosts.ts";
 export { listTokens, newToken, revokeToken, storeToken, type TokenRecord } from "./token_files.ts";
 export { TokenGrants } from "./token_grants.ts";

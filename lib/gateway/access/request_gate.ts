@@ -1,5 +1,7 @@
+import { type CellError, orElse } from "../../base/mod.ts";
+import type { RequestHead } from "../../service/proxy_protocol/mod.ts";
 import { quoted, refusal } from "../http_mapping/mod.ts";
-import { type Grant, OPEN_GRANT } from "./request_permissions.ts";
+import { EMPTY_GRANT, type Grant, OPEN_GRANT } from "./request_permissions.ts";
 import type { AllowedHosts } from "./allowed_hosts.ts";
 import type { LocalServices } from "./local_services.ts";
 import type { ProxyWarning } from "./proxy_warning.ts";
@@ -13,6 +15,8 @@ const LINK_GRANT: Grant = {
   mayCall: () => false,
   callLimit: "a page of another site may have made it. Use POST, or a token.",
 };
+/** The Host of such a request has chosen the one service that it reaches. It learns no reasons of failures. */
+const SITE_GRANT: Grant = { ...EMPTY_GRANT, mayCall: () => true };
 /** Every browser says Gecko. PowerShell and other programs say only Mozilla. */
 const BROWSER = /^Mozilla\/.*Gecko/;
 
@@ -42,16 +46,31 @@ export class Gate {
     const token = tokenIn(request);
     // A token that is sent counts on loopback, too: a client behaves there as it will in production.
     if (token !== undefined) return this.options.tokens.use(token);
-    if (this.needsToken) {
-      throw refusal(
-        "UNAUTHENTICATED",
-        "this address needs a token: send `Authorization: Bearer TOKEN`. `cell gateway token create` makes one.",
-      );
-    }
+    if (this.needsToken) throw tokenMissing();
     const ofService = this.options.localServices.grantOf(request, server);
     if (ofService !== undefined) return bySource === LINK_GRANT ? { ...ofService, mayCall: () => false } : ofService;
     if (service === undefined) this.options.proxies.onOpenRequest(request);
     return bySource;
+  }
+
+  /**
+   * The rights of a request for a service with `[cell.http]`; throws like `admit`. Everybody may use a host that the service
+   * has published. `Authorization` belongs to the service, unless this address needs a token.
+   */
+  admitToSite(request: Request, server: Bun.Server<unknown>, service: string, isPublished: boolean): Grant {
+    if (isPublished) return SITE_GRANT;
+    if (!this.needsToken) return this.options.localServices.grantOf(request, server) ?? SITE_GRANT;
+    const token = tokenIn(request);
+    if (token === undefined) throw tokenMissing();
+    const grant = this.options.tokens.use(token);
+    if (grant.mayCall(service)) return grant;
+    throw refusal("PERMISSION_DENIED", `this request may not call ${quoted(service)}`);
+  }
+
+  /** Throws PERMISSION_DENIED if a page of another site may have made a request, for which a browser sends its cookies. */
+  assertOwnPage(request: Request): void {
+    const isOwn = orElse(() => this.#grantOfSource(request) !== LINK_GRANT, false);
+    if (!isOwn) throw refusal("PERMISSION_DENIED", "a page of another site may have made this request");
   }
 
   /** The service that the Host names; undefined if it names the gateway. Throws PERMISSION_DENIED for an unknown Host. */
@@ -103,4 +122,20 @@ function tokenIn({ headers, url }: Request): string | undefined {
   const { pathname, searchParams } = new URL(url, "http://localhost");
   const isConsul = /^\/v1\/(?:agent|catalog|health|status)\//.test(pathname);
   return searchParams.get("access_token") || (isConsul && searchParams.get("token")) || undefined;
+}
+
+/** A head without the places where `tokenIn` looks: a service must not learn the gateway's token. */
+export function withoutToken(head: RequestHead): RequestHead {
+  const isToken = (name: string | undefined): boolean => name === "authorization" || name === "x-consul-token";
+  const headers = head.headers.filter((_, index) => !isToken(head.headers[index - index % 2]));
+  const [, path, query] = /^([^?]*)\??(.*)$/.exec(head.target)!;
+  const others = query!.split("&").filter((pair) => !new URLSearchParams(pair).has("access_token")).join("&");
+  return { ...head, headers, target: others === "" ? path! : `${path}?${others}` };
+}
+
+function tokenMissing(): CellError {
+  return refusal(
+    "UNAUTHENTICATED",
+    "this address needs a token: send `Authorization: Bearer TOKEN`. `cell gateway token create` makes one.",
+  );
 }

@@ -26,6 +26,8 @@ export interface Gateway {
   readonly routes: Hono<RouteEnv>;
   readonly listeners: Listeners;
   readonly requests: RequestCounter;
+  /** `[gateway] trusted_proxies` */
+  readonly trustedProxies: readonly string[];
   /** Aborts when the gateway begins to stop: timers end, and requests that are held get their answer. */
   readonly stopping: AbortSignal;
   /** The gate for an HTTP server at this address. */

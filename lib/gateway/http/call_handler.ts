@@ -1,6 +1,7 @@
 import { CellError, didYouMean, succeeds } from "../../base/mod.ts";
 import type { Tracer } from "../../rpc/mod.ts";
 import { parseLongJson } from "../../schema/json/mod.ts";
+import { isProxyMethod } from "../../service/proxy_protocol/mod.ts";
 import { HttpError, JSON_HEADERS, quoted, refusal, takesStream } from "../http_mapping/mod.ts";
 import type { Grant } from "../access/mod.ts";
 import { argumentsOfBody, argumentsOfQuery, valuesOfQuery } from "./call_arguments.ts";
@@ -18,7 +19,8 @@ import {
 } from "./call_steps.ts";
 import { linesOf, RequestBodies } from "./request_body.ts";
 import type { ServiceClients } from "./service_clients.ts";
-import { STREAMS_PER_SOCKET, WebSocketCall } from "./websocket_call.ts";
+import type { ClientSocket } from "../websocket/mod.ts";
+import { STREAMS_PER_SOCKET, webSocketCall } from "./websocket_call.ts";
 import { itemsOf } from "./stream_input_parser.ts";
 import { END_ID, JSON_LINES, serverSentEvents, streamResponse } from "./stream_response.ts";
 
@@ -28,12 +30,14 @@ const RESULT_HEADERS = new Headers(JSON_HEADERS);
 /** A request for `/SERVICE/METHOD` that has passed the gate. */
 export interface CallRequest {
   readonly request: Request;
-  readonly server: Bun.Server<WebSocketCall>;
+  readonly server: Bun.Server<ClientSocket>;
   readonly grant: Grant;
   readonly service: string;
   readonly method: string;
   /** Without the question mark. */
   readonly query: string;
+  /** The request as the method reads it from `context().request`. */
+  readonly http?: Uint8Array;
 }
 
 /** Makes the calls that HTTP requests ask for. */
@@ -91,14 +95,17 @@ export class CallHandler {
   }
 
   /** The grant comes first: a token learns nothing about other services, not even whether they exist. */
-  async #targetOf({ service, method: name, grant }: CallRequest): Promise<Target> {
+  async #targetOf({ service, method: name, grant, http }: CallRequest): Promise<Target> {
     if (!grant.mayCall(service)) {
       const why = grant.callLimit === undefined ? "" : `: ${grant.callLimit}`;
       throw refusal("PERMISSION_DENIED", `this request may not call ${quoted(service)}${why}`);
     }
     const schema = await this.clients.schemaOf(service, grant);
-    if (Object.hasOwn(schema.methods, name)) return { service, name, method: schema.methods[name]!, schema, grant };
-    const names = Object.keys(schema.methods);
+    // Only the proxy calls a proxy method: a client would choose its own address and Host.
+    if (Object.hasOwn(schema.methods, name) && !isProxyMethod(name)) {
+      return { service, name, method: schema.methods[name]!, schema, grant, http };
+    }
+    const names = Object.keys(schema.methods).filter((other) => !isProxyMethod(other));
     const hint = didYouMean(name, names) || ` It has ${names.slice(0, 10).join(", ") || "none"}.`;
     throw refusal("NOT_FOUND", `${service} has no method ${quoted(name)}.${hint}`);
   }
@@ -151,7 +158,7 @@ export class CallHandler {
   /** Browsers hide the status of a failed handshake, so wrong arguments are told on the open socket. */
   #upgrade({ request, server, query }: CallRequest, target: Target): undefined {
     const { options, span } = readCallHeaders(request, target, this.tracer);
-    const data = new WebSocketCall(takesStream(target.method), (messages, signal) => {
+    const data = webSocketCall(takesStream(target.method), (messages, signal) => {
       const args = withItems(checkedArguments("", query, target), messages, "message", target);
       const place = this.clients.slotForStream(target.service, target.grant, STREAMS_PER_SOCKET);
       return beginStreaming(target, args, { options: { ...options, signal }, span }, place, this.stopping);

@@ -1,8 +1,8 @@
 import { parseDurationMs, SECOND } from "../../base/mod.ts";
 import type { RemoteCallOptions } from "../../rpc/routing/mod.ts";
-import { continueTrace, readTraceparent, type Span, type Tracer, writeTraceparent } from "../../rpc/mod.ts";
+import type { Span, Tracer } from "../../rpc/mod.ts";
 import type { Method } from "../../schema/mod.ts";
-import { quoted, refusal, takesStream } from "../http_mapping/mod.ts";
+import { quoted, refusal, takesStream, traceOf } from "../http_mapping/mod.ts";
 
 /** The deadline of a call without streams whose method has none. */
 export const PLAIN_TIMEOUT_MS = 30 * SECOND;
@@ -16,20 +16,16 @@ export interface CallContext {
 /** Reads `traceparent` and `Cell-Timeout`. A client may shorten the method's deadline, and not lengthen it. */
 export function readCallHeaders(
   { headers, signal }: Request,
-  { service, name, method }: { service: string; name: string; method: Method },
+  { service, name, method, http }: { service: string; name: string; method: Method; http?: Uint8Array | undefined },
   tracer: Tracer | undefined,
 ): CallContext {
-  const options: RemoteCallOptions = { signal };
+  const options: RemoteCallOptions = http === undefined ? { signal } : { signal, http };
   const timeout = headers.get("cell-timeout");
   if (timeout !== null) {
     const ownMs = method.timeoutMs ?? (method.resultStream || takesStream(method) ? Infinity : PLAIN_TIMEOUT_MS);
     options.timeoutMs = Math.min(timeoutMsOf(timeout), ownMs);
   }
-  const parent = readTraceparent(headers.get("traceparent") ?? undefined);
-  const received = parent && writeTraceparent(parent);
-  const span = tracer?.serve(service, name, received);
-  // The service is told of a decision against sampling, or it would draw a second time.
-  const trace = tracer === undefined ? received : span?.traceparent ?? received ?? continueTrace(undefined, false);
+  const { trace, span } = traceOf(headers, service, name, tracer);
   if (trace !== undefined) options.trace = trace;
   return { options, span };
 }

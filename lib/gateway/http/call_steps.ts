@@ -16,6 +16,8 @@ export interface Target {
   readonly method: Method;
   readonly schema: Schema;
   readonly grant: Grant;
+  /** See `CallRequest.http`. */
+  readonly http?: Uint8Array | undefined;
 }
 
 /** A call that takes or gives a stream. */

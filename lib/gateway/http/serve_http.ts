@@ -1,4 +1,4 @@
-import { answerWithin, SECOND } from "../../base/mod.ts";
+import { answerWithin, orElse, SECOND } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
 import { tracerFromEnvironment } from "../../rpc/tracing/mod.ts";
 import { EMPTY_GRANT, type Gate } from "../access/mod.ts";
@@ -10,26 +10,33 @@ import { allowOrigin, preflightResponse } from "./cors.ts";
 import { CallHandler } from "./call_handler.ts";
 import { Outage } from "./outage_errors.ts";
 import { ServiceClients } from "./service_clients.ts";
-import { SOCKET_HANDLER, type WebSocketCall } from "./websocket_call.ts";
+import { HttpProxy, IDLE_SECONDS, SiteDirectory, type SiteMatch, statusResponse } from "../proxy/mod.ts";
+import { type ClientSocket, SOCKET_HANDLER } from "../websocket/mod.ts";
+import { decodedSegment, type RequestTarget, requestTarget } from "./request_target.ts";
+import { SiteHandler } from "./site_handler.ts";
 
-/** Longer than the 60 s for which proxies keep an idle connection: the proxy closes first, and loses no request. */
-const IDLE_SECONDS = 65;
 /** Calls that run when the gateway stops have so long to end. */
 const DRAIN_MS_MAX = 8 * SECOND;
 const UPGRADED = 101;
+/** `localhost` or an IP address, which nearly always means the gateway itself. */
+const ADDRESS_HOST = /^(?:localhost|[\d.]+|\[.*\])(?::\d+)?$/;
 const CALL_PATH = /^\/([a-z][a-z0-9-]*)\/([^/]+)\/?$/i;
 
-type Server = Bun.Server<WebSocketCall>;
+type Server = Bun.Server<ClientSocket>;
 
 /** Opens the HTTP listener. */
 export async function serveHttp(gateway: Gateway): Promise<StartedPart> {
-  const { name, env, log } = gateway;
+  const { name, env, log, view, stopping, trustedProxies } = gateway;
   const clients = new ServiceClients(gateway);
   const tracer = await tracerFromEnvironment({ service: name, instance: name, release: undefined, env, log });
+  const proxy = new HttpProxy({ name, trustedProxies, tracer, stopping, log });
+  const sites = new SiteDirectory(view);
+  await sites.follow(stopping);
   const dispatcherAt = (address: ListenAddress): Dispatcher => {
     const gate = gateway.gateAt(address);
     serveOpenApi(gateway, (service, grant) => clients.schemaOf(service, grant), gate.needsToken);
-    return new Dispatcher(gateway, gate, new CallHandler(clients, gateway.stopping, tracer));
+    const calls = new CallHandler(clients, stopping, tracer);
+    return new Dispatcher(gateway, gate, calls, sites, new SiteHandler(view, gate, calls, proxy));
   };
   let made: Dispatcher | undefined;
   await gateway.listeners.open("http", (address) => {
@@ -49,15 +56,21 @@ export async function serveHttp(gateway: Gateway): Promise<StartedPart> {
     });
     return { port: server.port!, close: () => answerWithin(server.stop(), DRAIN_MS_MAX, () => void server.stop(true)) };
   });
-  return { stop: async () => void await Promise.all([clients.close(), tracer?.close()]) };
+  return { stop: async () => void await Promise.all([clients.close(), proxy.close(), tracer?.close()]) };
 }
 
-/** Gives each request to the probes, the calls or the routes. */
+/** Gives each request to a site, the probes, the calls or the routes. */
 class Dispatcher {
   /** The paths of routes win over those of calls. */
   readonly #routed: ReadonlySet<string>;
 
-  constructor(private readonly gateway: Gateway, private readonly gate: Gate, private readonly calls: CallHandler) {
+  constructor(
+    private readonly gateway: Gateway,
+    private readonly gate: Gate,
+    private readonly calls: CallHandler,
+    private readonly sites: SiteDirectory,
+    private readonly siteHandler: SiteHandler,
+  ) {
     const { routes } = gateway;
     this.#routed = new Set(routes.routes.map(({ path }) => path));
     routes.onError(errorResponse);
@@ -68,13 +81,48 @@ class Dispatcher {
   }
 
   /** Resolves to undefined for a request that has become a WebSocket. */
-  async answer(request: Request, server: Server): Promise<Response | undefined> {
+  answer(request: Request, server: Server): Promise<Response | undefined> {
+    const target = requestTarget(request.url);
+    const host = request.headers.get("host");
+    const match = this.sites.find(host, target.path);
+    if (match?.site !== undefined) return this.#answerSite(request, server, target, match);
+    if (match === undefined && ADDRESS_HOST.test(host ?? "")) return this.#answerOwn(request, server, target);
+    return this.#answerByName(request, server, target);
+  }
+
+  /** A name that leads to no site may belong to one that was deployed a moment ago. */
+  async #answerByName(request: Request, server: Server, target: RequestTarget): Promise<Response | undefined> {
+    await this.sites.refresh();
+    const match = this.sites.find(request.headers.get("host"), target.path) ??
+      this.sites.ofService(orElse(() => this.gate.serviceInHost(request), undefined) ?? "");
+    return await (match ? this.#answerSite(request, server, target, match) : this.#answerOwn(request, server, target));
+  }
+
+  /** A request for a host of a site reaches nothing else, not even the probes. */
+  async #answerSite(
+    request: Request,
+    server: Server,
+    target: RequestTarget,
+    { site, isPublished }: SiteMatch,
+  ): Promise<Response | undefined> {
+    if (site === undefined) return statusResponse(404);
+    let response: Response | undefined;
+    try {
+      response = await this.siteHandler.answer(request, server, site, isPublished, target);
+    } catch (error) {
+      response = errorResponse(error);
+    }
+    this.gateway.requests.onAnswer(site.service, response?.status ?? UPGRADED);
+    return response;
+  }
+
+  async #answerOwn(request: Request, server: Server, target: RequestTarget): Promise<Response | undefined> {
     const origin = this.gate.listedOrigin(request);
     if (origin !== undefined && request.method === "OPTIONS") return preflightResponse(request, origin);
     const asked: { service?: string } = {};
     let response: Response | undefined;
     try {
-      response = await this.#dispatch(request, server, asked);
+      response = await this.#dispatch(request, server, target, asked);
     } catch (error) {
       if (error instanceof Outage) this.gateway.requests.onMiss(error.service);
       response = errorResponse(error);
@@ -84,9 +132,13 @@ class Dispatcher {
   }
 
   /** Notes the service of a call in `asked`, before the gate can refuse it. */
-  #dispatch(request: Request, server: Server, asked: { service?: string }): Response | Promise<Response | undefined> {
+  #dispatch(
+    request: Request,
+    server: Server,
+    { path, query }: RequestTarget,
+    asked: { service?: string },
+  ): Response | Promise<Response | undefined> {
     const { gate, gateway, calls } = this;
-    const [path, query] = pathAndQuery(request.url);
     // Health checks of proxies have no token, and often no Host.
     if (path === "/healthz" || path === "/readyz") return probeResponse(path, gateway);
     const inHost = gate.serviceInHost(request);
@@ -100,7 +152,7 @@ class Dispatcher {
         server,
         grant: gate.admit(request, server),
         service,
-        method: decoded(method),
+        method: decodedSegment(method),
         query,
       });
     }
@@ -108,21 +160,6 @@ class Dispatcher {
     const grant = isPage ? EMPTY_GRANT : gate.admit(request, server);
     if (inHost !== undefined) throw noSuchPath(path, "/METHOD");
     return finishRoute(request, server, gateway.routes.fetch(request, { grant, server }));
-  }
-}
-
-/** The runtime has resolved dot segments. Without a usable Host, its URL is the path alone. */
-function pathAndQuery(url: string): [path: string, query: string] {
-  const start = url.startsWith("/") ? 0 : url.indexOf("/", "http://".length);
-  const mark = url.indexOf("?", start);
-  return mark === -1 ? [url.slice(start), ""] : [url.slice(start, mark), url.slice(mark + 1)];
-}
-
-function decoded(segment: string): string {
-  try {
-    return segment.includes("%") ? decodeURIComponent(segment) : segment;
-  } catch {
-    return segment;
   }
 }
 

@@ -5,3 +5,4 @@
  */
 export { bodyForms, exampleBody, takesStream } from "./argument_body_shapes.ts";
 export { errorBody, errorResponse, HTTP_STATUS, HttpError, JSON_HEADERS, quoted, refusal } from "./error_response.ts";
+export { traceOf } from "./trace_header.ts";

@@ -1,6 +1,7 @@
 import { CODES } from "../../base/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { HTTP_STATUS } from "../http_mapping/mod.ts";
+import { withoutProxyMethods } from "../../service/proxy_protocol/mod.ts";
 import { ComponentSchemas } from "./component_schemas.ts";
 import { nameUnionMembers } from "./name_union_members.ts";
 import { pathItem } from "./operations.ts";
@@ -33,7 +34,7 @@ export interface DocumentOptions {
 /** The OpenAPI 3.1 document of these services. Its version changes when one of their species does. */
 export function openApiDocument(services: readonly Schema[], { needsToken, silent }: DocumentOptions): object {
   const written = services.map((schema) => {
-    const { methods, types } = nameUnionMembers(schema);
+    const { methods, types } = nameUnionMembers(withoutProxyMethods(schema));
     return { name: schema.name, methods, schemas: new ComponentSchemas(schema.name, types) };
   });
   const errors = Object.fromEntries(FAILURES.map(([status]) => [status, { $ref: `#/components/responses/${status}` }]));

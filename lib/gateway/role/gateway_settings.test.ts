@@ -36,6 +36,7 @@ test("the gateway is off without its table, and options win over the table", asy
     dns: false,
     hosts: ["a.example.com", "b"],
     origins: ["https://app.example.com"],
+    trustedProxies: [],
     tokens: true,
   });
 });

@@ -5,13 +5,18 @@ import type { RoleHost } from "../../service/role/mod.ts";
 /** The settings of `node.toml`, overridden by the variables `GATEWAY_*` that options set. Throws INVALID_ARGUMENT. */
 export function gatewaySettings(env: RoleHost["env"], inFile: GatewaySettings = GATEWAY_DEFAULTS): GatewaySettings {
   const setting = <Key extends keyof GatewaySettings>(key: Key, valueOf: (words: string[]) => unknown) => {
-    const variable = `GATEWAY_${key.toUpperCase()}`;
+    const name = NODE_KEYS.gateway[key].path.replace("gateway.", "");
+    const variable = `GATEWAY_${name.toUpperCase()}`;
     const words = (env[variable] ?? "").split(/[\s,]+/).filter((word) => word !== "");
     if (words.length === 0) return inFile[key];
     const { read, expected } = NODE_KEYS.gateway[key].type;
     const value = orElse(() => read(valueOf(words)) as GatewaySettings[Key] | undefined, undefined);
     if (value !== undefined) return value;
-    throw optionError(`--${key} (${variable})`, expected, JSON.stringify(words.join(",").slice(0, 80)));
+    throw optionError(
+      `--${name.replace("_", "-")} (${variable})`,
+      expected,
+      JSON.stringify(words.join(",").slice(0, 80)),
+    );
   };
   const last = (words: string[]): string => words.at(-1)!;
   return {
@@ -20,6 +25,7 @@ export function gatewaySettings(env: RoleHost["env"], inFile: GatewaySettings = 
     dns: setting("dns", last),
     hosts: setting("hosts", (words) => words),
     origins: setting("origins", (words) => words),
+    trustedProxies: setting("trustedProxies", (words) => words),
     tokens: setting("tokens", (words) => parseBoolean(last(words))),
   };
 }

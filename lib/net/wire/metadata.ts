@@ -4,6 +4,7 @@ import {
   Cursor,
   readAscii,
   readMapHead,
+  readStringHead,
   readUint,
   skipValue,
   UINT_BYTES_MAX,
@@ -15,6 +16,18 @@ import { PRIORITIES, type Priority } from "./priority.ts";
 export const METADATA_BYTES_MAX = 8 * KIB;
 /** Longest value of a text key; a longer one is ignored. */
 export const METADATA_TEXT_MAX = ASCII_LENGTH_MAX;
+
+/** Longest value of the key `http`. The other keys fit into the rest of the map. */
+export const HTTP_REQUEST_BYTES_MAX: number = METADATA_BYTES_MAX - 512;
+
+/** The HTTP request behind a call. The key `http` holds it as JSON, which is parsed only if the method asks. */
+export interface HttpRequestStamp {
+  readonly method: string;
+  readonly path: string;
+  /** Names and values, in turn. */
+  readonly headers: readonly string[];
+  readonly address: string;
+}
 
 /** Marks a call as the delivery of an event. */
 export interface EventStamp {
@@ -39,6 +52,8 @@ export interface Metadata {
   /** The caller will ask how long the call has waited and run. */
   isTimed?: true | undefined;
   event?: EventStamp | undefined;
+  /** An `HttpRequestStamp`, as JSON in UTF-8. */
+  http?: Uint8Array | undefined;
 }
 
 /** Writes the metadata of one client's calls; what is the same for all of them is encoded once. */
@@ -70,11 +85,12 @@ export class MetadataWriter {
     priority?: Priority,
     isTimed = false,
     event?: EventStamp,
+    http?: Uint8Array,
   ): void {
     const { serviceEntry } = this;
     const count = (deadlineMs === undefined ? 0 : 1) + (trace === undefined ? 0 : 1) +
       (serviceEntry.length === 0 ? 0 : 1) + (priority === undefined ? 0 : 1) + (isTimed ? 1 : 0) +
-      (event === undefined ? 0 : 1);
+      (event === undefined ? 0 : 1) + (http === undefined ? 0 : 1);
     writer.reserve(1 + DEADLINE_KEY.length + UINT_BYTES_MAX + serviceEntry.length + TRACE_KEY.length);
     writer.bytes[writer.length++] = 0x80 | count;
     if (deadlineMs !== undefined) {
@@ -89,7 +105,25 @@ export class MetadataWriter {
     if (priority !== undefined) writeSmall(writer, "priority", PRIORITIES.indexOf(priority));
     if (isTimed) writeSmall(writer, "timed", 1);
     if (event !== undefined) writeEvent(writer, event);
+    if (http !== undefined) writeHttp(writer, http);
   }
+}
+
+function writeHttp(writer: GrowableBuffer, json: Uint8Array): void {
+  assert(
+    json.length <= HTTP_REQUEST_BYTES_MAX,
+    `an HTTP request in metadata has at most ${HTTP_REQUEST_BYTES_MAX} bytes`,
+  );
+  writeAscii(writer, "http");
+  // The head of a str 16.
+  writer.append(Uint8Array.of(0xda, json.length >> 8, json.length & 0xff));
+  writer.append(json);
+}
+
+/** A copy, because the frame's memory is used again. */
+function readHttp(cursor: Cursor): Uint8Array {
+  const start = cursor.skip(readStringHead(cursor));
+  return new Uint8Array(cursor.bytes.subarray(start, cursor.offset));
 }
 
 function writeEvent(writer: GrowableBuffer, { id, attempt, publishedAt }: EventStamp): void {
@@ -148,6 +182,7 @@ export function readMetadata(bytes: Uint8Array, start: number, end: number, into
     into.priority =
     into.isTimed =
     into.event =
+    into.http =
       undefined;
   const cursor = new Cursor(bytes, start, Math.min(end, start + METADATA_BYTES_MAX));
   try {
@@ -172,6 +207,7 @@ function readOther(cursor: Cursor, into: Metadata): void {
   else if (key === "priority") into.priority = PRIORITIES[readUint(cursor)];
   else if (key === "timed") into.isTimed = readUint(cursor) > 0 || undefined;
   else if (key === "event") into.event = readEvent(cursor);
+  else if (key === "http") into.http = readHttp(cursor);
   else skipValue(cursor);
 }
 

@@ -17,6 +17,7 @@ import {
   writeServiceDeclaration,
   writeTestDeclaration,
 } from "../editor_setup/mod.ts";
+import { withoutProxyMethods } from "../../service/proxy_protocol/mod.ts";
 import { explainMissing } from "./explain_missing_service.ts";
 import { excerptOf, type Problem, sortedProblems } from "./problem.ts";
 import { typeCheck } from "./type_check.ts";
@@ -130,7 +131,7 @@ function importsCell(file: string): boolean {
 async function liveSchema(name: string): Promise<Schema> {
   const service = await connectService(name, { timeoutMs: CONNECT_TIMEOUT_MS });
   try {
-    return await service.schema();
+    return withoutProxyMethods(await service.schema());
   } finally {
     await service.close();
   }

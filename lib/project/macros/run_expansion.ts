@@ -6,6 +6,7 @@ import { SchemaErrors } from "../../schema/typescript/mod.ts";
 import { connectService, findPinnedSchema, resolveSourceFile } from "../../service/mod.ts";
 import { displayPath } from "../../host/sys/mod.ts";
 import { realPath } from "../../host/file_trust/mod.ts";
+import { withoutProxyMethods } from "../../service/proxy_protocol/mod.ts";
 import { type AnswerSource, type AppliedTag, applyTags } from "./apply_tags.ts";
 import type { ExpandOptions } from "./expand.ts";
 import type { ExpandReport } from "./expand_report.ts";
@@ -100,7 +101,7 @@ async function applyWithServices(scope: ExpandScope, types: TaggedTypes, source:
     if (named.length === 0) throw error;
     for (const name of named) {
       const service = await connectService(name, { timeoutMs: MACRO_TIMEOUT_MS });
-      const schema = await service.schema().finally(() => service.close());
+      const schema = withoutProxyMethods(await service.schema().finally(() => service.close()));
       for (const file of files) if (findPinnedSchema(file, name) === undefined) recordServices(file, [[name, schema]]);
     }
     types.forget();

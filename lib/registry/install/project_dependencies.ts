@@ -15,6 +15,7 @@ import {
 import { mirrorText } from "../mirror/mod.ts";
 import { ownAuthor, registrySettings, storedHistory } from "../authors/mod.ts";
 import { hasAgent } from "../peers/mod.ts";
+import { withoutProxyMethods } from "../../service/proxy_protocol/mod.ts";
 import { withoutDependencies } from "./omit_dependencies.ts";
 import type { NamedRoot } from "./install_plan.ts";
 import {
@@ -202,7 +203,7 @@ async function record(
   { isUpdate, writes = "all", warn }: Pick<DependencyOptions, "isUpdate" | "writes" | "warn">,
 ): Promise<Map<string, Schema>> {
   const schemas = new Map<string, Schema>();
-  for (const { name, release } of roots) schemas.set(name, await packageSchema(release.package));
+  for (const { name, release } of roots) schemas.set(name, withoutProxyMethods(await packageSchema(release.package)));
   if (writes === "nothing") return schemas;
   const stale = [...schemas].filter(([name, schema]) =>
     !Bun.deepEquals(findPinnedSchema(file, name), { ...schema, name })

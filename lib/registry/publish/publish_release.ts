@@ -27,6 +27,7 @@ import {
   signRecord,
 } from "../authors/mod.ts";
 import { peerHistorySources } from "../peers/mod.ts";
+import { withoutProxyMethods } from "../../service/proxy_protocol/mod.ts";
 
 /** A record lists so much for `search`. The rest is in the package. */
 const DESCRIPTION_LENGTH_MAX = 200;
@@ -148,7 +149,7 @@ function releaseContent(
     })),
     cell: version,
     ...(description && { description: description.toWellFormed() }),
-    methods: Object.keys(schema.methods).slice(0, METHODS_LISTED_MAX),
+    methods: Object.keys(withoutProxyMethods(schema).methods).slice(0, METHODS_LISTED_MAX),
   };
 }
 

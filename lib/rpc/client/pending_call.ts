@@ -44,6 +44,8 @@ export interface CallOptions {
   isTimed?: boolean;
   /** Makes the call the delivery of an event. */
   event?: EventStamp;
+  /** The HTTP request behind the call: see `Metadata.http`. */
+  http?: Uint8Array;
 }
 
 /** A call that failed, for whoever may make it again. */

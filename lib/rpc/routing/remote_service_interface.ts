@@ -38,6 +38,8 @@ export interface RemoteCallOptions {
   priority?: Priority;
   /** The W3C `traceparent` that the call continues. @default that of the call that this one is part of */
   trace?: string;
+  /** The HTTP request behind the call: see `Metadata.http`. */
+  http?: Uint8Array;
   /** For "consistent-hash": the call's key, in place of the one in its arguments. */
   key?: string;
   /** See `RoutingOptions`. */

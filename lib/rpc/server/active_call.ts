@@ -1,5 +1,6 @@
 import { CellError, type Code, CODES, toCellError } from "../../base/mod.ts";
 import type { Link, Peer } from "../../net/mod.ts";
+import { type HttpRequestContext, parseHttpRequest } from "./http_request.ts";
 import type { EventStamp, Priority } from "../../net/wire/mod.ts";
 import { continueTrace, isOwnRefusal, LATE, maybeStarted, passedOn, type Span } from "../call_conventions/mod.ts";
 import { callerOf } from "./caller_identity.ts";
@@ -46,6 +47,9 @@ export class ActiveCall
   declare event: EventStamp | undefined;
   /** The size of the arguments of such a call. */
   declare private eventBytes: number | undefined;
+  /** The HTTP request behind the call, as it arrived and as it was parsed. */
+  declare http: Uint8Array | undefined;
+  declare private parsedHttp: HttpRequestContext | undefined;
   /** When the handler of a call was called that had to wait for its turn. */
   declare ranAt: number | undefined;
   /** How it ended, if it failed. */
@@ -129,6 +133,10 @@ export class ActiveCall
   /** The service that the caller has proved or claimed to be. Unlike `caller`, it never looks at the caller's process. */
   get namedCaller(): string | undefined {
     return callerOf(this.link.peer, this.callerService).service;
+  }
+
+  get request(): HttpRequestContext | undefined {
+    return this.http && (this.parsedHttp ??= parseHttpRequest(this.http));
   }
 
   get trace(): string {

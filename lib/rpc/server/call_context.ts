@@ -1,5 +1,6 @@
 import type { AsyncLocalStorage } from "node:async_hooks";
 import type { Peer } from "../../net/mod.ts";
+import type { HttpRequestContext } from "./http_request.ts";
 import type { EventStamp, Priority } from "../../net/wire/mod.ts";
 import type { ActiveCall } from "./active_call.ts";
 import type { Caller } from "./caller_identity.ts";
@@ -23,6 +24,8 @@ export interface ServerCall {
   readonly method: string;
   /** Of a call that delivers an event. */
   readonly event?: EventStamp | undefined;
+  /** Of a call that a gateway has made for a request below `[cell.http] methods`. */
+  readonly request?: HttpRequestContext | undefined;
 }
 
 /** Made by the first server: a process that only calls has no use for it. */

@@ -364,6 +364,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     if (priority !== undefined) call.priority = priority;
     if (isTimed !== undefined) call.isTimed = isTimed;
     if (event !== undefined) call.event = event;
+    if (metadata.http !== undefined) call.http = metadata.http;
     if (!isSwept) call.fixDeadline(arrivedAt);
     this.caller ??= server.callers.of(call.namedCaller);
     this.calls.add(call);

@@ -14,6 +14,7 @@ export class RequestMetadata implements Metadata {
   priority: Priority | undefined = undefined;
   isTimed: true | undefined = undefined;
   event: EventStamp | undefined = undefined;
+  http: Uint8Array | undefined = undefined;
 
   /** The last map that named a service and nothing else, and that service. */
   private rememberedBytes = new Uint8Array(0);
@@ -28,6 +29,7 @@ export class RequestMetadata implements Metadata {
         this.priority =
         this.isTimed =
         this.event =
+        this.http =
           undefined;
       return start;
     }
@@ -37,13 +39,15 @@ export class RequestMetadata implements Metadata {
         this.priority =
         this.isTimed =
         this.event =
+        this.http =
           undefined;
       this.service = this.rememberedService;
       return start + this.rememberedBytes.length;
     }
     const argsStart = readMetadata(bytes, start, end, this);
-    const { deadlineMs, trace, service, priority, isTimed, event } = this;
-    const isConstant = (deadlineMs ?? trace ?? priority ?? isTimed ?? event) === undefined && service !== undefined;
+    const { deadlineMs, trace, service, priority, isTimed, event, http } = this;
+    const isConstant = (deadlineMs ?? trace ?? priority ?? isTimed ?? event ?? http) === undefined &&
+      service !== undefined;
     if (isConstant && argsStart - start <= REMEMBERED_BYTES_MAX) {
       this.rememberedBytes = bytes.slice(start, argsStart);
       this.rememberedService = service;

@@ -3,6 +3,7 @@ import { createClient } from "../../rpc/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
 import { chooseDirectory } from "../discovery/mod.ts";
+import { withoutProxyMethods } from "../proxy_protocol/mod.ts";
 
 /** A running service that does not say what it offers within this time is treated like one that is not running. */
 const ANSWER_MS_MAX = 2 * SECOND;
@@ -10,7 +11,7 @@ const ANSWER_MS_MAX = 2 * SECOND;
 const START_MS_MAX = 10 * SECOND;
 
 /**
- * The schema of a service as it runs now, of its newest release where several do; undefined when it cannot be asked. A
+ * The typed methods of a service as it runs now, of its newest release where several do; undefined when it cannot be asked. A
  * service that is deployed and idle is left alone, or started to be asked: `idle` says which. One that runs on other nodes
  * only is asked there.
  */
@@ -18,7 +19,8 @@ export async function liveSchema(service: string, idle: "leave" | "start"): Prom
   const directory = chooseDirectory(service, "auto");
   try {
     const endpoint = await newestInstance(directory, service, idle);
-    return endpoint === undefined ? undefined : await schemaOf(endpoint);
+    const schema = endpoint && await schemaOf(endpoint);
+    return schema && withoutProxyMethods(schema);
   } catch {
     return undefined;
   } finally {

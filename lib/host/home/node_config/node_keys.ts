@@ -23,7 +23,16 @@ import {
 } from "../../toml/mod.ts";
 import { isHost, parseHostPort } from "./host_port.ts";
 import { ipVersion } from "./ip_version.ts";
-import { amountOrOff, HOST_NAME, LABELS, listenAddress, LOOPBACK, ORIGIN, PORT_RANGE } from "./node_value_types.ts";
+import {
+  ADDRESS_RANGE,
+  amountOrOff,
+  HOST_NAME,
+  LABELS,
+  listenAddress,
+  LOOPBACK,
+  ORIGIN,
+  PORT_RANGE,
+} from "./node_value_types.ts";
 import { WEIGHT, WEIGHT_DEFAULT } from "./node_weight.ts";
 
 /** Where an agent listens unless it is told otherwise, if the port is free: UDP for QUIC, and TCP for TLS. */
@@ -144,6 +153,11 @@ export const NODE_KEYS = {
       default: [],
       option: "gateway --origins",
       doc: "The web pages that may call.",
+    }),
+    trustedProxies: key("gateway.trusted_proxies", listOf(ADDRESS_RANGE, 256), {
+      default: [],
+      option: "gateway --trusted-proxies",
+      doc: "The proxies whose `X-Forwarded-*` headers the gateway [passes on](../http.md#behind-another-proxy).",
     }),
     tokens: key("gateway.tokens", BOOLEAN, {
       default: false,

@@ -52,6 +52,16 @@ export const ORIGIN: ValueType<string> = {
   }),
 };
 
+/** An IP address, or a range of them in CIDR notation. */
+export const ADDRESS_RANGE: ValueType<string> = {
+  expected: 'a list of addresses or ranges such as "127.0.0.1" or "10.0.0.0/8"',
+  read: fromText((text) => {
+    const [range, address = "", bits = 0] = /^([^/%]+)(?:\/(\d+))?$/.exec(text.trim()) ?? [];
+    const version = ipVersion(address);
+    return version !== 0 && Number(bits) <= (version === 4 ? 32 : 128) ? range : undefined;
+  }),
+};
+
 /** Ports, both ends included. */
 export const PORT_RANGE: ValueType<{ readonly first: number; readonly last: number }> = {
   expected: 'the first and the last port, such as "20000-20100"',

@@ -1,0 +1,65 @@
+import { HTTP_REQUEST_BYTES_MAX, type HttpRequestStamp } from "../../net/wire/mod.ts";
+import type { HttpSite } from "../../service/agent_api/mod.ts";
+import type { RequestHead } from "../../service/proxy_protocol/mod.ts";
+import { assertListAdmits, type Gate, withoutToken } from "../access/mod.ts";
+import type { Gateway } from "../context/mod.ts";
+import { errorResponse, HttpError } from "../http_mapping/mod.ts";
+import type { HttpProxy } from "../proxy/mod.ts";
+import type { ClientSocket } from "../websocket/mod.ts";
+import type { CallHandler, CallRequest } from "./call_handler.ts";
+import { allowOrigin, preflightResponse } from "./cors.ts";
+import { decodedSegment, type RequestTarget } from "./request_target.ts";
+
+/** Answers the requests for a service with `[cell.http]`: a call of a typed method below `methods`, and else by the proxy. */
+export class SiteHandler {
+  constructor(
+    private readonly view: Gateway["view"],
+    private readonly gate: Gate,
+    private readonly calls: CallHandler,
+    private readonly proxy: HttpProxy,
+  ) {}
+
+  /** Resolves to undefined for a request that has become a WebSocket. Throws the error to answer with. */
+  answer(
+    request: Request,
+    server: Bun.Server<ClientSocket>,
+    { service, methods }: HttpSite,
+    isPublished: boolean,
+    { path, query, text }: RequestTarget,
+  ): Promise<Response | undefined> {
+    const grant = this.gate.admitToSite(request, server, service, isPublished);
+    const hasToken = !isPublished && this.gate.needsToken;
+    const forwarded = this.proxy.headOf(request, server, text);
+    const head = hasToken ? withoutToken(forwarded) : forwarded;
+    const method = methodIn(path, methods);
+    if (method !== undefined) return this.#call({ request, server, grant, service, method, query }, head);
+    const signal = hasToken ? AbortSignal.any([request.signal, grant.revoked]) : request.signal;
+    const answer = (): Promise<Response | undefined> => this.proxy.answer({ request, server, service, head, signal });
+    return grant.caller === undefined ? answer() : assertListAdmits(grant.caller, service, this.view).then(answer);
+  }
+
+  /** The pages in `[gateway] origins` may call, as they may at the gateway's own names. */
+  async #call(asked: CallRequest, head: RequestHead): Promise<Response | undefined> {
+    const { request } = asked;
+    const origin = this.gate.listedOrigin(request);
+    if (origin !== undefined && request.method === "OPTIONS") return preflightResponse(request, origin);
+    this.gate.assertOwnPage(request);
+    const response = await this.calls.answer({ ...asked, http: stampOf(head) }).catch(errorResponse);
+    return origin === undefined || response === undefined ? response : allowOrigin(response, origin);
+  }
+}
+
+/** The method that a path below the prefix names; undefined for any other path. */
+function methodIn(path: string, prefix: string | null): string | undefined {
+  if (prefix === null || !path.startsWith(prefix)) return undefined;
+  const [, name] = /^\/([^/]+)\/?$/.exec(prefix === "/" ? path : path.slice(prefix.length)) ?? [];
+  return name && decodedSegment(name);
+}
+
+/** The query is left out, because it holds the arguments. */
+function stampOf({ method, target, headers, address }: RequestHead): Uint8Array {
+  const stamp: HttpRequestStamp = { method, path: target.split("?")[0]!, headers, address };
+  const bytes = Buffer.from(JSON.stringify(stamp));
+  if (bytes.length <= HTTP_REQUEST_BYTES_MAX) return bytes;
+  throw new HttpError(431, "INVALID_ARGUMENT", `the headers of a call may have ${HTTP_REQUEST_BYTES_MAX} bytes`);
+}

@@ -1,0 +1,152 @@
+import { STATUS_CODES } from "node:http";
+import { answerWithin, CellError, KIB, MS } from "../../base/mod.ts";
+import type { ResponseHead, ResponsePart } from "../../service/proxy_protocol/mod.ts";
+import { HOP_BY_HOP } from "./request_head.ts";
+
+/** The runtime sends a streamed body in chunks, without its Content-Length. So a body of known length up to this is collected. */
+const COLLECTED_BYTES_MAX = 256 * KIB;
+/** Responses that wait for their client to read. Each holds about half a MiB; one more ends the one that has waited longest. */
+export const WAITING_RESPONSES_MAX = 1024;
+/** The runtime ends the head of a response with its first byte. An event stream that is silent so long gets an empty line. */
+const SILENT_EVENTS_MS = 100 * MS;
+const EMPTY_LINE = Uint8Array.of(0x0a);
+const WITHOUT_BODY: ReadonlySet<number> = new Set([204, 205, 304]);
+
+/** The items of a call that answers a request. */
+export interface ResponseSource {
+  next(): Promise<ResponsePart | undefined>;
+  finish(): void;
+  cancel(): void;
+}
+
+/** The client's side of a response. */
+export interface ResponseTarget {
+  readonly isHead: boolean;
+  /** Hears whether the response now waits for the client, or for the service. Only the client has a time limit. */
+  onWait(isForClient: boolean): void;
+  /** Hears why a response broke off after its head was sent. */
+  onBroken(error: unknown): void;
+}
+
+/** Turns the items of calls into the responses for clients. */
+export class ClientResponses {
+  /** The function that ends each waiting response, the longest wait first. */
+  readonly #waiting = new Set<() => void>();
+
+  /** The response that begins with `first`. Throws for one that is broken. */
+  of(first: ResponsePart | undefined, source: ResponseSource, target: ResponseTarget): Response | Promise<Response> {
+    const status = first?.head?.status ?? 0;
+    if (first?.head === undefined || status < 200 || status > 599) throw brokenResponse(`its status is ${status}`);
+    const init = { status, headers: headersOf(first.head) };
+    const length = init.headers.get("content-length");
+    if (target.isHead || WITHOUT_BODY.has(status)) {
+      source.finish();
+      // Without a body the runtime would tell a HEAD request that the length is 0.
+      return new Response(length === null && !WITHOUT_BODY.has(status) ? new ReadableStream() : null, init);
+    }
+    if (first.isLast) {
+      source.finish();
+      return wholeResponse(first.bytes, init);
+    }
+    if (length !== null && Number(length) <= COLLECTED_BYTES_MAX) {
+      return collect(first, source).then((bytes) => wholeResponse(bytes, init));
+    }
+    const isEvents = /^text\/event-stream\b/i.test(init.headers.get("content-type") ?? "") &&
+      !init.headers.has("content-encoding");
+    return new Response(this.#stream(first.bytes, source, target, isEvents), init);
+  }
+
+  /** The service is asked for a part only when the client has taken the one before. */
+  #stream(first: Uint8Array, source: ResponseSource, target: ResponseTarget, isEvents: boolean): ReadableStream {
+    let controller: ReadableStreamDefaultController<Uint8Array>;
+    let isOver = false;
+    let isSilent = isEvents && first.length === 0;
+    const end = (): void => {
+      isOver = true;
+      this.#waiting.delete(abort);
+    };
+    // An error makes the runtime reset the connection, so that the client does not take a part for the whole.
+    const abort = (): void => (end(), source.cancel(), controller.error());
+    const send = (bytes: Uint8Array): void => {
+      controller.enqueue(bytes);
+      target.onWait(true);
+      this.#waiting.add(abort);
+      if (this.#waiting.size > WAITING_RESPONSES_MAX) this.#waiting.values().next().value!();
+    };
+    const pull = async (): Promise<void> => {
+      this.#waiting.delete(abort);
+      target.onWait(false);
+      const next = nextBytes(source);
+      if (isSilent && await answerWithin(next, SILENT_EVENTS_MS) === undefined && !isOver) {
+        controller.enqueue(EMPTY_LINE);
+      }
+      isSilent = false;
+      const { bytes, isLast } = await next;
+      if (isOver) return;
+      if (bytes.length > 0) send(bytes);
+      if (!isLast) return;
+      end();
+      source.finish();
+      target.onWait(true);
+      controller.close();
+    };
+    return new ReadableStream<Uint8Array>({
+      start(own): void {
+        controller = own;
+        if (first.length > 0) send(first);
+      },
+      pull: () => pull().catch((error: unknown) => isOver ? undefined : (target.onBroken(error), abort())),
+      cancel: () => (end(), source.cancel()),
+    }, { highWaterMark: 0 });
+  }
+}
+
+/** The headers of a response, without the hop-by-hop ones. Throws for a name or a value that cannot be. */
+export function headersOf({ headers }: ResponseHead): Headers {
+  const own = new Headers();
+  for (let index = 0; index + 1 < headers.length; index += 2) {
+    if (!HOP_BY_HOP.has(headers[index]!)) own.append(headers[index]!, headers[index + 1]!);
+  }
+  return own;
+}
+
+/** A response of the gateway itself: the status and its usual words. */
+export function statusResponse(status: number, headers: Record<string, string> = {}): Response {
+  const own = { "Content-Type": "text/plain; charset=utf-8", "Cache-Control": "no-store", ...headers };
+  return new Response(`${status} ${STATUS_CODES[status]}\n`, { status, headers: own });
+}
+
+/** The error for items that are no response. */
+export function brokenResponse(why: string): CellError {
+  return new CellError("DATA_LOSS", `the response is broken: ${why}`);
+}
+
+/** The runtime gives bytes the type application/octet-stream, which a browser saves as a file. It gives a stream no type. */
+function wholeResponse(bytes: Uint8Array, init: { status: number; headers: Headers }): Response {
+  if (bytes.length === 0) return new Response(null, init);
+  if (init.headers.has("content-type")) return new Response(bytes as Uint8Array<ArrayBuffer>, init);
+  return new Response(
+    new ReadableStream({ start: (controller) => (controller.enqueue(bytes), controller.close()) }),
+    init,
+  );
+}
+
+async function collect(first: ResponsePart, source: ResponseSource): Promise<Uint8Array> {
+  const chunks = [first.bytes];
+  for (let part = first, total = first.bytes.length; !part.isLast; chunks.push(part.bytes)) {
+    part = await nextBytes(source);
+    total += part.bytes.length;
+    if (total > COLLECTED_BYTES_MAX) throw brokenResponse("it is longer than its Content-Length");
+  }
+  source.finish();
+  return Buffer.concat(chunks);
+}
+
+/** The next part that has bytes or is the last. */
+async function nextBytes(source: ResponseSource): Promise<ResponsePart> {
+  for (;;) {
+    const part = await source.next();
+    if (part === undefined) throw brokenResponse("its body is incomplete");
+    if (part.bytes.length > 0 || part.isLast) return part;
+  }
+}

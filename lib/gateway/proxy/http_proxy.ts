@@ -1,0 +1,186 @@
+import { type CellError, LineQuota, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
+import type { Tracer } from "../../rpc/mod.ts";
+import { openService } from "../../service/mod.ts";
+import {
+  INLINE_BODY_BYTES_MAX,
+  PROXY_METHODS,
+  type RequestHead,
+  type ResponsePart,
+  type SocketPart,
+} from "../../service/proxy_protocol/mod.ts";
+import { traceOf } from "../http_mapping/mod.ts";
+import type { ClientSocket } from "../websocket/mod.ts";
+import { ClientResponses, headersOf, type ResponseSource, statusResponse } from "./client_response.ts";
+import { type LaneKind, Lanes } from "./lanes.ts";
+import { ProxiedSocket } from "./proxied_socket.ts";
+import { isUnstarted, ProxyCall } from "./proxy_call.ts";
+import { mayHaveBody, requestHead } from "./request_head.ts";
+import { RequestUpload } from "./request_upload.ts";
+import { TrustedProxies } from "./trusted_proxies.ts";
+
+/** A client may be silent so long. Proxies keep an idle connection for 60 s: the proxy closes first, and loses no request. */
+export const IDLE_SECONDS = 65;
+const RETRY_AFTER = { "Retry-After": "5" };
+/** Lines about failed requests in a minute. */
+const LOG_LINES_MAX = 20;
+const UPGRADED = 101;
+/** The client has left, so only the counters see this status. */
+const CLIENT_CLOSED = 499;
+
+/** The settings of a proxy. */
+export interface ProxyOptions {
+  /** The service's name under which it calls. */
+  readonly name: string;
+  readonly trustedProxies: readonly string[];
+  readonly tracer: Tracer | undefined;
+  /** Aborts when the gateway begins to stop. */
+  readonly stopping: AbortSignal;
+  log(line: string): void;
+}
+
+/** A request for a site. */
+export interface SiteRequest {
+  readonly request: Request;
+  readonly server: Bun.Server<ClientSocket>;
+  readonly service: string;
+  /** From `HttpProxy.headOf`. */
+  readonly head: RequestHead;
+  /** Cancels the request. */
+  readonly signal: AbortSignal;
+}
+
+/** Passes requests and WebSockets to services. */
+export class HttpProxy {
+  readonly #lanes = new Lanes((service) => openService(service, { callerService: this.options.name }));
+  readonly #responses = new ClientResponses();
+  readonly #sockets = new Set<ProxiedSocket>();
+  readonly #logQuota = new LineQuota(LOG_LINES_MAX, MINUTE);
+  readonly #proxies: TrustedProxies;
+
+  constructor(private readonly options: ProxyOptions) {
+    this.#proxies = new TrustedProxies(options.trustedProxies);
+    options.stopping.addEventListener("abort", () => this.#sockets.forEach((socket) => socket.restart()));
+  }
+
+  /** The head that a service gets for a request. `target` is its path and query. */
+  headOf(request: Request, server: Bun.Server<ClientSocket>, target: string): RequestHead {
+    return requestHead(request, target, server.requestIP(request)?.address ?? "", this.#proxies);
+  }
+
+  /** Resolves to undefined for a request that has become a WebSocket. Never throws. */
+  async answer(asked: SiteRequest): Promise<Response | undefined> {
+    const { request, server } = asked;
+    try {
+      const isSocket = request.method === "GET" && request.headers.get("upgrade")?.toLowerCase() === "websocket";
+      return await (isSocket ? this.#openSocket(asked) : this.#request(asked));
+    } catch (thrown) {
+      server.timeout(request, IDLE_SECONDS);
+      if (request.signal.aborted) return new Response(null, { status: CLIENT_CLOSED });
+      this.#logFailure(asked, thrown);
+      return failureResponse(toCellError(thrown));
+    }
+  }
+
+  close(): Promise<void> {
+    return this.#lanes.close();
+  }
+
+  async #request(asked: SiteRequest): Promise<Response> {
+    const { request, head } = asked;
+    const isGet = head.method === "GET" || head.method === "HEAD";
+    const length = mayHaveBody(head.method) ? bodyLength(request.headers) : 0;
+    if (length > INLINE_BODY_BYTES_MAX) return await this.#upload(asked);
+    const args = isGet ? [head] : [head, await request.bytes()];
+    const call = this.#callOf<ResponsePart>(asked, isGet ? PROXY_METHODS.get : PROXY_METHODS.request, "request");
+    return await this.#respond(asked, await call.begin(args), call);
+  }
+
+  async #upload(asked: SiteRequest): Promise<Response> {
+    const upload = new RequestUpload(asked.request.body ?? new Blob().stream(), IDLE_SECONDS * SECOND);
+    const call = this.#callOf<ResponsePart>(asked, PROXY_METHODS.upload, "stream");
+    try {
+      return await this.#respond(asked, await call.beginWith(asked.head, upload), call);
+    } catch (error) {
+      if (upload.failure === undefined) throw error;
+      asked.server.timeout(asked.request, 1);
+      return statusResponse(408, { Connection: "close" });
+    }
+  }
+
+  async #openSocket(asked: SiteRequest): Promise<Response | undefined> {
+    const { request, server, head } = asked;
+    if (!request.headers.has("sec-websocket-key")) return statusResponse(400);
+    const call: ProxyCall<SocketPart> = this.#callOf(asked, PROXY_METHODS.webSocket, "stream");
+    const socket = new ProxiedSocket(call, (error) => this.#logFailure(asked, error));
+    const response = (await call.beginWith(head, socket))?.response;
+    if (response?.head?.status !== UPGRADED) {
+      const next = async (): Promise<ResponsePart | undefined> => (await call.next())?.response;
+      return await this.#respond(asked, response, { next, finish: () => call.finish(), cancel: () => call.cancel() });
+    }
+    let isUpgraded = false;
+    try {
+      if (this.options.stopping.aborted) return statusResponse(503, RETRY_AFTER);
+      const headers = headersOf(response.head);
+      for (const name of ["sec-websocket-accept", "sec-websocket-extensions", "content-length"]) headers.delete(name);
+      isUpgraded = server.upgrade(request, { data: socket.client, headers });
+      if (!isUpgraded) return statusResponse(400, { "Sec-WebSocket-Version": "13" });
+    } finally {
+      if (!isUpgraded) {
+        call.cancel();
+        server.timeout(request, IDLE_SECONDS);
+      }
+    }
+    if (socket.client.closure === undefined) this.#sockets.add(socket);
+    socket.client.closed.addEventListener("abort", () => this.#sockets.delete(socket));
+    return undefined;
+  }
+
+  /** From here on the request waits for the service, which may take as long as the client stays. */
+  #callOf<Item>({ request, server, service, signal }: SiteRequest, method: string, kind: LaneKind): ProxyCall<Item> {
+    const lane = this.#lanes.take(service, kind);
+    const { trace, span } = traceOf(request.headers, service, method, this.options.tracer);
+    server.timeout(request, 0);
+    return new ProxyCall(lane.client, method, trace === undefined ? { signal } : { signal, trace }, (code) => {
+      this.#lanes.release(lane);
+      span?.end(code);
+    });
+  }
+
+  async #respond(asked: SiteRequest, first: ResponsePart | undefined, source: ResponseSource): Promise<Response> {
+    const { request, server, signal } = asked;
+    try {
+      const response = await this.#responses.of(first, source, {
+        isHead: request.method === "HEAD",
+        onWait: (isForClient) => server.timeout(request, isForClient ? IDLE_SECONDS : 0),
+        onBroken: (error) => signal.aborted || this.#logFailure(asked, error),
+      });
+      server.timeout(request, IDLE_SECONDS);
+      // The runtime neither reads nor cancels the body of a response whose client has left.
+      if (signal.aborted) source.cancel();
+      return response;
+    } catch (error) {
+      source.cancel();
+      throw error;
+    }
+  }
+
+  /** The query stays out of the log, because it may hold a secret. */
+  #logFailure({ service, head }: SiteRequest, error: unknown): void {
+    const untold = this.#logQuota.take(performance.now());
+    if (untold === undefined) return;
+    const path = head.target.split("?")[0]!.slice(0, 200);
+    const others = untold === 0 ? "" : ` (${untold} more requests failed before)`;
+    this.options.log(`warn: ${head.method} ${path} for ${service}: ${toCellError(error).message}${others}`);
+  }
+}
+
+/** Infinity for a body of unknown length. */
+function bodyLength(headers: Headers): number {
+  return headers.has("transfer-encoding") ? Infinity : Number(headers.get("content-length"));
+}
+
+function failureResponse(error: CellError): Response {
+  if (error.code === "PERMISSION_DENIED") return statusResponse(403);
+  if (error.code === "INVALID_ARGUMENT") return statusResponse(400);
+  return isUnstarted(error) ? statusResponse(503, RETRY_AFTER) : statusResponse(502);
+}

@@ -1,0 +1,49 @@
+import type { RemoteService } from "../../rpc/routing/mod.ts";
+import { refusal } from "../http_mapping/mod.ts";
+
+/** A connection carries 1,024 calls at once; more would wait for one to end. */
+const CALLS_PER_LANE = 1000;
+/** Requests and WebSockets in flight at one gateway. */
+export const CALLS_MAX = 30_000;
+/** One service leaves room for the others. */
+export const CALLS_PER_SERVICE_MAX = 20_000;
+
+/** Uploads and WebSockets have connections of their own, so that they never hold up a short request. */
+export type LaneKind = "request" | "stream";
+
+/** A client of a service, and the number of its calls. */
+export interface Lane {
+  readonly client: RemoteService;
+  readonly kind: LaneKind;
+  calls: number;
+}
+
+/** The proxy's clients of services: as many for each as its calls need. */
+export class Lanes {
+  readonly #ofService = new Map<string, Lane[]>();
+  #calls = 0;
+
+  constructor(private readonly open: (service: string) => RemoteService) {}
+
+  /** A client with room for one more call. Throws RESOURCE_EXHAUSTED at a limit. */
+  take(service: string, kind: LaneKind): Lane {
+    const lanes = this.#ofService.get(service) ?? this.#ofService.set(service, []).get(service)!;
+    if (this.#calls >= CALLS_MAX || lanes.reduce((sum, { calls }) => sum + calls, 0) >= CALLS_PER_SERVICE_MAX) {
+      throw refusal("RESOURCE_EXHAUSTED", "too many requests are open at this gateway");
+    }
+    let lane = lanes.find((one) => one.kind === kind && one.calls < CALLS_PER_LANE);
+    if (lane === undefined) lanes.push(lane = { client: this.open(service), kind, calls: 0 });
+    lane.calls++;
+    this.#calls++;
+    return lane;
+  }
+
+  release(lane: Lane): void {
+    lane.calls--;
+    this.#calls--;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#ofService.values()].flat().map(({ client }) => client.close()));
+  }
+}

@@ -1,0 +1,20 @@
+/**
+ * The reverse proxy: requests for the services with `[cell.http]`, which are called *sites* here. `docs/http.md` is the manual.
+ *
+ * A request passes these steps:
+ * 1. `site_table.ts` finds the site by Host and path. `site_directory.ts` keeps the table current.
+ * 2. `request_head.ts` removes the hop-by-hop headers and sets `X-Forwarded-*`.
+ * 3. `proxy_call.ts` calls a proxy method of the service (`lib/service/proxy_protocol`), over a connection of `lanes.ts`.
+ * 4. `client_response.ts` turns the items into a response, or `proxied_socket.ts` into the messages of a WebSocket.
+ *
+ * **The gateway has no balancer of its own.** It is an ordinary caller, so it chooses, wakes and retries as every caller does.
+ *
+ * **Clients learn nothing of the cluster.** A failure is a status and its usual words; the reason goes to the gateway's log.
+ *
+ * **Nothing is buffered without a bound.** A body moves at the pace of its slower end. The requests in flight, and the
+ * responses that wait for their client, each have a limit.
+ */
+export { statusResponse } from "./client_response.ts";
+export { HttpProxy, IDLE_SECONDS } from "./http_proxy.ts";
+export { SiteDirectory } from "./site_directory.ts";
+export type { SiteMatch } from "./site_table.ts";

@@ -1,0 +1,71 @@
+import { SECOND, toCellError } from "../../base/mod.ts";
+import type { SocketMessage, SocketPart } from "../../service/proxy_protocol/mod.ts";
+import { ClientSocket } from "../websocket/mod.ts";
+import type { ClientStream, ProxyCall } from "./proxy_call.ts";
+
+/** Close codes (RFC 6455, 7.4). The first two stand for a close without a code, and for a lost connection. */
+const NO_STATUS = 1005;
+const ABNORMAL_CLOSURE = 1006;
+const INTERNAL_ERROR = 1011;
+const SERVICE_RESTART = 1012;
+/** After the client has closed, the service has so long to take the last messages and to answer. */
+const CLOSING_MS = 5 * SECOND;
+
+/** A client's WebSocket that leads to a service. It has no messages before its upgrade, so its call can be made again until then. */
+export class ProxiedSocket implements ClientStream {
+  readonly canReplay: boolean = true;
+  /** The `data` for the upgrade. */
+  readonly client: ClientSocket = new ClientSocket(() => this.#run());
+  readonly #opened = Promise.withResolvers<void>();
+  #attempt = 0;
+
+  constructor(private readonly call: ProxyCall<SocketPart>, private readonly onBroken: (error: unknown) => void) {}
+
+  async *items(): AsyncGenerator<SocketMessage, void, void> {
+    const attempt = ++this.#attempt;
+    await this.#opened.promise;
+    if (attempt !== this.#attempt) return;
+    for await (const message of this.client.messages()) {
+      yield typeof message === "string"
+        ? { kind: "text", bytes: Buffer.from(message) }
+        : { kind: "binary", bytes: message };
+    }
+    const { code, reason } = this.client.closure!;
+    if (code === ABNORMAL_CLOSURE) return this.call.cancel();
+    yield { kind: "close", bytes: Buffer.from(reason), ...code !== NO_STATUS && { code } };
+  }
+
+  /** Tells the client to connect again. */
+  restart(): void {
+    this.client.close(SERVICE_RESTART, "");
+  }
+
+  async #run(): Promise<void> {
+    const { call, client } = this;
+    let timer: Timer | undefined;
+    client.closed.addEventListener("abort", () => timer = setTimeout(() => call.cancel(), CLOSING_MS).unref());
+    this.#opened.resolve();
+    try {
+      for (let part; (part = await call.next()) !== undefined;) {
+        if (part.message !== undefined && client.closure === undefined) await this.#pass(part.message);
+      }
+      // The service has dropped its connection without a close.
+      if (client.closure === undefined) client.terminate();
+    } catch (error) {
+      if (client.closure !== undefined) return;
+      if (toCellError(error).code === "UNAVAILABLE") return this.restart();
+      this.onBroken(error);
+      client.close(INTERNAL_ERROR, "");
+    } finally {
+      call.cancel();
+      clearTimeout(timer);
+    }
+  }
+
+  #pass({ kind, bytes, code }: SocketMessage): Promise<void> | void {
+    if (kind === "binary") return this.client.send(bytes);
+    // A TextDecoder would drop a leading U+FEFF.
+    const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
+    return kind === "text" ? this.client.send(text) : this.client.close(code, text);
+  }
+}

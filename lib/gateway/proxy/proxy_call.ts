@@ -1,0 +1,87 @@
+import { type CellError, type Code, toCellError } from "../../base/mod.ts";
+import type { RemoteCallOptions, RemoteService } from "../../rpc/routing/mod.ts";
+
+/** In a swap, one instance after the other may say that it drains. */
+const ATTEMPTS_MAX = 5;
+
+/** The stream parameter of a call. */
+export interface ClientStream {
+  /** Whether `items` can begin anew. */
+  readonly canReplay: boolean;
+  items(): AsyncIterable<unknown>;
+}
+
+/** One call of a proxy method. `onEnd` runs once, with the code of the error if the call has failed. */
+export class ProxyCall<Item> {
+  #items: AsyncGenerator<unknown, void, void> | undefined;
+  #isOver = false;
+
+  constructor(
+    private readonly client: RemoteService,
+    private readonly method: string,
+    private readonly options: RemoteCallOptions,
+    private readonly onEnd: (code: Code | undefined) => void,
+  ) {}
+
+  /** Makes the call, and resolves to its first item. */
+  begin(args: readonly unknown[]): Promise<Item | undefined> {
+    this.#items = this.client.stream(this.method, args, this.options);
+    return this.next();
+  }
+
+  /** The same with a stream parameter. The client does not repeat a call whose stream it has read from, so this does. */
+  async beginWith(head: unknown, stream: ClientStream): Promise<Item | undefined> {
+    for (let attempt = 1;; attempt++) {
+      let wasRead = false;
+      const items = { [Symbol.asyncIterator]: () => (wasRead = true, stream.items()[Symbol.asyncIterator]()) };
+      this.#items = this.client.stream(this.method, [head, items], this.options);
+      try {
+        return this.#onResult(await this.#items.next());
+      } catch (thrown) {
+        const mayRepeat = wasRead && stream.canReplay && attempt < ATTEMPTS_MAX && !this.#isOver;
+        if (!mayRepeat || !isUnstarted(toCellError(thrown))) this.#onError(thrown);
+      }
+    }
+  }
+
+  /** The next item; undefined after the last. Throws a CellError. */
+  next(): Promise<Item | undefined> {
+    return this.#items!.next().then(this.#onResult, this.#onError);
+  }
+
+  /** Waits for the end of a call whose response is complete. A cancel would hide its outcome from the instance's figures. */
+  finish(): void {
+    this.next().then(() => this.cancel(), () => {
+      // The call of a response with a status of 500 or more ends with an error.
+    });
+  }
+
+  /** Cancels the call unless it is over. */
+  cancel(): void {
+    if (this.#isOver) return;
+    this.#end("CANCELLED");
+    void this.#items?.return();
+  }
+
+  readonly #onResult = ({ done, value }: IteratorResult<unknown, void>): Item | undefined => {
+    if (done) this.#end(undefined);
+    return value as Item | undefined;
+  };
+
+  readonly #onError = (thrown: unknown): never => {
+    const error = toCellError(thrown);
+    this.#end(error.code);
+    throw error;
+  };
+
+  #end(code: Code | undefined): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.onEnd(code);
+  }
+}
+
+/** Whether no instance has begun the call. */
+export function isUnstarted({ data }: CellError): boolean {
+  return (data as { started?: unknown } | null | undefined)?.started === false;
+}

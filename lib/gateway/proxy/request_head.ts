@@ -1,0 +1,63 @@
+import type { RequestHead } from "../../service/proxy_protocol/mod.ts";
+import { plainAddress, type TrustedProxies } from "./trusted_proxies.ts";
+
+/** Headers about one connection (RFC 9110, 7.6.1). */
+export const HOP_BY_HOP: ReadonlySet<string> = new Set([
+  "connection",
+  "keep-alive",
+  "proxy-authenticate",
+  "proxy-authorization",
+  "proxy-connection",
+  "te",
+  "trailer",
+  "transfer-encoding",
+  "upgrade",
+]);
+/**
+ * The runtime answers `Expect`, and each hop of a WebSocket has its own handshake. Under CGI, `Proxy` would become the
+ * variable HTTP_PROXY.
+ */
+const NOT_FORWARDED: ReadonlySet<string> = HOP_BY_HOP.union(
+  new Set(["expect", "proxy", "sec-websocket-extensions", "sec-websocket-key", "sec-websocket-version"]),
+);
+/** Headers that only a proxy may send. Servers that follow CGI take an underscore for a dash. */
+const FROM_PROXY = /^(?:x[-_]forwarded[-_].*|x[-_]real[-_]ip|forwarded)$/;
+
+/** The head that a service gets for a request. `peer` is the address at the other end of the connection. */
+export function requestHead(
+  { method, headers, url }: Pick<Request, "method" | "headers" | "url">,
+  target: string,
+  peer: string,
+  proxies: TrustedProxies,
+): RequestHead {
+  const address = plainAddress(peer);
+  const isTrusted = proxies.has(address);
+  const ofConnection = connectionHeaders(headers.get("connection"));
+  const forwarded: string[] = [];
+  headers.forEach((value, name) => {
+    if (NOT_FORWARDED.has(name) || name === "x-forwarded-for" || ofConnection?.includes(name)) return;
+    // The runtime drops the body of such a request.
+    if (name === "content-length" && !mayHaveBody(method)) return;
+    if (FROM_PROXY.test(name) && (!isTrusted || name.includes("_"))) return;
+    forwarded.push(name, value);
+  });
+  const before = isTrusted ? headers.get("x-forwarded-for") : null;
+  forwarded.push("x-forwarded-for", before ? `${before}, ${address}` : address);
+  if (!isTrusted || !headers.has("x-forwarded-proto")) {
+    forwarded.push("x-forwarded-proto", url.startsWith("https:") ? "https" : "http");
+  }
+  if (!isTrusted || !headers.has("x-forwarded-host")) forwarded.push("x-forwarded-host", headers.get("host") ?? "");
+  return { method, target, headers: forwarded, address: before ? proxies.clientOf(address, before) : address };
+}
+
+/** Whether the runtime passes on the body of a request with this method. */
+export function mayHaveBody(method: string): boolean {
+  return method !== "GET" && method !== "HEAD" && method !== "TRACE";
+}
+
+/** The further hop-by-hop headers that `Connection` names. It cannot take away the two that frame the request. */
+function connectionHeaders(connection: string | null): string[] | undefined {
+  if (connection === null || connection === "keep-alive") return undefined;
+  const names = connection.toLowerCase().split(",").map((name) => name.trim());
+  return names.filter((name) => name !== "host" && name !== "content-length");
+}

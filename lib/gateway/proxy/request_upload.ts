@@ -1,0 +1,44 @@
+import { answerWithin, CellError, KIB } from "../../base/mod.ts";
+
+/** Longer items would hold up the other calls of their connection. */
+const ITEM_BYTES_MAX = 64 * KIB;
+/** An instance that refuses a call grants no credit, so it was sent less than this. */
+const REPLAY_BYTES_MAX = 512 * KIB;
+
+/** The body of a request as the items of a call. Its beginning can be sent again, to another instance. */
+export class RequestUpload {
+  /** Why the body is incomplete: its client has left or fallen silent. */
+  failure: CellError | undefined;
+  readonly #reader: ReadableStreamDefaultReader<Uint8Array>;
+  /** The reads so far, while they can be repeated. An attempt that was given up may have left the last one pending. */
+  #reads: Promise<Uint8Array | undefined>[] | undefined = [];
+
+  constructor(body: ReadableStream<Uint8Array>, private readonly silenceMsMax: number) {
+    this.#reader = body.getReader() as ReadableStreamDefaultReader<Uint8Array>;
+  }
+
+  /** Whether `items` can begin at the first byte once more. */
+  get canReplay(): boolean {
+    return this.#reads !== undefined;
+  }
+
+  async *items(): AsyncGenerator<Uint8Array, void, void> {
+    for (let index = 0, sentBytes = 0;; index++) {
+      const reads = this.#reads;
+      const chunk = await (reads === undefined ? this.#read() : reads[index] ??= this.#read());
+      if (chunk === undefined) return;
+      for (let at = 0; at < chunk.length; at += ITEM_BYTES_MAX) {
+        const item = chunk.subarray(at, at + ITEM_BYTES_MAX);
+        yield item;
+        sentBytes += item.length;
+      }
+      if (sentBytes > REPLAY_BYTES_MAX && index + 1 === reads?.length) this.#reads = undefined;
+    }
+  }
+
+  async #read(): Promise<Uint8Array | undefined> {
+    const result = await answerWithin(this.#reader.read().catch(() => undefined), this.silenceMsMax);
+    if (result !== undefined) return result.value;
+    throw this.failure = new CellError("CANCELLED", "the client did not send the whole body");
+  }
+}

@@ -1,0 +1,58 @@
+import { answerWithin, MS, SECOND } from "../../base/mod.ts";
+import { unlessTooOld } from "../../service/agent_client/mod.ts";
+import type { ClusterView } from "../cluster/mod.ts";
+import { hostName, type SiteMatch, SiteTable } from "./site_table.ts";
+
+const POLL_MS = 1 * SECOND;
+/** A name that no site has makes the gateway ask again, at most this often: it may have been deployed a moment ago. */
+const REFRESH_MS = 100 * MS;
+/** A request waits no longer for that answer. */
+const REFRESH_WAIT_MS = 250 * MS;
+
+/** The sites as the agent lists them. While no agent answers, the last list stands. */
+export class SiteDirectory {
+  #table = new SiteTable([]);
+  #text = "[]";
+  #askedAtMs = -Infinity;
+  #asking: Promise<void> | undefined;
+
+  constructor(private readonly view: Pick<ClusterView, "agent">) {}
+
+  /** Resolves after the first answer, and goes on polling until the gateway stops. */
+  async follow(stopping: AbortSignal): Promise<void> {
+    await this.#ask();
+    const timer = setInterval(() => void this.#ask(), POLL_MS).unref();
+    stopping.addEventListener("abort", () => clearInterval(timer));
+  }
+
+  /** The site of a service, under a name of the gateway for it. */
+  ofService(service: string): SiteMatch | undefined {
+    return this.#table.ofService(service);
+  }
+
+  /** The site for a request; undefined if its Host belongs to none. */
+  find(hostHeader: string | null, path: string): SiteMatch | undefined {
+    return this.#table.find(hostName(hostHeader), path);
+  }
+
+  /** Resolves when the list is fresh, or the agent has had its time. */
+  async refresh(): Promise<void> {
+    const ageMs = performance.now() - this.#askedAtMs;
+    const asking = ageMs < REFRESH_MS ? this.#asking : this.#ask();
+    // An agent that hangs delays the first requests only.
+    const leftMs = this.#askedAtMs + REFRESH_WAIT_MS - performance.now();
+    if (asking !== undefined && leftMs > 0) await answerWithin(asking, leftMs);
+  }
+
+  #ask(): Promise<void> {
+    const { agent } = this.view;
+    if (agent === undefined || this.#asking !== undefined) return this.#asking ?? Promise.resolve();
+    this.#askedAtMs = performance.now();
+    return this.#asking = unlessTooOld(agent.sites()).then((sites = []) => {
+      const text = JSON.stringify(sites);
+      if (text !== this.#text) [this.#table, this.#text] = [new SiteTable(sites), text];
+    }, () => {
+      // The view connects again.
+    }).finally(() => this.#asking = undefined);
+  }
+}

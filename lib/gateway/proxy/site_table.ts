@@ -1,0 +1,61 @@
+import type { HttpSite } from "../../service/agent_api/mod.ts";
+
+/** The site that a Host names. */
+export interface SiteMatch {
+  /** Undefined if the Host belongs to sites, and the path to none of them. */
+  readonly site: HttpSite | undefined;
+  /** Whether the Host is in the site's `hosts`. Otherwise it is one of the names that the gateway has for every service. */
+  readonly isPublished: boolean;
+}
+
+const NO_PATH: SiteMatch = { site: undefined, isPublished: true };
+const LOCALHOST = ".localhost";
+
+/** The sites of the cluster, by host and path. */
+export class SiteTable {
+  /** The longest path comes first. */
+  readonly #byHost = new Map<string, SiteMatch[]>();
+  readonly #byService = new Map<string, SiteMatch>();
+
+  constructor(sites: readonly HttpSite[]) {
+    for (const site of sites.toSorted((one, other) => other.path.length - one.path.length)) {
+      this.#byService.set(site.service, { site, isPublished: false });
+      for (const host of site.hosts) {
+        this.#byHost.set(host, [...this.#byHost.get(host) ?? [], { site, isPublished: true }]);
+      }
+    }
+  }
+
+  /** The site of a service, under a name of the gateway for it. */
+  ofService(service: string): SiteMatch | undefined {
+    return this.#byService.get(service);
+  }
+
+  /** An exact host wins over a wildcard, and a longer wildcard over a shorter one. `host` is from `hostName`. */
+  find(host: string, path: string): SiteMatch | undefined {
+    let isClaimed = false;
+    for (let name: string | undefined = host; name !== undefined; name = widerPattern(name)) {
+      const claims = this.#byHost.get(name);
+      const match = claims?.find(({ site }) => isBelow(path, site!.path));
+      if (match !== undefined) return match;
+      isClaimed ||= claims !== undefined;
+    }
+    if (isClaimed) return NO_PATH;
+    return host.endsWith(LOCALHOST) ? this.ofService(host.slice(0, -LOCALHOST.length)) : undefined;
+  }
+}
+
+/** The name in a Host header, in lower case, without its port and a final dot; empty if it is none. */
+export function hostName(header: string | null): string {
+  return /^([\w.-]{0,253}\w)\.?(?::\d{0,5})?$/.exec(header?.toLowerCase() ?? "")?.[1] ?? "";
+}
+
+function isBelow(path: string, prefix: string): boolean {
+  return prefix === "/" || (path.startsWith(prefix) && (path.length === prefix.length || path[prefix.length] === "/"));
+}
+
+/** `*.example.com` for `shop.example.com`, and `*.com` for `*.example.com`. */
+function widerPattern(name: string): string | undefined {
+  const dot = name.indexOf(".", name.startsWith("*.") ? 2 : 1);
+  return dot === -1 ? undefined : `*${name.slice(dot)}`;
+}
