@@ -40,3 +40,4 @@ export {
   type Tracer,
   writeTraceparent,
 } from "./trace_context.ts";
+export { PROXY_LIMITS, type ProxyKind, proxyKindOf } from "./proxy_calls.ts";

@@ -11,6 +11,8 @@ export interface RunningCall extends FailedCall {
   /** Its request has left, so its end may say something of the server. */
   readonly isSent: boolean;
   readonly hasStreams: boolean;
+  /** When the first item of a timed call arrived. */
+  readonly answeredAt?: number | undefined;
   /** When it ends for its deadline, in milliseconds of `performance.now`. */
   readonly deadlineAt: number;
   /** Whether it is a first attempt, has single values and is not over. */

@@ -367,6 +367,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     } catch (thrown) {
       return call.abort(this.mismatch(call, thrown));
     }
+    if (call.timedAt > 0) call.answeredAt ??= performance.now();
     incoming.push(value, frame.end - frame.start);
     if ((frame.flags & Flag.last) !== 0) call.succeed(undefined);
   }

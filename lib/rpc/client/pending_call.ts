@@ -83,6 +83,7 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
   declare outgoing: OutgoingStream | undefined;
   /** Where the caller's stream runs when something else than the caller's own code sends the request. */
   declare context: Context | undefined;
+  declare answeredAt: number | undefined;
   declare queueEntry: QueueEntry | undefined;
   /** Tells the attempt that runs beside this one. */
   declare private onOver: ((error: CellError | undefined) => void) | undefined;

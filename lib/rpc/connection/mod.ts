@@ -11,3 +11,4 @@ export { DeadlineSweep, type Swept, SWEPT_FROM_MS, UNFIXED } from "./deadline_sw
 export { IncomingStream, type IncomingStreamOwner, itemCost } from "./incoming_stream.ts";
 export { KeepAlive, type KeepAliveOwner } from "./keep_alive.ts";
 export { isStreamSource, OutgoingStream, type OutgoingStreamOwner, type StreamSource } from "./outgoing_stream.ts";
+export { PushedStream } from "./pushed_stream.ts";

@@ -1,6 +1,7 @@
 import type { Link } from "../../net/mod.ts";
 import { STREAM_WINDOW_BYTES } from "../call_conventions/mod.ts";
 import { type Context, keepContext } from "./async_context.ts";
+import type { PushedStream } from "./pushed_stream.ts";
 
 /** Whom an outgoing stream hands its items. */
 export interface OutgoingStreamOwner {
@@ -26,6 +27,7 @@ export function isStreamSource(value: unknown): value is StreamSource {
 export class OutgoingStream {
   private creditBytes = STREAM_WINDOW_BYTES;
   private stopped = false;
+  private isWaitingForLink = false;
   private iterator: Iterator<unknown> | AsyncIterator<unknown> | undefined;
   private wake: (() => void) | undefined;
   /** Where the source runs, from its first step to its cleaning up. */
@@ -60,6 +62,40 @@ export class OutgoingStream {
       }
     }
     return false;
+  }
+
+  /** Like `run`, without promises. `onDone` is called once, with what `run` would resolve to or reject with. */
+  follow(source: PushedStream, onDone: (hasEnded: boolean, error?: unknown) => void): void {
+    const { owner } = this;
+    let isBusy = false;
+    const finish = (hasEnded: boolean, error?: unknown): void => {
+      isBusy = true;
+      this.wake = undefined;
+      source.cancel();
+      onDone(hasEnded, error);
+    };
+    const send = (): void => {
+      this.wake = source.onReady = send;
+      if (isBusy) return;
+      isBusy = true;
+      try {
+        while (!this.stopped && !source.isEmpty && this.creditBytes > 0 && owner.link.writable) {
+          this.creditBytes -= owner.sendItem(source.take());
+        }
+      } catch (error) {
+        return finish(false, error);
+      }
+      if (this.stopped) return finish(false);
+      if (source.isEmpty && source.isOver) return finish(true, source.error);
+      isBusy = false;
+      if (source.isEmpty || this.creditBytes <= 0 || this.isWaitingForLink) return;
+      this.isWaitingForLink = true;
+      owner.whenWritable(() => {
+        this.isWaitingForLink = false;
+        send();
+      });
+    };
+    send();
   }
 
   /** The receiver has capacity for more. */

@@ -105,17 +105,29 @@ export class ServiceClient implements RemoteService {
   ): AsyncGenerator<unknown, void, void> {
     if (!Array.isArray(args)) throw this.#noArray(method);
     const watched = watchStreams(args);
-    const stream = new RetriedStream((begin) =>
-      this.#run({
-        what: `calling ${this.service}.${method}`,
-        method,
-        isQuestion: false,
-        options,
-        keyHash: () => this.#keyHash(method, args, options),
-        canReplay: () => !stream.isOver && watched.areUntouched(),
-        invoke: (client, bounded) => begin(client.stream(method, watched.args, bounded)),
-      })
-    );
+    let connection: PooledConnection | undefined;
+    let startedAt = 0;
+    const stream: RetriedStream = new RetriedStream({
+      atOnce: () => {
+        if (!this.#needsNoCare(method, options)) return undefined;
+        startedAt = performance.now();
+        connection = this.#pool.pick(method, this.#keyHash(method, args, options));
+        return connection?.client.stream(method, watched.args, this.#prioritised(options));
+      },
+      retried: (begin, error) => {
+        const request: Request<Awaited<ReturnType<typeof begin>>> = {
+          what: `calling ${this.service}.${method}`,
+          method,
+          isQuestion: false,
+          options,
+          keyHash: () => this.#keyHash(method, args, options),
+          canReplay: () => !stream.isOver && watched.areUntouched(),
+          invoke: (client, bounded) => begin(client.stream(method, watched.args, bounded)),
+        };
+        if (error === undefined) return this.#run(request);
+        return this.#retried(request, startedAt).againAfterStream(error, connection!);
+      },
+    });
     return stream;
   }
 
@@ -166,6 +178,13 @@ export class ServiceClient implements RemoteService {
       if (refusal !== undefined) return Promise.reject(refusal);
     }
     return this.#send(method, args, this.#prioritised(options), this.#keyHash(method, args, options));
+  }
+
+  /** Whether the first attempt of a stream needs nothing but a connection. */
+  #needsNoCare(method: string, options: RemoteCallOptions): boolean {
+    const { endpointSet, traffic } = this.#pool;
+    return options.onAttempt === undefined && !endpointSet.injectsFaults &&
+      traffic.nowMs - traffic.missedAtMs >= DEADLINE_CHECK_MS && this.#problemOf(method, options) === undefined;
   }
 
   /** A call's options with the client's priority, where the call has none of its own. */

@@ -10,6 +10,7 @@ import {
   isStreamSource,
   OutgoingStream,
   type OutgoingStreamOwner,
+  PushedStream,
   type QueueEntry,
   type Swept,
   UNFIXED,
@@ -52,6 +53,8 @@ export class ActiveCall
   declare private parsedHttp: HttpRequestContext | undefined;
   /** When the handler of a call was called that had to wait for its turn. */
   declare ranAt: number | undefined;
+  /** When the first item of a proxy method left. */
+  declare answeredAt: number | undefined;
   /** How it ended, if it failed. */
   declare errorCode: Code | undefined;
   /** Of a call that its server's tracer has sampled. */
@@ -198,6 +201,7 @@ export class ActiveCall
     try {
       result = runAs(this, invoke);
       if (this.served.method.resultStream === true) {
+        if (result instanceof PushedStream) return this.follow(result);
         runAs(this, () => this.pump(result)).then(
           (ended) => this.streamDone(ended),
           (thrown) => this.handlerFailed(thrown),
@@ -232,7 +236,9 @@ export class ActiveCall
     else if (!this.hasStarted && !this.served.gate?.withdraw(this)) {
       this.connection.server.slicer?.queue.withdraw(this, performance.now());
     }
-    this.close(isError ? (error.cause === LATE ? LATE : error).code : undefined);
+    const isBlameless = this.served.proxyKind !== undefined &&
+      (this.answeredAt !== undefined || (error.code === "CANCELLED" && error.cause !== LATE));
+    this.close(isError && !isBlameless ? (error.cause === LATE ? LATE : error).code : undefined);
     this.incoming?.fail(error);
     this.controller?.abort(error);
     const { children } = this;
@@ -278,6 +284,7 @@ export class ActiveCall
   }
 
   sendItem(value: unknown): number {
+    if (this.served.proxyKind !== undefined) this.answeredAt ??= performance.now();
     return this.connection.sendItem(this, value);
   }
 
@@ -298,6 +305,13 @@ export class ActiveCall
       throw new CellError("INTERNAL", `${this.method} is declared to return a stream and returned ${typeof source}`);
     }
     return this.outgoing!.run(source);
+  }
+
+  private follow(source: PushedStream): void {
+    this.outgoing!.follow(
+      source,
+      (ended, error) => error === undefined ? this.streamDone(ended) : this.handlerFailed(error),
+    );
   }
 
   /** For what is not there yet. */

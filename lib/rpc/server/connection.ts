@@ -263,7 +263,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     const error = call.event === undefined ? handlerError(thrown) : deliveryError(thrown);
     const isBug = error.code === "UNKNOWN" || error.code === "INTERNAL" || error.code === "DATA_LOSS";
     this.server.log({
-      level: isBug ? "error" : "debug",
+      level: isBug && call.served.proxyKind !== "http" ? "error" : "debug",
       message: `${call.method} failed: ${error.code}: ${error.message}`,
       method: call.method,
       error: thrown instanceof Error ? thrown : error,

@@ -3,7 +3,13 @@ import { compileMethod, type Method, type MethodCodec, type Schema } from "../..
 import { type Gene, geneOf, type OutcomeTotals } from "../../net/wire/mod.ts";
 import { EventSequencer, MethodLimiter } from "../admission/mod.ts";
 import { LatencyHistogram, LatencySampler } from "../stats/mod.ts";
-import { DEFAULT_TIMEOUT_MS, type MethodStats, type ServerLimits } from "../call_conventions/mod.ts";
+import {
+  DEFAULT_TIMEOUT_MS,
+  type MethodStats,
+  type ProxyKind,
+  proxyKindOf,
+  type ServerLimits,
+} from "../call_conventions/mod.ts";
 
 /** Stands for the arrival of a call that is not timed. */
 export const UNTIMED = 0;
@@ -39,6 +45,9 @@ export class ServedMethod {
   /** Its calls may wait before their handler runs or go on when it has returned: all of them are timed. */
   private readonly mayWait: boolean;
   readonly hasStreams: boolean;
+  readonly proxyKind: ProxyKind | undefined;
+  /** Whether its durations are latencies. How long a stream lasts says nothing of the server's load. */
+  readonly hasLatency: boolean;
   /** With `maxConcurrency`; where the server sheds load, also once a call without streams has waited for something. */
   gate: MethodLimiter | undefined;
   private readonly wantsGate: boolean;
@@ -75,6 +84,8 @@ export class ServedMethod {
     this.streamParam = this.method.params.findIndex(({ stream }) => stream === true);
     const { maxConcurrency = Infinity, timeoutMs } = handler.options ?? {};
     const hasStreams = this.hasStreams = this.streamParam !== -1 || this.method.resultStream === true;
+    this.proxyKind = proxyKindOf(name);
+    this.hasLatency = !hasStreams || this.proxyKind === "http";
     this.limitMs = timeoutMs;
     this.defaultLimitMs = timeoutMs ?? (hasStreams ? Infinity : DEFAULT_TIMEOUT_MS);
     this.mayWait = hasStreams || maxConcurrency !== Infinity;
@@ -150,14 +161,15 @@ export class ServedMethod {
 
   /** Every call that has ended is in exactly one of these. */
   totals(): OutcomeTotals[] {
-    const { name: method, hasStreams, histogram, failures = [] } = this;
+    const { name: method, histogram, failures = [] } = this;
+    const hasStreams = !this.hasLatency;
     histogram?.record(this.lastMicros, this.sampler.takePassed());
     const outcomes = [...(histogram === undefined ? [] : [["OK", histogram] as const]), ...failures];
     return outcomes.map(([code, calls]) => ({ method, code, hasStreams, durations: calls.durations() }));
   }
 
   stats(): MethodStats {
-    const { calls, errors, inFlight, abandoned, hasStreams } = this;
+    const { calls, errors, inFlight, abandoned, hasLatency } = this;
     const histogram = this.allDurations();
     const limit = this.gate?.limit ?? Infinity;
     const micros = (share: number) => histogram?.percentileMicros(share) ?? 0;
@@ -167,7 +179,7 @@ export class ServedMethod {
       inFlight,
       abandoned,
       ...(limit !== Infinity && { limit: Math.ceil(limit) }),
-      ...(hasStreams && { hasStreams }),
+      ...(!hasLatency && { hasStreams: true }),
       p50Micros: micros(0.5),
       p90Micros: micros(0.9),
       p99Micros: micros(0.99),

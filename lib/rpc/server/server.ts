@@ -10,6 +10,8 @@ import { DeadlineQueue, DeadlineSweep, UNFIXED } from "../connection/mod.ts";
 import { TimeSlicer } from "../admission/mod.ts";
 import {
   type LoadReport,
+  PROXY_LIMITS,
+  proxyKindOf,
   REFLECTION_FIRST,
   type ServerLimits,
   type ServerStats,
@@ -133,7 +135,7 @@ export class Server implements RpcServer, LoadReport {
     const { schema, handlers, instance, limits, log, authorize, restrict, originOf, shedsLoad = false } = options;
     this.schema = schema;
     this.instance = instance;
-    this.limits = validateLimits(limits);
+    this.limits = validateLimits({ ...Object.keys(schema.methods).some(proxyKindOf) && PROXY_LIMITS, ...limits });
     this.log = log === undefined ? () => {} : unfailing(log);
     this.authorize = authorize;
     this.restrict = restrict;
@@ -298,21 +300,23 @@ export class Server implements RpcServer, LoadReport {
     if (this.connections.size === 0) this.onAllClosed?.();
   }
 
-  /** A timed call has ended. How long a stream lasts says nothing of the server's load. */
+  /** A timed call has ended. */
   private record(call: ActiveCall, errorCode: Code | undefined, now: number): void {
     const { served, arrivedAt, ranAt = arrivedAt, hasStarted, hasWaited } = call;
-    const micros = Math.min((now - arrivedAt) * 1000, LATENCY_MICROS_MAX);
+    const answeredAt = served.proxyKind === "http" ? call.answeredAt ?? now : now;
+    const micros = Math.min((answeredAt - arrivedAt) * 1000, LATENCY_MICROS_MAX);
     if (errorCode !== undefined) served.recordFailure(errorCode, micros);
     const calls = errorCode === undefined ? served.record(micros, !hasWaited) : 1;
     if (call.isTimed) {
       const queueMicros = hasStarted ? (ranAt - arrivedAt) * 1000 : micros;
       call.connection.timing = { queueMicros, handlerMicros: micros - queueMicros };
     }
-    if (served.hasStreams) return;
+    if (!served.hasLatency) return;
     call.connection.caller!.histogram.record(micros, calls);
     const weight = Math.min(1, Math.max(LATENCY_WEIGHT, (now - this.lastTimedAt) / LATENCY_STALE_MS));
     this.latencyMicros += (micros - this.latencyMicros) * weight;
     this.lastTimedAt = now;
+    if (served.hasStreams) return;
     if (hasWaited) served.gate?.measure(now - ranAt, now);
     else if (hasStarted) this.slicer?.spend(now - ranAt);
   }

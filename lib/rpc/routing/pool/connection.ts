@@ -1,6 +1,6 @@
 import { type CellError, MINUTE, MS } from "../../../base/mod.ts";
 import type { CallObserver, Fallback, RpcClient, RunningCall } from "../../client/mod.ts";
-import type { Hello } from "../../call_conventions/mod.ts";
+import { type Hello, proxyKindOf } from "../../call_conventions/mod.ts";
 import type { Schema } from "../../../schema/mod.ts";
 import { outcomeOf, retryAfterMs } from "../errors/call_outcome.ts";
 import { type Outcome, TrackedInstance } from "../core/mod.ts";
@@ -153,8 +153,9 @@ export class PooledConnection extends TrackedInstance implements Versioned, Call
       this.#reports = client.reports;
       this.report(client.load.inFlight, client.load.latencyMicros / 1000, nowMs);
     }
-    if (call.timedAt === 0 || error !== undefined || call.hasStreams) return;
-    const tookMs = performance.now() - call.timedAt;
+    if (call.timedAt === 0 || error !== undefined) return;
+    if (call.hasStreams && (call.answeredAt === undefined || proxyKindOf(call.name) !== "http")) return;
+    const tookMs = (call.answeredAt ?? performance.now()) - call.timedAt;
     this.measure(tookMs, nowMs);
     traffic.latencyOf(call.name)?.add(tookMs, this.#stride, nowMs);
   }
@@ -162,6 +163,8 @@ export class PooledConnection extends TrackedInstance implements Versioned, Call
   #onError(call: RunningCall, error: CellError, nowMs: number): Outcome {
     // A call that never left says nothing of the instance, and an instance that drains is doing no wrong.
     if (!call.isSent || this.client.draining) return "withdrawn";
+    const isOfRoute = error.code === "UNKNOWN" || error.code === "DATA_LOSS";
+    if (isOfRoute && proxyKindOf(call.name) === "http") return "withdrawn";
     const isLate = error.code === "DEADLINE_EXCEEDED";
     // A call that was given up would have taken at least as long as it was waited for.
     if ((isLate || error.code === "CANCELLED") && !call.hasStreams) {

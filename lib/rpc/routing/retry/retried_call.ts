@@ -92,6 +92,13 @@ export class RetriedCall<T> {
     }
   }
 
+  /** Like `again`, for a stream. Its first attempt may have taken long, and that time was not spent on looking. */
+  againAfterStream(first: CellError, used: PooledConnection): Promise<T> {
+    this.#learn(used.schema);
+    this.#time.spend(this.#elapsedMs());
+    return this.again(first, used);
+  }
+
   async #goOn(first: CellError, used: PooledConnection | undefined): Promise<T> {
     const { what } = this.request;
     const time = this.#time;

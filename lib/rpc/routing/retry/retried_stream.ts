@@ -1,3 +1,5 @@
+import type { CellError } from "../../../base/mod.ts";
+
 /** What the first answer of a stream brought. */
 interface Beginning {
   readonly items: AsyncGenerator<unknown, void, void>;
@@ -6,6 +8,14 @@ interface Beginning {
 
 /** Asks `items` for its first item; the call may be made again until that has arrived. */
 type Begin = (items: AsyncGenerator<unknown, void, void>) => Promise<Beginning>;
+
+/** How the attempts of one stream are made. */
+export interface StreamAttempts {
+  /** The stream of a first attempt on a connection that exists; undefined if the call needs more than that. */
+  atOnce(): AsyncGenerator<unknown, void, void> | undefined;
+  /** Makes attempts until one succeeds, and calls `begin` with the stream of each. `error` is that of the attempt `atOnce`. */
+  retried(begin: Begin, error: CellError | undefined): Promise<Beginning>;
+}
 
 /**
  * A stream whose call may be made again until its first answer arrives, and never afterwards: the items that were handed
@@ -18,27 +28,21 @@ export class RetriedStream implements AsyncGenerator<unknown, void, void> {
   #items: AsyncGenerator<unknown, void, void> | undefined;
   /** The stream of the attempt that was made last. */
   #attempt: AsyncGenerator<unknown, void, void> | undefined;
-  #beginning: Promise<Beginning> | undefined;
+  #first: Promise<IteratorResult<unknown, void>> | undefined;
 
-  /** `open` makes attempts until one succeeds, and calls `begin` with the stream of each. */
-  constructor(private readonly open: (begin: Begin) => Promise<Beginning>) {}
+  constructor(private readonly attempts: StreamAttempts) {}
 
   next(): Promise<IteratorResult<unknown, void>> {
     if (this.#items !== undefined) return this.#items.next();
     if (this.isOver) return Promise.resolve(done());
-    if (this.#beginning !== undefined) return this.#beginning.then(({ items }) => items.next());
-    this.#beginning = this.open((items) => this.#begin(items));
-    return this.#beginning.then(
-      ({ items, first }) => {
+    if (this.#first !== undefined) return this.#first.then(() => this.next());
+    const items = this.#attempt = this.attempts.atOnce();
+    return this.#first = items === undefined ? this.#retry(undefined) : items.next().then(
+      (first) => {
         this.#items = items;
         return first;
       },
-      (error: unknown) => {
-        // Whoever has returned the stream does not want to hear why it did not begin.
-        if (this.isOver) return done();
-        this.isOver = true;
-        throw error;
-      },
+      (error: CellError) => this.#retry(error),
     );
   }
 
@@ -59,6 +63,19 @@ export class RetriedStream implements AsyncGenerator<unknown, void, void> {
 
   [Symbol.asyncIterator](): this {
     return this;
+  }
+
+  async #retry(failure: CellError | undefined): Promise<IteratorResult<unknown, void>> {
+    try {
+      const { items, first } = await this.attempts.retried((items) => this.#begin(items), failure);
+      this.#items = items;
+      return first;
+    } catch (error) {
+      // Whoever has returned the stream does not want to hear why it did not begin.
+      if (this.isOver) return done();
+      this.isOver = true;
+      throw error;
+    }
   }
 
   async #begin(items: AsyncGenerator<unknown, void, void>): Promise<Beginning> {
