@@ -59,7 +59,7 @@ export class ConnectionPool {
   release(connection: Connection): void {
     connection.user = undefined;
     connection.setPaused(false);
-    if (this.#isClosed) return connection.close();
+    if (this.#isClosed || connection.isClosed) return connection.close();
     if (this.#waiters.size > 0) return this.#nextWaiter()!.onConnection(connection);
     connection.idleSinceMs = performance.now();
     this.#idle.push(connection);

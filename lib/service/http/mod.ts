@@ -2,10 +2,12 @@
  * The worker's side of HTTP: the handlers of the proxy methods (`../proxy_protocol`). A request is answered by a static file, or
  * by the service's *source*: a program that listens at a port, or a module's default export with `fetch`.
  *
- * Every answer is written to a `Reply`, the result stream of its call. A reply is no generator, because a generator that waits
- * hears of a cancel only after its next item. A small answer is one part.
+ * Every answer is written to a `Reply`, the result stream of its call. A reply is a `PushedStream`, not a generator: a small
+ * answer is one part and needs no promise, and a source hears of a cancel at once.
  *
- * The client to a program speaks HTTP/1.1 on plain sockets (`exchange.ts`, `response_parser.ts`, `connection_pool.ts`).
+ * The client to a program speaks HTTP/1.1 on plain sockets (`exchange.ts`, `response_parser.ts`, `connection_pool.ts`). An
+ * export is called directly (`fetch_source.ts`). Its WebSockets and `routes` need a `Bun.serve`, which the same client reaches at
+ * a Unix socket (`private_server.ts`).
  *
  * **Turned down.**
  * - `fetch` as the client: it adds headers, joins repeated ones, and resolves `..` in the path.

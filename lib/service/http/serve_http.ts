@@ -1,14 +1,16 @@
+import { counted, LineQuota, MINUTE } from "../../base/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
-import {
-  type HttpSettings,
-  PROXY_METHODS,
-  type RequestHead,
-  type ResponsePart,
-  type SocketMessage,
-} from "../proxy_protocol/mod.ts";
+import { type HttpSettings, PROXY_METHODS, type RequestHead, type SocketMessage } from "../proxy_protocol/mod.ts";
+import { FetchSource } from "./fetch_source.ts";
+import { checkHealth } from "./health_check.ts";
 import { programSource } from "./program_source.ts";
 import { NO_BYTES, Reply } from "./reply.ts";
 import { checkedBody, checkedHead, type RequestBody, type Source } from "./request.ts";
+import { StaticFiles } from "./static_files.ts";
+import { NO_SOURCE, withStaticFiles } from "./static_source.ts";
+
+/** Failed requests get so many entries in the log in a minute. Any client can repeat one. */
+const LOG_ENTRIES_MAX = 20;
 
 /** What `serveHttp` serves. */
 export interface HttpOptions {
@@ -30,11 +32,15 @@ export interface HttpService {
   close(): void;
 }
 
-/** Makes the handlers of the proxy methods for HTTP. */
+/** Makes the handlers of the proxy methods for HTTP. Throws if the static folder is missing, or Bun refuses the export. */
 export function serveHttp(options: HttpOptions): HttpService {
-  const source = sourceOf(options);
-  const request = (head: RequestHead, body: RequestBody): Reply<ResponsePart> => {
-    const reply = new Reply<ResponsePart>();
+  const { settings, staticFolder } = options;
+  const log = rateLimited(options.log);
+  const files = staticFolder === undefined ? undefined : new StaticFiles(staticFolder, settings.path, log);
+  const behind = sourceOf(options.source, log);
+  const source = files === undefined ? behind : withStaticFiles(behind, files, settings.spa);
+  const request = (head: RequestHead, body: RequestBody): Reply => {
+    const reply = new Reply();
     source.request(head, body, reply);
     return reply;
   };
@@ -51,41 +57,24 @@ export function serveHttp(options: HttpOptions): HttpService {
   };
   return {
     handlers: Object.fromEntries(Object.entries(functions).map(([name, fn]) => [name, { fn }])),
-    check: (signal) => checkHealth((head) => request(head, NO_BYTES), options.settings, signal),
+    // A static file says nothing of the program behind it.
+    check: (signal) => checkHealth(behind === NO_SOURCE ? source : behind, settings, signal),
     close: () => source.close(),
   };
 }
 
-function sourceOf({ source, log }: HttpOptions): Source {
-  const warn = (message: string) => log(`warn: ${message}`);
-  if (source !== undefined && "port" in source) {
-    return programSource({ hostname: "127.0.0.1", port: source.port }, warn);
-  }
-  const unix = `\0cell-http-${crypto.randomUUID()}`;
-  const { fetch = () => new Response(null, { status: 404 }) } = (source?.exported ?? {}) as { fetch?: () => Response };
-  Bun.serve({ unix, fetch }).unref();
-  return programSource({ unix }, warn);
+function sourceOf(source: HttpOptions["source"], log: (line: string) => void): Source {
+  if (source === undefined) return NO_SOURCE;
+  if ("exported" in source) return new FetchSource(source.exported, log);
+  return programSource({ hostname: "127.0.0.1", port: source.port }, (message) => log(`warn: ${message}`));
 }
 
-async function checkHealth(
-  get: (head: RequestHead) => Reply<ResponsePart>,
-  { health, path, hosts }: HttpSettings,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const target = health ?? path;
-  const host = hosts[0]?.replace("*", "www") ?? "localhost";
-  const reply = get({ method: "GET", target, headers: ["host", host], address: "127.0.0.1" });
-  const cancel = () => void reply.return();
-  signal.addEventListener("abort", cancel);
-  if (signal.aborted) cancel();
-  try {
-    const status = (await reply.next()).value?.head?.status;
-    if (status === undefined) return `GET ${target} got no answer in time`;
-    return status < (health === undefined ? 500 : 400) ? undefined : `GET ${target} answered ${status}`;
-  } catch (error) {
-    return (error as Error).message;
-  } finally {
-    signal.removeEventListener("abort", cancel);
-    cancel();
-  }
+function rateLimited(log: (line: string) => void): (line: string) => void {
+  const quota = new LineQuota(LOG_ENTRIES_MAX, MINUTE);
+  return (line) => {
+    const leftOut = quota.take(performance.now());
+    if (leftOut === undefined) return;
+    if (leftOut > 0) log(`warn: ${counted(leftOut, "failed request was", "failed requests were")} not logged`);
+    log(line);
+  };
 }

@@ -1,0 +1,80 @@
+import { closeSync, mkdtempSync, openSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { outsideCalls } from "../../rpc/mod.ts";
+import type { RequestHead } from "../proxy_protocol/mod.ts";
+import { type FetchExport, hasRoutes } from "./fetch_export.ts";
+import { programSource } from "./program_source.ts";
+import type { Source } from "./request.ts";
+
+/** Carries the client's address to the server. Handlers do not see it. */
+const ADDRESS_HEADER = "x-cell-client-address";
+const O_PATH = 0o10000000;
+
+/** A function of an export that answers a request. */
+export type RequestHandler = NonNullable<FetchExport["fetch"]>;
+
+/** What a private server needs of the source that it works for. */
+export interface PrivateServerOwner {
+  /** Calls a handler of the export. */
+  call(handler: RequestHandler, request: Request, address: string): unknown;
+  /** The response to an error that a handler has thrown. */
+  recover(error: unknown): Promise<Response>;
+  warn(message: string): void;
+}
+
+/** A `Bun.serve` for what only it can do with an export: WebSockets and `routes`. */
+export interface PrivateServer extends Source {
+  readonly server: Bun.Server<unknown>;
+}
+
+/** Starts the server at a Unix socket. The socket's file is removed at once, so only this process can connect. */
+export function startPrivateServer(exported: FetchExport, owner: PrivateServerOwner): PrivateServer {
+  const adapted = (route: unknown): unknown => {
+    if (typeof route === "function") return (request: Request) => answer(route as RequestHandler, request, owner);
+    if (Object.getPrototypeOf(route ?? false) !== Object.prototype) return route;
+    return Object.fromEntries(Object.entries(route!).map(([key, value]) => [key, adapted(value)]));
+  };
+  const folder = mkdtempSync(join(tmpdir(), "cell-"));
+  try {
+    const options = {
+      unix: join(folder, "http"),
+      fetch: adapted(exported.fetch ?? (() => new Response(null, { status: 404 }))),
+      ...hasRoutes(exported) && { routes: adapted({ ...exported.routes }) },
+      ...exported.websocket && { websocket: exported.websocket },
+      error: owner.recover,
+      development: false,
+      idleTimeout: 0,
+      maxRequestBodySize: Number.MAX_SAFE_INTEGER,
+    };
+    const server = outsideCalls(() => Bun.serve(options as unknown as Bun.Serve.Options<unknown>));
+    const fd = openSync(options.unix, O_PATH);
+    const source = programSource({ unix: `/proc/self/fd/${fd}` }, owner.warn);
+    return {
+      server,
+      request: (head, body, reply) => source.request(withAddress(head), body, reply),
+      webSocket: (head, messages, reply) => source.webSocket(withAddress(head), messages, reply),
+      close() {
+        source.close();
+        void server.stop(true);
+        closeSync(fd);
+      },
+    };
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function withAddress(head: RequestHead): RequestHead {
+  return { ...head, headers: [ADDRESS_HEADER, encodeURI(head.address), ...head.headers] };
+}
+
+function answer(handler: RequestHandler, request: Request, owner: PrivateServerOwner): unknown {
+  const { headers } = request;
+  const address = decodeURI(headers.get(ADDRESS_HEADER)!.split(",", 1)[0]!);
+  headers.delete(ADDRESS_HEADER);
+  if (headers.get("x-forwarded-proto") === "https") {
+    Object.defineProperty(request, "url", { value: request.url.replace("http:", "https:") });
+  }
+  return owner.call(handler, request, address);
+}

@@ -1,0 +1,96 @@
+import { createReadStream, realpathSync } from "node:fs";
+import { CellError, orElse } from "../../base/mod.ts";
+import type { RequestHead } from "../proxy_protocol/mod.ts";
+import { filePart } from "./byte_range.ts";
+import type { Reply } from "./reply.ts";
+import { describeRequest, headerOf } from "./request.ts";
+import { CACHED_FILE_BYTES_MAX, type Encoding, ENCODINGS, StaticCache } from "./static_cache.ts";
+import { findStaticFile, type StaticFile } from "./static_path.ts";
+
+/** Compression saves too little of a smaller file. */
+const COMPRESSED_BYTES_MIN = 256;
+const COMPRESSIBLE = /^text\/|javascript|json|xml|wasm|^font\/[ot]tf|icon/;
+/** A bundler's output with a hash of its content in its name, such as main.3f2a9c1b.js. */
+const HASHED_NAME = /[.-](?=\d*[a-f])(?=[a-f]*\d)[0-9a-f]{8,}(?:\.chunk)?\.(?:m?js|css|woff2?|wasm)$/;
+
+/** Answers GET and HEAD with the files of a folder. */
+export class StaticFiles {
+  readonly #cache = new StaticCache();
+  readonly #root: string;
+  readonly #prefix: string;
+
+  /** The files are below the path `prefix`. Throws NOT_FOUND if the folder does not exist. */
+  constructor(folder: string, prefix: string, private readonly log: (line: string) => void) {
+    this.#root = orElse(() => realpathSync(folder), "");
+    if (this.#root === "") {
+      throw new CellError("NOT_FOUND", `serving static files: the folder ${folder} does not exist`);
+    }
+    this.#prefix = prefix === "/" ? "" : prefix;
+  }
+
+  /** Answers a request for a file, whatever its method; false if it names none. */
+  answer(head: RequestHead, reply: Reply): boolean {
+    const { method, target } = head;
+    const path = target.split("?", 1)[0]!;
+    const isBelow = path === this.#prefix || path.startsWith(`${this.#prefix}/`);
+    const file = isBelow ? findStaticFile(this.#root, path.slice(this.#prefix.length)) : undefined;
+    if (file === "folder") {
+      reply.sendText(method, 301, "Moved Permanently", ["location", `${path}/${target.slice(path.length)}`]);
+    } else if (file !== undefined) {
+      this.#send(head, file, reply).catch((error: Error) => this.#fail(head, reply, error));
+    }
+    return file !== undefined;
+  }
+
+  /** Answers any request with index.html, or with 404 if there is none. */
+  answerWithIndex(head: RequestHead, reply: Reply): void {
+    if (!this.answer({ ...head, target: `${this.#prefix}/` }, reply)) reply.sendText(head.method, 404, "Not Found");
+  }
+
+  async #send({ method, headers: asked }: RequestHead, file: StaticFile, reply: Reply): Promise<void> {
+    const { name, path, stats: { size } } = file;
+    const { type } = Bun.file(name);
+    const range = method === "GET" ? headerOf(asked, "range") : undefined;
+    const isCached = size <= CACHED_FILE_BYTES_MAX;
+    const varies = isCached && size >= COMPRESSED_BYTES_MIN && COMPRESSIBLE.test(type);
+    const encoding = varies && range === undefined ? chooseEncoding(headerOf(asked, "accept-encoding")) : undefined;
+    const etag = `"${await this.#cache.hashOf(file)}${encoding === undefined ? "" : `-${encoding}`}"`;
+    const headers = [
+      "etag",
+      etag,
+      "cache-control",
+      HASHED_NAME.test(name) ? "max-age=31536000, immutable" : "no-cache",
+    ];
+    if (varies) headers.push("vary", "Accept-Encoding");
+    const known = headerOf(asked, "if-none-match");
+    if (known === "*" || known?.includes(etag)) return reply.send(304, headers);
+    headers.push("content-type", type, "x-content-type-options", "nosniff", "accept-ranges", "bytes");
+    if (encoding !== undefined) headers.push("content-encoding", encoding);
+    const content = isCached ? await this.#cache.contentOf(file, encoding) : undefined;
+    const part = filePart((headerOf(asked, "if-range") ?? etag) === etag ? range : undefined, content?.length ?? size);
+    const { status, start, end } = part;
+    headers.push(...part.headers);
+    if (method === "HEAD" || start === end) return reply.send(status, headers);
+    if (content !== undefined) return reply.send(status, headers, content.subarray(start, end));
+    reply.start({ status, headers });
+    await reply.pipe(createReadStream(path, { start, end: end - 1 }));
+  }
+
+  #fail(head: RequestHead, reply: Reply, error: Error): void {
+    const message = `the file for ${describeRequest(head)} cannot be read`;
+    this.log(`error: ${message}: ${error.message}`);
+    reply.end(new CellError("DATA_LOSS", message));
+  }
+}
+
+/** The encoding with the highest weight in Accept-Encoding; undefined if it accepts none. */
+function chooseEncoding(accepted = ""): Encoding | undefined {
+  const weights = new Map(
+    accepted.toLowerCase().replaceAll(" ", "").split(",").map((item) => {
+      const [name, weight = "1"] = item.split(";q=");
+      return [name, Number(weight)];
+    }),
+  );
+  const weightOf = (encoding: Encoding) => weights.get(encoding) ?? weights.get("*") ?? 0;
+  return ENCODINGS.filter((encoding) => weightOf(encoding) > 0).sort((a, b) => weightOf(b) - weightOf(a))[0];
+}

@@ -1,0 +1,51 @@
+import type { RequestHead, ResponsePart } from "../proxy_protocol/mod.ts";
+import { NO_BYTES, Reply } from "./reply.ts";
+import { headerOf, type Source } from "./request.ts";
+import type { StaticFiles } from "./static_files.ts";
+
+/** The source of a service that has no program: it refuses everything. */
+export const NO_SOURCE: Source = {
+  request({ method }, _, reply) {
+    if (method === "GET" || method === "HEAD") reply.sendText(method, 404, "Not Found");
+    else reply.sendText(method, 405, "Method Not Allowed", ["allow", "GET, HEAD"]);
+  },
+  webSocket: ({ method }, _, reply) => reply.sendText(method, 404, "Not Found"),
+  close() {},
+};
+
+/**
+ * Puts static files in front of a source. With `isSpa`, index.html replaces the source's 404 for a browser that asks for a page.
+ * Without a program it answers every other path.
+ */
+export function withStaticFiles(source: Source, files: StaticFiles, isSpa: boolean): Source {
+  return {
+    request(head, body, reply) {
+      if (head.method !== "GET" && head.method !== "HEAD") return source.request(head, body, reply);
+      if (files.answer(head, reply)) return;
+      if (isSpa && source === NO_SOURCE) files.answerWithIndex(head, reply);
+      else if (isSpa && headerOf(head.headers, "accept")?.includes("text/html")) answerPage(source, files, head, reply);
+      else source.request(head, body, reply);
+    },
+    webSocket: (head, messages, reply) => source.webSocket(head, messages, reply),
+    close: () => source.close(),
+  };
+}
+
+function answerPage(source: Source, files: StaticFiles, head: RequestHead, reply: Reply): void {
+  const answer = new Reply();
+  reply.onCancel = () => answer.cancel();
+  reply.onDrain = answer.onReady = () => {
+    if (answer.status === 404) {
+      reply.onDrain = undefined;
+      answer.cancel();
+      return files.answerWithIndex(head, reply);
+    }
+    while (!answer.isEmpty && !reply.isFull) {
+      const part = answer.take() as ResponsePart;
+      reply.push(part, part.bytes.length);
+    }
+    if (answer.isEmpty && answer.isOver) reply.end(answer.error);
+    else reply.flush();
+  };
+  source.request(head, NO_BYTES, answer);
+}
