@@ -15,6 +15,8 @@
  *     server/         serves handlers under a name, and drains
  *     http/           answers HTTP requests by a program, a `fetch` export or static files
  *     loader/         reads, compiles and imports a user's file
+ *     tcp/            TCP connections as calls, at both ends
+ *     program/        starts and watches a foreign program, or an entry with a port
  *     publishing/     publishes events from a user's process
  *     runner/         runs a file as a service or as a script
  *     role/           built-in services
@@ -70,6 +72,7 @@ export {
   forwardFinalCounters,
   type RunningService,
   serve,
+  type ServeOptions,
   takeFinalCounters,
 } from "./server/mod.ts";
 export {

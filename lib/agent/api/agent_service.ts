@@ -48,7 +48,7 @@ import {
   staysStopped,
   withError,
 } from "../services/mod.ts";
-import { diskProblems, GatewayProblems, storeProblems, unsandboxedInstalls } from "../health/mod.ts";
+import { diskProblems, GatewayProblems, programProblems, storeProblems, unsandboxedInstalls } from "../health/mod.ts";
 import { assertCount, assertTogether, scalingModeOf, unknownServiceError } from "../deployed/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 import { claimInstanceName } from "./claim_instance_name.ts";
@@ -113,13 +113,15 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     });
     const lostHosts = this.local.sites.owners().losses();
     const instances = this.local.instances();
-    const [gatewayLines, ofStore] = await Promise.all([
+    const [gatewayLines, ofStore, { failing, exposed }] = await Promise.all([
       this.#gatewayProblems.of("gateway", instances),
       storeProblems(instances),
+      programProblems(instances),
     ]);
     const ofGateway = gatewayLines.map((line) => `gateway: ${line}`);
     // A restart of the machine, which a watchdog may order, helps with none of these.
-    return { healthy, problems: [...problems, ...losses, ...lostHosts, ...ofGateway, ...ofStore, ...diskProblems()] };
+    const notes = [...losses, ...lostHosts, ...exposed, ...ofGateway, ...ofStore, ...diskProblems()];
+    return { healthy: healthy && failing.length === 0, problems: [...problems, ...failing, ...notes] };
   }
 
   deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer> {
@@ -233,7 +235,9 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
   async portNews(service: string): Promise<string | null> {
     this.#find(`asking for the ports of ${service}`, service);
     const closed = await this.#gatewayProblems.of(service, this.local.instances());
-    return closed.length > 0 ? closed.join(" ") : this.#supervisor.lostPorts.warningOf(service) ?? null;
+    if (closed.length > 0) return closed.join(" ");
+    const { exposed } = await programProblems(this.local.instances().filter((one) => one.service === service));
+    return this.#supervisor.lostPorts.warningOf(service) ?? exposed[0] ?? null;
   }
 
   takeName(registration: Registration): Promise<number> {

@@ -7,3 +7,4 @@ export { GatewayProblems } from "./gateway_problems.ts";
 export { diskProblems } from "./disk_problems.ts";
 export { storeProblems } from "./store_quorum_problems.ts";
 export { unsandboxedInstalls } from "./unsandboxed_installs.ts";
+export { programProblems } from "./program_problems.ts";

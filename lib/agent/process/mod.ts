@@ -4,7 +4,8 @@
  *
  * **A worker leads a session.** Its pid is the number of its process group. So everything that it starts can be ended
  * with it, and a terminal's signals do not reach it. A child that has made a session of its own has left on purpose,
- * and is left alone. Control groups would hold everything, but need a machine that delegates them.
+ * and is left alone, unless the service has a program (`lib/service/program`). Control groups would hold everything, but
+ * need a machine that delegates them.
  *
  * **A worker runs in a sandbox** (`release_sandboxes.ts`). Under bubblewrap the agent's child is only a launcher, which passes on
  * the worker's exit status. The kernel names the worker when it asks for its name, and it leads a session from then on.

@@ -1,5 +1,5 @@
 import { MS } from "../../base/mod.ts";
-import { commandOf, reapChild } from "../../host/sys/mod.ts";
+import { commandOf, ProcessTree, reapChild, treeRootOf } from "../../host/sys/mod.ts";
 import { EXIT_MS_MAX } from "../core/mod.ts";
 import { timeoutsOf } from "./release_timeouts.ts";
 import { holdsLostLock, type InstanceProcess, instanceProcesses, isRunning } from "./process_scan.ts";
@@ -43,16 +43,26 @@ export function findOrphans(home: string, livePids: ReadonlySet<number>): Orphan
       workers.push({ ...found, release, hasLostName });
     }
   }
-  const isOrphan = ({ instance, session }: InstanceProcess) =>
-    !attended.has(instance) && !isRunning(session, undefined);
+  const isOrphan = ({ pid, instance, session }: InstanceProcess) =>
+    !attended.has(instance) && !isRunning(session, undefined) || abandonedTreeOf(pid) !== undefined;
   return { workers, orphans: remaining.filter(isOrphan) };
 }
 
 /** Ends orphans at once; they are looked at again first, since pids are used again. */
 export function killOrphans(orphans: readonly InstanceProcess[]): void {
   for (const { pid, group, startTicks } of orphans) {
-    if (isRunning(pid, startTicks)) killGroup({ pid: group, startTicks: undefined });
+    if (!isRunning(pid, startTicks)) continue;
+    abandonedTreeOf(pid)?.kill();
+    killGroup({ pid: group, startTicks: undefined });
   }
+}
+
+/** The tree of a program whose worker has died together with its watcher. All workers inherit a mark that the agent has. */
+function abandonedTreeOf(pid: number): ProcessTree | undefined {
+  const root = treeRootOf(pid);
+  const isAbandoned = root !== undefined && root.pid !== treeRootOf(process.pid)?.pid &&
+    !isRunning(root.pid, root.startTicks);
+  return isAbandoned ? new ProcessTree(root) : undefined;
 }
 
 /** Lets a worker finish its calls, then ends what is left of it. */

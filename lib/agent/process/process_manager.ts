@@ -171,7 +171,7 @@ export class ProcessManager {
         });
       const child = plan === undefined ? spawn({}) : this.options.sandboxes!.limiter.start(plan, spawn);
       makeExpendable(child.pid);
-      const started = WorkerProcesses.started(id, child.pid, plan);
+      const started = WorkerProcesses.started(id, child.pid, plan, code.package);
       return started;
     } finally {
       for (const fd of log === undefined ? files : [log, ...files]) closeSync(fd);

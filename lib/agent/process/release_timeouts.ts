@@ -1,12 +1,24 @@
 import { orElse } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
-import { packageManifest, releaseSettings } from "../../project/package/mod.ts";
+import { packageManifest, PROGRAM_FORMAT, programSettings, releaseSettings } from "../../project/package/mod.ts";
+import { stopTimeoutMs } from "../../service/proxy_protocol/mod.ts";
 import { DEFAULT_TIMEOUTS, type ReleaseTimeouts } from "../core/mod.ts";
 import { instanceProcesses } from "./process_scan.ts";
 
 /** The timeouts of a package. One that cannot be read has the defaults: its worker reports the damage. */
 export function timeoutsOf(sha256: string | undefined): ReleaseTimeouts {
-  return orElse(() => releaseSettings(packageManifest(sha256 ?? "")), DEFAULT_TIMEOUTS);
+  return orElse(() => {
+    const manifest = packageManifest(sha256 ?? "");
+    const { startTimeoutMs, drainTimeoutMs } = releaseSettings(manifest);
+    // A foreign program is asked to end when its calls have drained.
+    const stopMs = programSettings(manifest).command === undefined ? 0 : stopTimeoutMs(drainTimeoutMs);
+    return { startTimeoutMs, drainTimeoutMs: drainTimeoutMs + stopMs };
+  }, DEFAULT_TIMEOUTS);
+}
+
+/** Whether the worker of a package is the root of a `ProcessTree`. */
+export function marksTree(sha256: string | undefined): boolean {
+  return orElse(() => packageManifest(sha256 ?? "").format === PROGRAM_FORMAT, false);
 }
 
 /**

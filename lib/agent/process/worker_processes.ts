@@ -20,9 +20,10 @@ import {
 } from "../../host/home/mod.ts";
 import { SandboxLogWatcher } from "../../host/logs/mod.ts";
 import { forwardFinalCounters } from "../../service/mod.ts";
-import { processEntry } from "../../host/sys/mod.ts";
+import { commandOf, processEntry, ProcessTree } from "../../host/sys/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
 import { isRunning } from "./process_scan.ts";
+import { marksTree } from "./release_timeouts.ts";
 import { askToEnd, identityOf, isPidReused, killGroup, type ProcessIdentity, send } from "./signal.ts";
 
 /** bubblewrap exits with this plus the number of the signal that has ended the worker. */
@@ -48,13 +49,15 @@ export class WorkerProcesses {
     readonly launcher: ProcessIdentity,
     /** Undefined for a role, and for a worker of a version without sandboxes. */
     readonly plan: SandboxPlan | undefined,
+    /** Whether all that the worker starts ends with it, also outside of its process group. */
+    private readonly hasProgram: boolean,
   ) {
     if (plan?.level === "landlock" && plan.view === "own") this.#tree = new InstanceProcessTree(launcher.pid);
   }
 
   /** A process that this agent has just started. */
-  static started(id: InstanceId, pid: number, plan: SandboxPlan | undefined): WorkerProcesses {
-    const started = new WorkerProcesses(id, identityOf(pid), plan);
+  static started(id: InstanceId, pid: number, plan: SandboxPlan | undefined, sha256: string): WorkerProcesses {
+    const started = new WorkerProcesses(id, identityOf(pid), plan, marksTree(sha256));
     if (plan?.level !== "bubblewrap") started.#worker = started.launcher;
     started.watchLog();
     return started;
@@ -64,7 +67,7 @@ export class WorkerProcesses {
   static found(id: InstanceId, pid: number, stored: readonly StoredSandbox[]): WorkerProcesses {
     const worker = identityOf(pid);
     const sandbox = stored.find((one) => one.worker?.pid === pid && one.worker.startTicks === worker.startTicks);
-    const found = new WorkerProcesses(id, sandbox?.launcher ?? worker, sandbox?.plan);
+    const found = new WorkerProcesses(id, sandbox?.launcher ?? worker, sandbox?.plan, marksTree(commandOf(pid).at(-1)));
     found.#worker = worker;
     found.#init = sandbox?.init;
     found.watchLog();
@@ -141,14 +144,17 @@ export class WorkerProcesses {
     killGroup(worker ?? this.launcher);
   }
 
-  /** The launcher has ended. Ends the rest, and says whether the worker is gone: somebody may have killed the launcher alone. */
+  /** The launcher has ended. Ends the rest, and says whether the worker and its program are gone. */
   endRest(): boolean {
     killGroup(this.launcher);
     this.#tree?.kill();
     const worker = this.#worker;
-    if (worker === undefined || worker === this.launcher) return true;
+    if (worker === undefined) return true;
+    const { pid, startTicks = 0 } = worker;
+    const isProgramGone = !this.hasProgram || new ProcessTree({ pid, startTicks }).kill();
+    if (worker === this.launcher) return isProgramGone;
     this.kill();
-    return !isRunning(worker.pid, worker.startTicks);
+    return isProgramGone && !isRunning(worker.pid, worker.startTicks);
   }
 
   /** Resolves when `endRest` says that the worker is gone. */

@@ -9,7 +9,15 @@ import {
 import { answerWithin } from "../../base/mod.ts";
 import { claimInstance, markDescendants, markSandboxed, ownFolder, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
 import { LogFile } from "../../host/logs/mod.ts";
-import { assertRunsHere, linkFiles, openPackage, type Package, roleOf, withPaths } from "../../project/package/mod.ts";
+import {
+  assertRunsHere,
+  linkFiles,
+  openPackage,
+  type Package,
+  PROGRAM_FORMAT,
+  roleOf,
+  withPaths,
+} from "../../project/package/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import {
@@ -30,6 +38,7 @@ import {
 } from "../../service/mod.ts";
 import { scopeOwnSignals } from "../../host/sys/mod.ts";
 import { awaitStartPermission, mayFinish } from "./agent_link.ts";
+import { WorkerChildren } from "./capture_children.ts";
 import { captureOutput } from "./capture_output.ts";
 import { startHeartbeat } from "./heartbeat.ts";
 import { withSandboxAdvice } from "./sandbox_error_advice.ts";
@@ -59,7 +68,8 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   delete process.env[DELAYED_START_VARIABLE];
   const log = new LogFile(worker.instance, { takesOutput: true, staysInPlace: ownFolder() !== undefined });
   captureOutput(log);
-  process.on("exit", () => log.flush());
+  const children = new WorkerChildren(log);
+  process.on("exit", () => (children.flush(), log.flush()));
   const note = withSandboxAdvice(worker, (line) => log.line("system", line));
   const signals = handleSignals(note, () => mayFinish(worker));
   watchSignalHandlers(note);
@@ -72,14 +82,16 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
     const noteNow = (line: string): void => (note(line), log.flush());
     await enforceLease({ service: worker.service, fence: Number(fence), isEnding: signals.isDraining, note: noteNow });
   };
-  const { service, handlers } = await start(worker, { isHeld, untilAllowed }, options, note, guard.fail).catch(
-    guard.fail,
-  );
+  const { service, handlers } = await start(worker, { isHeld, untilAllowed }, options, children, note, guard.fail)
+    .catch(
+      guard.fail,
+    );
   guard.onServing();
   signals.onServing(service);
   const heartbeat = startHeartbeat(service, worker, log, handlers);
   await service.stopped;
   heartbeat.stop();
+  children.unref();
   await endProcess(service.drainTimeoutMs, note);
 }
 
@@ -93,6 +105,7 @@ async function start(
   worker: WorkerArguments,
   { isHeld, untilAllowed }: StartCondition,
   { sdk, threadPreload, roles }: WorkerOptions,
+  children: WorkerChildren,
   note: (line: string) => void,
   fail: (error: unknown) => never,
 ): Promise<{ service: RunningService; handlers?: Record<string, Handler> }> {
@@ -136,6 +149,7 @@ async function start(
   });
   const settings = manifest.settings && (await import("./lazy_release_settings.ts")).releaseSettings(manifest);
   await untilAllowed(schema.species);
+  const startedAtMs = isHeld ? performance.now() : 0;
   prepareTree(opened, threadPreload);
   linkFiles(opened, release, note);
   const serving = {
@@ -147,6 +161,10 @@ async function start(
     isTraced: true,
     canary,
   };
+  if (manifest.format === PROGRAM_FORMAT) {
+    const { runProgram } = await import("./run_program.ts");
+    return await runProgram(opened, { claim, serving, children, startedAtMs, note });
+  }
   if (Object.keys(schema.methods).length === 0) {
     // A program may await at its top level for as long as it runs.
     const loaded = importFile(entry, { log: () => {}, name: manifest.entry });

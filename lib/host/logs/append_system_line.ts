@@ -1,9 +1,9 @@
-import { closeSync, constants, openSync, writeSync } from "node:fs";
+import { closeSync, constants, fstatSync, openSync, readSync, writeSync } from "node:fs";
 import { truncateLine } from "./truncate_line.ts";
 import { linePrefix } from "./log_line.ts";
 import { logPaths } from "./log_paths.ts";
 
-const APPEND = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT;
+const APPEND = constants.O_RDWR | constants.O_APPEND | constants.O_CREAT;
 const LOG_MODE = 0o600;
 
 /**
@@ -16,11 +16,19 @@ export function appendSystemLine(instance: string, message: string): boolean {
   try {
     const fd = openSync(logPaths(instance).current, APPEND, LOG_MODE);
     try {
-      return writeSync(fd, text) === Buffer.byteLength(text);
+      const whole = endsMidLine(fd) ? `\n${text}` : text;
+      return writeSync(fd, whole) === Buffer.byteLength(whole);
     } finally {
       closeSync(fd);
     }
   } catch {
     return false;
   }
+}
+
+/** Native code and synchronous children write into the file themselves, and may have left a line open. */
+function endsMidLine(fd: number): boolean {
+  const last = Buffer.from("\n");
+  readSync(fd, last, 0, 1, Math.max(0, fstatSync(fd).size - 1));
+  return last.toString() !== "\n";
 }

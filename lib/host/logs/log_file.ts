@@ -36,6 +36,8 @@ export interface LogFileOptions {
  * constructor throws.
  */
 export class LogFile {
+  /** Called before each message of this process, so that what its children have printed earlier comes first. */
+  beforeLine: (() => void) | undefined;
   /** Undefined until there is a folder for logs. */
   #paths: LogPaths | undefined;
   readonly #takesOutput: boolean;
@@ -61,6 +63,12 @@ export class LogFile {
 
   /** Appends a message: one line, or several with the same time. The newline at its end is not part of it. */
   line(stream: WrittenStream, message: string): void {
+    this.beforeLine?.();
+    this.childLine(stream, message);
+  }
+
+  /** As `line`, for a message of a child process. */
+  childLine(stream: WrittenStream, message: string): void {
     const prefix = linePrefix(Date.now(), stream);
     // Most messages. No character has more than three bytes (a pair of surrogates has four).
     if (message.length * 3 <= LINE_BYTES_MAX && !message.includes("\n")) {

@@ -4,13 +4,15 @@
  *
  * **A line** is `2026-11-21T12:00:00.123Z o text`: the time, `o` for standard output, `e` for standard error or `s` for
  * notes of the node, and one line of text. A message of several lines becomes several lines with one time. A line
- * without this beginning comes from a writer that does not know the format (a child process, native code, the crashing
+ * without this beginning comes from a writer that does not know the format (a synchronous child, native code, the crashing
  * runtime) and belongs to the time of the line before. The files are text, so `tail`, `grep` and `sort` work on them.
  *
  * **The process writes its own log** (docs/decisions/0013): synchronously, so that lines from before a crash are there;
  * with one system call per message and O_APPEND, so that the lines of two writers never mix; and with descriptors 1 and
  * 2 on the same file, for all output that does not pass through here. The writer also rotates, so the bound holds
  * without an agent. A failing disk loses lines, which the log says later, and never disturbs the code that printed.
+ *
+ * **Children** write into pipes, which the process copies into its log line by line (`child_output.ts`).
  *
  * **In a sandbox** the worker has its two files and nothing else of the folder, so they keep their names: the log is copied
  * and emptied (`copy_truncate.ts`). The agent does the same for a worker that does not (`sandbox_log_watcher.ts`).
@@ -32,3 +34,4 @@ export { lastLines, LINES_MAX, readLogs } from "./read_logs.ts";
 export { makeLogFiles } from "./copy_truncate.ts";
 export { SandboxLogWatcher } from "./sandbox_log_watcher.ts";
 export { appendSystemLine } from "./append_system_line.ts";
+export { ChildOutput } from "./child_output.ts";

@@ -4,6 +4,7 @@
  * - The process at the other end of a Unix socket, and whether a pipe still has a reader.
  * - A lock that dies with its holder, and who holds it.
  * - A process's ancestors, and the exit status of a child that the runtime did not start.
+ * - All descendants of a process, and a watcher that ends them with it.
  * - Replacing this process by another program (exec).
  * - A kernel timer that kills this process, whatever it does then.
  * - Yielding the processor, and moving to another one.
@@ -84,7 +85,14 @@ export { inheritedMark, markWithDescendants } from "./process/inherited_rlimit_m
 export { reapChild, reapChildren } from "./process/reap_children.ts";
 export { leadSession } from "./process/session_leader.ts";
 export { tryLockExclusive } from "./files/file_lock.ts";
-export { mentionsPort, type OpenPort, openPorts, socketsOf } from "./sockets/listening_ports.ts";
+export {
+  mentionsPort,
+  type OpenPort,
+  openPorts,
+  socketsOf,
+  type TcpListener,
+  tcpListeners,
+} from "./sockets/listening_ports.ts";
 export { DRAINING_NAME, setProcessName } from "./process/process_name.ts";
 export { type ProcessEntry, processEntry } from "./process/process_table_entry.ts";
 export { allPids, commandOf, environmentOf, ownArgumentBytes } from "./process/process_list.ts";
@@ -124,3 +132,6 @@ export { displayPath } from "./files/display_path.ts";
 export { whyUnloadable } from "./files/unloadable_module_path.ts";
 export { makeTemporaryFolder } from "./files/make_temporary_folder.ts";
 export { runChild } from "./process/run_child.ts";
+export { makePipe, type Pipe } from "./files/make_pipe.ts";
+export { descendantUsage, ProcessTree, treeRootOf } from "./process/process_tree.ts";
+export { TreeWatcher } from "./process/tree_watcher.ts";

@@ -90,6 +90,8 @@ export interface RpcServer {
    * and closes every link. After `graceMs`, calls without streams go on for as long as `mayGoOn` says so every second.
    */
   drain(graceMs: number, mayGoOn?: () => Promise<boolean>): Promise<void>;
+  /** Sends the clients that are connected now elsewhere. Their calls in flight go on, and they may connect again. */
+  dismissClients(why: string): void;
   stats(): ServerStats;
   /** The durations of the calls that have ended, by method and code, and by caller. */
   totals(): CallTotals;
@@ -192,6 +194,10 @@ export class Server implements RpcServer, LoadReport {
     }
     await promise;
     clearTimeout(timer);
+  }
+
+  dismissClients(why: string): void {
+    for (const connection of [...this.connections]) connection.goaway("draining", why);
   }
 
   stats(): ServerStats {

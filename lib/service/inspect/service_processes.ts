@@ -3,7 +3,8 @@ import type { InstanceState, InstanceStatus } from "../agent_api/mod.ts";
 import { compareInstances } from "../../host/home/mod.ts";
 import { type MethodStats, serverLatencySummary, type ServerStats } from "../../rpc/mod.ts";
 import type { Instance } from "../discovery/mod.ts";
-import { privateMemoryBytesOf, processEntry } from "../../host/sys/mod.ts";
+import { programReportIn } from "../proxy_protocol/mod.ts";
+import { descendantUsage, privateMemoryBytesOf, processEntry } from "../../host/sys/mod.ts";
 import { RECENT_MS } from "./recent_activity.ts";
 
 /** Where a process is in its life; "silent" when nobody looks after it and it does not answer. */
@@ -35,7 +36,7 @@ export interface ServiceProcess {
   p50Micros: number | null;
   /** The 99th percentile of the slowest method without streams; null before the first call. */
   p99Micros: number | null;
-  /** Anonymous memory of the process alone. */
+  /** Anonymous memory of the process, and of its program. */
   memoryBytes: number | null;
   /** Share of one core, over the same time as `callsPerSecond`. */
   cpuShare: number | null;
@@ -54,9 +55,13 @@ export interface Usage {
   cpuMs: number | undefined;
 }
 
-/** What /proc says of a process. */
+/** What /proc says of a process, together with the processes of its program. */
 export function usageOf(pid: number): Usage {
-  return { memoryBytes: privateMemoryBytesOf(pid), cpuMs: processEntry(pid)?.cpuMs };
+  const [memoryBytes, cpuMs, below] = [privateMemoryBytesOf(pid), processEntry(pid)?.cpuMs, descendantUsage(pid)];
+  return {
+    memoryBytes: memoryBytes === undefined ? undefined : memoryBytes + below.memoryBytes,
+    cpuMs: cpuMs === undefined ? undefined : cpuMs + below.cpuMs,
+  };
 }
 
 /**
@@ -87,14 +92,17 @@ function describe(
   // The average of a longer life says nothing of the present.
   const isYoung = stats !== undefined && stats.uptimeMs <= RECENT_MS;
   const lifeSeconds = isYoung ? Math.max(stats.uptimeMs, 1) / SECOND : undefined;
+  const state = known?.state ?? stateOf(stats);
+  const { problem } = programReportIn(hello);
+  const isUnhealthy = state === "up" && problem !== undefined;
   return {
     service: known?.service ?? live!.service,
     instance: known?.instance ?? live!.instance,
     number: known?.number ?? live?.number ?? null,
     release: known?.release ?? live?.release ?? null,
     pid,
-    state: known?.state ?? stateOf(stats),
-    reason: known?.reason ?? null,
+    state: isUnhealthy ? "degraded" : state,
+    reason: isUnhealthy ? `its health check fails: ${problem}` : known?.reason ?? null,
     // The agent does not know the species of what has never come up.
     species: hello?.species ?? live?.species ?? (known?.species || null),
     methods: stats === undefined ? null : Object.keys(stats.methods).length,

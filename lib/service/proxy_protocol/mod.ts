@@ -27,3 +27,4 @@ export {
   withoutProxyMethods,
   withProxyMethods,
 } from "./proxy_methods.ts";
+export { type ProgramReport, programReportIn, stopTimeoutMs } from "./program_report.ts";

@@ -21,7 +21,9 @@ export function handlersOf(
   const instance = defaultClass ? instantiate(path, exports["default"]) : undefined;
   const handlers: Record<string, Handler> = {};
   for (const [name, method] of Object.entries(schema.methods)) {
-    const origin = origins[name]!;
+    const origin = origins[name];
+    // A proxy method is no export.
+    if (origin === undefined) continue;
     const self = origin.member === undefined ? undefined : instance;
     const fn = origin.member === undefined ? exports[origin.export] : self?.[origin.member];
     if (typeof fn !== "function") {

@@ -9,4 +9,4 @@
  */
 export { drainOnSignals } from "./drain_on_signals.ts";
 export { countersOf, forwardFinalCounters, takeFinalCounters } from "./final_counters.ts";
-export { DRAIN_GRACE_MS, type RunningService, serve } from "./serve.ts";
+export { DRAIN_GRACE_MS, type ProgramHooks, type RunningService, serve, type ServeOptions } from "./serve.ts";

@@ -14,6 +14,7 @@ import { listenForCalls } from "./listen_for_calls.ts";
 import { logLine } from "./log_line.ts";
 import { InstanceAdvertiser, localAgent, type NodeAgent } from "../network/mod.ts";
 import { adviser, type ServiceRouting } from "../client/mod.ts";
+import type { ProgramReport } from "../proxy_protocol/mod.ts";
 import { logUncaughtErrors } from "../process/mod.ts";
 
 /** Container runtimes kill 10 s after they asked: a drain is over before. */
@@ -73,6 +74,19 @@ export interface ServeOptions {
   onLost?: (error: CellError) => void;
   /** Hears that callers were told to go elsewhere. Calls that came before are still answered. */
   onDraining?: () => void;
+  /** The program behind the proxy methods. @default none */
+  program?: ProgramHooks;
+}
+
+/** What a service asks of its program. */
+export interface ProgramHooks {
+  /** Called before the server takes connections. */
+  attach(server: RpcServer): void;
+  /** Says what speaks against a call now. */
+  refusal(): CellError | undefined;
+  report(): ProgramReport;
+  /** Called when the calls have drained. The service has stopped when it resolves. */
+  stop(): Promise<void>;
 }
 
 /**
@@ -86,7 +100,8 @@ export async function serve(
   log: (line: string) => void,
   options: ServeOptions = {},
 ): Promise<RunningService> {
-  const { allow, routing, shedsLoad = false, canary } = options;
+  const { allow, routing, shedsLoad = false, canary, program } = options;
+  const advise = adviser(routing, canary);
   const authorize = authorizer(claim.name, allow);
   const traced = {
     service: claim.name,
@@ -100,18 +115,19 @@ export async function serve(
     schema,
     handlers,
     ...(authorize === undefined ? {} : { authorize }),
-    restrict: options.forSandboxes && sandboxGate(claim.name, options.forSandboxes),
+    restrict: program ? () => program.refusal() : options.forSandboxes && sandboxGate(claim.name, options.forSandboxes),
     originOf,
     assertDeliverer,
     tracer,
     shedsLoad: shedsLoad && routing?.shed !== false,
-    ...(claim.name !== NUCLEUS && { advice: adviser(routing, canary) }),
+    ...(claim.name !== NUCLEUS && { advice: program ? () => ({ ...advise(), program: program.report() }) : advise }),
     instance: claim.number === undefined ? `${claim.name}-${crypto.randomUUID().slice(0, 8)}` : claim.instance,
     log: (entry) => {
       const line = logLine(entry);
       if (line !== undefined) log(line);
     },
   });
+  program?.attach(server);
   const listen = (): Promise<Listener> => listenForCalls(claim, server, log);
   const listener = await listen();
   const clusters = options.isPublic ? parseAccessList(allow ?? []).clusters : undefined;
@@ -252,6 +268,7 @@ class Served implements RunningService {
     await drained;
     saveFinalCounters(this.parts.claim, this.parts.server);
     await this.parts.tracer?.close();
+    await this.parts.options.program?.stop();
     unmark();
     this.#stopLoggingErrors();
     this.#resolveStopped();

@@ -12,6 +12,7 @@ export interface Libc extends Errno {
   sendto(fd: number, bytes: Uint8Array, count: number, flags: number, address: Uint8Array, length: number): number;
   shutdown(fd: number, how: number): number;
   dup(fd: number): number;
+  pipe(ends: Int32Array): number;
   lseek(fd: number, offset: number, whence: number): number;
   dup2(fd: number, target: number): number;
   execve(path: Uint8Array, argv: BigUint64Array, envp: BigUint64Array): number;
@@ -51,6 +52,7 @@ function open(platform: Platform): Libc {
     shutdown: { args: ["int", "int"], returns: "int" },
     // It returns an `off_t`; no file that is asked here is too long for an int.
     lseek: { args: ["int", "i64", "int"], returns: "int" },
+    pipe: { args: ["ptr"], returns: "int" },
     dup: { args: ["int"], returns: "int" },
     dup2: { args: ["int", "int"], returns: "int" },
     execve: { args: ["ptr", "ptr", "ptr"], returns: "int" },

@@ -23,6 +23,8 @@ export interface ProcessEntry {
   readonly startTicks: number;
   /** The processor time that it has used, its own and the kernel's for it. */
   readonly cpuMs: number;
+  /** The same of its children that have ended. */
+  readonly childrenCpuMs: number;
 }
 
 /** A process's entry; undefined when there is none, or no table that can be read (outside of Linux). */
@@ -43,5 +45,6 @@ export function processEntry(pid: number): ProcessEntry | undefined {
     ageMs: Math.max(0, uptime() * SECOND - startTicks * TICK_MS),
     startTicks,
     cpuMs: (Number(field(14)) + Number(field(15))) * TICK_MS,
+    childrenCpuMs: (Number(field(16)) + Number(field(17))) * TICK_MS,
   };
 }

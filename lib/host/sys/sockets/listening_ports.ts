@@ -1,5 +1,5 @@
 import { readlinkSync } from "node:fs";
-import { orElse } from "../../../base/mod.ts";
+import { ipText, orElse } from "../../../base/mod.ts";
 import { namesIfReadable, textIfReadable } from "../files/read_if_readable.ts";
 
 /** A socket that takes connections, in /proc/net/tcp. */
@@ -32,6 +32,24 @@ export function openPorts(): Map<string, OpenPort> {
     }
   }
   return found;
+}
+
+/** A TCP socket that takes connections. */
+export interface TcpListener {
+  /** An IP address. */
+  readonly host: string;
+  readonly port: number;
+  readonly inode: string;
+}
+
+/** The TCP listeners of this network namespace. Empty where the kernel shows no such tables. */
+export function tcpListeners(): TcpListener[] {
+  const tables = ["tcp", "tcp6"].map((table) => textIfReadable(`/proc/net/${table}`) ?? "").join("");
+  return [...tables.matchAll(/: (\w+):(\w+) \S+ 0A(?: +\S+){5} +(\d+)/g)].map(([, host, port, inode]) => ({
+    host: ipText(Buffer.from(host!, "hex").swap32().toString("latin1")),
+    port: parseInt(port!, 16),
+    inode: inode!,
+  }));
 }
 
 /** Whether a text, such as an error's message, names a port. */

@@ -180,8 +180,7 @@ export const CELL_KEYS = {
     }),
     uses: key("cell.uses", listOf({ ...SERVICE_NAME, expected: 'a list of at most 32 services such as ["pg"]' }, 32), {
       default: [],
-      doc:
-        "Services with `[cell.tcp]` or `[cell.http]`. Each gets a loopback port, named in `NAME_HOST` and `NAME_PORT`.",
+      doc: "Services with `[cell.tcp]`. Each gets a loopback port, named in `NAME_HOST` and `NAME_PORT`.",
     }),
     tcp: key("cell.tcp", EMPTY_TABLE, {
       doc: "The empty table `[cell.tcp]` says that the service speaks another protocol than HTTP at `$PORT`.",

@@ -150,6 +150,8 @@ export class Connector {
       const answers = await (purpose === "call" ? asked : answerWithin(asked, READY_MS_MAX));
       if (answers === undefined) throw notReady("it does not say who it is");
       if (purpose === "spread" && client.draining) throw notReady("it leaves");
+      const isUnhealthy = Object(answers[0].routing).program?.problem !== undefined;
+      if (purpose === "spread" && isUnhealthy) throw notReady("it fails its health check");
       return { client, hello: answers[0], schema: answers[1] };
     } finally {
       this.#greeting.delete(id);

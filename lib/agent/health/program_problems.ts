@@ -1,0 +1,42 @@
+import { join } from "node:path";
+import { answerWithin, SECOND } from "../../base/mod.ts";
+import { runDirectory } from "../../host/home/mod.ts";
+import { treeRootOf } from "../../host/sys/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import { type ProgramReport, programReportIn } from "../../service/proxy_protocol/mod.ts";
+import type { InstanceStatus } from "../../service/agent_api/mod.ts";
+import { ping } from "../process/mod.ts";
+
+/** `cell health` answers without an instance that is late. */
+const ANSWER_MS_MAX = 1 * SECOND;
+
+/** What the instances say of their programs, one line each. */
+export interface ProgramProblems {
+  /** Of instances whose health check fails. */
+  readonly failing: string[];
+  /** Of services whose programs listen beyond loopback. */
+  readonly exposed: string[];
+}
+
+/** Asks the instances that have a program. */
+export async function programProblems(instances: readonly InstanceStatus[]): Promise<ProgramProblems> {
+  const asked = instances.filter(({ pid }) => pid !== null && treeRootOf(pid)?.pid === pid);
+  const reports = await Promise.all(asked.map(async (one) => ({ ...one, ...await reportOf(one.instance) })));
+  return {
+    failing: reports.flatMap(({ instance, problem }) =>
+      problem === undefined ? [] : `${instance} fails its health check: ${problem}`
+    ),
+    exposed: [...Map.groupBy(reports, ({ service }) => service)].flatMap(([service, own]) => {
+      const addresses = own.flatMap(({ exposed }) => exposed).join(", ");
+      return addresses === ""
+        ? []
+        : `${service} listens at ${addresses}, where other machines reach it without [cell.access]. ` +
+          "Have it listen at $HOST, which is 127.0.0.1";
+    }),
+  };
+}
+
+async function reportOf(instance: string): Promise<ProgramReport> {
+  const asked = outsideCalls(() => ping(join(runDirectory(), `${instance}.sock`)));
+  return programReportIn((await answerWithin(asked, ANSWER_MS_MAX).catch(() => undefined))?.hello);
+}

@@ -1,0 +1,68 @@
+import { readlinkSync } from "node:fs";
+import { orElse } from "../../base/mod.ts";
+import { ChildOutput, type LogFile } from "../../host/logs/mod.ts";
+import { TreeWatcher } from "../../host/sys/mod.ts";
+
+interface SpawnOptions {
+  readonly stdio?: readonly unknown[];
+  readonly stdout?: unknown;
+  readonly stderr?: unknown;
+}
+
+/**
+ * The child processes of a worker. What they print to its standard streams passes through pipes into the log, and a watcher ends
+ * the worker's process group with the worker. Pipes and watcher are made for the first child.
+ */
+export class WorkerChildren {
+  #outputs: readonly ChildOutput[] = [];
+  #watcher: TreeWatcher | undefined;
+  #isPreparing = false;
+
+  /** Replaces `Bun.spawn`, which `node:child_process` calls too. A synchronous spawn would wait for ever at a full pipe. */
+  constructor(private readonly log: LogFile) {
+    const target = Bun as unknown as { spawn: (...args: unknown[]) => unknown };
+    const { spawn } = target;
+    target.spawn = (first, second) => {
+      if (this.#isPreparing) return spawn(first, second);
+      this.watcher();
+      return Array.isArray(first) ? spawn(first, this.#piped(second ?? {})) : spawn(this.#piped(first ?? {}), second);
+    };
+  }
+
+  /** The watcher, which is started if there is none. */
+  watcher(): TreeWatcher {
+    if (this.#watcher !== undefined) return this.#watcher;
+    const stdout = new ChildOutput(this.log, "stdout");
+    const stderr = new ChildOutput(this.log, "stderr");
+    this.#outputs = [stdout, stderr];
+    this.log.beforeLine = () => (stdout.catchUp(), stderr.catchUp());
+    this.#isPreparing = true;
+    this.#watcher = new TreeWatcher([stdout.pipe.readFd, stderr.pipe.readFd]);
+    this.#isPreparing = false;
+    // In a pid namespace `process.pid` is the pid that the machine knows.
+    this.#watcher.addGroup(orElse(() => Number(readlinkSync("/proc/self")), process.pid));
+    return this.#watcher;
+  }
+
+  /** Logs all that the children have written. */
+  flush(): void {
+    for (const output of this.#outputs) output.flush();
+  }
+
+  /** From now on the pipes do not keep the worker alive. */
+  unref(): void {
+    for (const output of this.#outputs) output.unref();
+  }
+
+  /** The same options with the pipes in place of the worker's streams. The runtime inherits standard error by default. */
+  #piped(options: SpawnOptions): SpawnOptions {
+    const pipeFor = (given: unknown, inherited: number): unknown => {
+      const fd = given === "inherit" ? inherited : given === Bun.stdout ? 1 : given === Bun.stderr ? 2 : given;
+      return fd === 1 || fd === 2 ? this.#outputs[fd - 1]!.pipe.writeFd : given;
+    };
+    const { stdio, stdout, stderr = "inherit" } = options;
+    if (!Array.isArray(stdio)) return { ...options, stdout: pipeFor(stdout, 1), stderr: pipeFor(stderr, 2) };
+    const [input, output, errors = "inherit", ...more] = stdio;
+    return { ...options, stdio: [input, pipeFor(output, 1), pipeFor(errors, 2), ...more] };
+  }
+}

@@ -1,0 +1,43 @@
+import { SECOND } from "../../base/mod.ts";
+import { type Claim, dataDirectory } from "../../host/home/mod.ts";
+import { type Package, programSettings, releaseSettings, serviceFiles } from "../../project/package/mod.ts";
+import { handlersOf, importFile, type ServeOptions } from "../../service/mod.ts";
+import { type ServedProgram, serveProgram } from "../../service/program/mod.ts";
+import { isProxyMethod } from "../../service/proxy_protocol/mod.ts";
+import type { WorkerChildren } from "./capture_children.ts";
+
+/** The worker gives a start up so long before the agent would, because only the worker knows the reason. */
+const MARGIN_MS_MAX = 1 * SECOND;
+
+/** What a worker has prepared for its program. */
+export interface PreparedWorker {
+  readonly claim: Claim;
+  readonly serving: ServeOptions;
+  readonly children: WorkerChildren;
+  /** The time of `performance.now` from which the agent counts `start_timeout`. */
+  readonly startedAtMs: number;
+  readonly note: (line: string) => void;
+}
+
+/** Serves a package that has `command`, `uses`, `[cell.http]` or `[cell.tcp]`. Throws like `serveProgram`. */
+export async function runProgram(opened: Package, worker: PreparedWorker): Promise<ServedProgram> {
+  const { manifest, schema } = opened;
+  const { claim, serving, children, startedAtMs, note } = worker;
+  const { folder, hasEntry } = serviceFiles(opened);
+  const { startTimeoutMs } = releaseSettings(manifest);
+  const hasMethods = !Object.keys(schema.methods).every(isProxyMethod);
+  return await serveProgram(schema, claim, note, serving, {
+    settings: programSettings(manifest),
+    entry: !hasEntry ? undefined : {
+      load: () => importFile(opened.entry, { log: hasMethods ? note : () => {}, name: manifest.entry }),
+      handlersOf: hasMethods ? (exports) => handlersOf(manifest.entry, exports, { ...manifest, schema }) : undefined,
+    },
+    filesFolder: folder,
+    workingFolder: dataDirectory(claim.name),
+    dataFolder: () => dataDirectory(claim.name),
+    startTimeoutMs,
+    readyByMs: startedAtMs + startTimeoutMs - Math.min(MARGIN_MS_MAX, startTimeoutMs / 10),
+    watcher: () => children.watcher(),
+    flushOutput: () => children.flush(),
+  });
+}

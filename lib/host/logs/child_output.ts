@@ -1,0 +1,56 @@
+import { fchmodSync, readSync } from "node:fs";
+import { KIB, MS, succeeds } from "../../base/mod.ts";
+import { isReadableWithin, makePipe, type Pipe } from "../sys/mod.ts";
+import type { LogFile } from "./log_file.ts";
+import { LINE_BYTES_MAX } from "./log_line.ts";
+
+/** A pipe holds so much, so one read empties it. */
+const PIPE_BYTES = 64 * KIB;
+const POLL_MS = 10 * MS;
+
+/** A pipe for one output stream of child processes. Each line goes into the log with the time at which it has ended. */
+export class ChildOutput {
+  readonly pipe: Pipe = makePipe();
+  readonly #reader = Bun.file(this.pipe.readFd).stream().getReader();
+  readonly #decoder = new TextDecoder();
+  #partial = "";
+
+  constructor(private readonly log: LogFile, private readonly stream: "stdout" | "stderr") {
+    // A child may become another user and then open /dev/stdout. A pipe has no other path.
+    succeeds(() => fchmodSync(this.pipe.writeFd, 0o622));
+    void this.#follow();
+  }
+
+  /** Logs the whole lines that wait in the pipe. */
+  catchUp(): void {
+    if (!isReadableWithin(this.pipe.readFd, 0)) return;
+    const bytes = Buffer.allocUnsafe(PIPE_BYTES);
+    this.#take(bytes.subarray(0, readSync(this.pipe.readFd, bytes)));
+  }
+
+  /** Logs all that the children have written, also a line without its end. */
+  flush(): void {
+    this.catchUp();
+    const text = this.#partial;
+    this.#partial = "";
+    if (text !== "") this.log.childLine(this.stream, text);
+  }
+
+  /** From now on the pipe does not keep this process alive. */
+  unref(): void {
+    void this.#reader.cancel();
+    setInterval(() => this.catchUp(), POLL_MS).unref();
+  }
+
+  async #follow(): Promise<void> {
+    for (let read = await this.#reader.read(); !read.done; read = await this.#reader.read()) this.#take(read.value);
+  }
+
+  #take(bytes: Uint8Array): void {
+    const text = this.#partial + this.#decoder.decode(bytes, { stream: true });
+    const end = text.lastIndexOf("\n");
+    // One character beyond the bound says that the line was cut.
+    this.#partial = text.slice(end + 1, end + LINE_BYTES_MAX + 2);
+    if (end !== -1) this.log.childLine(this.stream, text.slice(0, end));
+  }
+}

@@ -1,0 +1,135 @@
+import { readlinkSync } from "node:fs";
+import { errorCode, KIB, orElse, succeeds } from "../../../base/mod.ts";
+import { systemCall } from "../ffi/system_call.ts";
+import { namesIfReadable, textIfReadable } from "../files/read_if_readable.ts";
+import { PID_BITS, RLIMIT_RTTIME, type Start } from "./child_rlimit_mark.ts";
+import { allPids } from "./process_list.ts";
+import { type ProcessEntry, processEntry } from "./process_table_entry.ts";
+
+/** The mark of a tree is the soft limit of real-time CPU. The hard one is the mark of `markStart`, and always higher. */
+const LIMIT_LINE = /^Max realtime timeout +(\d+) /m;
+const MARK_BASE = 1n << 61n;
+const MARK_SPAN = 1n << 60n;
+
+/** What processes use. */
+export interface TreeUsage {
+  readonly memoryBytes: number;
+  /** Since they started. It falls when a process ends whose parent is not of the tree. */
+  readonly cpuMs: number;
+}
+
+const NO_USAGE: TreeUsage = { memoryBytes: 0, cpuMs: 0 };
+
+let own: ProcessTree | undefined;
+
+/**
+ * All that a process, the root, has started since `markOwnTree`. Descendants inherit the root's mark, so they are found after
+ * `setsid`, without their parents, and after the root's end. The tree is empty outside of Linux.
+ */
+export class ProcessTree {
+  /** Whether each process is of the tree, by its pid. A pid is judged once, so a poll costs one listing. */
+  readonly #judged = new Map<number, boolean>();
+
+  /** `rootPid` is the root's pid in this pid namespace. */
+  constructor(private readonly root: Start, private readonly rootPid: number = root.pid) {}
+
+  /** The soft limit that its processes have. */
+  get mark(): bigint {
+    return MARK_BASE + (BigInt(this.root.startTicks) << PID_BITS | BigInt(this.root.pid));
+  }
+
+  /** The root's pid, and those of the processes that may still be of the tree. */
+  pids(): number[] {
+    const pids = new Set(allPids());
+    for (const pid of this.#judged.keys()) if (!pids.has(pid)) this.#judged.delete(pid);
+    return [this.rootPid, ...[...pids].filter((pid) => this.#isDescendant(pid))];
+  }
+
+  /** The descendants that have not ended. A process whose first thread has ended looks like a zombie. */
+  descendants(): ProcessEntry[] {
+    return this.pids().slice(1).flatMap((pid) => processEntry(pid) ?? [])
+      .filter(({ pid, isZombie }) => !isZombie || namesIfReadable(`/proc/${pid}/task`).length > 1);
+  }
+
+  /** Whether a descendant keeps others from listing its open files, as one does that has become another user. */
+  hasHiddenFiles(): boolean {
+    return this.descendants().some(({ pid }) => {
+      const [fd] = namesIfReadable(`/proc/${pid}/fd`);
+      return !succeeds(() => readlinkSync(`/proc/${pid}/fd/${fd}`));
+    });
+  }
+
+  /** What the descendants use. They usually share one piece of shared memory, so only the largest share of it counts. */
+  usage(): TreeUsage {
+    let [privateKib, sharedKib, cpuMs] = [0, 0, processEntry(this.rootPid)?.childrenCpuMs ?? 0];
+    for (const entry of this.descendants()) {
+      const status = textIfReadable(`/proc/${entry.pid}/status`) ?? "";
+      privateKib += Number(/^RssAnon:\s+(\d+)/m.exec(status)?.[1] ?? 0);
+      sharedKib = Math.max(sharedKib, Number(/^RssShmem:\s+(\d+)/m.exec(status)?.[1] ?? 0));
+      cpuMs += entry.cpuMs + entry.childrenCpuMs;
+    }
+    return { memoryBytes: (privateKib + sharedKib) * KIB, cpuMs };
+  }
+
+  /** Sends SIGKILL to the descendants. True if none was left, apart from those that this user may not signal. */
+  kill(): boolean {
+    this.#judged.clear();
+    return this.descendants().filter(({ pid }) => !isRefused(pid)).length === 0;
+  }
+
+  #isDescendant(pid: number): boolean {
+    if (pid === this.rootPid || pid <= 1) return false;
+    let isMember = this.#judged.get(pid);
+    if (isMember === undefined) {
+      this.#judged.set(pid, false);
+      // Parents tell of a process that has changed the limit.
+      isMember = markOf(pid) === this.mark || this.#isDescendant(processEntry(pid)?.parent ?? 0);
+      this.#judged.set(pid, isMember);
+    }
+    return isMember;
+  }
+}
+
+/** Makes this process the root of a tree. Where the limit cannot be set, the tree has no processes but the root. */
+export function markOwnTree(): ProcessTree {
+  // In a pid namespace `process.pid` is the pid that the machine knows.
+  const innerPid = orElse(() => Number(readlinkSync("/proc/self")), process.pid);
+  const tree = new ProcessTree({ pid: process.pid, startTicks: processEntry(innerPid)?.startTicks ?? 0 }, innerPid);
+  const limits = new BigUint64Array(2);
+  if (process.platform !== "linux") return own = tree;
+  succeeds(() => {
+    systemCall("reading a limit", "prlimit64", 0, RLIMIT_RTTIME, 0, limits);
+    limits[0] = tree.mark;
+    systemCall("marking this process", "prlimit64", 0, RLIMIT_RTTIME, limits);
+  });
+  return own = tree;
+}
+
+/** The root of the tree that a process is in, or is the root of. The root may have ended. */
+export function treeRootOf(pid: number): Start | undefined {
+  const start = (markOf(pid) ?? 0n) - MARK_BASE;
+  if (start < 0n || start >= MARK_SPAN) return undefined;
+  return { pid: Number(BigInt.asUintN(Number(PID_BITS), start)), startTicks: Number(start >> PID_BITS) };
+}
+
+/** What the descendants of a process use; nothing unless it is the root of a tree. */
+export function descendantUsage(pid: number | "self"): TreeUsage {
+  if (pid === "self") return own?.usage() ?? NO_USAGE;
+  const root = treeRootOf(pid);
+  return root?.pid === pid ? new ProcessTree(root).usage() : NO_USAGE;
+}
+
+function markOf(pid: number): bigint | undefined {
+  const digits = LIMIT_LINE.exec(textIfReadable(`/proc/${pid}/limits`) ?? "")?.[1];
+  return digits === undefined ? undefined : BigInt(digits);
+}
+
+/** Sends SIGKILL, and says whether the kernel forbids it. */
+function isRefused(pid: number): boolean {
+  try {
+    process.kill(pid, "SIGKILL");
+    return false;
+  } catch (error) {
+    return errorCode(error) === "EPERM";
+  }
+}

@@ -1,0 +1,61 @@
+import { closeSync, writeSync } from "node:fs";
+import { orElse, succeeds } from "../../../base/mod.ts";
+import { makePipe } from "../files/make_pipe.ts";
+import { markOwnTree, type ProcessTree } from "./process_tree.ts";
+
+/**
+ * Reads orders until the pipe closes, which the kernel does when the writer ends. A killed process cannot fork, so the search
+ * for the mark is over when it finds no new one. The arguments are the descriptors of pipes to copy.
+ */
+const SCRIPT = `trap '' HUP INT TERM
+while read -r kind value; do case $kind in group) groups="$groups $value";; mark) mark=$value;; esac; done
+for group in $groups; do kill -9 "-$group"; done
+while [ "$mark" ]; do
+  before=$killed
+  for file in $(grep -ls "^Max realtime timeout  *$mark " /proc/[0-9]*/limits); do
+    pid=\${file#/proc/}; pid=\${pid%/*}
+    case "$killed " in *" $pid "*) ;; *) kill -9 "$pid"; killed="$killed $pid";; esac
+  done
+  [ "$killed" = "$before" ] && break
+done
+trap - TERM
+if [ "$1" ]; then cat <&3 & exec cat <&4; fi`;
+
+/**
+ * A shell that kills the descendants of this process when this process ends, also by SIGKILL. It has a session of its own and
+ * needs about 100 KB. Without `/bin/sh` there is none, and nothing happens.
+ */
+export class TreeWatcher {
+  readonly #orders: number;
+
+  /** After the end of this process, the watcher copies the two pipes of `output` to standard output, for as long as they last. */
+  constructor(output?: readonly [number, number]) {
+    const { readFd, writeFd } = makePipe();
+    this.#orders = writeFd;
+    orElse(() =>
+      Bun.spawn(["/bin/sh", "-c", 'eval "$SCRIPT"', "cell-watcher", ...output ? ["output"] : []], {
+        cwd: "/",
+        env: { SCRIPT, PATH: `/usr/bin:/bin:${process.env["PATH"] ?? "/"}` },
+        stdio: [readFd, output ? "inherit" : "ignore", "ignore", ...output ?? []],
+        detached: true,
+      }).unref(), undefined);
+    closeSync(readFd);
+  }
+
+  /** The watcher will kill this process group. */
+  addGroup(group: number): void {
+    this.#order(`group ${group}`);
+  }
+
+  /** The watcher will kill all that this process starts from now on. */
+  addTree(): ProcessTree {
+    const tree = markOwnTree();
+    this.#order(`mark ${tree.mark}`);
+    return tree;
+  }
+
+  #order(line: string): void {
+    // Somebody may have killed the watcher. The agent ends the processes then.
+    succeeds(() => writeSync(this.#orders, `${line}\n`));
+  }
+}

@@ -1,0 +1,96 @@
+import { basename } from "node:path";
+import { CellError, errorCode, MS, SECOND, succeeds } from "../../base/mod.ts";
+import { effectiveUserId, type ProcessTree, type TreeWatcher } from "../../host/sys/mod.ts";
+import { findProgram, searchPath } from "./command_line.ts";
+
+const POLL_MS = 20 * MS;
+/** A process that SIGKILL has not ended by then waits in the kernel. The agent goes on waiting for it. */
+const KILLED_MS_MAX = 1 * SECOND;
+/** Programs that refuse to run as root, or do unless they are told a user. */
+const REFUSES_ROOT = /\b(?:postgres|postmaster|initdb|pg_ctl|mysqld|mariadbd|memcached|elasticsearch)\b/;
+
+/** How a child is started. */
+export interface ChildOptions {
+  /** Without placeholders. */
+  readonly command: readonly string[];
+  readonly filesFolder: string;
+  readonly workingFolder: string;
+  readonly watcher: TreeWatcher;
+  readonly tree: ProcessTree;
+}
+
+/** The foreign program. It leads a session, so that its process group can get a signal that this process does not get. */
+export class ChildProgram {
+  /** Resolves to how it has ended, in words. */
+  readonly ended: Promise<string>;
+  readonly #name: string;
+  readonly #process: Bun.Subprocess;
+
+  /** Starts it with the variables of this process. Throws FAILED_PRECONDITION if that fails. */
+  constructor(private readonly options: ChildOptions) {
+    const { command: [word = "", ...args], filesFolder, workingFolder, watcher } = options;
+    this.#name = basename(word);
+    const path = findProgram(word, filesFolder);
+    // Python holds its output back unless it goes to a terminal.
+    const env = { PYTHONUNBUFFERED: "1", ...process.env, PATH: searchPath(filesFolder), PWD: workingFolder };
+    try {
+      const stdio: ["ignore", "inherit", "inherit"] = ["ignore", "inherit", "inherit"];
+      this.#process = Bun.spawn([path, ...args], { cwd: workingFolder, env, stdio, detached: true });
+    } catch (error) {
+      throw new CellError("FAILED_PRECONDITION", `the program ${word} cannot be started: ${spawnProblem(error)}`);
+    }
+    watcher.addGroup(this.#process.pid);
+    this.ended = this.#process.exited.then(() => this.#describeEnd());
+  }
+
+  /** Its exit code, if it has ended with one that says that it failed. Those above 127 stand for signals. */
+  get failureCode(): number | undefined {
+    const { exitCode } = this.#process;
+    return exitCode !== null && exitCode > 0 && exitCode < 128 ? exitCode : undefined;
+  }
+
+  /** What may help a user whose program has ended at its start. Empty if nothing is known. */
+  get advice(): string {
+    if (this.#process.exitCode === 0) return ". A service has to keep running, and to stay in the foreground";
+    const [refuser] = REFUSES_ROOT.exec(this.options.command.join(" ")) ?? [];
+    if (refuser === undefined || effectiveUserId() !== 0) return "";
+    return `. It runs as root, because cell does, and ${refuser} refuses that. Run cell as a normal user`;
+  }
+
+  /**
+   * Sends a signal to its process group, since a shell or npm may stand in front of the server. Then it kills the tree, once the
+   * group has ended or `timeoutMs` have passed. False in the second case.
+   */
+  async stop(signal: NodeJS.Signals, timeoutMs: number): Promise<boolean> {
+    const { tree } = this.options;
+    const { pid } = this.#process;
+    const isOver = (): boolean =>
+      (this.#process.exitCode ?? this.#process.signalCode) !== null &&
+      !tree.descendants().some(({ group }) => group === pid);
+    succeeds(() => process.kill(-pid, signal));
+    const hasEnded = await until(isOver, timeoutMs);
+    if (!hasEnded) succeeds(() => process.kill(-pid, "SIGKILL"));
+    await until(() => tree.kill(), KILLED_MS_MAX);
+    return hasEnded;
+  }
+
+  #describeEnd(): string {
+    const { exitCode, signalCode } = this.#process;
+    const how = signalCode === null ? `exited with code ${exitCode}` : `was killed by ${signalCode}`;
+    return `the program ${this.#name} ${how}`;
+  }
+}
+
+async function until(isDone: () => boolean, timeoutMs: number): Promise<boolean> {
+  for (const endsAtMs = performance.now() + timeoutMs; !isDone(); await Bun.sleep(POLL_MS)) {
+    if (performance.now() >= endsAtMs) return false;
+  }
+  return true;
+}
+
+function spawnProblem(error: unknown): string {
+  const code = errorCode(error);
+  if (code === "ENOENT") return "this machine lacks the interpreter in its first line, or its dynamic loader";
+  if (code === "ENOEXEC") return "it is a binary for another system, or a script without #! in its first line";
+  return code ?? String(error);
+}

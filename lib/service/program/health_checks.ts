@@ -1,0 +1,63 @@
+import { MS, SECOND, TIMER_MS_MAX } from "../../base/mod.ts";
+
+/** Resolves to the reason why the program is not healthy, or to undefined. It gives up when `signal` aborts. */
+export type HealthCheck = (signal: AbortSignal) => Promise<string | undefined>;
+
+const CHECK_MS_MAX = 5 * SECOND;
+/** The pause between checks of a healthy program, and of one whose last check has failed. */
+const HEALTHY_PAUSE_MS = 5 * SECOND;
+const FAILING_PAUSE_MS = 1 * SECOND;
+/** So many failed checks in a row take an instance out of the balancing. */
+const FAILURES_UNTIL_OUT = 2;
+/** An instance ends when it has been out for so long. */
+export const OUT_MS_MAX: number = 20 * SECOND;
+/** The pause between the checks of a start is a tenth of the time so far, within these bounds. */
+const START_PAUSE_MS = { min: 5 * MS, max: 250 * MS };
+
+/** Checks until a check passes, `untilMs` of `performance.now` has come, or `signal` aborts. Resolves to the last reason. */
+export async function awaitHealth(
+  check: HealthCheck,
+  untilMs: number,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const startedAtMs = performance.now();
+  for (;;) {
+    // A first answer may take long, as when a framework compiles.
+    const timeout = AbortSignal.timeout(Math.min(Math.max(1, Math.ceil(untilMs - performance.now())), TIMER_MS_MAX));
+    const problem = await check(AbortSignal.any([signal, timeout]));
+    if (problem === undefined) return undefined;
+    const nowMs = performance.now();
+    const pauseMs = Math.min(Math.max((nowMs - startedAtMs) / 10, START_PAUSE_MS.min), START_PAUSE_MS.max);
+    // A check in the last moments would only say that it had no time.
+    if (signal.aborted || nowMs + 2 * pauseMs >= untilMs) return problem;
+    await Bun.sleep(pauseMs);
+  }
+}
+
+/** What the checks of a running program have found. */
+export class HealthState {
+  /** Why the instance is out of the balancing; undefined while it is in. */
+  problem: string | undefined;
+  #failures = 0;
+  #outSinceMs = 0;
+
+  /** Takes the result of a check, and says what has changed. */
+  record(problem: string | undefined, nowMs: number): "nothing" | "out" | "back" | "given up" {
+    const wasOut = this.problem !== undefined;
+    this.#failures = problem === undefined ? 0 : this.#failures + 1;
+    this.problem = this.#failures >= FAILURES_UNTIL_OUT ? problem : undefined;
+    if (this.problem === undefined) return wasOut ? "back" : "nothing";
+    if (wasOut) return nowMs - this.#outSinceMs >= OUT_MS_MAX ? "given up" : "nothing";
+    this.#outSinceMs = nowMs;
+    return "out";
+  }
+
+  /** Waits for the next check and makes it, unless `isOver` by then. The wait does not keep the process alive. */
+  async next(check: HealthCheck, isOver: () => boolean): Promise<ReturnType<HealthState["record"]>> {
+    const pauseMs = this.#failures === 0 ? HEALTHY_PAUSE_MS : FAILING_PAUSE_MS;
+    await new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
+    if (isOver()) return "nothing";
+    const problem = await check(AbortSignal.timeout(CHECK_MS_MAX));
+    return isOver() ? "nothing" : this.record(problem, performance.now());
+  }
+}

@@ -1,0 +1,72 @@
+import { CellError, errorCode, formatAddress } from "../../base/mod.ts";
+import { type ProcessTree, socketsOf, type TcpListener, tcpListeners } from "../../host/sys/mod.ts";
+
+/** The address at which a program is asked to listen. */
+export const HOST = "127.0.0.1";
+const REACHED_HOSTS: readonly string[] = [HOST, "0.0.0.0", "::", "::ffff:7f00:1"];
+
+/** The port of a program, and what the kernel shows of its listeners. Only Linux shows them. */
+export class ProgramPort {
+  readonly port: number;
+  /** The listeners that this process had before the program started. */
+  readonly #earlier: ReadonlySet<string>;
+
+  /** Finds a free port. `hasChild` is false if the program is this process. Throws FAILED_PRECONDITION without a network. */
+  constructor(private readonly tree: ProcessTree, private readonly hasChild: boolean) {
+    this.port = freePort();
+    this.#earlier = new Set(socketsOf(tree.pids()[0]!));
+  }
+
+  /** Whether a process outside of the tree listens at the port. False if a process of the tree hides its files. */
+  isTaken(): boolean {
+    const there = tcpListeners().filter(({ host, port }) => port === this.port && REACHED_HOSTS.includes(host));
+    const own = new Set(this.tree.pids().flatMap(socketsOf));
+    return there.some(({ inode }) => !own.has(inode)) && !this.tree.hasHiddenFiles();
+  }
+
+  /** Says where the program listens, unless that is its port. Undefined then, and where the kernel does not tell. */
+  mistake(): string | undefined {
+    if (process.platform !== "linux") return undefined;
+    const own = this.#listeners().filter(({ inode }) => !this.#earlier.has(inode));
+    if (own.some(({ host, port }) => port === this.port && REACHED_HOSTS.includes(host))) return undefined;
+    const wanted = `$PORT (${HOST}:${this.port})`;
+    if (own.length === 0) return this.tree.hasHiddenFiles() ? undefined : `it does not listen at ${wanted}`;
+    const places = new Set(own.map((one) => one.port === this.port ? addressOf(one) : `port ${one.port}`));
+    const advice = this.hasChild ? ", or write {host} and {port} in its command" : "";
+    return `it listens at ${[...places].join(" and ")}, and not at ${wanted}. Have it read HOST and PORT${advice}`;
+  }
+
+  /** The addresses beyond loopback at which the program listens. This process has one of its own, for other nodes. */
+  exposed(): string[] {
+    const ofRoot = new Set(socketsOf(this.tree.pids()[0]!));
+    return this.#listeners()
+      .filter(({ host, port, inode }) => !isLoopback(host) && (port === this.port || !ofRoot.has(inode)))
+      .map(addressOf);
+  }
+
+  #listeners(): TcpListener[] {
+    const own = new Set(this.tree.pids().flatMap(socketsOf));
+    return tcpListeners().filter(({ inode }) => own.has(inode));
+  }
+}
+
+function freePort(): number {
+  try {
+    using listener = Bun.listen({ hostname: HOST, port: 0, socket: { data() {} } });
+    return listener.port;
+  } catch (error) {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `it cannot have a port at ${HOST}: ${errorCode(error)}. Under Landlock that needs [cell.capsid] network = "all"`,
+    );
+  }
+}
+
+function addressOf({ host, port }: TcpListener): string {
+  return formatAddress(host, port);
+}
+
+/** The kernel's tables have an address of IPv4 in a socket of IPv6 as ::ffff:7f00:1. */
+function isLoopback(host: string): boolean {
+  return /^(?:127\.|::1$|::ffff:7f[0-9a-f]{2}:)/.test(host);
+}

@@ -1,0 +1,112 @@
+import { CellError, SECOND } from "../../base/mod.ts";
+import { type Claim, NETWORK_VARIABLE } from "../../host/home/mod.ts";
+import { type Handler, notStarted, type RpcServer } from "../../rpc/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import { type ProgramReport, stopTimeoutMs } from "../proxy_protocol/mod.ts";
+import { DRAIN_GRACE_MS, type ProgramHooks, type RunningService, serve, type ServeOptions } from "../server/mod.ts";
+import { HealthState, OUT_MS_MAX } from "./health_checks.ts";
+import { type ProgramOptions, type StartedProgram, startProgram } from "./start_program.ts";
+
+/** The calls of a program that has ended fail by themselves. They have so long to pass on what it has answered. */
+const ENDED_DRAIN_MS = 1 * SECOND;
+/** The kernel's table of sockets may be long, so it is read at most this often. */
+const EXPOSURE_KEPT_MS = 10 * SECOND;
+
+/** A service with a program. */
+export interface ServedProgram {
+  /** It has stopped when the program has. After a failure of the program, this process ends instead. */
+  readonly service: RunningService;
+  /** Of the typed methods and the proxy methods. */
+  readonly handlers: Record<string, Handler>;
+  /** The port at which the program listens, if the proxy methods lead to one. */
+  readonly port: number | undefined;
+}
+
+/** Like `serve`, after it has started the program. `schema` has the proxy methods. Throws why the program is not ready. */
+export async function serveProgram(
+  schema: Schema,
+  claim: Claim,
+  log: (line: string) => void,
+  serving: ServeOptions,
+  options: ProgramOptions,
+): Promise<ServedProgram> {
+  const started = await startProgram(claim.name, options, log);
+  const monitor = new ProgramMonitor(claim.instance, started, options, serving, log);
+  const service = await serve(schema, started.handlers, claim, log, { ...serving, program: monitor });
+  monitor.watch(service);
+  return { service, handlers: started.handlers, port: started.usesPort ? started.port?.port : undefined };
+}
+
+/** Follows the health of a program that serves, and stops it. */
+class ProgramMonitor implements ProgramHooks {
+  readonly #health = new HealthState();
+  #server!: RpcServer;
+  #failure: string | undefined;
+  #exposure = { addresses: [] as string[], atMs: -Infinity };
+
+  constructor(
+    private readonly instance: string,
+    private readonly started: StartedProgram,
+    private readonly options: ProgramOptions,
+    private readonly serving: ServeOptions,
+    private readonly log: (line: string) => void,
+  ) {}
+
+  attach(server: RpcServer): void {
+    this.#server = server;
+  }
+
+  watch(service: RunningService): void {
+    const fail = (why: string, graceMs?: number): void => {
+      if (this.#server.draining) return;
+      this.#failure ??= why;
+      void service.drain(graceMs);
+    };
+    void this.started.child?.ended.then((how) => fail(how, ENDED_DRAIN_MS));
+    void this.#followHealth(fail);
+  }
+
+  refusal(): CellError | undefined {
+    if (this.#health.problem === undefined) return undefined;
+    return notStarted(new CellError("UNAVAILABLE", `${this.instance} fails its health check`, { retryable: true }));
+  }
+
+  report(): ProgramReport {
+    const nowMs = performance.now();
+    // Nobody outside reaches a port in a network namespace.
+    if (nowMs - this.#exposure.atMs >= EXPOSURE_KEPT_MS && process.env[NETWORK_VARIABLE] === undefined) {
+      this.#exposure = { addresses: this.started.port?.exposed() ?? [], atMs: nowMs };
+    }
+    const { problem } = this.#health;
+    return { exposed: this.#exposure.addresses, ...problem !== undefined && { problem } };
+  }
+
+  async stop(): Promise<void> {
+    const { child, close } = this.started;
+    const { stopSignal } = this.options.settings;
+    const timeoutMs = stopTimeoutMs(this.serving.drainTimeoutMs ?? DRAIN_GRACE_MS);
+    const code = child?.failureCode ?? 1;
+    close?.();
+    const hasEnded = await child?.stop(stopSignal, timeoutMs);
+    this.options.flushOutput();
+    if (hasEnded === false) {
+      this.log(`warn: the program was killed, because it still ran ${timeoutMs / SECOND} s after ${stopSignal}`);
+    }
+    if (this.#failure === undefined) return;
+    this.log(`error: ${this.#failure}`);
+    process.exit(code);
+  }
+
+  async #followHealth(fail: (why: string) => void): Promise<void> {
+    const { check } = this.started;
+    const isOver = (): boolean => this.#server.draining;
+    while (check !== undefined && !isOver()) {
+      const change = await this.#health.next(check, isOver);
+      const { problem } = this.#health;
+      if (change === "out") this.log(`warn: it gets no calls, because its health check fails: ${problem}`);
+      if (change === "back") this.log("its health check passes again");
+      if (change === "given up") return fail(`its health check has failed for ${OUT_MS_MAX / SECOND} s: ${problem}`);
+      if (problem !== undefined) this.#server.dismissClients(`${this.instance} fails its health check`);
+    }
+  }
+}

@@ -1,0 +1,188 @@
+import { join } from "node:path";
+import { answerWithin, CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
+import type { ProcessTree, TreeWatcher } from "../../host/sys/mod.ts";
+import type { Handler } from "../../rpc/mod.ts";
+import { openService } from "../client/mod.ts";
+import { type Exports, SLOW_IMPORT_MS } from "../loader/mod.ts";
+import type { HttpSettings, ProgramSettings } from "../proxy_protocol/mod.ts";
+import { ChildProgram } from "./child_program.ts";
+import { withPlaceholders } from "./command_line.ts";
+import { awaitHealth, type HealthCheck } from "./health_checks.ts";
+import { HOST, ProgramPort } from "./program_port.ts";
+
+/** A program without a port is ready when it has run for so long. */
+const SETTLE_MS = 1 * SECOND;
+/** An entry that needs no server of its own has none if it does not listen so long after it was loaded. */
+const LISTEN_MS_MAX = 100 * MS;
+
+/** The TypeScript entry of a service. */
+export interface ProgramEntry {
+  load(): Promise<Exports>;
+  /** Makes the handlers of its typed methods. Undefined if it has none. */
+  readonly handlersOf: ((exports: Exports) => Record<string, Handler>) | undefined;
+}
+
+/** What is started, and where. */
+export interface ProgramOptions {
+  readonly settings: ProgramSettings;
+  /** Undefined for a foreign program and for a site. */
+  readonly entry: ProgramEntry | undefined;
+  /** Where the command and the static files are found. */
+  readonly filesFolder: string;
+  readonly workingFolder: string;
+  /** Makes the folder that `{data}` stands for. */
+  dataFolder(): string;
+  readonly startTimeoutMs: number;
+  /** The time of `performance.now` at which the start is given up. */
+  readonly readyByMs: number;
+  /** The watcher of this process's children. */
+  watcher(): TreeWatcher;
+  /** Logs what the children have printed so far. */
+  flushOutput(): void;
+}
+
+/** What answers the proxy methods. */
+interface Front {
+  readonly handlers: Record<string, Handler>;
+  readonly check?: HealthCheck;
+  /** Whether it leads to the port. */
+  readonly usesPort?: boolean;
+  close?(): void;
+}
+
+/** A program that is ready. */
+export interface StartedProgram extends Front {
+  readonly child: ChildProgram | undefined;
+  readonly port: ProgramPort | undefined;
+}
+
+/** Starts the child or loads the entry, and resolves when it is ready. Throws FAILED_PRECONDITION with the reason otherwise. */
+export async function startProgram(
+  service: string,
+  options: ProgramOptions,
+  log: (line: string) => void,
+): Promise<StartedProgram> {
+  const { settings: { command, http, isTcp, uses }, entry } = options;
+  if (command === undefined && entry === undefined) {
+    return { handlers: (await httpFront(undefined, http!, options, log)).handlers, child: undefined, port: undefined };
+  }
+  const watcher = options.watcher();
+  const tree = watcher.addTree();
+  if (uses.length > 0) await openTunnels(service, uses, tree, log);
+  const hasPort = command !== undefined || http !== undefined || isTcp;
+  const port = hasPort ? new ProgramPort(tree, command !== undefined) : undefined;
+  if (port !== undefined) Object.assign(process.env, { HOST, PORT: String(port.port) });
+  const placeholders = { host: () => HOST, port: () => String(port!.port), data: options.dataFolder };
+  const child = command &&
+    new ChildProgram({ ...options, command: withPlaceholders(command, placeholders), watcher, tree });
+  const loaded = entry?.load();
+  const exports = loaded && await (entry!.handlersOf ? loaded : untilLoadedOrListening(loaded, port));
+  const typed = entry?.handlersOf?.(exports!);
+  const front = await frontOf(exports, port, options, log);
+  try {
+    await untilReady(front, child, port, options);
+  } finally {
+    options.flushOutput();
+  }
+  return {
+    ...front,
+    handlers: { ...typed, ...front.handlers },
+    child,
+    port: child || front.usesPort ? port : undefined,
+  };
+}
+
+/** Gives this process and its children NAME_HOST and NAME_PORT for each service in `uses`. */
+async function openTunnels(
+  callerService: string,
+  uses: readonly string[],
+  tree: ProcessTree,
+  log: (line: string) => void,
+): Promise<void> {
+  const { ownProcesses, Tunnel } = await import("../tcp/mod.ts");
+  for (const used of uses) {
+    const tunnel = new Tunnel({
+      open: () => openService(used, { callerService }),
+      admit: ownProcesses(tree),
+      warn: (message) => log(`warn: the port that leads to ${used}: ${message}`),
+    });
+    const prefix = used.toUpperCase().replaceAll("-", "_");
+    Object.assign(process.env, { [`${prefix}_HOST`]: HOST, [`${prefix}_PORT`]: String(await tunnel.listen(0)) });
+  }
+}
+
+/** An entry without methods may await at its top level for as long as it runs. It has no exports then. */
+async function untilLoadedOrListening(loaded: Promise<Exports>, port: ProgramPort | undefined): Promise<Exports> {
+  // A later failure is an unhandled rejection, as any other of the entry.
+  const forget = (): Exports => (void loaded.then(() => {}), {});
+  if (port === undefined) return await answerWithin(loaded, SLOW_IMPORT_MS, forget);
+  for (;;) {
+    const exports = await answerWithin(loaded, SETTLE_MS);
+    if (exports !== undefined) return exports;
+    if (await tcpProblem(port.port) === undefined) return forget();
+  }
+}
+
+async function frontOf(
+  exports: Exports | undefined,
+  port: ProgramPort | undefined,
+  options: ProgramOptions,
+  log: (line: string) => void,
+): Promise<Front> {
+  const { settings: { http, isTcp }, entry } = options;
+  if (isTcp) {
+    const { tcpHandlers } = await import("../tcp/mod.ts");
+    return { handlers: tcpHandlers(port!.port), check: (signal) => tcpProblem(port!.port, signal), usesPort: true };
+  }
+  if (http === undefined) return { handlers: {} };
+  const exported = exports?.["default"];
+  if ((await import("../http/mod.ts")).isFetchExport(exported)) {
+    return await httpFront({ exported }, http, options, log);
+  }
+  const mayLackServer = entry?.handlersOf !== undefined && http.health === undefined &&
+    (http.methods ?? http.static) !== undefined;
+  if (mayLackServer && await Bun.sleep(LISTEN_MS_MAX).then(() => tcpProblem(port!.port)) !== undefined) {
+    return { handlers: (await httpFront(undefined, http, options, log)).handlers };
+  }
+  return { ...await httpFront({ port: port!.port }, http, options, log), usesPort: true };
+}
+
+async function httpFront(
+  source: { port: number } | { exported: object } | undefined,
+  settings: HttpSettings,
+  { filesFolder }: ProgramOptions,
+  log: (line: string) => void,
+): Promise<Front> {
+  const { serveHttp } = await import("../http/mod.ts");
+  const staticFolder = settings.static === undefined ? undefined : join(filesFolder, settings.static);
+  return serveHttp({ source, settings, staticFolder, log });
+}
+
+async function tcpProblem(port: number, signal?: AbortSignal): Promise<string | undefined> {
+  const { connectToPort } = await import("../tcp/mod.ts");
+  // The greeting of a server is read, because a close with unread bytes is a reset.
+  return await connectToPort(port, signal).then(
+    (socket) => void socket.resume().end().setTimeout(SETTLE_MS, () => socket.destroy()),
+    (error) => toCellError(error).message,
+  );
+}
+
+async function untilReady(
+  { check, usesPort }: Front,
+  child: ChildProgram | undefined,
+  port: ProgramPort | undefined,
+  { readyByMs, startTimeoutMs }: ProgramOptions,
+): Promise<void> {
+  const ended = new AbortController();
+  void child?.ended.then((how) => ended.abort(how));
+  const problem = check && await awaitHealth(check, readyByMs, ended.signal);
+  if (check === undefined && child !== undefined) {
+    await answerWithin(child.ended, Math.min(SETTLE_MS, (readyByMs - performance.now()) / 2));
+  }
+  const failure = (message: string) => new CellError("FAILED_PRECONDITION", message);
+  if (usesPort && port!.isTaken()) throw failure(`another process has taken its port ${port!.port}. Start it again`);
+  if (ended.signal.aborted) throw failure(`${ended.signal.reason}${child!.advice}`);
+  if (problem === undefined) return;
+  const why = (usesPort ? port!.mistake() : undefined) ?? `its health check fails: ${problem}`;
+  throw failure(`not ready within ${startTimeoutMs / SECOND} s (start_timeout): ${why}`);
+}

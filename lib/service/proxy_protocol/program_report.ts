@@ -1,0 +1,26 @@
+import { SECOND } from "../../base/mod.ts";
+
+/** Even with a short `drain_timeout`, a database has so long for a clean stop. */
+const STOP_MS_MIN = 5 * SECOND;
+
+/** What an instance with a program says of it in `hello`, as `routing.program`. */
+export interface ProgramReport {
+  /** Why its health check fails. It takes no calls meanwhile. */
+  readonly problem?: string;
+  /** The addresses beyond loopback at which the program listens. */
+  readonly exposed: readonly string[];
+}
+
+/** The report in a hello. The service's code can write anything there, so other values are left out. */
+export function programReportIn(hello: { readonly routing?: unknown } | undefined): ProgramReport {
+  const { problem, exposed } = Object(Object(hello?.routing).program) as { [name in keyof ProgramReport]: unknown };
+  return {
+    exposed: Array.isArray(exposed) ? exposed.filter((address) => /^[\w.:[\]]+$/.test(String(address))) : [],
+    ...typeof problem === "string" && { problem },
+  };
+}
+
+/** How long a foreign program may take to end after its `stop_signal`, which comes when its calls have drained. */
+export function stopTimeoutMs(drainTimeoutMs: number): number {
+  return Math.max(drainTimeoutMs, STOP_MS_MIN);
+}

@@ -1,0 +1,53 @@
+import { once } from "node:events";
+import { connect, type Socket } from "node:net";
+import { CellError, errorCode } from "../../base/mod.ts";
+import { currentCall, type Handler, ownRefusal } from "../../rpc/mod.ts";
+import { PROXY_METHODS } from "../proxy_protocol/mod.ts";
+import { received, reset, send } from "./socket_streams.ts";
+
+const END = new Uint8Array(0);
+
+/** The handler of `$cell_tcp` for a program that listens at a port of 127.0.0.1. */
+export function tcpHandlers(port: number): Record<string, Handler> {
+  const fn = (bytes: AsyncIterable<Uint8Array>) => relay(port, bytes, currentCall()?.signal);
+  return { [PROXY_METHODS.tcp]: { fn } };
+}
+
+/** Connects to a port of 127.0.0.1. Throws UNAVAILABLE, as an error after which a call may be repeated. */
+export async function connectToPort(port: number, signal: AbortSignal | undefined): Promise<Socket> {
+  const socket = connect({ host: "127.0.0.1", port, allowHalfOpen: true, noDelay: true }).on("error", () => {});
+  try {
+    await once(socket, "connect", signal && { signal });
+    return socket;
+  } catch (error) {
+    socket.destroy();
+    const why = signal?.aborted ? "no answer in time" : errorCode(error);
+    throw ownRefusal(new CellError("UNAVAILABLE", `connecting to the program's port: ${why}`, { retryable: true }));
+  }
+}
+
+async function* relay(
+  port: number,
+  bytes: AsyncIterable<Uint8Array>,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<Uint8Array> {
+  const socket = await connectToPort(port, signal);
+  const closed = new Promise((resolve) => socket.once("close", resolve));
+  const abort = (): void => reset(socket);
+  signal?.addEventListener("abort", abort);
+  const forward = async (): Promise<void> => {
+    for await (const chunk of bytes) if (chunk.length > 0) await send(socket, chunk);
+    await send(socket, END);
+  };
+  forward().catch(abort);
+  try {
+    yield* received(socket);
+    yield END;
+    await closed;
+  } catch (error) {
+    throw new CellError("ABORTED", `the program's connection broke: ${errorCode(error)}`);
+  } finally {
+    signal?.removeEventListener("abort", abort);
+    abort();
+  }
+}

@@ -1,0 +1,142 @@
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+import { CellError, KIB, SECOND, toCellError } from "../../base/mod.ts";
+import { DEFAULT_LIMITS, outsideCalls } from "../../rpc/mod.ts";
+import type { RemoteService } from "../../rpc/routing/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import { PROXY_METHODS } from "../proxy_protocol/mod.ts";
+import type { Admission } from "./admission.ts";
+import { received, reset, send } from "./socket_streams.ts";
+
+/** A client queues the calls that its connection has no room for, and an open TCP connection may never make room. */
+const CALLS_PER_CLIENT_MAX = DEFAULT_LIMITS.connectionCallsMax - 24;
+/** A call that no instance has started is repeated with the same bytes, up to so many. */
+const REPLAY_BYTES_MAX = 512 * KIB;
+const ATTEMPTS_MAX = 4;
+/** The same warning is repeated after this time. */
+const QUIET_MS = 10 * SECOND;
+const BACKLOG = 4096;
+
+/** Where a tunnel leads, and for whom. */
+export interface TunnelOptions {
+  /** Makes a client of the service. */
+  readonly open: () => RemoteService;
+  readonly admit: Admission;
+  /** Hears why a connection was refused, or broke. */
+  readonly warn: (message: string) => void;
+}
+
+/** Throws FAILED_PRECONDITION for the schema of a service without `[cell.tcp]`. */
+export function assertSpeaksTcp({ name, methods }: Schema): void {
+  if (Object.hasOwn(methods, PROXY_METHODS.tcp)) return;
+  const instead = Object.hasOwn(methods, PROXY_METHODS.get) ? ". A gateway takes its HTTP requests" : "";
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `${name} takes no TCP connections: its cell.toml has no [cell.tcp]${instead}`,
+  );
+}
+
+/** A port of 127.0.0.1 that leads to a service with `[cell.tcp]`. */
+export class Tunnel {
+  readonly #server: Server;
+  /** The number of calls of each client. */
+  readonly #clients = new Map<RemoteService, number>();
+  #warned = { message: "", atMs: 0 };
+
+  constructor(private readonly options: TunnelOptions) {
+    this.#server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+      socket.on("error", () => {});
+      void outsideCalls(() => this.#serve(socket));
+    });
+  }
+
+  /** Resolves to the port; the system chooses one for 0. The listener does not keep the process alive. */
+  async listen(port: number): Promise<number> {
+    await once(this.#server.listen({ host: "127.0.0.1", port, backlog: BACKLOG }).unref(), "listening");
+    return (this.#server.address() as AddressInfo).port;
+  }
+
+  /** Closes the port and all connections. */
+  async close(): Promise<void> {
+    this.#server.close();
+    await Promise.all([...this.#clients.keys()].map((client) => client.close()));
+  }
+
+  async #serve(socket: Socket): Promise<void> {
+    const refusal = this.options.admit(socket);
+    if (refusal !== undefined) return this.#refuse(socket, `a connection was refused: ${refusal}`);
+    const [client, calls] = [...this.#clients].find(([, calls]) => calls < CALLS_PER_CLIENT_MAX) ??
+      [this.options.open(), 0];
+    this.#clients.set(client, calls + 1);
+    try {
+      await relay(socket, client);
+    } catch (error) {
+      if (!socket.destroyed) this.#refuse(socket, toCellError(error).message);
+    } finally {
+      this.#clients.set(client, this.#clients.get(client)! - 1);
+    }
+  }
+
+  #refuse(socket: Socket, message: string): void {
+    reset(socket);
+    const nowMs = performance.now();
+    if (message === this.#warned.message && nowMs - this.#warned.atMs < QUIET_MS) return;
+    this.#warned = { message, atMs: nowMs };
+    this.options.warn(message);
+  }
+}
+
+async function relay(socket: Socket, client: RemoteService): Promise<void> {
+  const broken = new AbortController();
+  socket.once("error", () => broken.abort());
+  const input = new ReplayableInput(received(socket));
+  for (let attempt = 1;; attempt++) {
+    try {
+      for await (const bytes of client.stream(PROXY_METHODS.tcp, [input.read()], { signal: broken.signal })) {
+        input.forget();
+        await send(socket, bytes as Uint8Array);
+      }
+      return socket.destroySoon();
+    } catch (thrown) {
+      const { code, data } = toCellError(thrown);
+      const schema = client.connectedSchema();
+      if (schema !== undefined) assertSpeaksTcp(schema);
+      const isUnstarted = code === "UNAVAILABLE" && (data as { started?: boolean } | undefined)?.started === false;
+      // Without a byte that was asked for, the client has repeated the call itself.
+      if (!isUnstarted || !input.canReplay || attempt === ATTEMPTS_MAX) throw thrown;
+    }
+  }
+}
+
+/** The first bytes of a connection, which every attempt reads from their start. */
+class ReplayableInput {
+  #reads: Promise<IteratorResult<Uint8Array>>[] | undefined = [];
+  #bytes = 0;
+
+  constructor(private readonly source: AsyncIterator<Uint8Array>) {}
+
+  get canReplay(): boolean {
+    return this.#reads !== undefined && this.#reads.length > 0;
+  }
+
+  /** An instance has started the call. */
+  forget(): void {
+    this.#reads = undefined;
+  }
+
+  async *read(): AsyncGenerator<Uint8Array> {
+    for (const earlier of [...this.#reads ?? []]) {
+      const { value, done } = await earlier;
+      if (done) return;
+      yield value;
+    }
+    for (;;) {
+      const read = this.source.next();
+      this.#reads?.push(read);
+      const { value, done } = await read;
+      if (done) return;
+      if ((this.#bytes += value.length) > REPLAY_BYTES_MAX) this.forget();
+      yield value;
+    }
+  }
+}
