@@ -13,6 +13,7 @@ import {
   type BuildOptions,
   buildPackage,
   type BuiltPackage,
+  needsProgramFormat,
   packRole,
   parseEnvironment,
   readArchive,
@@ -66,8 +67,16 @@ export async function buildRelease(
   return built;
 }
 
-/** Sends the package to the agent of another node. Throws FAILED_PRECONDITION if that is too old for its events. */
-export async function sendPackage(agent: AgentClient, { sha256, service, events }: BuiltPackage): Promise<void> {
+/** Sends the package to the agent of another node. Throws FAILED_PRECONDITION if that is too old for it. */
+export async function sendPackage(agent: AgentClient, built: BuiltPackage): Promise<void> {
+  const { sha256, service, events, config } = built;
+  if (needsProgramFormat(config) && await unlessTooOld(agent.unfitFor([])) === undefined) {
+    const { node } = await agent.status();
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `deploying ${service}: ${node} runs a cell that is too old for programs, HTTP and TCP. Update cell there`,
+    );
+  }
   if (events !== undefined) await assertKnowsEvents(agent, service);
   await agent.storePackage(sha256, readArchive(sha256));
 }

@@ -5,7 +5,7 @@
  */
 import type { DeployChange, DeployRequest, ScaledDeployRequest } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
-import { assertCapsidPaths, type BuiltPackage } from "../../lib/project/package/mod.ts";
+import { assertCapsidPaths, type BuiltPackage, programSettings } from "../../lib/project/package/mod.ts";
 import type { RoleEntry } from "../../lib/service/role/mod.ts";
 import { firstExample } from "../call/example_call.ts";
 import { checkEvents } from "../events/deploy_compatibility_check.ts";
@@ -20,6 +20,7 @@ import type { DeploySource } from "./deploy_source.ts";
 import { InheritedGuards } from "./inherited_guards.ts";
 import { validationChanges } from "./input_validation_changes.ts";
 import { keepingGuards } from "./role_guards.ts";
+import { saySiteAddresses } from "./site_addresses.ts";
 
 /** A source, and the name that it is deployed under. */
 export interface Release {
@@ -86,6 +87,7 @@ export async function buildAndDeploy(target: SourceTarget, release: Release, opt
   const guarded = role === undefined ? target : keepingGuards(target, role);
   const { changes, report: wantsExample } = await deployTo(guarded, agent, prepared, [built], options, role);
   if (options.dryRun && options.json) await printJson({ service, species, package: sha256, dryRun: true, changes });
+  if (!options.dryRun && programSettings(config).http !== undefined) await saySiteAddresses(agent, service);
   if (!wantsExample) return;
   const example = firstExample(service, schema, role === undefined ? config : { role });
   if (example !== undefined) say(stderrStyle().dim(`Try: ${example}`));

@@ -1,6 +1,7 @@
 import type { DeployChange, Member, ScaledDeployRequest, Spread } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, mapConcurrent } from "../../lib/base/mod.ts";
+import { CellError, mapConcurrent, ONE_PER_NODE_TEXT } from "../../lib/base/mod.ts";
+import { packageManifest } from "../../lib/project/package/mod.ts";
 import { askNodes, NODES_AT_ONCE_MAX } from "../observe/ask_nodes.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
@@ -16,6 +17,7 @@ import { settleRole } from "./role_deploy_hooks.ts";
 import { withScalingWarnings } from "./scaling_warnings.ts";
 import { spread } from "./spread_placement.ts";
 import { assertAll, assertNoneSkipped, type Outcome, outcomeLines } from "./spread_outcome.ts";
+import { ableMembers } from "./unfit_nodes.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
@@ -98,15 +100,21 @@ export class SpreadTarget implements SourceTarget {
     return false;
   }
 
-  async #place(agent: AgentClient, { minReplicas, maxReplicas }: ScaledDeployRequest): Promise<void> {
+  async #place(agent: AgentClient, request: ScaledDeployRequest): Promise<void> {
+    const { service, minReplicas, maxReplicas } = request;
     const { by, replicas, isNeededHere } = this.spreading;
     assertBetween(replicas, minReplicas, maxReplicas);
     const members = await agent.members();
-    const alive = members.filter(({ state }) => state === "alive");
+    const alive = await ableMembers(members.filter(({ state }) => state === "alive"), request);
     this.#away = members.filter(({ state }) => state === "suspect" || state === "failed");
     const names = this.#away.map(({ name, state }) => `${name} (${state})`);
     if (names.length > 0) say(`${stderrStyle().yellow("without a share:")} ${names.join(", ")}`);
     const placed = sharesOf(alive, by, replicas, minReplicas, maxReplicas);
+    const crowded = placed.find((share) => share.replicas > 1);
+    if (crowded !== undefined && packageManifest(request.package).isSingle) {
+      const what = `spreading ${service} gives ${crowded.member.name} ${crowded.replicas} replicas`;
+      throw new CellError("FAILED_PRECONDITION", `${what}: ${ONE_PER_NODE_TEXT}`);
+    }
     const self = alive.find(({ isSelf }) => isSelf);
     const isLeftOut = isNeededHere && self !== undefined && !placed.some(({ member }) => member === self);
     this.#shares = isLeftOut ? placed.with(-1, { ...placed.at(-1)!, member: self }) : placed;

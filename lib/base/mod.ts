@@ -36,6 +36,15 @@ export {
   unmetCondition,
   withBuiltInLabels,
 } from "./node_labels.ts";
+export {
+  isMachineTerm,
+  isOnePerNode,
+  machineConditions,
+  machineLabels,
+  ONE_PER_NODE_TEXT,
+  programsIn,
+  unmetText,
+} from "./machine_conditions.ts";
 export { CONTROLS, escapeControl } from "./control_characters.ts";
 export { decodeText, textEncodingOf, wrongByte } from "./decode_text.ts";
 export { parseDurationMs, TIMER_MS_MAX } from "./parse_duration.ts";

@@ -10,6 +10,7 @@ import type { Prepared, Release, SourceTarget } from "../pipeline.ts";
 import { namingBreaks } from "../build_and_upload.ts";
 import { isAbsent } from "../../node/agent_status_probe.ts";
 import { withScalingWarnings } from "../scaling_warnings.ts";
+import { ableMembers } from "../unfit_nodes.ts";
 import { say } from "../../terminal/stderr.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 import { warn } from "../../terminal/warn.ts";
@@ -61,6 +62,7 @@ export function clusterTarget(release: Release, options: ClusterOptions): Source
     connect: () => connectFleet(),
     async preview(agent, prepared) {
       const request = requestOf(prepared);
+      await ableMembers((await agent.members()).filter(({ state }) => state === "alive"), request);
       const preview = await namingBreaks(request.service, () => unlessTooOld(agent.previewKeep(request)), ADVICE);
       if (await findKept(agent, request.service) === null) {
         if (options.dryRun && preview?.isNew === false) {

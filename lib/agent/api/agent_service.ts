@@ -41,10 +41,12 @@ import {
   type Code,
   codeOf,
   deploy,
+  hasSingleRelease,
   healthOf,
   type LocalServices,
   previewDeploy,
   type ReleaseRequest,
+  singleInstanceError,
   staysStopped,
   withError,
 } from "../services/mod.ts";
@@ -145,6 +147,9 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
   async scale(service: string, replicas: number): Promise<void> {
     assertCount(`scaling ${service}`, replicas);
     await this.#change(`scaling ${service}`, service, (stored) => {
+      if (replicas > 1 && hasSingleRelease(stored.releases)) {
+        throw singleInstanceError(`scaling ${service} to ${replicas} instances`);
+      }
       assertTogether({ ...stored, replicas });
       this.local.store.adjust(service, (before) => ({
         // The release before a trial may have a lower maximum.

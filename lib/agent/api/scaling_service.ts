@@ -5,7 +5,7 @@ import type { DesiredStateEditor, Fleet, RuleCheck } from "../../cluster/fleet/m
 import { parseInstanceId } from "../../host/home/mod.ts";
 import { assertOwnSandbox } from "../../service/mod.ts";
 import { packageSchema, roleOf } from "../../project/package/mod.ts";
-import type { LocalServices } from "../services/mod.ts";
+import { hasSingleRelease, type LocalServices, singleInstanceError } from "../services/mod.ts";
 import { checkBounds, type Settings, settingsAfter, unknownServiceError } from "../deployed/mod.ts";
 import { assertRulesFit } from "../autoscaler/mod.ts";
 
@@ -78,6 +78,7 @@ export class ScalingService implements ScalingApi {
       if (stored === undefined) throw unknownServiceError(`${what}: `, service, deployed);
       const { package: sha256 } = stored.releases.at(-1)!;
       if (roleOf(sha256) !== undefined) throw new CellError("FAILED_PRECONDITION", `${what}: it is a role`);
+      if (hasSingleRelease(stored.releases)) throw singleInstanceError(what);
       const { rules: given, ...bounds } = change;
       assertTarget(what, rulesAfter(stored.rules, given));
       const request = { service, package: sha256, mode: "deploy", ...bounds } as const;

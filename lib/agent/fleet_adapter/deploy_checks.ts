@@ -1,10 +1,12 @@
+import { existsSync } from "node:fs";
 import type { KeepRequest } from "../../service/agent_api/mod.ts";
 import { CellError, counted } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import type { DeployPort, Release, RuleCheck } from "../../cluster/fleet/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
-import { packageSchema, roleOf } from "../../project/package/mod.ts";
-import { compareSchemas, parseSchema } from "../../schema/mod.ts";
+import { conditionsOfPackage, packageManifest, packagePath, packageSchema, roleOf } from "../../project/package/mod.ts";
+import { parseSchema } from "../../schema/mod.ts";
+import { compareServedSchemas } from "../../service/proxy_protocol/mod.ts";
 import { codeOf, type LocalServices, waitForSecretsTrial } from "../services/mod.ts";
 import { checkBounds } from "../deployed/mod.ts";
 import { hasData } from "./service_files.ts";
@@ -12,14 +14,18 @@ import { assertRulesFit } from "../autoscaler/mod.ts";
 
 /** Checks a deploy to the cluster as one to this node is checked. */
 export class DeployChecks implements DeployPort {
-  constructor(private readonly local: LocalServices, private readonly cluster: Cluster) {}
+  constructor(
+    private readonly local: LocalServices,
+    private readonly cluster: Cluster,
+    private readonly fetchPackage: (service: string, sha256: string) => Promise<void>,
+  ) {}
 
   async inspect(request: KeepRequest): Promise<string> {
     const { service } = request;
     this.local.assertOpen(`deploying ${service}`);
     assertUserServiceName(service);
     checkBounds(request);
-    const { species } = await codeOf(request);
+    const { species } = await codeOf(request, "kept");
     if (request.keep === "exactly-one" && roleOf(request.package) !== undefined) {
       throw new CellError("INVALID_ARGUMENT", `keeping ${service}: a role cannot be kept as exactly-one`);
     }
@@ -27,6 +33,11 @@ export class DeployChecks implements DeployPort {
     await waitForSecretsTrial(this.local.supervisor, service);
     await this.assertHostsFree(service, request.package);
     return species;
+  }
+
+  async conditionsOf(service: string, sha256: string, env?: KeepRequest["env"]): Promise<string[]> {
+    if (!existsSync(packagePath(sha256))) await this.fetchPackage(service, sha256);
+    return conditionsOfPackage(packageManifest(sha256), env);
   }
 
   assertHostsFree(service: string, sha256: string): Promise<void> {
@@ -54,7 +65,7 @@ export class DeployChecks implements DeployPort {
     if (running.some(({ species }) => species === schema.species)) return;
     for (const { species, number } of new Map(running.map((one) => [one.species, one])).values()) {
       const text = await overview.speciesSchema(species).catch(() => undefined);
-      const changes = text === undefined ? [] : compareSchemas(parseSchema(JSON.parse(text)), schema);
+      const changes = text === undefined ? [] : compareServedSchemas(parseSchema(JSON.parse(text)), schema);
       const breaking = changes.filter(({ compatible }) => !compatible).length;
       if (breaking === 0) continue;
       throw new CellError(

@@ -102,7 +102,11 @@ export class FleetWiring {
       sealedFile: (caller, id) => this.artifacts.manager.serveFile(id, caller.node),
     });
     scaled.join(new ClusterScope(fleet, deployed));
-    const deploys = new DeployChecks(local, cluster);
+    const deploys = new DeployChecks(
+      local,
+      cluster,
+      (service, sha256) => this.artifacts.manager.hold({ service, package: sha256, settings: undefined }),
+    );
     const editor = this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
     const merger: SecretMerger = new SecretMerger(fleet, editor, log);
     const service = new FleetService({

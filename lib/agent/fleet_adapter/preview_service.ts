@@ -6,7 +6,7 @@ import type {
   ServiceGuards,
 } from "../../service/agent_api/mod.ts";
 import { decodeRules } from "../../service/scaling_rules/mod.ts";
-import { CellError, orElse } from "../../base/mod.ts";
+import { CellError, isMachineTerm, orElse } from "../../base/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import type { DesiredStateEditor, Fleet, ReleaseArtifacts, Sizing } from "../../cluster/fleet/mod.ts";
 import { packageManifest } from "../../project/package/mod.ts";
@@ -151,7 +151,8 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
 }
 
 function describeSize(size: Sizing): Pick<ServiceDescription, "settings" | "cluster"> {
-  const { keep, spread, where, replaceAfterMs, isReplaceAfterSet, minReplicas, maxReplicas, idleMs, policy } = size;
+  const where = size.where.filter((condition) => !isMachineTerm(condition));
+  const { keep, spread, replaceAfterMs, isReplaceAfterSet, minReplicas, maxReplicas, idleMs, policy } = size;
   return {
     settings: {
       ...minReplicas !== undefined && { minReplicas },

@@ -1,5 +1,5 @@
-import { DAY } from "../../base/mod.ts";
-import { type Fleet, publishClaims, recordedClaims } from "../../cluster/fleet/mod.ts";
+import { DAY, programsIn, unmetText } from "../../base/mod.ts";
+import { type Fleet, ownMachineLabels, publishClaims, recordedClaims } from "../../cluster/fleet/mod.ts";
 import type { HttpSite, SitesApi } from "../../service/agent_api/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 
@@ -25,6 +25,10 @@ export class SitesService implements SitesApi {
   async sites(): Promise<HttpSite[]> {
     await this.fleet.loaded();
     return this.local.sites.owners().sites();
+  }
+
+  unfitFor(conditions: string[]): Promise<string | null> {
+    return Promise.resolve(unmetText(conditions, ownMachineLabels(programsIn(conditions))) ?? null);
   }
 
   /** Schedules a comparison of this node's records with its claims. */

@@ -3,6 +3,7 @@ import { type DeployChange, type DeployPreview, UNKNOWN_VALUE } from "../../serv
 import { orElse, parseBoolean } from "../../base/mod.ts";
 import {
   packageManifest,
+  programSettings,
   releaseSettings,
   roleOf,
   settingTexts,
@@ -93,6 +94,7 @@ function differences(before: ReadonlyMap<string, string>, after: ReadonlyMap<str
 function textsOf(description: ServiceDescription): Map<string, string> {
   const { package: sha256, marks, settings, cluster, manifest = comparedManifest(sha256) } = description;
   const { replicas, minReplicas, maxReplicas, idleMs, rules, swap } = settings;
+  const { http, isTcp, ...program } = programSettings(manifest ?? {});
   const texts = settingTexts({
     service: {
       swap: swap === "auto" ? undefined : swap,
@@ -102,6 +104,8 @@ function textsOf(description: ServiceDescription): Map<string, string> {
       idleMs: idleMs === IDLE_MS_DEFAULT ? undefined : idleMs,
     },
     settings: releaseSettings(manifest ?? {}),
+    program,
+    http: marks.origin === undefined ? http : { ...http, hosts: marks.origin.hosts },
     scaling: rules,
     access: { allow: manifest === undefined ? UNKNOWN_VALUE : manifest.allow },
     routing: manifest?.routing?.own,
@@ -114,6 +118,8 @@ function textsOf(description: ServiceDescription): Map<string, string> {
     ["package", sha256],
     ...replicas === undefined ? [] : [["instances", String(replicas)] as const],
     ["sandbox", sandboxText(manifest, marks)],
+    ...http === undefined ? [] : [["http", "on"] as const],
+    ...isTcp ? [["tcp", "on"] as const] : [],
     ...texts,
   ]);
 }

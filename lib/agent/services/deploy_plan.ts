@@ -1,8 +1,10 @@
 import { CellError, counted } from "../../base/mod.ts";
-import { type Change, compareSchemas, type Schema } from "../../schema/mod.ts";
+import type { Change, Schema } from "../../schema/mod.ts";
+import { compareServedSchemas } from "../../service/proxy_protocol/mod.ts";
 import type { DeployAnswer, Origin, ScaledDeployRequest } from "../../service/agent_api/mod.ts";
 import { OBSERVE_MS_DEFAULT, type Settings, settingsAfter } from "../deployed/mod.ts";
 import { type ReleaseMarks, settingsOf, type StoredRelease, type StoredService } from "../state/mod.ts";
+import { assertSingle, hasSingleRelease, singleInstanceError } from "./single_instance.ts";
 
 /** A package that was built of a service. */
 export interface Code {
@@ -13,6 +15,8 @@ export interface Code {
   readonly swap?: "beside" | "after" | undefined;
   /** Whether its cell.toml has `[cell.capsid]`. */
   readonly hasCapsid?: boolean;
+  /** Whether a node runs at most one instance of it. */
+  readonly isSingle?: boolean;
 }
 
 /** What `deploy` and `deployCanary` ask for. */
@@ -58,6 +62,7 @@ export async function planDeploy(
   sealedAfter?: (before: string | undefined) => Promise<string | undefined>,
 ): Promise<DeployPlan> {
   const settings = { ...settingsAfter(existing, request), ...code.swap && { swap: code.swap } };
+  if (code.isSingle) assertSingle(`deploying ${request.service}`, settings);
   const { force = false, observeMs = OBSERVE_MS_DEFAULT } = request;
   const isBeside = request.parallel === true;
   // What was stopped does not run again beside what is deployed.
@@ -79,6 +84,9 @@ export async function planDeploy(
     const isSame = Bun.deepEquals(settingsOf(existing), { ...settings, stopped: false });
     return { ...plan, action: isSame ? "unchanged" : "configured", release: previous };
   }
+  if (isBeside && (code.isSingle || hasSingleRelease(active))) {
+    throw singleInstanceError(`deploying ${request.service} beside its other release`);
+  }
   if (isBeside) refuseSameSpecies(request.service, active, code);
   else if (!force) await refuseBreaking(request.service, active, code, schemaOf);
   const { canary } = request;
@@ -90,7 +98,8 @@ export async function planDeploy(
 }
 
 /** Throws INVALID_ARGUMENT for a release that cannot be a canary. */
-function refuseCanary({ service, parallel }: ScaledDeployRequest, canary: number, { swap }: Code): void {
+function refuseCanary({ service, parallel }: ScaledDeployRequest, canary: number, { swap, isSingle }: Code): void {
+  if (isSingle && swap === "after") throw singleInstanceError(`deploying a canary of ${service}`);
   const why = !(canary > 0 && canary <= 1)
     ? `expected a share above 0 and at most 1, found ${canary}`
     : parallel
@@ -131,7 +140,7 @@ async function refuseBreaking(
 ): Promise<void> {
   if (active.some(({ species }) => species === code.species)) return;
   for (const { number, package: sha256 } of active.toReversed()) {
-    const changes: Change[] = compareSchemas(await schemaOf(sha256), code.schema);
+    const changes: Change[] = compareServedSchemas(await schemaOf(sha256), code.schema);
     const breaking = changes.filter(({ compatible }) => !compatible);
     if (breaking.length === 0) continue;
     const count = counted(breaking.length, "change breaks", "changes break");

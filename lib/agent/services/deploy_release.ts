@@ -2,7 +2,15 @@ import { realpathSync } from "node:fs";
 import type { DeployAnswer, DeployPreview, DeployRequest } from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { home, nameOwners } from "../../host/home/mod.ts";
-import { assertRunsHere, openPackage, packageSchema, roleOf } from "../../project/package/mod.ts";
+import {
+  assertHasProgram,
+  assertRunsHere,
+  openPackage,
+  packageManifest,
+  packageSchema,
+  programSettings,
+  roleOf,
+} from "../../project/package/mod.ts";
 import { whyUnloadable } from "../../host/sys/mod.ts";
 import { isStopped } from "../supervisor/mod.ts";
 import { type Code, type DeployPlan, planDeploy, type ReleaseRequest } from "./deploy_plan.ts";
@@ -14,20 +22,24 @@ import type { StateStore, StoredRelease, StoredService } from "../state/mod.ts";
 
 /**
  * The package of a request, whole. Throws INVALID_ARGUMENT when it is of another service, FAILED_PRECONDITION when no code
- * can be loaded from this home, and what `assertRunsHere` throws.
+ * can be loaded from this home, and what `assertRunsHere` throws. A foreign program that is "kept" may be for other nodes.
  */
-export async function codeOf({ service, package: sha256 }: DeployRequest): Promise<Code> {
+export async function codeOf(
+  { service, package: sha256 }: DeployRequest,
+  use: "here" | "kept" = "here",
+): Promise<Code> {
   const { schema, manifest } = await openPackage(sha256);
   if (manifest.service !== service) {
     throw new CellError("INVALID_ARGUMENT", `deploying ${service}: the package was built as ${manifest.service}`);
   }
-  assertRunsHere(manifest);
+  if (use === "here" || programSettings(manifest).command === undefined) assertRunsHere(manifest);
   // The code of a role is in the binary.
   const why = roleOf(sha256) === undefined ? whyUnloadable(home()) ?? whyUnloadable(realpathSync(home())) : undefined;
   if (why !== undefined) {
     throw new CellError("FAILED_PRECONDITION", `deploying ${service}: ${why}. Set CELL_HOME to another folder.`);
   }
-  return { sha256, species: schema.species, schema, swap: manifest.swap, hasCapsid: manifest.capsid !== undefined };
+  const { swap, capsid, isSingle = false } = manifest;
+  return { sha256, species: schema.species, schema, swap, hasCapsid: capsid !== undefined, isSingle };
 }
 
 /** Plans a deploy, stores what it comes to, and has it done. */
@@ -89,6 +101,8 @@ async function checkedPlan(
     if (before === undefined) return request.origin === undefined ? await sealed.waiting(service) : undefined;
     return request.env === undefined ? settings : await sealed.withVariables(service, settings, undefined);
   });
+  // Sealed settings may hold another PATH.
+  if (plan.marks.sealed === undefined) assertHasProgram(packageManifest(code.sha256), plan.env);
   await sites.assertFree(service, code.sha256, plan.marks.origin);
   const sandboxWarnings = supervisor.sandboxes?.choose({ package: code.sha256, marks: plan.marks })?.warnings ?? [];
   const { rules, maxReplicas } = plan.settings;

@@ -14,5 +14,6 @@ export { LocalRoles, type RolesOptions } from "./local_roles.ts";
 export { LocalServices } from "./local_services.ts";
 export { changeSecrets, earlierRelease, historyOf, rollBack } from "./repeat_release.ts";
 export type { SealedPort, SecretValues } from "./sealed_port.ts";
+export { hasSingleRelease, singleInstanceError } from "./single_instance.ts";
 export { waitForSecretsTrial } from "./trial_wait.ts";
 export { healthOf, withError } from "./service_status.ts";

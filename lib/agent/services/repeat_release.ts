@@ -9,6 +9,7 @@ import { isStopped } from "../supervisor/mod.ts";
 import { codeOf, refuseTaken } from "./deploy_release.ts";
 import type { LocalServices } from "./local_services.ts";
 import type { SecretValues } from "./sealed_port.ts";
+import { assertSingle } from "./single_instance.ts";
 import { waitForSecretsTrial, waitForTrial } from "./trial_wait.ts";
 
 /** The releases that a service runs, the newest first, and then those that they have replaced. */
@@ -26,8 +27,9 @@ export function rollBack(local: LocalServices, name: string, to: number | undefi
       service.releases.some(({ number }) => number === earlier.number);
     if (isRunning) return unchanged(name, earlier);
     const request = { service: name, package: earlier.package, mode: "swap" } as const;
-    const { schema } = await codeOf({ ...request, service: earlier.marks.origin?.service ?? name });
+    const { schema, isSingle } = await codeOf({ ...request, service: earlier.marks.origin?.service ?? name });
     await local.roles.assertFits(request, service);
+    if (isSingle) assertSingle(`rolling ${name} back`, { ...service, rules: earlier.rules });
     await local.sites.assertFree(name, earlier.package, earlier.marks.origin);
     assertRulesFit(earlier.rules, { schema, maxReplicas: service.maxReplicas });
     const sealed = await local.sealed.withVariables(name, service.releases.at(-1)!.marks.sealed, earlier.marks.sealed);

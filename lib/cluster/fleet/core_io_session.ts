@@ -18,6 +18,7 @@ import {
   type StoredEntry,
 } from "./core/mod.ts";
 import { signingKeysOf } from "./signing_keys.ts";
+import { ownMachineLabels } from "./local_node_spec.ts";
 import { readRecordFile, RecordFile } from "./record_file.ts";
 import { sha256OfText } from "./sha256_of_text.ts";
 
@@ -61,6 +62,7 @@ export class FleetSession {
       },
       hasJoined: options.identity.authority === undefined,
       sha256: sha256OfText,
+      machineLabels: ownMachineLabels,
       stored,
       members: this.#members(),
       store: (entry) => this.#isStopped || this.file.add(entry),

@@ -1,5 +1,5 @@
 import type { KeepAnswer, KeepRequest, ScalingChange } from "../../service/agent_api/mod.ts";
-import { CellError, KeyedMutex, SECOND } from "../../base/mod.ts";
+import { CellError, isMachineTerm, KeyedMutex, programsIn, SECOND } from "../../base/mod.ts";
 import type { Change, Release, SecretChange, Sizing } from "./core/mod.ts";
 import type { Fleet } from "./fleet.ts";
 import type { FleetSession } from "./core_io_session.ts";
@@ -87,15 +87,20 @@ export class DesiredStateEditor {
       const { changes } = session;
       await this.#mergeIfPossible(session, service);
       const { releases: [current], size, before, trial } = changes.require(service);
-      const { where } = before?.size ?? size;
       const earlier = changes.earlier(service, to);
       if (earlier.id === current?.id && trial === undefined) return answerOf(service, earlier, "unchanged", []);
+      // The release's sealed variables may have a PATH, so a rollback asks for no program that is not asked for now.
+      const conditions = (await this.options.deploys.conditionsOf(service, earlier.package))
+        .filter((one) => earlier.settings === undefined || programsIn([one]).length === 0 || size.where.includes(one));
+      const where = withConditions((before?.size ?? size).where, conditions);
       const release = { service, package: earlier.package, settings: earlier.settings, where };
       const { settings, warnings } = await this.options.artifacts.prepare(release, { env: undefined, current });
       await this.options.deploys.assertHostsFree(service, earlier.package);
       this.#assertStill(session, service, current);
       const code = changes.rollback(service, earlier, settings);
-      await session.commit(service, changes.publish(service, changes.require(service).size, code));
+      const sizing = { ...changes.require(service).size, where };
+      changes.assertOnePerNode(service, sizing);
+      await session.commit(service, changes.publish(service, sizing, code));
       return answerOf(service, code.releases[0]!, "swapping", warnings);
     });
   }
@@ -158,6 +163,7 @@ export class DesiredStateEditor {
     return this.#edit(service, ({ changes }) => {
       const sizing = changes.adjusted(service, change);
       changes.assertDataStays(service, sizing);
+      changes.assertOnePerNode(service, sizing);
       return changes.resize(service, sizing);
     });
   }
@@ -205,12 +211,15 @@ export class DesiredStateEditor {
   ): Promise<{ current: Release | undefined; sizing: Sizing; sizingNow(): Sizing }> {
     const { service } = request;
     const { deploys, leases } = this.options;
+    const conditions = await deploys.conditionsOf(service, request.package, request.env);
     const before = changes.current(service);
-    const asked = sizingOf(request, before?.size.keep);
+    const given = sizingOf(request, before?.size.keep);
+    const asked = { ...given, where: withConditions(given.where ?? before?.size.where ?? [], conditions) };
     const sizingNow = () =>
       withRules(withinBounds(service, changes.sizing(service, asked), asked.keep !== undefined), request, check);
     const sizing = sizingNow();
     changes.assertPlaceable(service, sizing);
+    changes.assertOnePerNode(service, sizing);
     if (!request.leaveData) changes.assertDataStays(service, sizing);
     if (sizing.keep === "exactly-one" && before?.size.keep !== sizing.keep) await leases.assertPossible(service);
     const [current] = before?.releases ?? [];
@@ -259,6 +268,11 @@ export class DesiredStateEditor {
       },
     );
   }
+}
+
+/** The user's conditions of `where`, and those of a package in place of the package's before. */
+function withConditions(where: readonly string[], ofPackage: readonly string[]): string[] {
+  return [...where.filter((condition) => !isMachineTerm(condition)), ...ofPackage];
 }
 
 function answerOf(

@@ -11,7 +11,7 @@ import {
   type Member,
   type Whereabouts,
 } from "../../service/agent_api/mod.ts";
-import { CellError, MS } from "../../base/mod.ts";
+import { CellError, isMachineTerm, MS } from "../../base/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import { type FleetCore, isRecordSubject, type MemberNode, whereaboutsOf } from "./core/mod.ts";
 import { readRepair } from "./read_repair.ts";
@@ -168,7 +168,7 @@ function fleetNodeOf({ name, id, isLive, spec }: MemberNode): FleetNode {
     id,
     isLive,
     canKeep: spec !== undefined,
-    labels,
+    labels: Object.fromEntries(Object.entries(labels).filter(([key]) => !isMachineTerm(key))),
     capacity,
     managers: [...managers],
     preset,

@@ -1,4 +1,6 @@
+import { type Labels, machineLabels } from "../../base/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
+import { hasProgram } from "../../project/package/mod.ts";
 import { type FleetCoreOptions, MANAGERS_BYTES_MAX } from "./core/mod.ts";
 
 /** The facts that this node publishes of itself. */
@@ -18,6 +20,12 @@ export function localNodeSpec(
     sealKey,
     guardsData: true,
   };
+}
+
+/** The labels that this machine has by itself, as far as these programs are concerned. */
+export function ownMachineLabels(programs: readonly string[]): Labels {
+  const lacking = programs.filter((program) => !hasProgram(program));
+  return { arch: process.arch, ...machineLabels(`${process.platform}-${process.arch}`, lacking) };
 }
 
 /** The managers that fit into the node's record. Obeying fewer is safe, and all nodes have to know whom this one obeys. */

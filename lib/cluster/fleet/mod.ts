@@ -69,4 +69,5 @@ export { FleetService } from "./fleet_service.ts";
 export { SecretMerger } from "./secret_merger.ts";
 export type { RuleCheck } from "./deploy_scaling_rules.ts";
 export type { ArtifactsPort, DeployPort, PreparedSettings, ReleaseArtifacts } from "./agent_interfaces.ts";
+export { ownMachineLabels } from "./local_node_spec.ts";
 export { sha256OfText } from "./sha256_of_text.ts";

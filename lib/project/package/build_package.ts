@@ -11,7 +11,7 @@ import { packCode, type PackedCode } from "./pack_bundle_or_tree.ts";
 import { recordImports } from "./record_imports.ts";
 import type { ServiceConfig } from "./config/service_config.ts";
 import { withProxyMethods } from "../../service/proxy_protocol/mod.ts";
-import { needsProgramFormat, programSettings } from "./config/program_settings.ts";
+import { needsProgramFormat, ownsDataFolder, programSettings } from "./config/program_settings.ts";
 import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_source_entry.ts";
 import { writePackage } from "./store/write_package.ts";
 
@@ -128,6 +128,8 @@ function store(
 ): StoredPackage {
   const files = new Map(code.files);
   files.set(SCHEMA_FILE, new TextEncoder().encode(`${JSON.stringify(schema)}\n`));
+  const isDatabase = ownsDataFolder(config);
+  const { swap = isDatabase ? "after" : undefined, minReplicas = 1, maxReplicas = 1 } = config;
   return writePackage({
     format: needsProgramFormat(config) ? PROGRAM_FORMAT : code.tree === undefined ? PACKAGE_FORMAT : TREE_FORMAT,
     service,
@@ -137,7 +139,8 @@ function store(
     ...(config.isPublic && { isPublic: true }),
     ...(config.routing === undefined ? {} : { routing: config.routing }),
     ...(config.capsid === undefined ? {} : { capsid: config.capsid }),
-    ...(config.swap === undefined ? {} : { swap: config.swap }),
+    ...(swap === undefined ? {} : { swap }),
+    ...(isDatabase && Math.max(minReplicas, maxReplicas) <= 1 && { isSingle: true }),
     ...(config.settings === undefined ? {} : { settings: config.settings }),
     ...(code.tree === undefined ? {} : { tree: code.tree }),
   }, files);

@@ -59,6 +59,7 @@ export { checkEnvironment, parseEnvironment } from "./environment/parse_environm
 export { macroFailuresOfTests, throwMacroFailure } from "./bun_macros/explain_failure.ts";
 export { serveMacroRun } from "./bun_macros/bundler_child.ts";
 export { MANIFEST_FILE } from "./format/manifest.ts";
+export { assertHasProgram, conditionsOfPackage, hasProgram } from "./format/machine_needs.ts";
 export { assertRunsHere } from "./format/native_platform.ts";
 export {
   completePackage,

@@ -10,8 +10,10 @@ export interface HttpSite {
   methods: string | null;
 }
 
-/** Gateways ask every second, so the agent answers from memory. */
+/** Gateways ask for the sites every second, so the agent answers from memory. */
 export interface SitesApi {
   /** Those of the whole cluster, by name: also the sleeping and stopped ones, and those of nodes that are away. */
   sites(): Promise<HttpSite[]>; // @remote @idempotent
+  /** Why this machine does not meet the conditions of a package, in words that follow the node's name; null if it does. */
+  unfitFor(conditions: string[]): Promise<string | null>; // @remote @idempotent
 }

@@ -20,6 +20,7 @@ export type {
   SocketMessage,
   SocketPart,
 } from "./types.ts";
+export { compareServedSchemas } from "./compare_served_schemas.ts";
 export {
   INLINE_BODY_BYTES_MAX,
   isProxyMethod,

@@ -1,4 +1,4 @@
-import { MINUTE } from "../../../base/mod.ts";
+import { type Labels, MINUTE, programsIn, SECOND } from "../../../base/mod.ts";
 import { RecordEndorser } from "./record_endorser.ts";
 import { DowngradeDetector } from "./node_downgrade_detector.ts";
 import { EMPTY_STATUS, type NodeSpec, type NodeStatus, type RecordBody, type Signed } from "./record_types.ts";
@@ -9,7 +9,7 @@ import { RecordStore, REFRESH_MS, type StoredEntry, UNHELD_REFRESH_MS } from "./
 import { type FleetWire, RecordSpreader } from "./record_spreader.ts";
 import { type FleetMember, type MemberNode, membershipOf } from "./fleet_membership.ts";
 import { desiredStateOf, type Plan, type PlanContext, planOf } from "./service_plan.ts";
-import { isRecordSubject, isSameBody, serviceOf } from "./signed_record.ts";
+import { fitsIntoRecord, hasAuthor, isRecordSubject, isSameBody, serviceOf } from "./signed_record.ts";
 import { type ReconcilerOptions, ServiceReconciler, unheldStatus } from "./service_reconciler.ts";
 import type { LocalState } from "./supervisor_interface.ts";
 import type { FleetKeys } from "./writer_certificates.ts";
@@ -18,6 +18,8 @@ import type { FleetKeys } from "./writer_certificates.ts";
 export const SCORES_PER_TICK = 1500;
 const SCORES_PER_SERVICE = 50;
 const SWEEP_MS = 10 * MINUTE;
+/** How often a node looks for the machine's programs that kept services need. */
+const PROGRAMS_POLL_MS = 10 * SECOND;
 
 /** The dependencies of a `FleetCore`. It does no I/O except through them. */
 export interface FleetCoreOptions extends Omit<ReconcilerOptions, "requestReconcile"> {
@@ -32,6 +34,8 @@ export interface FleetCoreOptions extends Omit<ReconcilerOptions, "requestReconc
   readonly hasJoined: boolean;
   /** Services that wait for the end of listening. */
   readonly heldBack: readonly string[];
+  /** The labels that the machine has by itself, as far as these programs are concerned. Those of `spec` win. */
+  machineLabels(programs: readonly string[]): Labels;
   store(entry: StoredEntry): void;
   /** A record has come or gone. */
   onRecord(record: Signed): void;
@@ -56,6 +60,7 @@ export class FleetCore {
   #isAllDue = true;
   #reconcilersAtMs = Infinity;
   #sweepAtMs: number;
+  #programsAtMs = Infinity;
 
   constructor(private readonly options: FleetCoreOptions) {
     const { keys, wallMs, store } = options;
@@ -82,7 +87,7 @@ export class FleetCore {
   get nextAtMs(): number {
     const isDue = this.#isAllDue || this.#due.size > 0;
     const plansAtMs = this.spreader.isListening ? Infinity : isDue ? -Infinity : this.#reconcilersAtMs;
-    return Math.min(this.spreader.nextAtMs, this.#sweepAtMs, this.#downgrades.nextAtMs, plansAtMs);
+    return Math.min(this.spreader.nextAtMs, this.#sweepAtMs, this.#programsAtMs, this.#downgrades.nextAtMs, plansAtMs);
   }
 
   /** All nodes, with this one. */
@@ -191,7 +196,7 @@ export class FleetCore {
     const nowMs = this.options.steadyMs();
     this.spreader.tick();
     if (nowMs >= this.#sweepAtMs) this.#sweep(nowMs);
-    if (this.#isAllDue || nowMs >= this.#downgrades.nextAtMs) this.#checkSpecs(nowMs);
+    if (this.#isAllDue || nowMs >= Math.min(this.#downgrades.nextAtMs, this.#programsAtMs)) this.#checkSpecs(nowMs);
     if (this.spreader.isListening) return;
     if (this.#isAllDue) { for (const service of this.#namesToReconcile()) this.#due.add(service); }
     this.#isAllDue = false;
@@ -273,7 +278,19 @@ export class FleetCore {
   #publishSpec(): void {
     const { keys, spec } = this.options;
     const isDrained = this.records.table.get("node", "", keys.self)?.body.isDrained ?? false;
-    this.#writeOwnRecord("", { ...spec, kind: "node", isDrained }, REFRESH_MS);
+    const programs = [...new Set(this.names().flatMap((service) => this.#programsOf(service)))].sort();
+    this.#programsAtMs = programs.length === 0 ? Infinity : this.options.steadyMs() + PROGRAMS_POLL_MS;
+    let body: NodeSpec = { ...spec, kind: "node", isDrained };
+    for (const [key, value] of Object.entries(this.options.machineLabels(programs))) {
+      const longer = { ...body, labels: { [key]: value, ...body.labels } };
+      if (fitsIntoRecord(longer)) body = longer;
+    }
+    this.#writeOwnRecord("", body, REFRESH_MS);
+  }
+
+  #programsOf(service: string): string[] {
+    const { code, size } = desiredStateOf(service, this.records) ?? {};
+    return code?.releases.length ? programsIn([...size!.where, ...size!.trial?.before.where ?? []]) : [];
   }
 
   #onChange(record: Signed, replaced: Signed | undefined): void {
@@ -281,6 +298,7 @@ export class FleetCore {
     if (replaced !== undefined) this.#endorser.onReplaced(replaced, record);
     if (kind === "node") [this.#membership, this.#isAllDue] = [undefined, true];
     else if (kind !== "note" && kind !== "site") this.#due.add(serviceOf(record));
+    if (hasAuthor(kind) && this.#programsOf(record.subject).length > 0) this.#programsAtMs = -Infinity;
     this.options.onRecord(record);
     this.options.wake();
   }

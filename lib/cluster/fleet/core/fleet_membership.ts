@@ -1,4 +1,4 @@
-import { type Labels, unmetCondition, withBuiltInLabels } from "../../../base/mod.ts";
+import { type Labels, unmetText, withBuiltInLabels } from "../../../base/mod.ts";
 import type { Author, NodeSpec } from "./record_types.ts";
 import type { Candidate } from "./placement.ts";
 import type { RecordStore } from "./record_store.ts";
@@ -69,6 +69,5 @@ export function unfitness(node: MemberNode, where: readonly string[], authors: r
   if (nonManager !== undefined) return `does not have ${nonManager.name} among its managers`;
   if (node.spec.isDrained) return "is drained";
   if (node.capacity === 0) return "has capacity 0";
-  const unmet = unmetCondition(where, node.labels);
-  return unmet === undefined ? undefined : `does not meet ${unmet}`;
+  return unmetText(where, node.labels);
 }

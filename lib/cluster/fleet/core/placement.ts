@@ -19,6 +19,8 @@ export interface PlacementRules {
   readonly spread: Spread;
   /** Nodes that get replicas before all others, in this order. An entry with 0 gives its node the lowest score. */
   readonly pins: readonly Move[];
+  /** No node gets a second replica, even if the count is not reached. @default false */
+  readonly isOnePerNode?: boolean;
 }
 
 interface Counter {
@@ -43,6 +45,7 @@ export function place(rules: PlacementRules, nodes: readonly Candidate[], count:
   const avoided = new Set(rules.pins.filter(({ replicas }) => replicas === 0).map(({ node }) => node));
   const scoredNodes = scoreNodes(nodes, (node) => (avoided.has(node.id) ? 0 : scoreOf(rules.service, node, sha256)));
   const chosen: string[] = [];
+  const shareMax = rules.isOnePerNode ? 1 : Infinity;
   const give = (scored: ScoredNode): void => {
     chosen.push(scored.node.id);
     scored.count++;
@@ -51,10 +54,12 @@ export function place(rules: PlacementRules, nodes: readonly Candidate[], count:
   };
   for (const { node, replicas } of rules.pins) {
     const scored = scoredNodes.find((one) => one.node.id === node);
-    while (scored !== undefined && scored.count < replicas && chosen.length < count) give(scored);
+    while (scored !== undefined && scored.count < Math.min(replicas, shareMax) && chosen.length < count) give(scored);
   }
-  while (chosen.length < count && scoredNodes.length > 0) {
-    give(scoredNodes.reduce((best, scored) => (compareScoredNodes(scored, best) < 0 ? scored : best)));
+  while (chosen.length < count) {
+    const open = rules.isOnePerNode ? scoredNodes.filter((scored) => scored.count === 0) : scoredNodes;
+    if (open.length === 0) break;
+    give(open.reduce((best, scored) => (compareScoredNodes(scored, best) < 0 ? scored : best)));
   }
   return chosen;
 }

@@ -1,5 +1,13 @@
 import type { UnfitNode } from "../../../service/agent_api/mod.ts";
-import { CellError, didYouMean, unmetCondition } from "../../../base/mod.ts";
+import {
+  CellError,
+  counted,
+  didYouMean,
+  isMachineTerm,
+  isOnePerNode,
+  ONE_PER_NODE_TEXT,
+  unmetCondition,
+} from "../../../base/mod.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import {
   dataReportsOf,
@@ -124,13 +132,25 @@ export class ServiceChanges {
     }
     const left = this.#nodesLeft(service, sizing);
     if (left.length === 0) return;
-    const names = left.filter(({ labels }) => unmetCondition(sizing.where, labels) !== undefined).map(({ name }) =>
-      name
-    );
+    const asked = sizing.where.filter((condition) => !isMachineTerm(condition));
+    const names = left.filter(({ labels }) => unmetCondition(asked, labels) !== undefined).map(({ name }) => name);
     const why = names.length > 0
       ? `--where takes it off ${names.sort().join(", ")}`
       : left.map((node) => `${node.name} ${unfitness(node, sizing.where, [this.core.self])}`).sort().join(", ");
     throw refusal(`keeping ${service}: ${why}: ${this.#dataStaysText([service], left)}`);
+  }
+
+  /** Throws FAILED_PRECONDITION if a service with one instance on a node would need a second one there. */
+  assertOnePerNode(service: string, { keep, where, policy }: Sizing): void {
+    if (!isOnePerNode(where)) return;
+    if (policy.length > 0) throw refusal(`keeping ${service} with a target for its load: ${ONE_PER_NODE_TEXT}`);
+    const before = this.current(service)?.size;
+    // A service that has lost nodes may still be changed in other ways.
+    if (before?.keep === keep && isOnePerNode(before.where)) return;
+    const { membership, self } = this.core;
+    const count = [...membership.values()].filter((node) => unfitness(node, where, [self]) === undefined).length;
+    if (typeof keep !== "number" || keep <= Math.max(count, 1)) return;
+    throw refusal(`keeping ${keep} replicas of ${service} on ${counted(count, "node")}: ${ONE_PER_NODE_TEXT}`);
   }
 
   /** The settings after a command such as `cell scale`. It also changes those that a failed release would bring back. */

@@ -1,3 +1,4 @@
+import { isOnePerNode } from "../../../base/mod.ts";
 import type { Author, CodeRecord, Move, NodeStatus, Release, Signed, SizeRecord, VersionId } from "./record_types.ts";
 import {
   dataNodeOf,
@@ -155,7 +156,8 @@ export function replacedAtMs({ size, dataNode }: Pick<Plan, "size" | "dataNode">
 
 /** A node's part of a cluster-wide bound, such as `--min`. It is shared out like the replicas. */
 export function partOf({ service, size, pins, candidates }: Plan, count: number, node: string, sha256: Sha256): number {
-  return place({ service, spread: size.spread, pins }, candidates, count, sha256).filter((id) => id === node).length;
+  const rules = { service, spread: size.spread, pins, isOnePerNode: isOnePerNode(size.where) };
+  return place(rules, candidates, count, sha256).filter((id) => id === node).length;
 }
 
 /** Whether a node has taken the service up since its agent started. */
@@ -272,7 +274,7 @@ function pinsOf(size: SizeRecord, reports: ReadonlyMap<string, Report>): Move[] 
 }
 
 function sharesOf(
-  { service, size: { keep, spread } }: DesiredState,
+  { service, size: { keep, spread, where } }: DesiredState,
   pins: readonly Move[],
   nodes: readonly MemberNode[],
   sha256: Sha256,
@@ -282,7 +284,8 @@ function sharesOf(
   }
   const count = keep === "exactly-one" ? 1 : keep;
   const shares = new Map<string, number>();
-  for (const id of place({ service, spread, pins }, nodes, Math.max(count, 1), sha256)) {
+  const rules = { service, spread, pins, isOnePerNode: isOnePerNode(where) };
+  for (const id of place(rules, nodes, Math.max(count, 1), sha256)) {
     shares.set(id, (shares.get(id) ?? 0) + Math.sign(count));
   }
   return shares;

@@ -1,4 +1,4 @@
-import { MS, SECOND, unmetCondition } from "../../../base/mod.ts";
+import { isOnePerNode, MS, SECOND, unmetCondition } from "../../../base/mod.ts";
 import { isMoveSource, isSingle, isTakenOff, isWaitingForFiles } from "./data_placement.ts";
 import { PendingAction } from "./pending_action_retry.ts";
 import { ExactlyOneFailureBackoff } from "./exactly_one_failure_backoff.ts";
@@ -159,7 +159,8 @@ export class ServiceReconciler {
     const { where, minReplicas, maxReplicas, idleMs } = own.size;
     const share = own.shares.get(self.id) ?? 0;
     const isLeased = size.keep === "exactly-one";
-    const replicas = isLeased ? 1 : mayShrink ? share : Math.max(share, local?.replicas ?? 0);
+    const shareMax = isOnePerNode(where) ? 1 : Infinity;
+    const replicas = isLeased ? 1 : Math.min(mayShrink ? share : Math.max(share, local?.replicas ?? 0), shareMax);
     const part = (count: number): number => partOf(own, count, self.id, this.options.sha256);
     const isRunning = local !== undefined && !local.isStopped && !local.isHeldBack && local.active === release.id;
     const owesRestart = this.#restarts.isDue(size.restarts, isRunning && before.isHeld ? before.restarts : undefined);

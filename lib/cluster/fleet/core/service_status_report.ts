@@ -6,7 +6,7 @@ import type {
   UndoneRelease,
   UnfitNode,
 } from "../../../service/agent_api/mod.ts";
-import { SECOND, sum } from "../../../base/mod.ts";
+import { isMachineTerm, SECOND, sum } from "../../../base/mod.ts";
 import { filesWaitMs, forkedNodesOf } from "./data_placement.ts";
 import { place } from "./placement.ts";
 import { failsToRestart, type RolloutTracker } from "./rollout_tracker.ts";
@@ -37,7 +37,7 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
     name,
     keep: size.keep,
     spread: size.spread,
-    where: [...size.where],
+    where: size.where.filter((condition) => !isMachineTerm(condition)),
     replaceAfterMs: size.replaceAfterMs === Infinity ? null : size.replaceAfterMs,
     minReplicas: size.minReplicas ?? null,
     maxReplicas: size.maxReplicas ?? null,

@@ -15,6 +15,8 @@ export const SUBJECT_BYTES_MAX = 63;
 const NAME_BYTES_MAX = 63;
 /** Format, kind, subject, clock and author. */
 const HEAD_BYTES_MAX = 2 + 1 + SUBJECT_BYTES_MAX + 6 + WRITER_BYTES + 1 + NAME_BYTES_MAX;
+/** A node spec has neither subject nor author. */
+const NODE_HEAD_BYTES = 2 + 1 + 6;
 const SERVICE_PATTERN = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
 /** The position is the number on the wire. */
 const KINDS = ["code", "size", "node", "holding", "code-conflict", "size-conflict", "note"] as const;
@@ -76,11 +78,12 @@ export function isSameBody(one: RecordBody, other: RecordBody): boolean {
   return compareBytes(first.finish(), second.finish()) === 0;
 }
 
-/** Whether the record of a command with this body is short enough, whatever its service and author are named. */
+/** Whether a record with this body is short enough, whatever its service and author are named. */
 export function fitsIntoRecord(body: RecordBody): boolean {
   const writer = new ByteWriter(256);
   writeBody(writer, body);
-  return HEAD_BYTES_MAX + writer.finish().length + TAIL_BYTES <= RECORD_BYTES_MAX;
+  return (body.kind === "node" ? NODE_HEAD_BYTES : HEAD_BYTES_MAX) + writer.finish().length + TAIL_BYTES <=
+    RECORD_BYTES_MAX;
 }
 
 /** Whether only the writer may replace a record of this kind: each node has its own. */

@@ -19,6 +19,12 @@ export function needsProgramFormat(written: { readonly settings?: WrittenSetting
   return command !== undefined || uses.length > 0 || http !== undefined || isTcp;
 }
 
+/** Whether a service counts as a database, which shares its data folder with no second process. */
+export function ownsDataFolder(written: { readonly settings?: WrittenSettings }): boolean {
+  const { command = [], isTcp } = programSettings(written);
+  return isTcp || command.some((word) => word.includes("{data}"));
+}
+
 /** The settings of a site that serves its whole folder. */
 export function withStaticRoot(settings: WrittenSettings | undefined): WrittenSettings {
   return { ...settings, [HTTP_TABLE]: {}, [CELL_KEYS.http.static.path]: "." };

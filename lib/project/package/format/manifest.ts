@@ -52,6 +52,8 @@ export interface PackageManifest {
   events?: ServiceEvents;
   /** Whether it starts beside the release before, or after its end; without it the agent decides. */
   swap?: "beside" | "after";
+  /** A node runs at most one instance, because the service keeps its data in its folder. */
+  isSingle?: true;
   /** The other keys of its `cell.toml`, for `releaseSettings`; absent if there are none. */
   settings?: { readonly [path: string]: unknown };
   /** Of a package that holds files as they were, and no bundle. */
@@ -77,6 +79,7 @@ export function manifestText(manifest: PackageManifest): string {
     ...(manifest.routing === undefined ? {} : { routing: manifest.routing }),
     ...(manifest.events === undefined ? {} : { events: manifest.events }),
     ...(swap === undefined ? {} : { swap }),
+    ...(manifest.isSingle && { isSingle: true }),
     ...(manifest.capsid === undefined ? {} : { capsid: manifest.capsid }),
     ...(manifest.settings === undefined ? {} : { settings: sorted(manifest.settings) }),
     ...(tree === undefined
@@ -146,6 +149,7 @@ function checked(value: unknown, path: string): PackageManifest {
     ...(fields["events"] === undefined ? {} : { events: parseServiceEvents(fields["events"]) }),
     // A value of a later version is for the agent to decide.
     ...(fields["swap"] === "beside" || fields["swap"] === "after" ? { swap: fields["swap"] } : {}),
+    ...(fields["isSingle"] === true && { isSingle: true }),
     ...(fields["settings"] === undefined ? {} : { settings: record(fields["settings"], "settings") }),
     ...(isTree ? { tree: parseTree(fields["tree"], Object.keys(files)) } : {}),
     files,

@@ -49,13 +49,20 @@ export function runsOn(platform: string, platforms: readonly string[]): boolean 
   return platforms.some((other) => `${platform}-`.startsWith(`${other}-`));
 }
 
-/** Throws FAILED_PRECONDITION, which names the npm packages, when a package lacks native files for this machine. */
+/** Throws FAILED_PRECONDITION, which names the npm packages or the program, when a package lacks native files for this machine. */
 export function assertRunsHere({ service, tree }: PackageManifest): void {
   const native = Object.entries(tree?.native ?? {});
   if (native.length === 0) return;
   const platform = ownPlatform();
   const lacking = native.filter(([, platforms]) => !runsOn(platform, platforms));
   if (lacking.length === 0) return;
+  if (tree!.entry === undefined) {
+    const [program, platforms] = lacking[0]!;
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `running ${service} on ${platform}: ${program} is a program for ${platforms.join(", ")}. Build it for this node.`,
+    );
+  }
   const found = lacking.map(([name, platforms]) => `${name} has native files for ${platforms.join(", ")}`);
   throw new CellError(
     "FAILED_PRECONDITION",

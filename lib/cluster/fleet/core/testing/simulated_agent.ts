@@ -1,5 +1,5 @@
 import type { KeptService } from "../../../../service/agent_api/mod.ts";
-import { assert, MS, SECOND } from "../../../../base/mod.ts";
+import { assert, machineLabels, MS, SECOND } from "../../../../base/mod.ts";
 import { type Effect, isLive } from "../../../gossip/membership/mod.ts";
 import type { SimulatedNode } from "../../../gossip/membership/testing/simulated_cluster.ts";
 import { sha256OfText } from "../../sha256_of_text.ts";
@@ -32,6 +32,8 @@ export type NodeTraits =
   & {
     /** It gossips and knows no kept services. */
     readonly isOld?: boolean;
+    /** Its platform and its programs. Without them it runs a Cell that knows no programs. */
+    readonly machine?: { readonly platform: string; readonly programs: string[] };
   };
 
 /** A secret with its value. The service crashes with one that begins with "bad". */
@@ -136,6 +138,10 @@ export class SimulatedAgent {
       sha256: sha256OfText,
       stored: this.#disk,
       spec: { ...spec, sealKey: new Uint8Array() },
+      machineLabels: (needed) => {
+        const { machine } = traits;
+        return machine ? machineLabels(machine.platform, needed.filter((one) => !machine.programs.includes(one))) : {};
+      },
       members: this.#members(),
       hasJoined: true,
       heldBack: [...this.host.heldBack],

@@ -1,0 +1,41 @@
+import { SECOND } from "../../lib/base/mod.ts";
+import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { openService } from "../../lib/service/mod.ts";
+import { say } from "../terminal/stderr.ts";
+
+const GATEWAY = "gateway";
+const ANSWER_MS_MAX = 2 * SECOND;
+
+/** Says where a service with `[cell.http]` answers, or how to start the gateway that it needs. */
+export async function saySiteAddresses(agent: AgentClient, service: string): Promise<void> {
+  const sites = (await unlessTooOld(agent.sites()) ?? []).filter((site) => site.service === service);
+  if (sites.length === 0) return;
+  const gateways = await agent.discover(GATEWAY);
+  const port = gateways.length === 0 ? undefined : await gatewayPort();
+  const suffix = port === undefined || port === "80" ? "" : `:${port}`;
+  const urls = new Set(
+    sites.flatMap(({ hosts, path }) =>
+      [...hosts, `${service}.localhost`].map((host) => `http://${host}${suffix}${path}`)
+    ),
+  );
+  if (port === undefined) {
+    const why = gateways.length === 0 ? "No gateway runs" : "No gateway listens for HTTP";
+    return say(`${why}, so ${service} gets no HTTP requests yet. Start one: cell deploy gateway`);
+  }
+  const nodes = [...new Set(gateways.map(({ node }) => node))].sort().join(", ");
+  say(`${service} answers at ${[...urls].join(", ")} (gateway on ${nodes})`);
+}
+
+/** The HTTP port of the nearest gateway; undefined if it has none, or does not answer. */
+async function gatewayPort(): Promise<string | undefined> {
+  const client = openService(GATEWAY, { timeoutMs: ANSWER_MS_MAX });
+  try {
+    const { http } = await client.call("status", []) as { http: string | null };
+    return http?.split(":").at(-1);
+  } catch {
+    // The deploy has worked, whatever the gateway says.
+    return undefined;
+  } finally {
+    await client.close();
+  }
+}

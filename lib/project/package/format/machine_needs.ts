@@ -1,0 +1,49 @@
+import { isAbsolute, join } from "node:path";
+import { CellError, machineConditions } from "../../../base/mod.ts";
+import { programSettings } from "../config/program_settings.ts";
+import { type PackageManifest, PROGRAM_FORMAT } from "./manifest.ts";
+
+/** The variables of a service. */
+type Variables = { readonly [name: string]: string } | undefined;
+
+/**
+ * The conditions that a node has to meet to run a package; none for one that every node runs. A service with its own `PATH`
+ * may find a program that the agent does not, so there the start decides.
+ */
+export function conditionsOfPackage(manifest: PackageManifest, env?: Variables): string[] {
+  if (manifest.format !== PROGRAM_FORMAT) return [];
+  const { tree, entry, isSingle } = manifest;
+  const [platform, ...others] = tree?.entry === undefined ? tree?.native[entry] ?? [] : [];
+  const program = machineProgramOf(manifest);
+  return machineConditions({
+    platform: others.length === 0 ? platform?.split("-", 2).join("-") : undefined,
+    program: env?.["PATH"] === undefined || isAbsolute(program ?? "") ? program : undefined,
+    isOnePerNode: isSingle,
+  });
+}
+
+/** Whether this machine has a program, which is a name or an absolute path. */
+export function hasProgram(program: string, env?: Variables): boolean {
+  return Bun.which(program, { PATH: env?.["PATH"] ?? process.env["PATH"] ?? "/usr/bin:/bin" }) !== null;
+}
+
+/** Throws FAILED_PRECONDITION if this machine lacks the program that a package's command names. */
+export function assertHasProgram(manifest: PackageManifest, env: Variables): void {
+  const program = machineProgramOf(manifest);
+  if (program === undefined || hasProgram(program, env)) return;
+  const where = isAbsolute(program) ? "" : ` on the PATH (${env?.["PATH"] ?? process.env["PATH"]})`;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `deploying ${manifest.service}: this node lacks the program ${program}${where}. Install it, or correct [cell] command.`,
+  );
+}
+
+/** The command's first word, unless that is a file of the package or of the data folder. */
+function machineProgramOf(manifest: PackageManifest): string | undefined {
+  const word = programSettings(manifest).command?.[0];
+  if (word === undefined || word.includes("{")) return undefined;
+  if (word.includes("/")) return isAbsolute(word) ? word : undefined;
+  const { folder = "", links = {}, executables = [] } = manifest.tree ?? {};
+  const isPacked = (name: string): boolean => executables.includes(name) || Object.hasOwn(links, name);
+  return [join(folder, word), join(folder, "node_modules/.bin", word)].some(isPacked) ? undefined : word;
+}

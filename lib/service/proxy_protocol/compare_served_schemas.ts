@@ -1,0 +1,17 @@
+import { type Change, compareSchemas, type Schema } from "../../schema/mod.ts";
+import { PROXY_METHODS, withoutProxyMethods } from "./proxy_methods.ts";
+
+const TABLES = [
+  { path: "[cell.http]", method: PROXY_METHODS.get, traffic: "HTTP requests" },
+  { path: "[cell.tcp]", method: PROXY_METHODS.tcp, traffic: "TCP connections" },
+] as const;
+
+/** `compareSchemas` for people: the proxy methods that come or go count as one change of their table. */
+export function compareServedSchemas(old: Schema, current: Schema): Change[] {
+  const ofTables = TABLES.flatMap(({ path, method, traffic }) => {
+    const [had, has] = [Object.hasOwn(old.methods, method), Object.hasOwn(current.methods, method)];
+    const message = has ? "the table is new" : `the table is gone, so the service takes no ${traffic}`;
+    return had === has ? [] : [{ path, compatible: has, message }];
+  });
+  return [...ofTables, ...compareSchemas(withoutProxyMethods(old), withoutProxyMethods(current))];
+}
