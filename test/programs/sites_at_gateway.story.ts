@@ -123,7 +123,7 @@ test("a method reads the request, refuses the pages of other sites, and the prox
 });
 
 test("with tokens, only a published host needs none, and the service never sees one", async () => {
-  const token = await guardedGateway.token();
+  const token = await guardedGateway.token("--service", "shop");
   const ask = (host: string, path: string, headers = {}) =>
     guardedGateway.fetch(path, { headers: { host, ...headers } });
   expect((await ask("shop.example.com", "/")).status).toBe(200);

@@ -10,7 +10,7 @@ import { allowOrigin, preflightResponse } from "./cors.ts";
 import { CallHandler } from "./call_handler.ts";
 import { Outage } from "./outage_errors.ts";
 import { ServiceClients } from "./service_clients.ts";
-import { HttpProxy, IDLE_SECONDS, SiteDirectory, type SiteMatch, statusResponse } from "../proxy/mod.ts";
+import { hostName, HttpProxy, IDLE_SECONDS, SiteDirectory, type SiteMatch, statusResponse } from "../proxy/mod.ts";
 import { type ClientSocket, SOCKET_HANDLER } from "../websocket/mod.ts";
 import { decodedSegment, type RequestTarget, requestTarget } from "./request_target.ts";
 import { SiteHandler } from "./site_handler.ts";
@@ -93,8 +93,9 @@ class Dispatcher {
   /** A name that leads to no site may belong to one that was deployed a moment ago. */
   async #answerByName(request: Request, server: Server, target: RequestTarget): Promise<Response | undefined> {
     await this.sites.refresh();
-    const match = this.sites.find(request.headers.get("host"), target.path) ??
-      this.sites.ofService(orElse(() => this.gate.serviceInHost(request), undefined) ?? "");
+    const host = request.headers.get("host");
+    const match = this.sites.find(host, target.path) ??
+      this.sites.ofService(orElse(() => this.gate.serviceInHost(request), undefined) ?? hostName(host));
     return await (match ? this.#answerSite(request, server, target, match) : this.#answerOwn(request, server, target));
   }
 

@@ -125,10 +125,9 @@ export function brokenResponse(why: string): CellError {
 function wholeResponse(bytes: Uint8Array, init: { status: number; headers: Headers }): Response {
   if (bytes.length === 0) return new Response(null, init);
   if (init.headers.has("content-type")) return new Response(bytes as Uint8Array<ArrayBuffer>, init);
-  return new Response(
-    new ReadableStream({ start: (controller) => (controller.enqueue(bytes), controller.close()) }),
-    init,
-  );
+  const start = (controller: ReadableStreamDefaultController): void => (controller.enqueue(bytes), controller.close());
+  // A stream that ends below its high-water mark is sent with its Content-Length.
+  return new Response(new ReadableStream({ start }, { highWaterMark: bytes.length + 1 }), init);
 }
 
 async function collect(first: ResponsePart, source: ResponseSource): Promise<Uint8Array> {

@@ -17,4 +17,4 @@
 export { statusResponse } from "./client_response.ts";
 export { HttpProxy, IDLE_SECONDS } from "./http_proxy.ts";
 export { SiteDirectory } from "./site_directory.ts";
-export type { SiteMatch } from "./site_table.ts";
+export { hostName, type SiteMatch } from "./site_table.ts";
