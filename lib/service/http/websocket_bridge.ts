@@ -13,9 +13,6 @@ const HANDSHAKE_HEADER = /^sec-websocket-(?:key|version|extensions|accept)$/;
 /** How long a program may take to answer a close. */
 const CLOSE_WAIT_MS = 5 * SECOND;
 const GOING_AWAY = 1001;
-/** Codes that only report: a close without a code, and a connection that ended without a close. */
-const NO_CODE = 1005;
-const ABNORMAL = 1006;
 
 /** Makes the handshake with a program. Its refusal goes to the reply as it is; after its consent, messages pass both ways. */
 export function openWebSocket(
@@ -72,7 +69,7 @@ class Bridge implements ConnectionUser {
     try {
       for await (const { kind, bytes, code } of messages) {
         if (connection.isClosed) return;
-        if (kind === "close") return code === ABNORMAL ? this.#end() : this.#sendClose(code, bytes);
+        if (kind === "close") return this.#sendClose(code, bytes);
         connection.write(clientFrame(Opcode[kind], bytes));
         if (connection.isBackedUp) await connection.flushed();
       }
@@ -96,9 +93,9 @@ class Bridge implements ConnectionUser {
     if (this.reply.isFull) this.connection.setPaused(true);
   }
 
+  /** The call ends without a close message, and that is no error: servers drop silent clients in this way. */
   onClose(): void {
-    const message = `the program ended the WebSocket of ${this.request} without a close`;
-    this.#end(this.#closeTimer === undefined ? new CellError("DATA_LOSS", message) : undefined);
+    this.#end();
   }
 
   #onMessage(opcode: number, bytes: Buffer): void {
@@ -117,7 +114,7 @@ class Bridge implements ConnectionUser {
   #sendClose(code: number | undefined, reason: Uint8Array): void {
     if (this.#isCloseSent || this.connection.isClosed) return;
     this.#isCloseSent = true;
-    const payload = code === undefined || code === NO_CODE
+    const payload = code === undefined
       ? NO_BYTES
       : Buffer.concat([Uint8Array.of(code >> 8, code), reason]).subarray(0, CONTROL_BYTES_MAX);
     this.connection.write(clientFrame(Opcode.close, payload));

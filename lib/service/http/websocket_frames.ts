@@ -6,7 +6,7 @@ import { DEFAULT_LIMITS } from "../../rpc/mod.ts";
 export const Opcode = { continuation: 0, text: 1, binary: 2, close: 8, ping: 9, pong: 10 } as const;
 
 /** The longest message: 16 MiB, less what an item of a stream needs around it. */
-export const MESSAGE_BYTES_MAX: number = DEFAULT_LIMITS.messageBytesMax - 32;
+export const MESSAGE_BYTES_MAX: number = DEFAULT_LIMITS.messageBytesMax - 64;
 /** The longest payload of a close, a ping or a pong. */
 export const CONTROL_BYTES_MAX = 125;
 
