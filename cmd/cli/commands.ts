@@ -61,7 +61,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     name: "run",
     group: "Services",
     isEssential: true,
-    usage: "run FILE",
+    usage: "run FILE|FOLDER",
     summary: "serve what a file exports, or run a script",
     operands: ["file"],
     keepsRunning: true,
@@ -167,6 +167,14 @@ export const COMMANDS: readonly CommandEntry[] = [
     summary: "watch the instances live",
     operands: ["service"],
     load: () => import("../observe/top.ts"),
+  },
+  {
+    name: "forward",
+    group: "Services",
+    usage: "forward SERVICE [PORT]",
+    summary: "open a local port that leads to a service",
+    operands: ["service", "word"],
+    load: () => import("../forward/forward.ts"),
   },
   {
     name: "publish",

@@ -53,7 +53,7 @@ async function deployOnNode(
   const last = await followAnswer(agent, answer, mode, options);
   const others = last === undefined ? [] : await othersBeside(agent, answer);
   if (last !== undefined) {
-    if (typeof source !== "string" && answer.action !== "swapping") await warnOfPorts(agent, service);
+    if (answer.action !== "swapping") await warnOfPorts(agent, service);
     await settleRole(source, service, last.up);
   }
   const downtimeMs = last === undefined ? null : await reportOnNode(agent, answer, last.up, options);

@@ -1,6 +1,7 @@
 import { counted } from "../../lib/base/mod.ts";
 import { describeMethod } from "../../lib/schema/mod.ts";
 import { endProcess, type RunningService } from "../../lib/service/mod.ts";
+import { withoutProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { type ExampleFacts, firstExample } from "../call/example_call.ts";
 import { EXIT } from "../cli/exit_code.ts";
@@ -9,12 +10,15 @@ import { say } from "../terminal/stderr.ts";
 /** More methods than this are counted, not listed. */
 const METHODS_SHOWN_MAX = 10;
 
-/** Says what is served, as which role if it is one, and how to call it. */
-export function announce({ name, schema }: RunningService, facts: ExampleFacts): void {
+/** Says what is served, as which role if it is one, and how to call it. `address` is where it answers HTTP or TCP. */
+export function announce({ name, schema: served }: RunningService, facts: ExampleFacts, address?: string): void {
   const style = stderrStyle();
+  const schema = withoutProxyMethods(served);
   const names = Object.keys(schema.methods);
   const count = counted(names.length, "method");
-  say(`${style.bold(style.green(name))} is ready: ${count}, species ${schema.species}, pid ${process.pid}`);
+  const ready = `${style.bold(style.green(name))} is ready${address === undefined ? "" : ` at ${address}`}`;
+  if (names.length === 0) return say(`${ready} (pid ${process.pid})`);
+  say(`${ready}: ${count}, species ${served.species}, pid ${process.pid}`);
   for (const method of names.slice(0, METHODS_SHOWN_MAX)) {
     const found = schema.methods[method]!;
     say(`  ${found.macro ? `@expand ${name}.${method}` : describeMethod(method, found, schema.types)}`);

@@ -1,10 +1,12 @@
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { orElse } from "../../lib/base/mod.ts";
 import { serviceNameOf } from "../../lib/host/home/mod.ts";
 import { findTomlFile } from "../../lib/host/toml/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { reportError } from "../cli/report_error.ts";
 import { selfCommand } from "../cli/self_exec_argv.ts";
+import { UsageError } from "../cli/usage_error.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
@@ -13,11 +15,12 @@ import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
 export function command(): AnyCommand {
   return createCommand("run", {
     description: "Serve the functions that a TypeScript file exports. A file that exports none " +
-      "is run as a script, or as the server that it starts.",
+      "is run as a script, or as the server that it starts. A folder may also hold another program, or a site.",
     examples: [
       ["cell run hello.ts", "serve hello.ts as hello"],
       ["cell run hello.ts --name greeter", "serve it as greeter"],
       ["cell run hello.ts --watch", "start again on every change"],
+      ["cell run web", "serve the folder web, and print its URL"],
       ["cell run report.ts -- --month 7", "run a script with arguments"],
     ],
     notes: "SIGTERM and Ctrl-C let the calls in flight finish; a second signal ends at once.\n" +
@@ -25,15 +28,16 @@ export function command(): AnyCommand {
       "in the code or its types is reported, and the old code goes on serving; code\n" +
       "that throws on import ends the service until the next change.",
   })
-    .argument("<file>", "a TypeScript file")
+    .argument("<file>", "a TypeScript file, or a folder")
     .argument("[args...]", "arguments of a script, after --")
     .option("-n, --name <name>", "the service's name (default: the file's)", parseServiceName)
     .option("-w, --watch", "start again when the file, or one that it imports, changes")
-    .action(async (file, args, { name, watch }) => {
+    .action(async (path, args, { name: givenName, watch }) => {
       if (!watch) {
         const { serveFile } = await import("./serve_file.ts");
-        return await serveFile(file, { args, ...(name === undefined ? {} : { name }) });
+        return await serveFile(path, { args, ...(givenName === undefined ? {} : { name: givenName }) });
       }
+      const { file, name } = await watchedFile(path, givenName);
       // Their types are needed before the file is read.
       if (existsSync(file) && existsSync(findTomlFile(dirname(file), "cell.toml"))) {
         await (await import("../registry/install_dependencies.ts")).dependenciesToCheck(resolve(file), name);
@@ -53,4 +57,15 @@ export function command(): AnyCommand {
         },
       });
     });
+}
+
+/** Of a folder, its entry is watched. */
+async function watchedFile(
+  path: string,
+  name: string | undefined,
+): Promise<{ file: string; name: string | undefined }> {
+  if (!orElse(() => statSync(path).isDirectory(), false)) return { file: path, name };
+  const source = await (await import("./serve_folder.ts")).builtSource(path, name);
+  if (source.kind === "typescript") return source;
+  throw new UsageError(`--watch follows the imports of a TypeScript entry, and ${path} has none. Leave it out`);
 }

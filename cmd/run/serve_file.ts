@@ -1,7 +1,7 @@
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { SECOND } from "../../lib/base/mod.ts";
-import type { Claim } from "../../lib/host/home/mod.ts";
+import { orElse, SECOND } from "../../lib/base/mod.ts";
+import { type Claim, serviceNameOf } from "../../lib/host/home/mod.ts";
 import type { ServiceConfig } from "../../lib/project/package/mod.ts";
 import {
   callHandlersAfter,
@@ -11,6 +11,7 @@ import {
   type RunningService,
 } from "../../lib/service/mod.ts";
 import { selfCommand } from "../cli/self_exec_argv.ts";
+import type { LocalProgram } from "./local_program.ts";
 import { announce, endWith } from "./banner_and_exit.ts";
 import { say } from "../terminal/stderr.ts";
 import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
@@ -35,21 +36,42 @@ export interface Parent {
   fd: number;
 }
 
-/** Runs a file: a service until it is told to stop, then the process ends; a script until nothing is left to do. */
-export async function serveFile(file: string, { name, parent, args = [] }: ServeOptions): Promise<void> {
+/** Runs a file or a folder: a service until it is told to stop, then the process ends; a script until nothing is left to do. */
+export async function serveFile(path: string, options: ServeOptions): Promise<void> {
+  if (!orElse(() => statSync(path).isDirectory(), false)) {
+    return await serveEntry(path, dirname(resolve(path)), undefined, options);
+  }
+  const { builtSource, serveFolder } = await import("./serve_folder.ts");
+  const source = await builtSource(path, options.name);
+  if (source.kind !== "typescript") return await serveFolder(source, options.args ?? []);
+  await serveEntry(source.file, source.folder, source.config, { ...options, name: source.name });
+}
+
+/** `folder` has the `cell.toml`, which is read unless its configuration is given. */
+async function serveEntry(
+  file: string,
+  folder: string,
+  given: ServiceConfig | undefined,
+  { name, parent, args = [] }: ServeOptions,
+): Promise<void> {
   process.argv.splice(1, Infinity, resolve(file), ...args);
   const log = (line: string): void => say(line);
   warnUntrustedFiles([file]);
-  const { allow, isPublic, routing, drainTimeoutMs, env = {}, dependencies } = await configBeside(resolve(file));
+  const config = await configBeside(resolve(file), given);
+  const { allow, isPublic, routing, drainTimeoutMs, env = {}, dependencies } = config;
   if (dependencies !== undefined) {
     await (await import("../registry/install_dependencies.ts")).dependenciesOfFile(file, name, { install: "yes" });
   }
   // What the caller sets is as `--env` of a deploy, which wins as well.
   for (const [name, value] of Object.entries(env)) process.env[name] ??= value;
+  const program: LocalProgram | undefined = config.hasProgram
+    ? (await import("./local_program.ts")).localProgram(config, folder)
+    : undefined;
   const outcome = await runFile(file, {
     ...(name === undefined ? {} : { name }),
     ...(parent === undefined ? {} : { claim: parent.claim }),
-    allow,
+    allow: program === undefined ? allow : program.allowOf(name ?? serviceNameOf(file)),
+    program: program?.optionsOf,
     isPublic,
     routing,
     drainTimeoutMs,
@@ -59,11 +81,11 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
     // A parent has expanded the file already.
     expand: async (path) => parent === undefined && (await import("./expand_in_child.ts")).expandInChild(path),
     log,
-    onReady: (service) => {
+    onReady: async (service, port) => {
       // Before anybody hears that it is ready: whoever does may stop it at once.
       if (parent === undefined) drainOnSignals(service, log);
       else drainWithParent(service, parent);
-      announce(service, { allow });
+      announce(service, { allow }, program && await program.open(service.name, port));
       setTimeout(() => {
         if (service.inFlight === 0) Bun.gc(true);
       }, COLLECT_AFTER_MS).unref();
@@ -74,11 +96,14 @@ export async function serveFile(file: string, { name, parent, args = [] }: Serve
 }
 
 /** What the cell.toml beside the file says; reading one is not loaded for the many files that have none. */
-async function configBeside(file: string): Promise<ServiceConfig & { drainTimeoutMs?: number }> {
-  if (!existsSync(findTomlFile(dirname(file), "cell.toml"))) return {};
-  const { configOf, releaseSettings } = await import("./lazy_config_reader.ts");
-  const config = configOf(file);
-  return { ...config, ...releaseSettings(config) };
+async function configBeside(
+  file: string,
+  given: ServiceConfig | undefined,
+): Promise<ServiceConfig & { drainTimeoutMs?: number; hasProgram?: boolean }> {
+  if (given === undefined && !existsSync(findTomlFile(dirname(file), "cell.toml"))) return {};
+  const { configOf, needsProgramFormat, releaseSettings } = await import("./lazy_config_reader.ts");
+  const config = given ?? configOf(file);
+  return { ...config, ...releaseSettings(config), hasProgram: needsProgramFormat(config) };
 }
 
 /** The parent says when to stop, with SIGTERM or by its end. Ctrl-C reaches both, and the parent decides what it means. */

@@ -1,7 +1,7 @@
 import type { InstanceLoad, LoadSample, Registration, Sampling, ScalingReport } from "../../service/agent_api/mod.ts";
 import { Autoscaler, burstOf, type Decision, type Policy, TICK_MS } from "./core/mod.ts";
 import { type CellError, SECOND, toCellError } from "../../base/mod.ts";
-import { privateMemoryBytesOf } from "../../host/sys/mod.ts";
+import { usageOf } from "../../service/inspect/mod.ts";
 import type { Effect, ScalingView, SupervisorCore } from "../core/mod.ts";
 import type { DeployedServices } from "../deployed/mod.ts";
 import { adviceOf } from "./supervisor_instance_counts.ts";
@@ -73,7 +73,7 @@ export class ScaledServices {
   onRegistered({ service, pid, release, startedAt }: Registration): Sampling | undefined {
     const sampling = this.#samplingOf(service);
     if (!this.#workers.has(service)) this.#workers.set(service, new WorkerSamples());
-    const idleMemoryBytes = Date.now() - startedAt.getTime() < FRESH_MS ? privateMemoryBytesOf(pid) : undefined;
+    const idleMemoryBytes = Date.now() - startedAt.getTime() < FRESH_MS ? usageOf(pid).memoryBytes : undefined;
     this.#workers.get(service)!.register(pid, { sampling, release, idleMemoryBytes });
     return sampling;
   }

@@ -2,7 +2,7 @@ import type { LoadSample } from "../../service/agent_api/mod.ts";
 import { answerWithin, MS, SECOND } from "../../base/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import type { RunningService } from "../../service/mod.ts";
-import { privateMemoryBytes } from "../../host/sys/mod.ts";
+import { ownUsage } from "../../host/sys/mod.ts";
 
 /** A busy instance reports this often. */
 const REPORT_MS = 1 * SECOND;
@@ -63,7 +63,7 @@ export class LoadSampler {
       cpu: (now.cpuMicros - before.cpuMicros) / 1000 / spanMs,
       inFlight: Math.max(polls.inFlight / polls.count, busyMs / spanMs),
       rps: (now.calls - before.calls) / (spanMs / SECOND),
-      memory: privateMemoryBytes(),
+      memory: now.memoryBytes,
       custom: await this.#readMetric(),
       latencies,
     };
@@ -105,6 +105,7 @@ export class LoadSampler {
 
 interface Counters {
   readonly at: number;
+  readonly memoryBytes: number;
   readonly cpuMicros: number;
   readonly calls: number;
   readonly busyMicros: number;
@@ -113,7 +114,7 @@ interface Counters {
 }
 
 function countersOf(service: Pick<RunningService, "stats" | "totals">): Counters {
-  const { user, system } = process.cpuUsage();
+  const { memoryBytes, cpuMs } = ownUsage();
   const buckets = new Map<number, number>();
   let busyMicros = 0;
   for (const { hasStreams, durations: { upperMicros, counts, sumMicros } } of service.totals().outcomes) {
@@ -121,7 +122,14 @@ function countersOf(service: Pick<RunningService, "stats" | "totals">): Counters
     busyMicros += sumMicros;
     upperMicros.forEach((micros, index) => buckets.set(micros, (buckets.get(micros) ?? 0) + counts[index]!));
   }
-  return { at: performance.now(), cpuMicros: user + system, calls: service.stats().calls, busyMicros, buckets };
+  return {
+    at: performance.now(),
+    memoryBytes,
+    cpuMicros: cpuMs * 1000,
+    calls: service.stats().calls,
+    busyMicros,
+    buckets,
+  };
 }
 
 /** A number of 0 or more, or the reason why there is none. */

@@ -12,3 +12,4 @@
  * together.
  */
 export { serveHttp } from "./serve_http.ts";
+export { serveLocalSite } from "./local_site.ts";

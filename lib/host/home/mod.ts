@@ -107,7 +107,7 @@ export {
   serviceNameOf,
 } from "./service_names/name_validation.ts";
 export { openLocked } from "./service_names/name_lock.ts";
-export { type NodeSettings, readNodeFile } from "./node_config/node_file.ts";
+export { type NodeSettings, parseNodeFile, readNodeFile } from "./node_config/node_file.ts";
 export { readNodeWeight } from "./node_config/node_weight.ts";
 export { type Permit, PermitFile } from "./singleton_permit_file.ts";
 export { markProcess } from "./service_names/process_instance_marker.ts";

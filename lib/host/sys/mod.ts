@@ -133,5 +133,5 @@ export { whyUnloadable } from "./files/unloadable_module_path.ts";
 export { makeTemporaryFolder } from "./files/make_temporary_folder.ts";
 export { runChild } from "./process/run_child.ts";
 export { makePipe, type Pipe } from "./files/make_pipe.ts";
-export { descendantUsage, ProcessTree, treeRootOf } from "./process/process_tree.ts";
+export { descendantUsage, ownUsage, ProcessTree, treeRootOf } from "./process/process_tree.ts";
 export { TreeWatcher } from "./process/tree_watcher.ts";

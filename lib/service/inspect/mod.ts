@@ -30,3 +30,4 @@ export {
   type Work,
 } from "./recent_activity.ts";
 export { type Snapshot, takeSnapshot } from "./process_snapshot.ts";
+export { usageOf } from "./service_processes.ts";

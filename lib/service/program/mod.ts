@@ -13,4 +13,4 @@
  * - Passing a listening socket: few programs take one.
  */
 export { type ServedProgram, serveProgram } from "./serve_program.ts";
-export type { ProgramEntry, ProgramOptions } from "./start_program.ts";
+export { openTunnels, type ProgramOptions } from "./start_program.ts";

@@ -92,9 +92,9 @@ export async function startProgram(
   };
 }
 
-/** Gives this process and its children NAME_HOST and NAME_PORT for each service in `uses`. */
-async function openTunnels(
-  callerService: string,
+/** Gives this process and its children NAME_HOST and NAME_PORT for each service in `uses`. A script has no `callerService`. */
+export async function openTunnels(
+  callerService: string | undefined,
   uses: readonly string[],
   tree: ProcessTree,
   log: (line: string) => void,
@@ -102,7 +102,7 @@ async function openTunnels(
   const { ownProcesses, Tunnel } = await import("../tcp/mod.ts");
   for (const used of uses) {
     const tunnel = new Tunnel({
-      open: () => openService(used, { callerService }),
+      open: () => openService(used, callerService === undefined ? {} : { callerService }),
       admit: ownProcesses(tree),
       warn: (message) => log(`warn: the port that leads to ${used}: ${message}`),
     });

@@ -14,7 +14,9 @@ import {
 } from "../loader/mod.ts";
 import { registerEvents, warnOfIncompatibleEvents } from "../publishing/mod.ts";
 import { assertRunnable, serveDefaultExport } from "./script_mode.ts";
-import { type RunningService, serve } from "../server/mod.ts";
+import type { ProgramOptions, ServedProgram } from "../program/mod.ts";
+import { withProxyMethods } from "../proxy_protocol/mod.ts";
+import { type RunningService, serve, type ServeOptions } from "../server/mod.ts";
 import { keyWarnings, type ServiceRouting, setCallerRouting } from "../client/mod.ts";
 
 /** What a file is called while it is read when its own name is not valid: only a script gets away with that. */
@@ -51,8 +53,12 @@ export interface RunOptions {
    */
   expand?: (path: string) => Promise<boolean>;
   /** Called once the service answers. Whoever is told so may stop it at once: signals are to be handled from here on. */
-  onReady?: (service: RunningService) => void;
+  onReady?: (service: RunningService, programPort: number | undefined) => void | Promise<void>;
+  /** Of a service that has `uses`, `[cell.http]` or `[cell.tcp]`. */
+  program?: ((service: string) => Omit<ProgramOptions, "entry">) | undefined;
 }
+
+type Served = Pick<ServedProgram, "service" | "port">;
 
 /** What became of the file: a service that answers now, or a script whose module has been run. */
 export type RunOutcome = { kind: "service"; service: RunningService } | { kind: "script" };
@@ -74,12 +80,18 @@ export async function runFile(file: string, options: RunOptions): Promise<RunOut
   setCallerRouting(options.routing);
   setRuntimeOptions(source.runtimeOptions ?? {});
   if (options.threadPreload !== undefined) passModulesToThreads(options.threadPreload, source.files);
-  if (Object.keys(source.schema.methods).length === 0) {
+  const program = options.program?.(name);
+  const hasPort = program !== undefined && (program.settings.http !== undefined || program.settings.isTcp);
+  if (Object.keys(source.schema.methods).length === 0 && !hasPort) {
+    if (program !== undefined) {
+      const { openTunnels } = await import("../program/mod.ts");
+      await openTunnels(undefined, program.settings.uses, program.watcher().addTree(), options.log);
+    }
     await runScript(path, source, options);
     return { kind: "script" };
   }
-  const service = await runService(path, options.name ?? serviceNameOf(path), source, options);
-  options.onReady?.(service);
+  const { service, port } = await runService(path, options.name ?? serviceNameOf(path), source, program, options);
+  await options.onReady?.(service, port);
   return { kind: "service", service };
 }
 
@@ -125,8 +137,9 @@ async function runService(
   path: string,
   name: string,
   source: ReadResult,
+  program: Omit<ProgramOptions, "entry"> | undefined,
   options: RunOptions,
-): Promise<RunningService> {
+): Promise<Served> {
   const claim = options.claim ?? await claimName(name);
   // Whoever ends this process, user code included, leaves nothing behind.
   const release = () => claim.release();
@@ -145,11 +158,9 @@ async function runService(
       publishes: source.events?.publishes,
     });
     watchSignalHandlers(options.log);
-    const exports = await importFile(path, { log: options.log });
-    const handlers = handlersOf(path, exports, source);
     const { allow, isPublic, routing, drainTimeoutMs } = options;
     let registration: { close(): void } | undefined = undefined;
-    const service = await serve(source.schema, handlers, claim, options.log, {
+    const { service, port } = await loadAndServe(path, source, claim, program, options.log, {
       allow,
       isPublic,
       routing,
@@ -161,7 +172,7 @@ async function runService(
     guard.onServing();
     registration = source.events && await registerEvents(service, source.events, options.log);
     service.stopped.then(() => process.off("exit", release));
-    return service;
+    return { service, port };
   } catch (error) {
     claim.release();
     process.off("exit", release);
@@ -169,6 +180,28 @@ async function runService(
   } finally {
     stopLoggingErrors();
   }
+}
+
+async function loadAndServe(
+  path: string,
+  source: ReadResult,
+  claim: Claim,
+  program: Omit<ProgramOptions, "entry"> | undefined,
+  log: (line: string) => void,
+  serving: ServeOptions,
+): Promise<Served> {
+  if (program === undefined) {
+    const handlers = handlersOf(path, await importFile(path, { log }), source);
+    return { service: await serve(source.schema, handlers, claim, log, serving), port: undefined };
+  }
+  const { serveProgram } = await import("../program/mod.ts");
+  const schema = withProxyMethods(source.schema, program.settings);
+  const hasMethods = Object.keys(source.schema.methods).length > 0;
+  const entry: ProgramOptions["entry"] = {
+    load: () => importFile(path, { log: hasMethods ? log : () => {} }),
+    handlersOf: hasMethods ? (exports) => handlersOf(path, exports, { ...source, schema }) : undefined,
+  };
+  return await serveProgram(schema, claim, log, serving, { ...program, entry });
 }
 
 function nameForReading(path: string): string {

@@ -2,6 +2,7 @@ import { readlinkSync } from "node:fs";
 import { errorCode, KIB, orElse, succeeds } from "../../../base/mod.ts";
 import { systemCall } from "../ffi/system_call.ts";
 import { namesIfReadable, textIfReadable } from "../files/read_if_readable.ts";
+import { privateMemoryBytes } from "../memory/private_memory_usage.ts";
 import { PID_BITS, RLIMIT_RTTIME, type Start } from "./child_rlimit_mark.ts";
 import { allPids } from "./process_list.ts";
 import { type ProcessEntry, processEntry } from "./process_table_entry.ts";
@@ -21,6 +22,7 @@ export interface TreeUsage {
 const NO_USAGE: TreeUsage = { memoryBytes: 0, cpuMs: 0 };
 
 let own: ProcessTree | undefined;
+const ownTreeCpu = { lastMs: 0, totalMs: 0 };
 
 /**
  * All that a process, the root, has started since `markOwnTree`. Descendants inherit the root's mark, so they are found after
@@ -112,9 +114,17 @@ export function treeRootOf(pid: number): Start | undefined {
   return { pid: Number(BigInt.asUintN(Number(PID_BITS), start)), startTicks: Number(start >> PID_BITS) };
 }
 
+/** What this process uses, together with its tree if it is the root of one. The CPU time never falls. */
+export function ownUsage(): TreeUsage {
+  const { user, system } = process.cpuUsage();
+  const { memoryBytes, cpuMs } = own?.usage() ?? NO_USAGE;
+  ownTreeCpu.totalMs += Math.max(0, cpuMs - ownTreeCpu.lastMs);
+  ownTreeCpu.lastMs = cpuMs;
+  return { memoryBytes: privateMemoryBytes() + memoryBytes, cpuMs: (user + system) / 1000 + ownTreeCpu.totalMs };
+}
+
 /** What the descendants of a process use; nothing unless it is the root of a tree. */
-export function descendantUsage(pid: number | "self"): TreeUsage {
-  if (pid === "self") return own?.usage() ?? NO_USAGE;
+export function descendantUsage(pid: number): TreeUsage {
   const root = treeRootOf(pid);
   return root?.pid === pid ? new ProcessTree(root).usage() : NO_USAGE;
 }

@@ -1,0 +1,2 @@
+/** The gateway's proxy for one service, for `import()`: only a service with `[cell.http]` needs it. */
+export { serveLocalSite } from "../../lib/gateway/http/mod.ts";

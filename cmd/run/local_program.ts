@@ -1,0 +1,57 @@
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { PORT_MAX } from "../../lib/base/mod.ts";
+import { dataDirectory } from "../../lib/host/home/mod.ts";
+import { TreeWatcher } from "../../lib/host/sys/mod.ts";
+import { programSettings, releaseSettings, type ServiceConfig } from "../../lib/project/package/mod.ts";
+import type { ProgramOptions } from "../../lib/service/program/mod.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { say } from "../terminal/stderr.ts";
+
+/** How `cell run` serves a service that has `command`, `uses`, `[cell.http]` or `[cell.tcp]`. */
+export interface LocalProgram {
+  /** The access list. The listener for HTTP calls under the service's own name. */
+  allowOf(service: string): readonly string[] | undefined;
+  optionsOf(service: string): Omit<ProgramOptions, "entry">;
+  /** Opens the listener for HTTP, and resolves to the address at which people reach the service. */
+  open(service: string, programPort: number | undefined): Promise<string | undefined>;
+}
+
+/** The program runs in its folder and prints to this terminal. Reads `$PORT` now, before the program gets its own. */
+export function localProgram(config: ServiceConfig, folder: string): LocalProgram {
+  const settings = programSettings(config);
+  const { http } = settings;
+  const { startTimeoutMs } = releaseSettings(config);
+  const port = http === undefined ? 0 : wantedPort(process.env["PORT"] || "0");
+  return {
+    allowOf: (service) => config.allow && http ? [...config.allow, service] : config.allow,
+    optionsOf: (service) => ({
+      settings,
+      filesFolder: folder,
+      workingFolder: folder,
+      dataFolder: () => dataFolderOf(service),
+      startTimeoutMs,
+      readyByMs: performance.now() + startTimeoutMs,
+      watcher: () => new TreeWatcher(),
+      flushOutput() {},
+    }),
+    async open(service, programPort) {
+      if (http === undefined) return programPort === undefined ? undefined : `127.0.0.1:${programPort}`;
+      const { serveLocalSite } = await import("./lazy_local_site.ts");
+      return serveLocalSite({ service, settings: http, port, log: (line) => say(line) });
+    },
+  };
+}
+
+/** A deployed service of the same name has another folder. */
+function dataFolderOf(service: string): string {
+  const folder = join(dataDirectory(), `${service}.run`);
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  say(`{data} is ${folder}`);
+  return folder;
+}
+
+function wantedPort(text: string): number {
+  if (/^\d+$/.test(text) && Number(text) <= PORT_MAX) return Number(text);
+  throw new UsageError(`$PORT: expected a number up to ${PORT_MAX}, found ${JSON.stringify(text)}`);
+}

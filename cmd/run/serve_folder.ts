@@ -1,0 +1,41 @@
+import { assertUserServiceName, claimName, markDescendants } from "../../lib/host/home/mod.ts";
+import { releaseSettings, runBuildCommand, type ServiceSource, serviceSource } from "../../lib/project/package/mod.ts";
+import { finishSchema } from "../../lib/schema/mod.ts";
+import { drainOnSignals, setCallerRouting, setOwnService } from "../../lib/service/mod.ts";
+import { serveProgram } from "../../lib/service/program/mod.ts";
+import { withProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { say } from "../terminal/stderr.ts";
+import { announce, endWith } from "./banner_and_exit.ts";
+import { localProgram } from "./local_program.ts";
+
+/** Runs `[cell] build` of a folder, and finds what the folder serves. */
+export async function builtSource(folder: string, name: string | undefined): Promise<ServiceSource> {
+  await runBuildCommand(folder, (line) => say(line));
+  return serviceSource(folder, name);
+}
+
+/** Serves a foreign program or a site until it is told to stop; then the process ends. */
+export async function serveFolder({ name, config, folder }: ServiceSource, args: readonly string[]): Promise<void> {
+  if (args.length > 0) {
+    throw new UsageError(`only a script takes arguments. Those of ${name} stand in [cell] command of its cell.toml`);
+  }
+  assertUserServiceName(name);
+  const log = (line: string): void => say(line);
+  for (const [name, value] of Object.entries(config.env ?? {})) process.env[name] ??= value;
+  const program = localProgram(config, folder);
+  const claim = await claimName(name);
+  process.once("exit", () => claim.release());
+  setOwnService(name);
+  markDescendants(name);
+  const { allow, isPublic, routing } = config;
+  setCallerRouting(routing);
+  const options = { ...program.optionsOf(name), entry: undefined };
+  const schema = withProxyMethods(finishSchema({ name, methods: {}, types: {} }), options.settings);
+  const { drainTimeoutMs } = releaseSettings(config);
+  const serving = { allow: program.allowOf(name), isPublic, routing, drainTimeoutMs, shedsLoad: true, isTraced: true };
+  const { service, port } = await serveProgram(schema, claim, log, serving, options);
+  drainOnSignals(service, log);
+  announce(service, { allow }, await program.open(name, port));
+  await endWith(service, log);
+}

@@ -1,0 +1,72 @@
+import { CellError, errorCode } from "../../base/mod.ts";
+import { parseNodeFile } from "../../host/home/mod.ts";
+import type { HttpSettings } from "../../service/proxy_protocol/mod.ts";
+import { Gate } from "../access/mod.ts";
+import { ClusterView } from "../cluster/mod.ts";
+import { errorResponse, refusal } from "../http_mapping/mod.ts";
+import { HttpProxy, IDLE_SECONDS, statusResponse } from "../proxy/mod.ts";
+import { SOCKET_HANDLER } from "../websocket/mod.ts";
+import { CallHandler } from "./call_handler.ts";
+import { requestTarget } from "./request_target.ts";
+import { ServiceClients } from "./service_clients.ts";
+import { SiteHandler } from "./site_handler.ts";
+
+/** A page of another site can give its own name the address of loopback, so other names are refused. */
+const LOCAL_HOST = /^(?:(?:[\w-]+\.)*localhost|127\.0\.0\.1)(?::\d+)?$/i;
+
+/** Which service a local site shows, and where. */
+export interface LocalSiteOptions {
+  /** It is called under its own name. */
+  readonly service: string;
+  readonly settings: HttpSettings;
+  /** The system chooses one for 0. */
+  readonly port: number;
+  readonly log: (line: string) => void;
+}
+
+/**
+ * Answers HTTP for one service at 127.0.0.1 as a gateway does, for `cell run`. Returns the URL. The listener does not keep the
+ * process alive. Throws FAILED_PRECONDITION if it cannot have the port.
+ */
+export function serveLocalSite({ service, settings, port, log }: LocalSiteOptions): string {
+  const stopping = new AbortController().signal;
+  // Only requests of sandboxed services need a view, and this gate tells none apart. So it never follows the cluster.
+  const view = new ClusterView(parseNodeFile("node.toml", '[node]\nid = "local"'), stopping);
+  const gate = new Gate({
+    hosts: { serviceIn: () => undefined },
+    tokens: {
+      use() {
+        throw refusal("UNAUTHENTICATED", "cell run takes no tokens");
+      },
+    },
+    localServices: { grantOf: () => undefined },
+    proxies: { onOpenRequest() {} },
+    origins: [],
+    needsToken: false,
+  });
+  const clients = new ServiceClients({ name: service, view, services: { names: new Set([service]) } });
+  const proxy = new HttpProxy({ name: service, trustedProxies: [], tracer: undefined, stopping, log });
+  const handler = new SiteHandler(view, gate, new CallHandler(clients, stopping, undefined), proxy);
+  const site = { service, hosts: [...settings.hosts], path: settings.path, methods: settings.methods ?? null };
+  try {
+    const server = Bun.serve({
+      hostname: "127.0.0.1",
+      port,
+      development: false,
+      reusePort: false,
+      idleTimeout: IDLE_SECONDS,
+      maxRequestBodySize: Number.MAX_SAFE_INTEGER,
+      fetch: (request, server) => {
+        const host = request.headers.get("host") ?? "";
+        if (!LOCAL_HOST.test(host) && !site.hosts.includes(host.replace(/:\d+$/, ""))) return statusResponse(403);
+        return handler.answer(request, server, site, true, requestTarget(request.url));
+      },
+      websocket: SOCKET_HANDLER,
+      error: errorResponse,
+    });
+    server.unref();
+    return `http://127.0.0.1:${server.port}${settings.path}`;
+  } catch (error) {
+    throw new CellError("FAILED_PRECONDITION", `listening at port ${port}, which $PORT names: ${errorCode(error)}`);
+  }
+}
