@@ -1,6 +1,7 @@
-import { counted } from "../../lib/base/mod.ts";
+import { counted, orElse } from "../../lib/base/mod.ts";
 import { expand, pinsFit, reportLines, verifyPins } from "../../lib/project/macros/mod.ts";
 import { checkFiles, type Problem } from "../../lib/project/mod.ts";
+import { serviceSource, sourceEntry } from "../../lib/project/package/mod.ts";
 import { displayPath } from "../../lib/host/sys/mod.ts";
 import { stderrStyle, stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
@@ -30,6 +31,7 @@ export function command(): AnyCommand {
     .option("--json", "print { files, services, problems, warnings }")
     .action(async (files, { offline, json }) => {
       warnUntrustedFiles(files);
+      files.forEach(assertNoForeignFolder);
       const report = await checkFiles(
         files,
         offline ? { offline, expand: verifyPins } : { dependenciesOf: dependenciesToCheck, expand: expandStale },
@@ -42,6 +44,11 @@ export function command(): AnyCommand {
       }
       if (report.problems.length > 0) process.exitCode = EXIT.failed;
     });
+}
+
+/** Throws for the folder of a foreign program or a site, which has no types. */
+function assertNoForeignFolder(path: string): void {
+  if (orElse(() => serviceSource(path, undefined).kind, "typescript") !== "typescript") sourceEntry(path, undefined);
 }
 
 async function expandStale(files: readonly string[]): Promise<string[]> {

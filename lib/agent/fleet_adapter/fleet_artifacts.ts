@@ -1,4 +1,4 @@
-import { type Labels, toCellError, unmetCondition } from "../../base/mod.ts";
+import { type Labels, machineConditions, toCellError, unmetCondition } from "../../base/mod.ts";
 import {
   ArtifactManager,
   type ClusterPort,
@@ -95,7 +95,10 @@ export class FleetArtifacts implements ArtifactsPort {
     for (const { node, reason } of spread.refusals) {
       this.options.log(`warn: ${service}: ${node} holds no copy: ${reason}`);
     }
-    return { settings, warnings: shortageOf(service, spread, this.options.nodes()) };
+    // A node that is too old for the package's format can hold no copy, and the deploy names it.
+    const ofFormat = machineConditions({}).filter((condition) => release.where.includes(condition));
+    const able = this.options.nodes().filter(({ labels }) => unmetCondition(ofFormat, labels) === undefined);
+    return { settings, warnings: shortageOf(service, spread, able) };
   }
 
   listedSecrets(release: ReleaseArtifacts): Promise<readonly ListedName[]> {

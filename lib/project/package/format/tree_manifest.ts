@@ -25,8 +25,11 @@ export interface TreeManifest {
   native: { [npmPackage: string]: string[] };
   /** The files that the working directory shows, by their path there. */
   shown: { [name: string]: string };
-  /** The folders without files that the working directory has, by their path there. */
-  emptyFolders?: string[];
+  /**
+   * The paths of a foreign program that belong to its data folder, relative to `folder`. The package has a link to there. Each
+   * begins as a copy of a file of the package, or with null as an empty folder.
+   */
+  writable?: { [name: string]: string | null };
 }
 
 /** Whether a path lies in the tree of a package: no way leads out of it. */
@@ -38,7 +41,7 @@ export function isTreeName(name: string): boolean {
 
 /** Reads the `tree` of a manifest with these files. Throws INVALID_ARGUMENT when a path of it leads out of the package. */
 export function parseTree(value: unknown, files: readonly string[]): TreeManifest {
-  const { entry, folder, options, links, executables, native, shown, emptyFolders } = (value ?? {}) as Partial<
+  const { entry, folder, options, links, executables, native, shown, writable } = (value ?? {}) as Partial<
     TreeManifest
   >;
   const known = new Set(files);
@@ -65,9 +68,14 @@ export function parseTree(value: unknown, files: readonly string[]): TreeManifes
   ) {
     throw wrong("shown", "names of paths in the package");
   }
-  if (!isTexts(emptyFolders ?? []) || emptyFolders?.some((name) => !name.split("/").every(isPlainName))) {
-    throw wrong("emptyFolders", "relative paths");
+  const isFree = (name: string): boolean => isPath(`${folder}/${name}`) && !isBehindLink(`${folder}/${name}`, links);
+  if (!Object.entries(writable ?? {}).every(([name, seed]) => isFree(name) && (seed === null || known.has(seed)))) {
+    throw wrong("writable", "paths in the service's folder");
   }
+  const toData = Object.fromEntries(Object.keys(writable ?? {}).map((name) => [`${folder}/${name}`, ""]));
+  const inData = [...files, ...Object.keys(links), ...Object.keys(toData).map(dirname)]
+    .find((name) => isBehindLink(name, toData));
+  if (inData !== undefined) throw wrong("writable", `no path on the way to ${inData}`);
   return {
     ...entry !== undefined && { entry },
     ...folder !== undefined && { folder },
@@ -76,7 +84,7 @@ export function parseTree(value: unknown, files: readonly string[]): TreeManifes
     executables,
     native,
     shown,
-    ...emptyFolders && { emptyFolders },
+    ...writable && { writable },
   };
 }
 

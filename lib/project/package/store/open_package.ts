@@ -16,7 +16,7 @@ import { parseSchema, type Schema } from "../../../schema/mod.ts";
 import { sha256Of } from "../format/sha256.ts";
 import { MANIFEST_BYTES_MAX, PACKAGE_BYTES_MAX } from "../format/package_limits.ts";
 import { CODE_FILE, MANIFEST_FILE, type PackageManifest, parseManifest, SCHEMA_FILE } from "../format/manifest.ts";
-import { PROJECT_FOLDER, type TreeManifest } from "../format/tree_manifest.ts";
+import { PROJECT_FOLDER } from "../format/tree_manifest.ts";
 import { atOnce, type DiskSteps, inTurns } from "./disk_steps.ts";
 
 /** A package that has been found to be what its name says. */
@@ -46,7 +46,7 @@ export async function openPackage(sha256: string): Promise<Package> {
   const path = packagePath(sha256);
   const manifest = await inTurns(verification(path, sha256));
   const { tree } = manifest;
-  if (tree !== undefined) await inTurns(completion(path, tree));
+  await inTurns(completion(path, manifest));
   return { sha256, path, entry: join(path, tree?.entry ?? CODE_FILE), manifest, schema: readSchema(path, manifest) };
 }
 
@@ -61,8 +61,7 @@ export function serviceFiles({ path, manifest: { tree } }: Package): { folder: s
 
 /** Makes the links of a restored package, for a worker that may not write there. Throws like `packageManifest`. */
 export function completePackage(sha256: string): void {
-  const { tree } = packageManifest(sha256);
-  if (tree !== undefined) atOnce(completion(packagePath(sha256), tree));
+  atOnce(completion(packagePath(sha256), packageManifest(sha256)));
 }
 
 /** The manifest of a package. Throws like `openPackage`, but reads no other file: a package may have thousands. */
@@ -161,15 +160,20 @@ function readSchema(folder: string, { files }: PackageManifest): Schema {
 }
 
 /** Makes the links and the executables of a tree what its manifest says. Archives and backups hold plain files only. */
-function* completion(folder: string, { links, executables }: TreeManifest): DiskSteps<void> {
+function* completion(folder: string, { service, tree }: PackageManifest): DiskSteps<void> {
+  if (tree === undefined) return;
+  const { links, executables, writable = {} } = tree;
+  const toData = Object.keys(writable).map((name) =>
+    [join(tree.folder!, name), join("../../data", service, name)] as const
+  );
   for (const name of executables) {
     const path = join(folder, name);
     if ((lstatSync(path).mode & EXECUTABLE_MODE) !== EXECUTABLE_MODE) chmodSync(path, EXECUTABLE_MODE);
     yield;
   }
-  for (const [name, target] of Object.entries(links)) {
+  for (const [name, target] of [...Object.entries(links), ...toData]) {
     const path = join(folder, name);
-    const text = relative(dirname(name), target) || ".";
+    const text = relative(dirname(path), join(folder, target)) || ".";
     try {
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
       symlinkSync(text, path);

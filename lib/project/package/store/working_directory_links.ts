@@ -23,22 +23,17 @@ const INTO_PACKAGE = /^(?:\.\.\/)+packages\/[0-9a-f]{64}\//;
 /** Holds the hash of the package that is shown, then the paths of the links. The folder may be too large to search. */
 const RECORD_FILE = `.shown${HERE_SUFFIX}`;
 const SEPARATOR = "\0";
-/** A program opens such a file for writing even if it only reads. */
-const DATABASE_NAME = /\.(?:db|sqlite3?)$/i;
 
 /**
  * Makes the files that `[cell] files` names appear in the service's working directory, as links into the package. Their
  * folders are real, so what the service writes there outlasts the package. Releases share the working directory, so the
  * links belong to the newest release that runs. A file that the service has put there stays.
  *
- * A foreign program gets its whole folder so. Its databases are copied once instead, and are its own data from then on.
+ * A foreign program gets its whole folder so. Its `writable` paths are made once instead, and are its own data from then on.
  */
 export function linkFiles({ sha256, path, manifest }: Package, release: number, warn: (line: string) => void): void {
   const folder = dataDirectory(manifest.service);
-  const { shown: packed = {}, emptyFolders = [], entry } = manifest.tree ?? {};
-  const isSeed = (name: string): boolean =>
-    entry === undefined && DATABASE_NAME.test(name) && Object.hasOwn(manifest.files, packed[name]!);
-  const shown = Object.fromEntries(Object.entries(packed).filter(([name]) => !isSeed(name)));
+  const { shown = {}, writable = {} } = manifest.tree ?? {};
   const names = Object.keys(shown);
   const record = join(folder, RECORD_FILE);
   /** Returns the names that something else has. */
@@ -46,7 +41,6 @@ export function linkFiles({ sha256, path, manifest }: Package, release: number, 
     for (const name of (textIfReadable(record)?.split(SEPARATOR) ?? []).slice(1)) {
       if (!Object.hasOwn(shown, name)) remove(folder, name);
     }
-    for (const name of emptyFolders) makeFolder(folder, name);
     const hidden = names.filter((name) => !point(folder, name, join(path, shown[name]!)));
     if (names.length === 0) rmSync(record, { force: true });
     else replace(record, (draft) => writeFileSync(draft, [sha256, ...names].join(SEPARATOR)));
@@ -55,7 +49,10 @@ export function linkFiles({ sha256, path, manifest }: Package, release: number, 
   for (const name of show()) {
     warn(`${join(folder, name)} is there already, and hides the file of this name that was deployed`);
   }
-  for (const name of Object.keys(packed).filter(isSeed)) copyOnce(folder, name, join(path, packed[name]!));
+  for (const [name, seed] of Object.entries(writable)) {
+    if (seed === null) makeFolder(folder, name);
+    else copyOnce(folder, name, join(path, seed));
+  }
   if (names.length === 0) return;
   setInterval(() => {
     if ((textIfReadable(record)?.split(SEPARATOR) ?? [])[0] === sha256) return;

@@ -10,12 +10,13 @@ import { isInside, kindOf } from "./file_patterns.ts";
 
 /** No walk takes these, at any depth. */
 const PRIVATE_NAME = /^(?:\.git|\.env(?:\..*)?|\.cell|__pycache__)$/;
+const PLACEHOLDER = /^\.(?:gitkeep|keep|gitignore)$/;
 
 /** The absolute paths in a folder. No link was followed. */
 export interface FolderListing {
   readonly files: string[];
   readonly links: string[];
-  /** Also those of which everything stays out. */
+  /** Also those of which everything stays out, or that have only a placeholder for git. */
   readonly emptyFolders: string[];
 }
 
@@ -28,7 +29,9 @@ export function listFolder(root: string, staysOut: PathFilter): FolderListing {
   const walk = (folder: string): void => {
     const entries = readdirSync(folder, { withFileTypes: true })
       .filter((entry) => !PRIVATE_NAME.test(entry.name) && !staysOut(join(folder, entry.name), entry.isDirectory()));
-    if (entries.length === 0 && folder !== root) listing.emptyFolders.push(folder);
+    if (folder !== root && entries.every(({ name }) => PLACEHOLDER.test(name))) {
+      return void listing.emptyFolders.push(folder);
+    }
     for (const entry of entries) {
       const path = join(folder, entry.name);
       if (entry.isDirectory()) walk(path);

@@ -96,11 +96,12 @@ test("only the production packages are packed, with their commands", async () =>
 test("what a program writes stays in its data folder, and leaves the package whole", async () => {
   await using place = new TestHome();
   const folder = write(place, { "cell.toml": PROGRAM, "app.py": "1", "instance/app.db": "seed" });
-  mkdirSync(join(folder, "uploads"));
+  write(place, { "uploads/.gitkeep": "" });
   const first = await pack(folder);
   const data = show(first);
   writeFileSync(join(data, "instance/app.db"), "orders");
-  writeFileSync(join(data, "uploads/x"), "");
+  writeFileSync(join(serviceFiles(first).folder, "uploads/x"), "");
+  expect(readFileSync(join(serviceFiles(first).folder, "instance/app.db"), "utf8")).toBe("orders");
   await openPackage(first.sha256);
   show(await pack(write(place, { "app.py": "2", "instance/app.db": "another seed" })));
   expect(["app.py", "instance/app.db", "uploads/x"].map((name) => readFileSync(join(data, name), "utf8")))

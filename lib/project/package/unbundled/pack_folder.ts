@@ -4,7 +4,7 @@ import { CellError, counted } from "../../../base/mod.ts";
 import { programSettings } from "../config/program_settings.ts";
 import { CONFIG_FILE, configFile, type ServiceConfig } from "../config/service_config.ts";
 import { platformsOf } from "../format/native_platform.ts";
-import type { TreeManifest } from "../format/tree_manifest.ts";
+import { LINKED_FOLDER, type TreeManifest } from "../format/tree_manifest.ts";
 import type { PackedCode } from "../pack_bundle_or_tree.ts";
 import { exclusionsOf, filesMatching, isInside, kindOf, matcherOf } from "./file_patterns.ts";
 import { type FolderListing, gitignoreFilter, listFolder, listStaticFolder } from "./folder_files.ts";
@@ -14,6 +14,10 @@ import { assertSize, sizeText } from "./tree_size.ts";
 
 /** The part of a path that the working directory links to: a whole npm package, and any other file by itself. */
 const SHOWN_PART = /^node_modules\/(?:@[^/]+\/)?[^/]+|^.*/s;
+/** A program opens such a file for writing even if it only reads. */
+const DATABASE_NAME = /\.(?:db|sqlite3?)$/i;
+/** Holds the first content of the databases, whose own places in the package are links. */
+const SEEDS_FOLDER = `${LINKED_FOLDER}/seeds`;
 const NO_FILES: FolderListing = { files: [], links: [], emptyFolders: [] };
 
 /**
@@ -44,10 +48,18 @@ export function packFolder(folder: string, config: ServiceConfig): PackedCode {
   assertSize(content, folder);
 
   const layout = new TreeLayout(content, join(folder, CONFIG_FILE));
-  const nameOf = (path: string): string => layout.nameOf(path)!;
+  const linked = new Set(content.links.values());
+  const databases = new Set(
+    own.files.filter((file) => DATABASE_NAME.test(file) && !linked.has(file) && !served.files.includes(file)),
+  );
+  const nameOf = (path: string): string =>
+    databases.has(path) ? join(SEEDS_FOLDER, relative(folder, path)) : layout.nameOf(path)!;
+  const emptyFolders = own.emptyFolders.filter((path) => !content.holds(path));
   const contents = new Map([...content.files].sort().map((file) => [file, readFileSync(file)]));
   const platforms = program === undefined ? [] : platformsOf(contents.get(program)!);
-  const inner = [...content.files, ...content.links.keys()].filter((path) => isInside(path, folder));
+  const inner = [...content.files, ...content.links.keys()].filter((path) =>
+    isInside(path, folder) && !databases.has(path)
+  );
   const shown = command === undefined ? [] : inner.map((path) => SHOWN_PART.exec(relative(folder, path))![0]);
   const tree: TreeManifest = {
     folder: nameOf(folder),
@@ -56,7 +68,11 @@ export function packFolder(folder: string, config: ServiceConfig): PackedCode {
     executables: [...contents.keys()].filter((file) => file === program || statSync(file).mode & 0o100).map(nameOf),
     native: platforms.length === 0 ? {} : { [command![0]!]: platforms },
     shown: Object.fromEntries(shown.map((name) => [name, nameOf(join(folder, name))])),
-    emptyFolders: own.emptyFolders.map((path) => relative(folder, path)).sort(),
+    writable: Object.fromEntries(
+      [...emptyFolders, ...databases].sort().map((
+        path,
+      ) => [relative(folder, path), databases.has(path) ? nameOf(path) : null]),
+    ),
   };
   const bytes = contents.values().reduce((sum, { length }) => sum + length, 0);
   return {

@@ -1,0 +1,105 @@
+import { afterAll, beforeAll, expect, test } from "bun:test";
+import { chmodSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { HttpSite, KeptService } from "../../lib/service/agent_api/mod.ts";
+import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
+
+const LISTENER =
+  `require("node:http").createServer((_, response) => response.end("hi")).listen(process.env.PORT, "127.0.0.1");`;
+
+let cluster: TestCluster;
+let ann: ClusterNode;
+let bob: ClusterNode;
+
+// Only ann's agent has the program `only-here` on its PATH.
+const tools = TestCluster.ofHomes({ tools: {} });
+const tool = tools.node("tools").write("bin/only-here", "#!/bin/sh\nexec sleep 1000\n");
+
+beforeAll(async () => {
+  chmodSync(tool, 0o755);
+  cluster = await TestCluster.start({ ann: { env: { PATH: `${dirname(tool)}:${process.env["PATH"]}` } }, bob: {} });
+  [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
+});
+afterAll(async () => {
+  await cluster?.[Symbol.asyncDispose]();
+  await tools[Symbol.asyncDispose]();
+});
+
+function folder(node: ClusterNode, name: string, config: string, files: Record<string, string> = {}): string {
+  for (const [file, text] of Object.entries(files)) node.write(`${name}/${file}`, text);
+  return dirname(node.write(`${name}/cell.toml`, config));
+}
+
+const site = (node: ClusterNode, name: string, host: string): string =>
+  folder(node, name, `[cell.http]\nhosts = ["${host}"]`, { "index.html": name });
+
+async function expectRefusal(node: ClusterNode, args: string[], message: string): Promise<void> {
+  expect(await node.cell(args)).toMatchObject({ exit: 1, stderr: expect.stringContaining(message) });
+}
+
+test("a host belongs to one service in the whole cluster", async () => {
+  const ownerAtBob = async (host: string) =>
+    (await bob.call<HttpSite[]>("nucleus", "sites")).find(({ hosts }) => hosts.includes(host))?.service;
+  expect((await ann.ok(["deploy", site(ann, "shop", "a.example")])).stderr).toContain("cell deploy gateway");
+  await until(async () => await ownerAtBob("a.example") === "shop", "bob knows the claim");
+  const rival = site(bob, "blog", "a.example");
+  for (const how of [[], ["--keep", "1"]]) {
+    await expectRefusal(bob, ["deploy", rival, ...how], "a.example belongs to shop");
+  }
+
+  const { stderr } = await ann.ok(["deploy", site(ann, "shop", "b.example"), "--observe", "0"]);
+  expect(stderr).toContain('http.hosts: ["a.example"] -> ["b.example"]');
+  await until(async () => await ownerAtBob("a.example") === undefined, "the host is free");
+  await bob.ok(["deploy", rival, "--keep", "2"]);
+  await expectRefusal(ann, ["rollback", "shop"], "a.example belongs to blog");
+  await bob.ok(["rm", "blog"]);
+  await until(async () => await ownerAtBob("a.example") === undefined, "the host is free again");
+});
+
+test("a database is built, writes into its data folder, and gets no second instance", async () => {
+  const config = '[cell]\nbuild = ["cp", "source.txt", "db.js"]\ncommand = ["node", "db.js"]\n';
+  const writes =
+    `for (const name of ["app.db", "uploads/x"]) require("node:fs").appendFileSync(__dirname + "/" + name, "+");`;
+  const files = { "source.txt": writes + LISTENER, "app.db": "seed", "uploads/.gitkeep": "" };
+  const db = folder(ann, "db", `${config}[cell.tcp]`, files);
+  await ann.ok(["deploy", db]);
+  expect(["app.db", "uploads/x"].map((name) => readFileSync(join(ann.home, "data/db", name), "utf8"))).toEqual([
+    "seed+",
+    "+",
+  ]);
+  const attempts = [["-i", "2"], ["--canary", "5%", "-e", "A=1"], ["--parallel"], ["--keep", "3"], [
+    "--spread",
+    "node",
+    "-i",
+    "3",
+  ]];
+  for (const args of [["scale", "db", "2"], ...attempts.map((options) => ["deploy", db, ...options])]) {
+    await expectRefusal(ann, args, "two would share the data folder");
+  }
+  await expectRefusal(ann, ["deploy", folder(ann, "db", config)], "[cell.tcp]: the table is gone");
+});
+
+test("a node that lacks the machine's program gets no replica, and says why", async () => {
+  const job = folder(bob, "job", '[cell]\ncommand = ["only-here"]');
+  await expectRefusal(bob, ["deploy", job], "this node lacks the program only-here");
+  const { stderr } = await bob.ok([
+    "deploy",
+    job,
+    "--keep",
+    "2",
+    "--where",
+    `arch=${process.arch === "x64" ? "amd64" : "aarch64"}`,
+  ]);
+  expect(stderr).toContain("bob gets no replica: it lacks the program only-here");
+  expect(await bob.call<KeptService>("nucleus", "kept", "job")).toMatchObject({
+    holders: [{ node: "ann", up: 2 }],
+    unfit: [{ node: "bob", reason: "lacks the program only-here" }],
+  });
+});
+
+test("a binary for another processor is refused at once", async () => {
+  const header = `\x7fELF${"\0".repeat(14)}\x28${"\0".repeat(300)}`;
+  const board = folder(ann, "board", '[cell]\ncommand = ["./server"]', { server: header });
+  await expectRefusal(ann, ["deploy", board], "./server is a program for linux-arm");
+  await expectRefusal(ann, ["deploy", board, "--keep", "1"], "and the program is for linux-arm");
+});
