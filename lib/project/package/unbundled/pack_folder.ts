@@ -30,6 +30,9 @@ export function packFolder(folder: string, config: ServiceConfig): PackedCode {
   const isExcluded = matcherOf(folder, exclusionsOf(patterns));
   const own = command === undefined ? NO_FILES : listOwnFiles(folder, isExcluded);
   const served = http?.static === undefined ? NO_FILES : listStaticFolder(folder, http.static);
+  if (command === undefined && served.files.length === 0) {
+    throw new CellError("INVALID_ARGUMENT", `[cell.http] static: ${join(folder, http!.static!)} has no files to serve`);
+  }
   const content = new TreeContent();
   const warnings: string[] = [];
   for (const file of [...own.files, ...served.files, ...configuredFiles(folder, patterns)]) {
