@@ -56,6 +56,25 @@ test("a host belongs to one service in the whole cluster", async () => {
   await until(async () => await ownerAtBob("a.example") === undefined, "the host is free again");
 });
 
+test("an installed service has only the hosts that its operator gives it", async () => {
+  const config = '[cell.http]\nstatic = "dist"\nhosts = ["author.example"]';
+  const files = {
+    "package.json": '{ "main": "src/a.ts" }',
+    "src/a.ts": "export const f = () => 1;",
+    "dist/index.html": "",
+  };
+  await ann.ok(["registry", "publish", folder(ann, "wiki", config, files), "--no-mirror"]);
+  const hostsAfter = async (...options: string[]) => {
+    await ann.ok(["registry", "install", "wiki", ...options]);
+    return (await ann.call<HttpSite[]>("nucleus", "sites")).find(({ service }) => service === "wiki")?.hosts;
+  };
+  expect(await hostsAfter()).toEqual([]);
+  expect(await hostsAfter("--host", "Mine.example")).toEqual(["mine.example"]);
+  expect(await hostsAfter("--env", "A=1")).toEqual(["mine.example"]);
+  await expectRefusal(ann, ["registry", "install", "wiki", "--host", "b.example"], "b.example belongs to shop");
+  expect((await ann.cell(["registry", "install", "wiki", "--host", "a b"])).stderr).toContain("--host: expected");
+});
+
 test("a database is built, writes into its data folder, and gets no second instance", async () => {
   const config = '[cell]\nbuild = ["cp", "source.txt", "db.js"]\ncommand = ["node", "db.js"]\n';
   const writes =

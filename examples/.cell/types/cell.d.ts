@@ -246,6 +246,16 @@ declare module "cell" {
     readonly publishedAt: number;
   }
 
+  /** The HTTP request that a method was called for. */
+  export interface RequestContext {
+    readonly method: string;
+    /** Without the query. */
+    readonly path: string;
+    readonly headers: Headers;
+    /** The client's IP address. Behind a proxy, the gateway needs `trusted_proxies` to know it. */
+    readonly address: string;
+  }
+
   /** The call that is being answered. */
   export interface CallContext {
     /** Epoch milliseconds after which nobody waits for the answer; undefined without a deadline. */
@@ -275,6 +285,8 @@ declare module "cell" {
     readonly method: string;
     /** Undefined in an ordinary call, also of a handler. */
     readonly event?: EventContext | undefined;
+    /** The browser's request, if it came to the path `[cell.http] methods`. Nested calls do not inherit it. */
+    readonly request?: RequestContext | undefined;
   }
 
   /** The call that is being answered; throws FAILED_PRECONDITION outside of one. */

@@ -1,6 +1,6 @@
 /** What tests of services import. `cell test` resolves it, and so does the npm package. */
 declare module "cell/test" {
-  import type { CallContext, EventContext, Publisher } from "cell";
+  import type { CallContext, EventContext, Publisher, RequestContext } from "cell";
 
   /** The services whose types are known, by name. `cell check` adds each one that it records. */
   // deno-lint-ignore no-empty-interface
@@ -59,6 +59,8 @@ declare module "cell/test" {
     method?: string;
     /** Makes the call the delivery of an event: `{}` is a first attempt, `{ id: "a", attempt: 2 }` a repeated one. */
     event?: Partial<EventContext>;
+    /** Makes the call that of a browser: `{ headers: { cookie: "session=1" } }`. */
+    request?: Partial<Omit<RequestContext, "headers">> & { headers?: Record<string, string> };
   }
 
   /** Runs `action` as if it answered a call: `context()` gives these options there, also after an await. */

@@ -3,6 +3,8 @@ import { dirname, extname, join, resolve } from "node:path";
 import { declareModule, type Schema } from "../../schema/mod.ts";
 import { readWithEvidence } from "../../schema/typescript/mod.ts";
 import { foldersAbove } from "../../host/file_trust/mod.ts";
+import { withProxyMethods } from "../../service/proxy_protocol/mod.ts";
+import { programSettings } from "./config/program_settings.ts";
 import { bundle } from "./bundler/bundle.ts";
 import { type Edge, isPackageName } from "./bundler/import_graph.ts";
 import { needsTree } from "./pack_bundle_or_tree.ts";
@@ -53,7 +55,7 @@ export async function listBuildInputs(
     services: [...new Set([...remotes.keys(), ...graph.services, ...tree?.services ?? []])].sort(),
     opened: tree?.opened ?? [],
     configFile,
-    species: result.schema.species,
+    species: withProxyMethods(result.schema, programSettings(config)).species,
   };
 }
 

@@ -1,5 +1,5 @@
 import { readFileSync, realpathSync, statSync } from "node:fs";
-import { basename, join, relative } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { CellError, decodeText, MIB } from "../../base/mod.ts";
 import { isGitPath } from "../git/mod.ts";
 import { CONFIG_FILE, configFile, listBuildInputs, type SourceEntry, sourceEntry } from "../../project/package/mod.ts";
@@ -40,7 +40,7 @@ export async function collectSource(working: WorkingSource): Promise<{ source: P
   }
   const source: PackageSource = {
     service: name,
-    start: config.entry === undefined ? basename(file) : ".",
+    start: config.entry === undefined && dirname(file) === folder ? basename(file) : ".",
     executables: paths.filter((path) => (statSync(join(folder, path)).mode & 0o100) !== 0),
     opened: inputs.opened.map((path) => relative(folder, path)).filter((path) => files.has(path)).sort(),
     files: new Map([...files].sort(([a], [b]) => a < b ? -1 : 1)),

@@ -1,4 +1,4 @@
-import { CellError } from "../../../base/mod.ts";
+import { CellError, tolerating } from "../../../base/mod.ts";
 import { isTable, listOf, refined, text, type ValueType } from "../../../host/toml/mod.ts";
 
 /** Each host is part of a record that all nodes hold. */
@@ -47,7 +47,7 @@ export const HOSTS: ValueType<string[]> = refined(
 
 /** Reads host names that no `cell.toml` has. Throws INVALID_ARGUMENT, which begins with `what`. */
 export function parseHosts(names: readonly string[], what: string): string[] {
-  const hosts = HOSTS.read([...names]);
+  const hosts = tolerating(RangeError, () => HOSTS.read([...names]));
   if (hosts !== undefined) return hosts;
   throw new CellError("INVALID_ARGUMENT", `${what}: expected ${HOSTS.expected}, found ${JSON.stringify(names)}`);
 }
