@@ -122,6 +122,8 @@ export class HttpProxy {
       if (this.options.stopping.aborted) return statusResponse(503, RETRY_AFTER);
       const headers = headersOf(response.head);
       for (const name of ["sec-websocket-accept", "sec-websocket-extensions", "content-length"]) headers.delete(name);
+      // The runtime would choose the first subprotocol that the client offers, where the service has chosen none.
+      request.headers.delete("sec-websocket-protocol");
       isUpgraded = server.upgrade(request, { data: socket.client, headers });
       if (!isUpgraded) return statusResponse(400, { "Sec-WebSocket-Version": "13" });
     } finally {
