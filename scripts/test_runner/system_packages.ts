@@ -21,6 +21,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "openssh-client": ["ssh"],
   "openssh-server": ["/usr/sbin/sshd"],
   "openssl": ["openssl"],
+  "postgresql": ["pg_ctlcluster"],
   "python3-venv": ["python3", PYTHON_VENV],
   "qemu-user-static": ["/usr/bin/qemu-aarch64-static"],
   "rust-clippy": ["clippy-driver"],
@@ -32,8 +33,8 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "zsh": ["zsh"],
 };
 
-/** An init system, and a server that Debian starts at once. Only CI installs these; a developer has to ask for them. */
-const ONLY_IN_CI = ["systemd", "openssh-server"];
+/** An init system, and servers that Debian starts at once. Only CI installs these; a developer has to ask for them. */
+const ONLY_IN_CI = ["systemd", "openssh-server", "postgresql"];
 
 /** Installs the absent packages, on Debian and its relatives, if this user may. Otherwise their tests skip or fail. */
 export function installSystemPackages(): void {

@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
 import { KIB } from "../../lib/base/mod.ts";
+import { propertySeeds } from "../../lib/base/testing/mod.ts";
 import { RawHttp } from "../gateway/raw_http.ts";
 import { TestGateway } from "../gateway/test_gateway.ts";
 import { TestCluster } from "../harness/mod.ts";
@@ -102,7 +103,7 @@ test("requests get the same answers directly and through the gateway", async () 
       expect(proxied.headers.get("content-length")).toEqual(length);
     }
   };
-  await fc.assert(fc.asyncProperty(requests, isFaithful), { numRuns: 600 });
+  for (const seed of propertySeeds()) await fc.assert(fc.asyncProperty(requests, isFaithful), { seed, numRuns: 600 });
 });
 
 test("the listed differences: the path is resolved, a GET loses its body, and X-Forwarded-For is the gateway's", async () => {
