@@ -7,8 +7,11 @@ const IDLE_MS_MAX = 500;
 const DIAL_STALL_MS = 10;
 /** The kernel repeats a dropped connect after a second. One that ends sooner was not dropped: this process was busy. */
 const DIAL_REPEAT_MS = 900;
-/** When requests wait this long for the backlog, one more connect is tried: the program may have accepted and be slow. */
-const PROBE_MS = 20;
+/**
+ * So long after a dropped connect, one more connection is tried: the program may have accepted the others and be slow to answer.
+ * The time halves with each try.
+ */
+const PROBE_MS = 32;
 /** The most dropped connects that the kernel still repeats. */
 const DIALS_MAX = 64;
 
@@ -34,6 +37,7 @@ export class ConnectionPool {
   #dials = 0;
   #isDialing = false;
   #isClosed = false;
+  #probeMs = PROBE_MS;
   #probeTimer: Timer | undefined;
   #sweepTimer: Timer | undefined;
 
@@ -81,16 +85,13 @@ export class ConnectionPool {
 
   #dialIfNeeded(): void {
     if (this.#waiters.size === 0 || this.#isDialing || this.#dials >= DIALS_MAX) return;
-    if (this.#unanswered < this.#backlog) {
-      clearTimeout(this.#probeTimer);
-      this.#probeTimer = undefined;
-      return void outsideCalls(() => this.#dial());
-    }
+    if (this.#unanswered < this.#backlog) return void outsideCalls(() => this.#dial());
     this.#probeTimer ??= setTimeout(() => {
       this.#probeTimer = undefined;
-      this.#backlog = this.#unanswered + 1;
+      this.#probeMs /= 2;
+      this.#backlog = Math.max(this.#backlog, this.#unanswered) + 1;
       this.#dialIfNeeded();
-    }, PROBE_MS);
+    }, Math.ceil(this.#probeMs));
   }
 
   async #dial(): Promise<void> {
@@ -98,6 +99,7 @@ export class ConnectionPool {
     let isStalled = false;
     const timer = setTimeout(() => {
       isStalled = true;
+      this.#probeMs = PROBE_MS;
       this.#isDialing = false;
       this.#backlog = Math.max(0, this.#unanswered - 1);
       this.#dialIfNeeded();
