@@ -12,6 +12,7 @@ import {
 } from "../../net/wire/mod.ts";
 import {
   CallTable,
+  countStreamGarbage,
   DeadlineQueue,
   DeadlineSweep,
   DeadPeerDetector,
@@ -180,6 +181,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
       throw asCellError(thrown);
     }
     this.link.commit();
+    if (call.method!.isProxy) countStreamGarbage(cost);
     return cost;
   }
 
@@ -367,6 +369,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     } catch (thrown) {
       return call.abort(this.mismatch(call, thrown));
     }
+    if (call.method!.isProxy) countStreamGarbage(frame.end - frame.start);
     if (call.timedAt > 0) call.answeredAt ??= performance.now();
     incoming.push(value, frame.end - frame.start);
     if ((frame.flags & Flag.last) !== 0) call.succeed(undefined);

@@ -1,6 +1,6 @@
 import { compileMethod, type MethodCodec, type Schema, unknownCodec } from "../../schema/mod.ts";
 import { type Gene, geneOf } from "../../net/wire/mod.ts";
-import { DEFAULT_TIMEOUT_MS } from "../call_conventions/mod.ts";
+import { DEFAULT_TIMEOUT_MS, proxyKindOf } from "../call_conventions/mod.ts";
 
 /** What a client knows of a method in order to call it. */
 export interface ClientMethod {
@@ -18,6 +18,7 @@ export interface ClientMethod {
   readonly defaultTimeoutMs: number;
   /** It has neither streams nor a time limit of its own: a request needs nothing but the arguments. */
   readonly isPlain: boolean;
+  readonly isProxy: boolean;
 }
 
 /** A method of the schema that the client calls with, at `index` of the server's. */
@@ -36,6 +37,7 @@ export function clientMethod(schema: Schema, name: string, index: number): Clien
     timeoutMs: method.timeoutMs,
     defaultTimeoutMs: method.timeoutMs ?? (hasStreams ? Infinity : DEFAULT_TIMEOUT_MS),
     isPlain: !hasStreams && method.timeoutMs === undefined,
+    isProxy: proxyKindOf(name) !== undefined,
   };
 }
 
@@ -51,5 +53,6 @@ export function reservedMethod(name: string, index: number): ClientMethod {
     timeoutMs: undefined,
     defaultTimeoutMs: DEFAULT_TIMEOUT_MS,
     isPlain: true,
+    isProxy: false,
   };
 }

@@ -12,3 +12,4 @@ export { IncomingStream, type IncomingStreamOwner, itemCost } from "./incoming_s
 export { KeepAlive, type KeepAliveOwner } from "./keep_alive.ts";
 export { isStreamSource, OutgoingStream, type OutgoingStreamOwner, type StreamSource } from "./outgoing_stream.ts";
 export { PushedStream } from "./pushed_stream.ts";
+export { countStreamGarbage } from "./stream_garbage.ts";

@@ -20,7 +20,14 @@ import {
   Reflection,
   REFLECTION_FIRST,
 } from "../call_conventions/mod.ts";
-import { CallTable, DeadPeerDetector, KeepAlive, type KeepAliveOwner, SWEPT_FROM_MS } from "../connection/mod.ts";
+import {
+  CallTable,
+  countStreamGarbage,
+  DeadPeerDetector,
+  KeepAlive,
+  type KeepAliveOwner,
+  SWEPT_FROM_MS,
+} from "../connection/mod.ts";
 import { type Caller, callerOf, localCallerOf } from "./caller_identity.ts";
 import type { CallerStats } from "../stats/mod.ts";
 import { RequestMetadata } from "./request_metadata.ts";
@@ -234,6 +241,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   /** Sends one item of a result stream; returns what it takes from the credit. Throws INTERNAL when it does not fit. */
   sendItem(call: ActiveCall, value: unknown): number {
     const cost = this.frames.item(call, value);
+    if (call.served.proxyKind !== undefined) countStreamGarbage(cost);
     this.commit();
     return cost;
   }
@@ -415,6 +423,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     } catch (thrown) {
       return this.refuseCall(call, thrown as CellError);
     }
+    if (served.proxyKind !== undefined) countStreamGarbage(end - start);
     incoming.push(value, end - start);
     if ((flags & Flag.last) !== 0) incoming.end();
   }
