@@ -6,6 +6,8 @@ export interface ReleaseTimeouts {
   readonly startTimeoutMs: number;
   /** How long a draining process gives its calls. */
   readonly drainTimeoutMs: number;
+  /** Whether `startTimeoutMs` also bounds all attempts together, for those who wait. @default false */
+  readonly boundsAllAttempts?: boolean;
 }
 
 /**

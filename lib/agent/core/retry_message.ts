@@ -1,4 +1,4 @@
-import { SECOND } from "../../base/mod.ts";
+import { counted, SECOND } from "../../base/mod.ts";
 import { isRepeatedFailure } from "./crash_loop.ts";
 import type { Effect } from "./effect.ts";
 import type { Slot } from "./slot.ts";
@@ -12,5 +12,5 @@ export function retryMessage({ id, phase, failures, reason, startAt, hasConflict
   const message = `${reason}; it is started again in ${((startAt - now) / SECOND).toFixed(1)} s`;
   if (phase !== "crash-looping") return { ...event, level: "warn", message };
   const isRepeated = isRepeatedFailure(failures);
-  return { ...event, level: "error", message: `crash-looping after ${failures} failures: ${message}`, isRepeated };
+  return { ...event, level: "error", message: `crash-looping after ${counted(failures, "failure")}: ${message}`, isRepeated };
 }

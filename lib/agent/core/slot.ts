@@ -71,6 +71,8 @@ export class Slot {
   #spawnFailures = 0;
   #finalCheckAt: number | undefined;
   #startedAt: number;
+  /** When the first of its `failures` was started. */
+  #failingSince = 0;
   #hasStarted = false;
   #liveness: Liveness;
   #observedFrom: CallCounts = NONE;
@@ -187,8 +189,13 @@ export class Slot {
     const extraStartMs = Math.max(0, this.timeouts.startTimeoutMs - DEFAULT_TIMEOUTS.startTimeoutMs);
     const startMs = (this.upSince ?? now) - this.#startedAt;
     this.failures = failuresAfter(this.failures, now - this.#startedAt - Math.min(startMs, extraStartMs));
-    this.#wait(restartWaitMs(Math.max(1, this.failures), random()), now);
-    if (isCrashLoop(this.failures)) this.#enter("crash-looping", now);
+    if (this.failures <= 1) this.#failingSince = this.#startedAt;
+    const waitMs = restartWaitMs(Math.max(1, this.failures), random());
+    // The next attempt would take as long as this one.
+    const isOutOfTime = this.timeouts.boundsAllAttempts === true && this.upSince === undefined &&
+      now + waitMs + startMs >= this.#failingSince + this.timeouts.startTimeoutMs;
+    this.#wait(waitMs, now);
+    if (isOutOfTime || isCrashLoop(this.failures)) this.#enter("crash-looping", now);
   }
 
   /**

@@ -12,7 +12,8 @@ export function timeoutsOf(sha256: string | undefined): ReleaseTimeouts {
     const { startTimeoutMs, drainTimeoutMs } = releaseSettings(manifest);
     // A foreign program is asked to end when its calls have drained.
     const stopMs = programSettings(manifest).command === undefined ? 0 : stopTimeoutMs(drainTimeoutMs);
-    return { startTimeoutMs, drainTimeoutMs: drainTimeoutMs + stopMs };
+    const boundsAllAttempts = manifest.format === PROGRAM_FORMAT;
+    return { startTimeoutMs, drainTimeoutMs: drainTimeoutMs + stopMs, ...boundsAllAttempts && { boundsAllAttempts } };
   }, DEFAULT_TIMEOUTS);
 }
 

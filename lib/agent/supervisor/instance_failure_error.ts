@@ -1,5 +1,6 @@
 import { CellError, type Code } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
+import { effectiveUserId } from "../../host/sys/mod.ts";
 import type { InstanceView } from "../core/mod.ts";
 import { ownerOfPortIn } from "../../service/mod.ts";
 import {
@@ -14,6 +15,10 @@ import {
 /** How programs say that a lock, a device or a database is another process's. */
 const LOCKED =
   /\b(?:EAGAIN|EBUSY|ELOCKED|EWOULDBLOCK|SQLITE_BUSY)\b|(?:database|file|port|device) is (?:already )?(?:locked|busy|being held|in use)|resource (?:busy|temporarily unavailable)|(?:cannot|could not) (?:get |acquire )?(?:the )?lock/i;
+/** How PostgreSQL, MySQL and others say that they do not run as root. */
+const REFUSES_ROOT = /\b(?:not|n't|how to) (?:be )?run (?:\w+ )?as root\b|"root" execution/i;
+const ROOT_ADVICE = "A service runs as the user of its agent, and this agent runs as root. Run the agent as a normal user, " +
+  "who then owns the data folder as well.";
 /** How runtimes and libraries say that an address is taken. */
 export const ADDRESS_IN_USE =
   /EADDRINUSE|address (?:is )?already in use|\bport \S+ (?:is )?(?:already )?in use|bind: address in use/i;
@@ -50,6 +55,7 @@ function linesAbout(instance: string): string[] {
 
 /** Who has the port that an instance could not have, unless `lines` say it, or else how the instance before could free it. */
 function adviceFor(lines: readonly string[], error: readonly string[], hasOthers: boolean): string {
+  if (effectiveUserId() === 0 && lines.some((line) => REFUSES_ROOT.test(line))) return `\n${ROOT_ADVICE}`;
   const taken = error.filter((line) => ADDRESS_IN_USE.test(line));
   const owner = taken.length === 0 ? undefined : ownerOfPortIn(taken.join("\n"));
   if (owner !== undefined) return lines.includes(owner) ? "" : `\n${owner}`;

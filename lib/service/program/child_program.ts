@@ -1,13 +1,11 @@
 import { basename } from "node:path";
 import { CellError, errorCode, MS, SECOND, succeeds } from "../../base/mod.ts";
-import { effectiveUserId, type ProcessTree, type TreeWatcher } from "../../host/sys/mod.ts";
+import { type ProcessTree, type TreeWatcher } from "../../host/sys/mod.ts";
 import { findProgram, searchPath } from "./command_line.ts";
 
 const POLL_MS = 20 * MS;
 /** A process that SIGKILL has not ended by then waits in the kernel. The agent goes on waiting for it. */
 const KILLED_MS_MAX = 1 * SECOND;
-/** Programs that refuse to run as root, or do unless they are told a user. */
-const REFUSES_ROOT = /\b(?:postgres|postmaster|initdb|pg_ctl|mysqld|mariadbd|memcached|elasticsearch)\b/;
 
 /** How a child is started. */
 export interface ChildOptions {
@@ -51,10 +49,7 @@ export class ChildProgram {
 
   /** What may help a user whose program has ended at its start. Empty if nothing is known. */
   get advice(): string {
-    if (this.#process.exitCode === 0) return ". A service has to keep running, and to stay in the foreground";
-    const [refuser] = REFUSES_ROOT.exec(this.options.command.join(" ")) ?? [];
-    if (refuser === undefined || effectiveUserId() !== 0) return "";
-    return `. It runs as root, because cell does, and ${refuser} refuses that. Run cell as a normal user`;
+    return this.#process.exitCode === 0 ? ". A service has to keep running, and to stay in the foreground" : "";
   }
 
   /**

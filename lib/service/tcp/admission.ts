@@ -14,12 +14,22 @@ export function ownUser(): Admission {
 
 /** Admits the processes of a tree, and its root. */
 export function ownProcesses(tree: ProcessTree): Admission {
+  /** The sockets that the last search has passed. A burst of connections costs one search. */
+  const seen = new Set<string>();
   // A client often makes one connection after the other.
   let lastPid: number | undefined;
   return byClient(({ inode }) => {
-    const pids = tree.pids().sort((one, other) => Number(other === lastPid) - Number(one === lastPid));
-    lastPid = pids.find((pid) => hasSocket(pid, inode));
-    return lastPid === undefined ? "it came from a process outside of this instance" : undefined;
+    const wanted = `socket:[${inode}]`;
+    if (seen.has(wanted)) return undefined;
+    seen.clear();
+    for (const pid of tree.pids().sort((one, other) => Number(other === lastPid) - Number(one === lastPid))) {
+      for (const file of openFiles(pid)) {
+        if (!seen.add(file).has(wanted)) continue;
+        lastPid = pid;
+        return undefined;
+      }
+    }
+    return "it came from a process outside of this instance";
   });
 }
 
@@ -34,8 +44,9 @@ function byClient(judge: (client: ClientSocket) => string | undefined): Admissio
   };
 }
 
-/** A new socket usually has one of the highest descriptors. */
-function hasSocket(pid: number, inode: number): boolean {
-  return namesIfReadable(`/proc/${pid}/fd`).map(Number).sort((one, other) => other - one)
-    .some((fd) => orElse(() => readlinkSync(`/proc/${pid}/fd/${fd}`), "") === `socket:[${inode}]`);
+/** A new socket usually has one of the highest descriptors, so those come first. */
+function* openFiles(pid: number): Generator<string> {
+  for (const fd of namesIfReadable(`/proc/${pid}/fd`).map(Number).sort((one, other) => other - one)) {
+    yield orElse(() => readlinkSync(`/proc/${pid}/fd/${fd}`), "");
+  }
 }

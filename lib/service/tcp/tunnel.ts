@@ -71,7 +71,8 @@ export class Tunnel {
     try {
       await relay(socket, client);
     } catch (error) {
-      if (!socket.destroyed) this.#refuse(socket, toCellError(error).message);
+      if (socket.destroyed || !this.#server.listening) reset(socket);
+      else this.#refuse(socket, toCellError(error).message);
     } finally {
       this.#clients.set(client, this.#clients.get(client)! - 1);
     }
