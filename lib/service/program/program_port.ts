@@ -55,11 +55,15 @@ function freePort(): number {
     using listener = Bun.listen({ hostname: HOST, port: 0, socket: { data() {} } });
     return listener.port;
   } catch (error) {
-    throw new CellError(
-      "FAILED_PRECONDITION",
-      `it cannot have a port at ${HOST}: ${errorCode(error)}. Under Landlock that needs [cell.capsid] network = "all"`,
-    );
+    throwWithoutPort(error);
   }
+}
+
+/** Explains why this process could not listen at a port of the system's choice. */
+export function throwWithoutPort(error: unknown): never {
+  const code = errorCode(error);
+  const advice = code === "EACCES" ? '. Under Landlock, TCP needs [cell.capsid] network = "all"' : "";
+  throw new CellError("FAILED_PRECONDITION", `it cannot have a port at ${HOST}: ${code}${advice}`);
 }
 
 function addressOf({ host, port }: TcpListener): string {

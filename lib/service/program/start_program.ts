@@ -8,7 +8,7 @@ import type { HttpSettings, ProgramSettings } from "../proxy_protocol/mod.ts";
 import { ChildProgram } from "./child_program.ts";
 import { withPlaceholders } from "./command_line.ts";
 import { awaitHealth, type HealthCheck } from "./health_checks.ts";
-import { HOST, ProgramPort } from "./program_port.ts";
+import { HOST, ProgramPort, throwWithoutPort } from "./program_port.ts";
 
 /** A program without a port is ready when it has run for so long. */
 const SETTLE_MS = 1 * SECOND;
@@ -106,8 +106,9 @@ export async function openTunnels(
       admit: ownProcesses(tree),
       warn: (message) => log(`warn: the port that leads to ${used}: ${message}`),
     });
+    const port = await tunnel.listen(0).catch(throwWithoutPort);
     const prefix = used.toUpperCase().replaceAll("-", "_");
-    Object.assign(process.env, { [`${prefix}_HOST`]: HOST, [`${prefix}_PORT`]: String(await tunnel.listen(0)) });
+    Object.assign(process.env, { [`${prefix}_HOST`]: HOST, [`${prefix}_PORT`]: String(port) });
   }
 }
 
