@@ -15,10 +15,13 @@ export function helpText(version: string, style: Style): string {
     const entries = COMMANDS.filter((entry) => entry.group === group);
     const others = entries.filter((entry) => !entry.isEssential).map(({ name }) => name);
     const also = others.join(", ");
-    // A long list begins further left.
-    const column = Math.min(USAGE_WIDTH + 2, HELP_WIDTH - "also: ".length - also.length);
+    // A long list begins further left, and a longer one takes two lines.
+    const leftmost = HELP_WIDTH - "also: ".length - also.length;
+    const column = leftmost > group.length ? Math.min(USAGE_WIDTH + 2, leftmost) : USAGE_WIDTH + 2;
+    const list = Bun.wrapAnsi(also, HELP_WIDTH - column - "also: ".length)
+      .replaceAll("\n", `\n${" ".repeat(column + "also: ".length)}`);
     return [
-      `${style.bold(group)}${" ".repeat(column - group.length)}${style.dim("also:")} ${also}`,
+      `${style.bold(group)}${" ".repeat(column - group.length)}${style.dim("also:")} ${list}`,
       ...entries.filter((entry) => entry.isEssential).map(commandLine),
     ];
   });
@@ -28,7 +31,6 @@ export function helpText(version: string, style: Style): string {
     style.bold("Examples"),
     "  cell new hello && cell run hello/hello.ts",
     "  cell up && cell deploy hello/hello.ts --instances 3 && cell ps",
-    "",
     "`cell help commands` lists every command, `cell COMMAND --help` explains one.",
   ].join("\n");
 }

@@ -120,9 +120,10 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
       storeProblems(instances),
       programProblems(instances),
     ]);
+    const ofPrograms = exposed.map(({ service, warning }) => `${service}: ${warning}`);
     const ofGateway = gatewayLines.map((line) => `gateway: ${line}`);
     // A restart of the machine, which a watchdog may order, helps with none of these.
-    const notes = [...losses, ...lostHosts, ...exposed, ...ofGateway, ...ofStore, ...diskProblems()];
+    const notes = [...losses, ...lostHosts, ...ofPrograms, ...ofGateway, ...ofStore, ...diskProblems()];
     return { healthy: healthy && failing.length === 0, problems: [...problems, ...failing, ...notes] };
   }
 
@@ -242,7 +243,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     const closed = await this.#gatewayProblems.of(service, this.local.instances());
     if (closed.length > 0) return closed.join(" ");
     const { exposed } = await programProblems(this.local.instances().filter((one) => one.service === service));
-    return this.#supervisor.lostPorts.warningOf(service) ?? exposed[0] ?? null;
+    return this.#supervisor.lostPorts.warningOf(service) ?? exposed[0]?.warning ?? null;
   }
 
   takeName(registration: Registration): Promise<number> {

@@ -12,5 +12,10 @@ export function retryMessage({ id, phase, failures, reason, startAt, hasConflict
   const message = `${reason}; it is started again in ${((startAt - now) / SECOND).toFixed(1)} s`;
   if (phase !== "crash-looping") return { ...event, level: "warn", message };
   const isRepeated = isRepeatedFailure(failures);
-  return { ...event, level: "error", message: `crash-looping after ${counted(failures, "failure")}: ${message}`, isRepeated };
+  return {
+    ...event,
+    level: "error",
+    message: `crash-looping after ${counted(failures, "failure")}: ${message}`,
+    isRepeated,
+  };
 }

@@ -15,7 +15,7 @@ export interface ProgramProblems {
   /** Of instances whose health check fails. */
   readonly failing: string[];
   /** Of services whose programs listen beyond loopback. */
-  readonly exposed: string[];
+  readonly exposed: { service: string; warning: string }[];
 }
 
 /** Asks the instances that have a program. */
@@ -28,10 +28,9 @@ export async function programProblems(instances: readonly InstanceStatus[]): Pro
     ),
     exposed: [...Map.groupBy(reports, ({ service }) => service)].flatMap(([service, own]) => {
       const addresses = own.flatMap(({ exposed }) => exposed).join(", ");
-      return addresses === ""
-        ? []
-        : `${service} listens at ${addresses}, where other machines reach it without [cell.access]. ` +
-          "Have it listen at $HOST, which is 127.0.0.1";
+      const warning = `it listens at ${addresses}, where other machines reach it without [cell.access]. ` +
+        "Have it listen at $HOST, which is 127.0.0.1";
+      return addresses === "" ? [] : { service, warning };
     }),
   };
 }

@@ -9,6 +9,7 @@ const NUMBERS = {
   capset: [126, 91],
   mount: [165, 40],
   unshare: [272, 97],
+  pipe2: [293, 59],
   prctl: [157, 167],
   prlimit64: [302, 261],
   getcpu: [309, 168],

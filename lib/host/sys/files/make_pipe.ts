@@ -1,5 +1,9 @@
 import { lastError } from "../ffi/errno.ts";
 import { libc } from "../ffi/libc.ts";
+import { systemCall } from "../ffi/system_call.ts";
+
+/** Of Linux. Native code may start a child without closing the descriptors that it was not given. */
+const O_CLOEXEC = 0o2000000;
 
 /** The ends of a pipe. */
 export interface Pipe {
@@ -10,6 +14,7 @@ export interface Pipe {
 /** Makes a pipe. The runtime's own "pipes" are sockets, which a child cannot open as /dev/stdout. */
 export function makePipe(): Pipe {
   const ends = new Int32Array(2);
-  if (libc().pipe(ends) !== 0) throw lastError("making a pipe");
+  if (process.platform === "linux") systemCall("making a pipe", "pipe2", ends, O_CLOEXEC);
+  else if (libc().pipe(ends) !== 0) throw lastError("making a pipe");
   return { readFd: ends[0]!, writeFd: ends[1]! };
 }
