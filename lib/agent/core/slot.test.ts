@@ -20,3 +20,17 @@ test("what a process has answered is counted from its own beginning, when the on
   slot.onPingAnswered({ calls: 7, errors: 2 }, 0);
   expect(slot.observed()).toEqual({ calls: 7, errors: 2 });
 });
+
+test.each([[29_000, 1], [12_000, 2], [100, 5]])(
+  "a program whose starts fail after %d ms is given up with attempt %d, within its time for one start",
+  (startMs, attempts) => {
+    const timeouts = { startTimeoutMs: 30_000, drainTimeoutMs: 8000, boundsAllAttempts: true };
+    const slot = new Slot({ service: "hello", number: 1 }, 1, 0, timeouts);
+    while (slot.complaint === undefined) {
+      slot.spawn(false, slot.startAt);
+      slot.fail("exited with code 1", new StepContext(slot.startAt + startMs, DEFAULTS, () => 0));
+    }
+    expect(slot.failures).toBe(attempts);
+    expect(slot.since).toBeLessThan(timeouts.startTimeoutMs);
+  },
+);

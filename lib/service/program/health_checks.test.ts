@@ -1,0 +1,17 @@
+import { expect, test } from "bun:test";
+import { HealthState, OUT_MS_MAX } from "./health_checks.ts";
+
+test("two failures in a row take an instance out, and one passed check brings it back", () => {
+  const state = new HealthState();
+  const changes = ["500", undefined, "500", "500", "500", undefined].map((problem) => state.record(problem, 0));
+  expect(changes).toEqual(["nothing", "nothing", "nothing", "out", "nothing", "back"]);
+  expect(state.problem).toBeUndefined();
+});
+
+test("an instance is given up by the time since it was last taken out", () => {
+  const state = new HealthState();
+  for (const problem of ["500", "500", undefined]) state.record(problem, 0);
+  for (const problem of ["500", "500"]) state.record(problem, OUT_MS_MAX);
+  expect(state.record("500", 2 * OUT_MS_MAX - 1)).toBe("nothing");
+  expect(state.record("500", 2 * OUT_MS_MAX)).toBe("given up");
+});

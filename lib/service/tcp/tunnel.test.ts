@@ -1,0 +1,111 @@
+import { expect, test } from "bun:test";
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Socket } from "node:net";
+import { CellError, MIB } from "../../base/mod.ts";
+import { claimName } from "../../host/home/mod.ts";
+import { ownRefusal } from "../../rpc/mod.ts";
+import { finishSchema } from "../../schema/mod.ts";
+import { openService } from "../client/mod.ts";
+import { PROXY_METHODS, withProxyMethods } from "../proxy_protocol/mod.ts";
+import { serve } from "../server/mod.ts";
+import { serveHandlers, TestHome } from "../testing/mod.ts";
+import { connectToPort, ownUser, tcpHandlers, Tunnel } from "./mod.ts";
+import { received, send } from "./socket_streams.ts";
+
+/** Serves a program as "db". Its handler refuses the first `refusals` calls after their first bytes. */
+async function serveDb(home: TestHome, program: (socket: Socket) => unknown, refusals = 0): Promise<void> {
+  const server = createServer({ allowHalfOpen: true }, (socket) => program(socket.on("error", () => {})));
+  await once(server.listen({ host: "127.0.0.1", port: 0, backlog: 2048 }), "listening");
+  const { fn: relay } = tcpHandlers((server.address() as AddressInfo).port)[PROXY_METHODS.tcp]!;
+  async function* refuse(bytes: AsyncIterator<Uint8Array>): AsyncGenerator<never> {
+    await bytes.next();
+    yield Promise.reject(ownRefusal(new CellError("UNAVAILABLE", "not now")));
+  }
+  const fn = (bytes: never): unknown => refusals-- > 0 ? refuse(bytes) : relay(bytes);
+  const schema = withProxyMethods(finishSchema({ name: "db", methods: {}, types: {} }), { isTcp: true });
+  const service = await serve(schema, { [PROXY_METHODS.tcp]: { fn } }, await claimName("db"), () => {});
+  home.defer(() => (server.close(), service.drain(0)));
+}
+
+async function openTunnel(home: TestHome, warn: (message: string) => void = () => {}): Promise<() => Promise<Socket>> {
+  const tunnel = new Tunnel({ open: () => openService("db"), admit: ownUser(), warn });
+  home.defer(() => tunnel.close());
+  const port = await tunnel.listen(0);
+  return () => connectToPort(port, undefined);
+}
+
+async function textOf(socket: Socket): Promise<string> {
+  return Buffer.concat(await Array.fromAsync(received(socket))).toString();
+}
+
+test("a server speaks first, and answers after the client has closed its direction", async () => {
+  await using home = new TestHome();
+  await serveDb(home, async (socket) => {
+    socket.write("hello ");
+    socket.end((await textOf(socket)).toUpperCase());
+  });
+  const socket = await (await openTunnel(home))();
+  await once(socket, "readable");
+  expect(await textOf(socket.end("you"))).toBe("hello YOU");
+});
+
+test("a client goes on sending after the server has closed its direction", async () => {
+  await using home = new TestHome();
+  const heard = Promise.withResolvers<string>();
+  await serveDb(home, (socket) => heard.resolve(textOf(socket.end("bye"))));
+  const socket = await (await openTunnel(home))();
+  expect(await textOf(socket)).toBe("bye");
+  socket.end("late");
+  expect(await heard.promise).toBe("late");
+});
+
+test("a sender is never far ahead of a reader that pauses", async () => {
+  await using home = new TestHome();
+  await serveDb(home, (socket) => socket.pipe(socket));
+  const socket = await (await openTunnel(home))();
+  const [piece, totalBytes] = [new Uint8Array(MIB), 160 * MIB];
+  let [sentBytes, readBytes, aheadMax] = [0, 0, 0];
+  const sending = (async () => {
+    for (; sentBytes < totalBytes; sentBytes += MIB) await send(socket, piece);
+    socket.end();
+  })();
+  for await (const chunk of received(socket)) {
+    if (readBytes === 0) await Bun.sleep(300);
+    aheadMax = Math.max(aheadMax, sentBytes - (readBytes += chunk.length));
+  }
+  await sending;
+  expect(readBytes).toBe(totalBytes);
+  // The buffers of eight sockets lie in between.
+  expect(aheadMax).toBeLessThan(totalBytes / 2);
+});
+
+test("more connections are open at once than one client of a service carries", async () => {
+  await using home = new TestHome();
+  await serveDb(home, (socket) => socket.write("hi"));
+  const connect = await openTunnel(home);
+  const sockets = await Promise.all(Array.from({ length: 1100 }, connect));
+  await Promise.all(sockets.map((socket) => once(socket, "data")));
+  for (const socket of sockets) socket.destroy();
+});
+
+test("a call that an instance refuses is repeated with the same bytes", async () => {
+  await using home = new TestHome();
+  await serveDb(home, (socket) => socket.pipe(socket), 2);
+  expect(await textOf((await (await openTunnel(home))()).end("again"))).toBe("again");
+});
+
+test("a reset of the program's connection is a reset for the client", async () => {
+  await using home = new TestHome();
+  await serveDb(home, (socket) => socket.once("data", () => socket.resetAndDestroy()));
+  const socket = await (await openTunnel(home))();
+  socket.write("x");
+  expect(await textOf(socket).catch(({ code }) => code)).toBe("ECONNRESET");
+});
+
+test("a service without [cell.tcp] is named", async () => {
+  await using home = new TestHome();
+  await serveHandlers(home, "db", { add: () => 1 });
+  const warned = Promise.withResolvers<string>();
+  await (await openTunnel(home, warned.resolve))();
+  expect(await warned.promise).toBe("db takes no TCP connections: its cell.toml has no [cell.tcp]");
+});
