@@ -55,6 +55,15 @@ test("fetch gets the URL, the headers, the address and a streamed body", async (
   }
 });
 
+test("a body that the end of the response has cut off fails to be read", async () => {
+  let reading!: Promise<string>;
+  const web = serve({
+    exported: { fetch: (request: Request) => (reading = request.text().catch(() => "cut"), new Response()) },
+  });
+  await answerOf(web.call("upload", headOf("PUT", "/"), new ReadableStream()));
+  expect(await reading).toBe("cut");
+});
+
 test("a host that would change the URL's path is refused", async () => {
   const web = serve({ exported: { fetch: () => new Response() } });
   const head = { ...headOf("GET", "/"), headers: ["host", "web/admin?"] };
@@ -65,6 +74,16 @@ test("every kind of stream is sent as it comes, and hears when the client leaves
   const heard = new Set<string>();
   const bodies: Record<string, () => unknown> = {
     plain: () => new ReadableStream({ start: (queue) => queue.enqueue("a"), cancel: () => void heard.add("plain") }),
+    direct: () =>
+      new ReadableStream({
+        type: "direct",
+        pull(sink) {
+          sink.write("a");
+          void sink.flush();
+          return new Promise<void>(() => {});
+        },
+        cancel: () => void heard.add("direct"),
+      }),
     generator: () =>
       async function* () {
         try {

@@ -86,7 +86,11 @@ export function checkedHead(head: RequestHead, bodyBytes: number | "none" | unde
  * A streamed body that has the length which its head declares; else it throws INVALID_ARGUMENT. The bytes that complete it are
  * held back until the stream has ended, so that nobody takes a longer body for a complete one.
  */
-export async function* checkedBody(head: RequestHead, body: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+export async function* checkedBody(
+  head: RequestHead,
+  body: AsyncIterable<Uint8Array>,
+  reply: Reply,
+): AsyncGenerator<Uint8Array> {
   const length = headerOf(head.headers, "content-length");
   let left = Number(length ?? Infinity);
   let last: Uint8Array | undefined;
@@ -96,6 +100,10 @@ export async function* checkedBody(head: RequestHead, body: AsyncIterable<Uint8A
     if (left < 0) break;
     if (left === 0) last = bytes;
     else yield bytes;
+  }
+  // The end of a call also ends its stream parameter, complete or not.
+  if (reply.isOver && left > 0) {
+    throw new CellError("CANCELLED", "the response has ended before the body of the request");
   }
   if (length !== undefined && left !== 0) {
     throw new CellError(

@@ -47,8 +47,11 @@ export function serveHttp(options: HttpOptions): HttpService {
   const functions = {
     [PROXY_METHODS.get]: (head: RequestHead) => request(checkedHead(head, "none"), NO_BYTES),
     [PROXY_METHODS.request]: (head: RequestHead, body: Uint8Array) => request(checkedHead(head, body.length), body),
-    [PROXY_METHODS.upload]: (head: RequestHead, body: AsyncIterable<Uint8Array>) =>
-      request(checkedHead(head, undefined), checkedBody(head, body)),
+    [PROXY_METHODS.upload]: (head: RequestHead, body: AsyncIterable<Uint8Array>) => {
+      const reply = new Reply();
+      source.request(checkedHead(head, undefined), checkedBody(head, body, reply), reply);
+      return reply;
+    },
     [PROXY_METHODS.webSocket]: (head: RequestHead, messages: AsyncIterable<SocketMessage>) => {
       const reply = new Reply(true);
       source.webSocket(checkedHead(head, "none"), messages, reply);
