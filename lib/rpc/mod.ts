@@ -38,6 +38,9 @@
  * hears it from `AbortSignal`, the `return` of its generator and the streams that it reads, and the calls that it has
  * made itself end too. A handler that goes on nevertheless is counted as abandoned. At a limit its method is refused.
  *
+ * **Proxy methods** carry HTTP and TCP. `call_conventions/proxy_calls.ts` says how their figures, errors and limits differ, and
+ * `connection/pushed_stream.ts` is their result stream.
+ *
  * **Peers are not trusted.** `lib/net/wire` checks frames, compiled codecs check payloads, and every table has a limit with
  * a name (`call_conventions/call_limits.ts`). A broken rule ends the connection on which it was broken, and no other,
  * with a goaway that names the rule.

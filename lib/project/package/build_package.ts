@@ -96,7 +96,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     hasConfig,
     ...(source.events && { events: source.events, eventPlaces: source.eventPlaces! }),
     warnings,
-    notes: source.isProgram
+    notes: source.isProgram && programSettings(config).http === undefined
       ? [...code.notes, `${basename(file)} has no methods, and is kept running as a program`]
       : code.notes,
     folder: entry.folder,
