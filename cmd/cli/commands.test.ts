@@ -23,7 +23,7 @@ test("the help fits a screen of 80 by 24 and names every command; `help commands
     expect(all.stdout).toContain(`  ${usage} `);
     expect(all.stdout).toContain(summary);
     if (isEssential) expect(help.stdout).toContain(summary);
-    else expect(help.stdout, name).toMatch(new RegExp(`also: .*\\b${name}\\b`));
+    else expect(help.stdout, name).toMatch(new RegExp(`also: .*(?:,\\n.*)?\\b${name}\\b`));
   }
   expect((await machine.cell(["help"])).stdout).toBe(help.stdout);
   const { stdout: environment } = await machine.cell(["help", "environment"]);

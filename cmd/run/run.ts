@@ -14,11 +14,10 @@ import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
 /** `cell run` */
 export function command(): AnyCommand {
   return createCommand("run", {
-    description: "Serve the functions that a TypeScript file exports. A file that exports none " +
-      "is run as a script, or as the server that it starts. A folder may also hold another program, or a site.",
+    description: "Serve the functions that a TypeScript file exports, or a folder's program or site. " +
+      "A file that exports none is run as a script, or as the server it starts.",
     examples: [
       ["cell run hello.ts", "serve hello.ts as hello"],
-      ["cell run hello.ts --name greeter", "serve it as greeter"],
       ["cell run hello.ts --watch", "start again on every change"],
       ["cell run web", "serve the folder web, and print its URL"],
       ["cell run report.ts -- --month 7", "run a script with arguments"],

@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { chmodSync, copyFileSync, existsSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { allPids, commandOf, processEntry } from "../../lib/host/sys/mod.ts";
 import { NUCLEUS, ownerOf } from "../../lib/host/home/mod.ts";
 import { BINARY, processesOf, until } from "../harness/mod.ts";
 import { HAS_PROC, isAlive, NodeMachine, zombiesOf } from "./harness/mod.ts";
@@ -131,6 +132,11 @@ test.skipIf(!HAS_PROC)(
     const orphans = await childrenIn(dead!);
     const others = await childrenIn(living!);
     await killAgent(machine);
+    // The worker's watcher would end the children itself.
+    const watcher = allPids().find((pid) =>
+      processEntry(pid)?.parent === dead && commandOf(pid).includes("cell-watcher")
+    );
+    process.kill(watcher!, "SIGKILL");
     process.kill(dead!, "SIGKILL");
     await until(() => !isAlive(dead!), "the worker to end");
     expect(orphans.every(isAlive)).toBe(true);

@@ -16,7 +16,7 @@ import {
 const LOCKED =
   /\b(?:EAGAIN|EBUSY|ELOCKED|EWOULDBLOCK|SQLITE_BUSY)\b|(?:database|file|port|device) is (?:already )?(?:locked|busy|being held|in use)|resource (?:busy|temporarily unavailable)|(?:cannot|could not) (?:get |acquire )?(?:the )?lock/i;
 /** How PostgreSQL, MySQL and others say that they do not run as root. */
-const REFUSES_ROOT = /\b(?:not|n't|how to) (?:be )?run (?:\w+ )?as root\b|"root" execution/i;
+const REFUSES_ROOT = /(?:not|n't|how to) (?:be )?run (?:\w+ )?as root\b|"root" execution/i;
 const ROOT_ADVICE =
   "A service runs as the user of its agent, and this agent runs as root. Run the agent as a normal user, " +
   "who then owns the data folder as well.";

@@ -14,7 +14,9 @@ interface SpawnOptions {
  * the worker's process group with the worker. Pipes and watcher are made for the first child.
  */
 export class WorkerChildren {
-  #outputs: readonly ChildOutput[] = [];
+  /** False where the watcher would count against a limit of processes that was set without it in mind. */
+  isWatched = true;
+  #outputs: { readonly stdout: ChildOutput; readonly stderr: ChildOutput } | undefined;
   #watcher: TreeWatcher | undefined;
   #isPreparing = false;
 
@@ -24,7 +26,7 @@ export class WorkerChildren {
     const { spawn } = target;
     target.spawn = (first, second) => {
       if (this.#isPreparing) return spawn(first, second);
-      this.watcher();
+      if (this.isWatched) this.watcher();
       return Array.isArray(first) ? spawn(first, this.#piped(second ?? {})) : spawn(this.#piped(first ?? {}), second);
     };
   }
@@ -32,10 +34,7 @@ export class WorkerChildren {
   /** The watcher, which is started if there is none. */
   watcher(): TreeWatcher {
     if (this.#watcher !== undefined) return this.#watcher;
-    const stdout = new ChildOutput(this.log, "stdout");
-    const stderr = new ChildOutput(this.log, "stderr");
-    this.#outputs = [stdout, stderr];
-    this.log.beforeLine = () => (stdout.catchUp(), stderr.catchUp());
+    const { stdout, stderr } = this.#pipes();
     this.#isPreparing = true;
     this.#watcher = new TreeWatcher([stdout.pipe.readFd, stderr.pipe.readFd]);
     this.#isPreparing = false;
@@ -46,19 +45,26 @@ export class WorkerChildren {
 
   /** Logs all that the children have written. */
   flush(): void {
-    for (const output of this.#outputs) output.flush();
+    for (const output of Object.values(this.#outputs ?? {})) output.flush();
   }
 
   /** From now on the pipes do not keep the worker alive. */
   unref(): void {
-    for (const output of this.#outputs) output.unref();
+    for (const output of Object.values(this.#outputs ?? {})) output.unref();
+  }
+
+  #pipes(): { readonly stdout: ChildOutput; readonly stderr: ChildOutput } {
+    if (this.#outputs !== undefined) return this.#outputs;
+    const [stdout, stderr] = [new ChildOutput(this.log, "stdout"), new ChildOutput(this.log, "stderr")];
+    this.log.beforeLine = () => (stdout.catchUp(), stderr.catchUp());
+    return this.#outputs = { stdout, stderr };
   }
 
   /** The same options with the pipes in place of the worker's streams. The runtime inherits standard error by default. */
   #piped(options: SpawnOptions): SpawnOptions {
     const pipeFor = (given: unknown, inherited: number): unknown => {
       const fd = given === "inherit" ? inherited : given === Bun.stdout ? 1 : given === Bun.stderr ? 2 : given;
-      return fd === 1 || fd === 2 ? this.#outputs[fd - 1]!.pipe.writeFd : given;
+      return fd === 1 || fd === 2 ? this.#pipes()[fd === 1 ? "stdout" : "stderr"].pipe.writeFd : given;
     };
     const { stdio, stdout, stderr = "inherit" } = options;
     if (!Array.isArray(stdio)) return { ...options, stdout: pipeFor(stdout, 1), stderr: pipeFor(stderr, 2) };

@@ -114,6 +114,7 @@ async function start(
   const opened = installedPackage(await openPackage(worker.package), service, installed);
   const { entry, manifest, schema } = opened;
   assertRunsHere(manifest);
+  children.isWatched = manifest.capsid?.limits.processes === undefined;
   if (ownFolder() === undefined) markDescendants(service);
   else markSandboxed(service);
   const role = roleOf(worker.package);
