@@ -5,6 +5,7 @@ import { TestCluster, until } from "../harness/mod.ts";
 
 const SHOP = `import { context } from "cell";
 let open = 0;
+const once = new Response("once");
 export function whoami(): { address: string | undefined; cookie: string | null | undefined } {
   const { request } = context();
   return { address: request?.address, cookie: request?.headers.get("cookie") };
@@ -18,6 +19,7 @@ export default {
       return server.upgrade(request, { data: undefined, ...headers && { headers } }) ? undefined : new Response("no");
     }
     if (pathname === "/closed") return new Response("members only", { status: 401 });
+    if (pathname === "/once") return once;
     if (pathname === "/echo") return new Response(request.body);
     if (pathname === "/events") {
       open++;
@@ -83,6 +85,18 @@ test("a host reaches its service and nothing else, and so do the gateway's names
       expect(await response.json()).toEqual({ at: path, authorization: "Bearer own" });
     }
   }
+});
+
+test("a page on the internet reaches only the hosts that are published", async () => {
+  const statusAt = async (host: string, origin: string) =>
+    (await at(host, "/", { method: "POST", headers: { origin } })).status;
+  expect(await statusAt("shop.localhost", "https://localhost.evil.example")).toBe(403);
+  expect(await statusAt("shop.localhost", "http://web.localhost:5173")).toBe(200);
+  expect(await statusAt("shop.example.com", "https://evil.example")).toBe(200);
+});
+
+test("a Response that was sent before is an error of the service", async () => {
+  expect([(await shop("/once")).status, (await shop("/once")).status]).toEqual([200, 500]);
 });
 
 test("a host is found at once after its deploy, and has only its paths", async () => {

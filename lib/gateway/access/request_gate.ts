@@ -15,8 +15,8 @@ const LINK_GRANT: Grant = {
   mayCall: () => false,
   callLimit: "a page of another site may have made it. Use POST, or a token.",
 };
-/** The Host of such a request has chosen the one service that it reaches. It learns no reasons of failures. */
-const SITE_GRANT: Grant = { ...EMPTY_GRANT, mayCall: () => true };
+/** The URL or the origin of a page of this machine, such as a development server or another service. */
+const LOCAL_PAGE = /^https?:\/\/(?:(?:[\w.-]+\.)?localhost|127\.0\.0\.1|\[::1\])(?::\d+)?(?:\/|$)/;
 /** Every browser says Gecko. PowerShell and other programs say only Mozilla. */
 const BROWSER = /^Mozilla\/.*Gecko/;
 
@@ -33,6 +33,9 @@ export interface GateOptions {
 
 /** Decides which requests an HTTP listener answers. */
 export class Gate {
+  /** One for each site, because limits on streams count by grant. */
+  readonly #visitorGrants = new Map<string, Grant>();
+
   constructor(private readonly options: GateOptions) {}
 
   get needsToken(): boolean {
@@ -58,8 +61,14 @@ export class Gate {
    * has published. `Authorization` belongs to the service, unless this address needs a token.
    */
   admitToSite(request: Request, server: Bun.Server<unknown>, service: string, isPublished: boolean): Grant {
-    if (isPublished) return SITE_GRANT;
-    if (!this.needsToken) return this.options.localServices.grantOf(request, server) ?? SITE_GRANT;
+    if (isPublished) return this.#visitorGrant(service);
+    if (!this.needsToken) {
+      // This throws for a page on the internet, which could reach every service of the cluster through its user's browser.
+      if (!LOCAL_PAGE.test(request.headers.get("origin") ?? request.headers.get("referer") ?? "")) {
+        this.#grantOfSource(request);
+      }
+      return this.options.localServices.grantOf(request, server) ?? this.#visitorGrant(service);
+    }
     const token = tokenIn(request);
     if (token === undefined) throw tokenMissing();
     const grant = this.options.tokens.use(token);
@@ -83,6 +92,13 @@ export class Gate {
     const { origins } = this.options;
     const origin = origins.length === 0 ? null : headers.get("origin");
     return origin !== null && origins.includes(origin) ? origin : undefined;
+  }
+
+  /** A visitor may call the one service, and its errors carry no details. */
+  #visitorGrant(service: string): Grant {
+    const grants = this.#visitorGrants;
+    return grants.get(service) ??
+      grants.set(service, { ...EMPTY_GRANT, mayCall: (name) => name === service }).get(service)!;
   }
 
   /** Browsers send no Origin with images, scripts and links; Sec-Fetch-Site tells where those come from. */

@@ -1,3 +1,5 @@
+const MAY_NEED_RESOLVING = /^\/(?:\.|%2e|[^?]*(?:\\|\t|\/\.|\/%2e))/i;
+
 /** The part of a request's URL after the host. */
 export interface RequestTarget {
   readonly path: string;
@@ -7,11 +9,13 @@ export interface RequestTarget {
   readonly text: string;
 }
 
-/** The runtime has resolved dot segments. Without a usable Host, its URL is the path alone. */
+/** The target with its dot segments resolved. Without a usable Host, the runtime's URL is the path alone. */
 export function requestTarget(url: string): RequestTarget {
   const start = url.startsWith("/") ? 0 : url.indexOf("/", "https://".length);
   const fragment = url.indexOf("#", start);
-  const text = url.slice(start, fragment === -1 ? undefined : fragment);
+  const given = url.slice(start, fragment === -1 ? undefined : fragment);
+  // The runtime resolves them only if it can parse the Host.
+  const text = MAY_NEED_RESOLVING.test(given) ? new URL(`http://h${given}`).href.slice("http://h".length) : given;
   const mark = text.indexOf("?");
   return mark === -1
     ? { path: text, query: "", text }

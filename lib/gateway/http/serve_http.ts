@@ -35,8 +35,9 @@ export async function serveHttp(gateway: Gateway): Promise<StartedPart> {
   const dispatcherAt = (address: ListenAddress): Dispatcher => {
     const gate = gateway.gateAt(address);
     serveOpenApi(gateway, (service, grant) => clients.schemaOf(service, grant), gate.needsToken);
-    const calls = new CallHandler(clients, stopping, tracer);
-    return new Dispatcher(gateway, gate, calls, sites, new SiteHandler(view, gate, calls, proxy));
+    // Anybody may visit a site. Its handler has its own budget for bodies, so that visitors cannot use up that of tokens.
+    const siteHandler = new SiteHandler(view, gate, new CallHandler(clients, stopping, tracer), proxy);
+    return new Dispatcher(gateway, gate, new CallHandler(clients, stopping, tracer), sites, siteHandler);
   };
   let made: Dispatcher | undefined;
   await gateway.listeners.open("http", (address) => {

@@ -4,7 +4,7 @@ import { ClientSocket } from "../websocket/mod.ts";
 import type { StreamingCall } from "./call_steps.ts";
 
 /** Parsing a message takes many times its length in memory. */
-const MESSAGE_LENGTH_MAX = 1 * MIB;
+const MESSAGE_BYTES_MAX = 1 * MIB;
 /** A socket counts as this many streams. */
 export const STREAMS_PER_SOCKET = 4;
 const NORMAL_CLOSURE = 1000;
@@ -30,7 +30,7 @@ export function webSocketCall(
       void socket.send(jsonText({ error: errorBody(error) }));
       socket.close(FAILURE_CLOSURE + HTTP_STATUS[error.code], error.code);
     }
-  }, MESSAGE_LENGTH_MAX);
+  }, MESSAGE_BYTES_MAX);
 }
 
 async function* textsOf(socket: ClientSocket): AsyncGenerator<string, void, void> {

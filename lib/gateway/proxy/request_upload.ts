@@ -2,7 +2,7 @@ import { answerWithin, CellError, KIB } from "../../base/mod.ts";
 
 /** Longer items would hold up the other calls of their connection. */
 const ITEM_BYTES_MAX = 64 * KIB;
-/** An instance that refuses a call grants no credit, so it was sent less than this. */
+/** The bytes kept for a retry. An instance that refuses a call grants no credit, so it has received fewer than these. */
 const REPLAY_BYTES_MAX = 512 * KIB;
 
 /** The body of a request as the items of a call. Its beginning can be sent again, to another instance. */

@@ -3,7 +3,7 @@ import { hostName, SiteTable } from "./site_table.ts";
 
 const TABLE = new SiteTable([
   { service: "web", hosts: ["shop.example.com"], path: "/", methods: null },
-  { service: "api", hosts: ["shop.example.com", "api.example.org", "only.example.com"], path: "/api", methods: null },
+  { service: "api", hosts: ["shop.example.com", "only.example.com"], path: "/api", methods: null },
   { service: "v2", hosts: ["shop.example.com"], path: "/api/v2", methods: null },
   { service: "tenants", hosts: ["*.example.com"], path: "/", methods: null },
   { service: "eu", hosts: ["*.eu.example.com"], path: "/", methods: null },
@@ -18,13 +18,12 @@ test.each([
   ["a.example.com", "/api", "tenants"],
   ["a.b.example.com", "/", "tenants"],
   ["a.eu.example.com", "/", "eu"],
-  ["only.example.com", "/other", "tenants"],
 ])("%s%s belongs to %s", (host, path, service) => {
   expect(TABLE.find(hostName(host), path)).toMatchObject({ site: { service }, isPublished: true });
 });
 
-test("a claimed host has no other paths, and other hosts have no site", () => {
-  expect(TABLE.find("api.example.org", "/metrics")).toEqual({ site: undefined, isPublished: true });
+test("a claimed host has no other paths, not even those of a wildcard, and other hosts have no site", () => {
+  expect(TABLE.find("only.example.com", "/metrics")).toEqual({ site: undefined, isPublished: true });
   for (const host of ["example.com", "shop.example.com, evil", "*.example.com", "nobody.localhost", "", "[::1]"]) {
     expect(TABLE.find(hostName(host), "/")).toBeUndefined();
   }

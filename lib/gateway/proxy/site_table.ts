@@ -33,14 +33,10 @@ export class SiteTable {
 
   /** An exact host wins over a wildcard, and a longer wildcard over a shorter one. `host` is from `hostName`. */
   find(host: string, path: string): SiteMatch | undefined {
-    let isClaimed = false;
     for (let name: string | undefined = host; name !== undefined; name = widerPattern(name)) {
       const claims = this.#byHost.get(name);
-      const match = claims?.find(({ site }) => isBelow(path, site!.path));
-      if (match !== undefined) return match;
-      isClaimed ||= claims !== undefined;
+      if (claims !== undefined) return claims.find(({ site }) => isBelow(path, site!.path)) ?? NO_PATH;
     }
-    if (isClaimed) return NO_PATH;
     return host.endsWith(LOCALHOST) ? this.ofService(host.slice(0, -LOCALHOST.length)) : undefined;
   }
 }

@@ -1,6 +1,7 @@
-import { optionError, orElse, parseBoolean } from "../../base/mod.ts";
+import { CellError, optionError, orElse, parseBoolean } from "../../base/mod.ts";
 import { GATEWAY_DEFAULTS, type GatewaySettings, NODE_KEYS } from "../../host/home/mod.ts";
 import type { RoleHost } from "../../service/role/mod.ts";
+import { isLoopback } from "../context/mod.ts";
 
 /** The settings of `node.toml`, overridden by the variables `GATEWAY_*` that options set. Throws INVALID_ARGUMENT. */
 export function gatewaySettings(env: RoleHost["env"], inFile: GatewaySettings = GATEWAY_DEFAULTS): GatewaySettings {
@@ -19,7 +20,7 @@ export function gatewaySettings(env: RoleHost["env"], inFile: GatewaySettings = 
     );
   };
   const last = (words: string[]): string => words.at(-1)!;
-  return {
+  return checked({
     http: setting("http", last),
     consul: setting("consul", last),
     dns: setting("dns", last),
@@ -27,5 +28,16 @@ export function gatewaySettings(env: RoleHost["env"], inFile: GatewaySettings = 
     origins: setting("origins", (words) => words),
     trustedProxies: setting("trustedProxies", (words) => words),
     tokens: setting("tokens", (words) => parseBoolean(last(words))),
-  };
+  });
+}
+
+/** A proxy passes on any Host that its client sends, also `localhost`, and comes from loopback itself. */
+function checked(settings: GatewaySettings): GatewaySettings {
+  const { http, tokens, trustedProxies } = settings;
+  if (trustedProxies.length === 0 || tokens || http === false || !isLoopback(http.host)) return settings;
+  throw new CellError(
+    "INVALID_ARGUMENT",
+    "starting the gateway: with trusted_proxies, the proxy's clients could call all services and read their logs. " +
+      "Add --tokens, or tokens = true in [gateway] of node.toml. Published hosts need no token.",
+  );
 }

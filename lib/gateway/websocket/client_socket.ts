@@ -22,10 +22,10 @@ export class ClientSocket {
   readonly #closed = new AbortController();
   #socket!: Socket;
 
-  /** `run` begins when the socket is open, and must not throw. A message longer than `lengthMax` closes the socket. */
+  /** `run` begins when the socket is open, and must not throw. A message longer than `bytesMax` closes the socket. */
   constructor(
     private readonly run: (socket: ClientSocket) => Promise<void>,
-    private readonly lengthMax: number = MESSAGE_BYTES_MAX,
+    private readonly bytesMax: number = MESSAGE_BYTES_MAX,
   ) {}
 
   /** Aborts when the socket has closed. */
@@ -77,10 +77,11 @@ export class ClientSocket {
   }
 
   onMessage(message: Message): void {
-    if (message.length > this.lengthMax) return this.close(MESSAGE_TOO_BIG, "");
+    const bytes = Buffer.byteLength(message);
+    if (bytes > this.bytesMax) return this.close(MESSAGE_TOO_BIG, "");
     if (!this.#takesMessages) return;
     this.#waiting.push(message);
-    this.#waitingBytes += message.length + MESSAGE_COST;
+    this.#waitingBytes += bytes + MESSAGE_COST;
     if (this.#waitingBytes > WAITING_BYTES_MAX) this.#socket.pause();
     this.#changed.notify();
   }

@@ -99,7 +99,7 @@ export class FetchSource implements Source {
   async #recover(request: string, error: unknown): Promise<Response> {
     try {
       const response = await this.exported.error?.(error);
-      if (response instanceof Response) return response;
+      if (response instanceof Response) return checkedResponse(response);
     } catch (thrown) {
       error = thrown;
     }
@@ -109,6 +109,9 @@ export class FetchSource implements Source {
 }
 
 function checkedResponse(response: unknown): Response {
+  if (response instanceof Response && response.bodyUsed) {
+    throw new TypeError("fetch returned a Response whose body was read or sent before. Return a new one, or a clone");
+  }
   if (response instanceof Response && response.status >= 200) return response;
   const found = response instanceof Response
     ? `the status ${response.status}`

@@ -4,8 +4,6 @@ import { promisify } from "node:util";
 import { MIB, setBounded } from "../../base/mod.ts";
 import type { StaticFile } from "./static_path.ts";
 
-/** A larger file is read from the disk for each request, and is not compressed. */
-export const CACHED_FILE_BYTES_MAX: number = 8 * MIB;
 /** The most bytes of files in memory, compressed or not. */
 const CACHE_BYTES_MAX = 32 * MIB;
 const ENTRIES_MAX = 4096;
@@ -35,7 +33,7 @@ export class StaticCache {
     return hash;
   }
 
-  /** The content of a file of up to `CACHED_FILE_BYTES_MAX`. */
+  /** The whole content of a file. */
   contentOf(file: StaticFile, encoding: Encoding | undefined): Promise<Uint8Array> {
     const key = `${encoding} ${keyOf(file)}`;
     const known = this.#contents.get(key);

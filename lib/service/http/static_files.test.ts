@@ -2,8 +2,8 @@ import { expect, test } from "bun:test";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { brotliDecompressSync } from "node:zlib";
+import { MIB } from "../../base/mod.ts";
 import { eachInFolder } from "../../base/testing/mod.ts";
-import { CACHED_FILE_BYTES_MAX } from "./static_cache.ts";
 import { httpFixtures } from "./testing/served_http.ts";
 
 const { serve } = httpFixtures();
@@ -71,7 +71,7 @@ test.each([
   expect(Buffer.from(decode(new Uint8Array(bytes))).toString()).toBe(SCRIPT);
 });
 
-test.each([100, CACHED_FILE_BYTES_MAX + 2])("a file of %d bytes has ranges", async (size) => {
+test.each([100, 8 * MIB + 2])("a file of %d bytes has ranges", async (size) => {
   write("digits", Buffer.alloc(size, "0123456789"));
   const web = serve(undefined, {}, site);
   expect(await web.get("/digits", "range", "bytes=2-4")).toMatchObject({ status: 206, text: "234" });

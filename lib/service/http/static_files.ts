@@ -1,14 +1,17 @@
 import { createReadStream, realpathSync } from "node:fs";
-import { CellError, orElse } from "../../base/mod.ts";
+import { CellError, KIB, MIB, orElse } from "../../base/mod.ts";
 import type { RequestHead } from "../proxy_protocol/mod.ts";
 import { filePart } from "./byte_range.ts";
 import type { Reply } from "./reply.ts";
 import { describeRequest, headerOf } from "./request.ts";
-import { CACHED_FILE_BYTES_MAX, type Encoding, ENCODINGS, StaticCache } from "./static_cache.ts";
+import { type Encoding, ENCODINGS, StaticCache } from "./static_cache.ts";
 import { findStaticFile, type StaticFile } from "./static_path.ts";
 
 /** Compression saves too little of a smaller file. */
 const COMPRESSED_BYTES_MIN = 256;
+const COMPRESSED_BYTES_MAX = 8 * MIB;
+/** A larger file is streamed from the disk unless it is compressed: each slow client could keep a copy of it in memory. */
+const CACHED_FILE_BYTES_MAX = 256 * KIB;
 const COMPRESSIBLE = /^text\/|javascript|json|xml|wasm|^font\/[ot]tf|icon/;
 /** A bundler's output with a hash of its content in its name, such as main.3f2a9c1b.js. */
 const HASHED_NAME = /[.-](?=\d*[a-f])(?=[a-f]*\d)[0-9a-f]{8,}(?:\.chunk)?\.(?:m?js|css|woff2?|wasm)$/;
@@ -51,8 +54,7 @@ export class StaticFiles {
     const { name, path, stats: { size } } = file;
     const { type } = Bun.file(name);
     const range = method === "GET" ? headerOf(asked, "range") : undefined;
-    const isCached = size <= CACHED_FILE_BYTES_MAX;
-    const varies = isCached && size >= COMPRESSED_BYTES_MIN && COMPRESSIBLE.test(type);
+    const varies = size <= COMPRESSED_BYTES_MAX && size >= COMPRESSED_BYTES_MIN && COMPRESSIBLE.test(type);
     const encoding = varies && range === undefined ? chooseEncoding(headerOf(asked, "accept-encoding")) : undefined;
     const etag = `"${await this.#cache.hashOf(file)}${encoding === undefined ? "" : `-${encoding}`}"`;
     const headers = [
@@ -66,6 +68,7 @@ export class StaticFiles {
     if (known === "*" || known?.includes(etag)) return reply.send(304, headers);
     headers.push("content-type", type, "x-content-type-options", "nosniff", "accept-ranges", "bytes");
     if (encoding !== undefined) headers.push("content-encoding", encoding);
+    const isCached = encoding !== undefined || size <= CACHED_FILE_BYTES_MAX;
     const content = isCached ? await this.#cache.contentOf(file, encoding) : undefined;
     const part = filePart((headerOf(asked, "if-range") ?? etag) === etag ? range : undefined, content?.length ?? size);
     const { status, start, end } = part;

@@ -5,6 +5,8 @@ import { isTable, listOf, refined, text, type ValueType } from "../../../host/to
 const HOSTS_MAX = 16;
 const PATH_BYTES_MAX = 200;
 const HOST_NAME = /^(?:\*\.)?(?:[a-z0-9_](?:[a-z0-9_-]{0,61}[a-z0-9])?\.)*[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
+/** The names at which operators send their tokens, and under which the gateway lists all services. */
+const GATEWAY_NAME = /^(?:\*\.)?localhost$|^127(?:\.\d+){3}$|^0\.0\.0\.0$|\.(?:cell|consul)$/;
 const STOP_SIGNALS: readonly NodeJS.Signals[] = [
   "SIGTERM",
   "SIGINT",
@@ -86,6 +88,9 @@ export const EMPTY_TABLE: ValueType<true> = {
 function hostName(written: string): string | undefined {
   const [, wildcard = "", rest = ""] = /^(?:https?:\/\/)?(\*\.)?([^/:@?#*\s]+?)\.?\/?$/i.exec(written.trim()) ?? [];
   const name = wildcard + (URL.parse(`http://${rest}`)?.hostname ?? "");
+  if (GATEWAY_NAME.test(name)) {
+    throw new RangeError(`the gateway needs the name ${name} itself. The service already answers at NAME.localhost`);
+  }
   return name.length <= 253 && HOST_NAME.test(name) ? name : undefined;
 }
 
