@@ -15,6 +15,9 @@
  * and node:stream, which would cost 2 MB in each of hundreds of workers that never print an object. Turned down: a pipe
  * to the process itself, which needs the event loop, so that a crash loses the lines that matter most.
  *
+ * **Children** do write into pipes, so that their lines get times, and a watcher ends them with the worker
+ * (`capture_children.ts`). `run_program.ts` serves a package that has a foreign program, HTTP or TCP.
+ *
  * **Memory.** Hundreds of idle workers share one machine. So the chunk that a worker loads has no command line, no
  * compiler and no database, and it reports its load over one connection with the codecs of a few methods.
  */
