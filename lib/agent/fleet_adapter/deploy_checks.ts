@@ -4,7 +4,14 @@ import { CellError, counted } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import type { DeployPort, Release, RuleCheck } from "../../cluster/fleet/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
-import { conditionsOfPackage, packageManifest, packagePath, packageSchema, roleOf } from "../../project/package/mod.ts";
+import {
+  assertStaysWritable,
+  conditionsOfPackage,
+  packageManifest,
+  packagePath,
+  packageSchema,
+  roleOf,
+} from "../../project/package/mod.ts";
 import { parseSchema } from "../../schema/mod.ts";
 import { compareServedSchemas } from "../../service/proxy_protocol/mod.ts";
 import { codeOf, type LocalServices, waitForSecretsTrial } from "../services/mod.ts";
@@ -36,8 +43,7 @@ export class DeployChecks implements DeployPort {
   }
 
   async conditionsOf(service: string, sha256: string, env?: KeepRequest["env"]): Promise<string[]> {
-    if (!existsSync(packagePath(sha256))) await this.fetchPackage(service, sha256);
-    return conditionsOfPackage(packageManifest(sha256), env);
+    return conditionsOfPackage(await this.#manifestOf(service, sha256), env);
   }
 
   assertHostsFree(service: string, sha256: string): Promise<void> {
@@ -59,6 +65,11 @@ export class DeployChecks implements DeployPort {
   async assertCompatible({ service, package: sha256 }: KeepRequest, current: Release | undefined): Promise<void> {
     const { overview } = this.cluster;
     const schema = await packageSchema(sha256);
+    const manifest = packageManifest(sha256);
+    if (current !== undefined && manifest.tree?.writable !== undefined) {
+      const before = await this.#manifestOf(service, current.package).catch(() => undefined);
+      if (before !== undefined) assertStaysWritable(before, manifest);
+    }
     const running = current === undefined
       ? (await overview.instances(service)).map(({ species, release }) => ({ species, number: release }))
       : [current];
@@ -94,5 +105,10 @@ export class DeployChecks implements DeployPort {
 
   names(): string[] {
     return this.local.supervisor.deployed.all().map(({ name }) => name);
+  }
+
+  async #manifestOf(service: string, sha256: string): Promise<ReturnType<typeof packageManifest>> {
+    if (!existsSync(packagePath(sha256))) await this.fetchPackage(service, sha256);
+    return packageManifest(sha256);
   }
 }

@@ -1,10 +1,12 @@
 import { realpathSync } from "node:fs";
+import { join } from "node:path";
 import type { DeployAnswer, DeployPreview, DeployRequest } from "../../service/agent_api/mod.ts";
-import { CellError } from "../../base/mod.ts";
+import { CellError, orElse } from "../../base/mod.ts";
 import { home, nameOwners } from "../../host/home/mod.ts";
 import {
   assertHasProgram,
   assertRunsHere,
+  assertStaysWritable,
   openPackage,
   packageManifest,
   packageSchema,
@@ -103,6 +105,12 @@ async function checkedPlan(
   });
   // Sealed settings may hold another PATH.
   if (plan.marks.sealed === undefined) assertHasProgram(packageManifest(code.sha256), plan.env);
+  if (!request.force && plan.action === "swapping") {
+    const running = orElse(() => packageManifest(plan.previous!.package), undefined);
+    if (running !== undefined) {
+      assertStaysWritable(running, packageManifest(code.sha256), join(home(), "data", service));
+    }
+  }
   await sites.assertFree(service, code.sha256, plan.marks.origin);
   const sandboxWarnings = supervisor.sandboxes?.choose({ package: code.sha256, marks: plan.marks })?.warnings ?? [];
   const { rules, maxReplicas } = plan.settings;

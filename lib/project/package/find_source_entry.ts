@@ -6,6 +6,7 @@ import { resolveSourceFile } from "../../service/mod.ts";
 import { inspectPath, usersThatCount } from "../../host/file_trust/mod.ts";
 import { programSettings, withStaticRoot } from "./config/program_settings.ts";
 import { CONFIG_FILE, configFile, NO_CONFIG, readServiceConfig, type ServiceConfig } from "./config/service_config.ts";
+import { serverFileIn } from "./server_files.ts";
 
 /** What is known of a service before its `[cell] build` has run. */
 export interface ServiceIdentity {
@@ -71,11 +72,15 @@ export function serviceSource(fileOrFolder: string, name: string | undefined): S
   const mayBeEntry = (file: string): boolean => http?.static === undefined || !isPartOfSite(folder, http.static, file);
   const sources = sourcesIn(folder).filter(mayBeEntry);
   const entry = obviousEntry(folder, sources) ?? npmEntries(folder).find(mayBeEntry);
-  if (entry !== undefined) return { ...found, kind: "typescript", file: join(folder, entry) };
-  if (sources.length > 0) throw unclearEntry(folder, sources);
+  const mayBeSite = (http !== undefined || !existsSync(configFile(folder))) && existsSync(join(folder, "index.html"));
+  const isForPage = (file: string): boolean => mayBeSite && isPageScript(folder, file);
+  if (entry !== undefined && !isForPage(entry)) return { ...found, kind: "typescript", file: join(folder, entry) };
+  const others = sources.filter((file) => !isForPage(file));
+  if (others.length > 0) throw entry === undefined ? unclearEntry(folder, sources) : unclearSite(folder, others[0]!);
   if (http?.static !== undefined) return { ...found, kind: "site" };
-  const mayBeSite = http !== undefined || !existsSync(configFile(folder));
-  if (!mayBeSite || !existsSync(join(folder, "index.html"))) throw unclearEntry(folder, sources);
+  if (!mayBeSite) throw unclearEntry(folder, sources);
+  const ofServer = serverFileIn(folder);
+  if (ofServer !== undefined) throw unclearSite(folder, ofServer);
   return { ...found, kind: "site", config: { ...config, settings: withStaticRoot(config.settings) } };
 }
 
@@ -162,9 +167,26 @@ function npmEntries(folder: string): string[] {
 /** Whether a file is for browsers or for a site's build: it is served, or a tool's configuration, or a script of index.html. */
 function isPartOfSite(folder: string, staticFolder: string, file: string): boolean {
   const isServed = staticFolder === "." ? /\.m?js$/.test(file) : file.startsWith(`${staticFolder}/`);
+  return isServed || /\.config\.[a-z]+$/.test(file) || scriptsOfPage(folder).includes(file);
+}
+
+/** Whether index.html loads a JavaScript file that exports nothing. */
+function isPageScript(folder: string, file: string): boolean {
+  return /\.m?js$/.test(file) && scriptsOfPage(folder).includes(file) &&
+    !/^\s*export\b|\bexports\s*[.=[]/m.test(readFileSync(join(folder, file), "utf8"));
+}
+
+function scriptsOfPage(folder: string): string[] {
   const page = orElse(() => readFileSync(join(folder, "index.html"), "utf8"), "");
-  const scripts = [...page.matchAll(/\bsrc=["']?(?:\.?\/)?([^"'\s>?]+)/g)].map(([, name]) => name);
-  return isServed || /\.config\.[a-z]+$/.test(file) || scripts.includes(file);
+  return [...page.matchAll(/\bsrc=["']?(?:\.?\/)?([^"'\s>?]+)/g)].map(([, name]) => name!);
+}
+
+function unclearSite(folder: string, file: string): CellError {
+  return new CellError(
+    "INVALID_ARGUMENT",
+    `reading the folder ${folder}: it has index.html, and ${file}, which may not be for browsers. Write into ${CONFIG_FILE} ` +
+      'what runs, [cell] command = ["python3", "app.py"] or entry = "FILE", or publish its files: [cell.http] static = "."',
+  );
 }
 
 function unclearEntry(folder: string, sources: readonly string[]): CellError {

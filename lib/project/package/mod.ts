@@ -102,6 +102,7 @@ export {
   type SourceEntry,
   sourceEntry,
 } from "./find_source_entry.ts";
+export { assertStaysWritable } from "./store/writable_paths.ts";
 export { isLinkIntoPackage, linkFiles } from "./store/working_directory_links.ts";
 export { type BuildInputs, listBuildInputs } from "./list_build_inputs.ts";
 export { runBuildCommand } from "./run_build_command.ts";

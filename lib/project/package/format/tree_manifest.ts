@@ -27,7 +27,7 @@ export interface TreeManifest {
   shown: { [name: string]: string };
   /**
    * The paths of a foreign program that belong to its data folder, relative to `folder`. The package has a link to there. Each
-   * begins as a copy of a file of the package, or with null as an empty folder.
+   * begins as a copy of a file of the package, with "" as no file, or with null as a folder.
    */
   writable?: { [name: string]: string | null };
 }
@@ -69,12 +69,15 @@ export function parseTree(value: unknown, files: readonly string[]): TreeManifes
     throw wrong("shown", "names of paths in the package");
   }
   const isFree = (name: string): boolean => isPath(`${folder}/${name}`) && !isBehindLink(`${folder}/${name}`, links);
-  if (!Object.entries(writable ?? {}).every(([name, seed]) => isFree(name) && (seed === null || known.has(seed)))) {
+  if (
+    !Object.entries(writable ?? {}).every(([name, seed]) =>
+      isFree(name) && (seed === null || seed === "" || known.has(seed))
+    )
+  ) {
     throw wrong("writable", "paths in the service's folder");
   }
   const toData = Object.fromEntries(Object.keys(writable ?? {}).map((name) => [`${folder}/${name}`, ""]));
-  const inData = [...files, ...Object.keys(links), ...Object.keys(toData).map(dirname)]
-    .find((name) => isBehindLink(name, toData));
+  const inData = [...files, ...Object.keys(links)].find((name) => isBehindLink(name, toData));
   if (inData !== undefined) throw wrong("writable", `no path on the way to ${inData}`);
   return {
     ...entry !== undefined && { entry },
@@ -103,7 +106,8 @@ export function withPaths(
   };
 }
 
-function isBehindLink(name: string, links: TreeManifest["links"]): boolean {
+/** Whether a path, or a folder above it, is one of the keys of `links`. */
+export function isBehindLink(name: string, links: object): boolean {
   for (let path = name; path !== "."; path = dirname(path)) if (Object.hasOwn(links, path)) return true;
   return false;
 }

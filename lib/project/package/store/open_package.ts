@@ -16,8 +16,9 @@ import { parseSchema, type Schema } from "../../../schema/mod.ts";
 import { sha256Of } from "../format/sha256.ts";
 import { MANIFEST_BYTES_MAX, PACKAGE_BYTES_MAX } from "../format/package_limits.ts";
 import { CODE_FILE, MANIFEST_FILE, type PackageManifest, parseManifest, SCHEMA_FILE } from "../format/manifest.ts";
-import { PROJECT_FOLDER } from "../format/tree_manifest.ts";
+import { isBehindLink, PROJECT_FOLDER } from "../format/tree_manifest.ts";
 import { atOnce, type DiskSteps, inTurns } from "./disk_steps.ts";
+import { linksToData } from "./writable_paths.ts";
 
 /** A package that has been found to be what its name says. */
 export interface Package {
@@ -160,10 +161,11 @@ function readSchema(folder: string, { files }: PackageManifest): Schema {
 }
 
 /** Makes the links and the executables of a tree what its manifest says. Archives and backups hold plain files only. */
-function* completion(folder: string, { service, tree }: PackageManifest): DiskSteps<void> {
+function* completion(folder: string, manifest: PackageManifest): DiskSteps<void> {
+  const { service, tree } = manifest;
   if (tree === undefined) return;
   const { links, executables, writable = {} } = tree;
-  const toData = Object.keys(writable).map((name) =>
+  const toData = Object.keys(writable).filter((name) => !isBehindLink(dirname(name), writable)).map((name) =>
     [join(tree.folder!, name), join("../../data", service, name)] as const
   );
   for (const name of executables) {
@@ -183,6 +185,7 @@ function* completion(folder: string, { service, tree }: PackageManifest): DiskSt
     }
     yield;
   }
+  yield* linksToData(folder, manifest);
 }
 
 function changed(folder: string, name: string): CellError {

@@ -29,7 +29,7 @@ const SEPARATOR = "\0";
  * folders are real, so what the service writes there outlasts the package. Releases share the working directory, so the
  * links belong to the newest release that runs. A file that the service has put there stays.
  *
- * A foreign program gets its whole folder so. Its `writable` paths are made once instead, and are its own data from then on.
+ * A foreign program gets its whole folder so. Its `writable` paths are made where they are missing, and are its own data.
  */
 export function linkFiles({ sha256, path, manifest }: Package, release: number, warn: (line: string) => void): void {
   const folder = dataDirectory(manifest.service);
@@ -42,16 +42,16 @@ export function linkFiles({ sha256, path, manifest }: Package, release: number, 
       if (!Object.hasOwn(shown, name)) remove(folder, name);
     }
     const hidden = names.filter((name) => !point(folder, name, join(path, shown[name]!)));
+    for (const [name, seed] of Object.entries(writable)) {
+      if (seed) copyOnce(folder, name, join(path, seed));
+      else makeFolder(folder, seed === null ? name : dirname(name));
+    }
     if (names.length === 0) rmSync(record, { force: true });
     else replace(record, (draft) => writeFileSync(draft, [sha256, ...names].join(SEPARATOR)));
     return hidden;
   };
   for (const name of show()) {
     warn(`${join(folder, name)} is there already, and hides the file of this name that was deployed`);
-  }
-  for (const [name, seed] of Object.entries(writable)) {
-    if (seed === null) makeFolder(folder, name);
-    else copyOnce(folder, name, join(path, seed));
   }
   if (names.length === 0) return;
   setInterval(() => {

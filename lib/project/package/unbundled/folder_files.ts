@@ -4,12 +4,12 @@ import ignore, { type Ignore } from "ignore";
 import { CellError } from "../../../base/mod.ts";
 import { foldersAbove } from "../../../host/file_trust/mod.ts";
 import { textIfReadable } from "../../../host/sys/mod.ts";
-import { configFile } from "../config/service_config.ts";
 import { PACKAGE_FILES_MAX } from "../format/package_limits.ts";
+import { isDatabase, isJournal } from "./database_files.ts";
 import { isInside, kindOf } from "./file_patterns.ts";
 
-/** No walk takes these, at any depth. */
-const PRIVATE_NAME = /^(?:\.git|\.env(?:\..*)?|\.cell|__pycache__)$/;
+/** No walk takes these, at any depth. The variables in a cell.toml may be passwords. */
+const PRIVATE_NAME = /^(?:\.git|\.env(?:\..*)?|\.cell|cell\.toml|__pycache__)$/;
 const PLACEHOLDER = /^\.(?:gitkeep|keep|gitignore)$/;
 
 /** The absolute paths in a folder. No link was followed. */
@@ -28,7 +28,8 @@ export function listFolder(root: string, staysOut: PathFilter): FolderListing {
   const listing: FolderListing = { files: [], links: [], emptyFolders: [] };
   const walk = (folder: string): void => {
     const entries = readdirSync(folder, { withFileTypes: true })
-      .filter((entry) => !PRIVATE_NAME.test(entry.name) && !staysOut(join(folder, entry.name), entry.isDirectory()));
+      .filter((entry) => !PRIVATE_NAME.test(entry.name) && !isJournal(join(folder, entry.name)))
+      .filter((entry) => !staysOut(join(folder, entry.name), entry.isDirectory()));
     if (folder !== root && entries.every(({ name }) => PLACEHOLDER.test(name))) {
       return void listing.emptyFolders.push(folder);
     }
@@ -77,10 +78,11 @@ export function gitignoreFilter(root: string): PathFilter {
 }
 
 /**
- * Lists `[cell.http] static` of the service in `folder`, without the names that no request gets. `.gitignore` counts only if
- * the static folder is the service's own. Throws INVALID_ARGUMENT if it is missing or lies elsewhere.
+ * Lists `[cell.http] static` of the service in `folder`, without the names that no request gets, and with the databases
+ * apart. `.gitignore` counts only if the static folder is the service's own. Throws INVALID_ARGUMENT if it is missing or lies
+ * elsewhere.
  */
-export function listStaticFolder(folder: string, name: string): FolderListing {
+export function listStaticFolder(folder: string, name: string): FolderListing & { readonly databases: string[] } {
   const path = join(folder, name);
   if (kindOf(path) !== "folder") {
     throw new CellError(
@@ -92,10 +94,14 @@ export function listStaticFolder(folder: string, name: string): FolderListing {
   if (!isInside(root, folder)) {
     throw new CellError("INVALID_ARGUMENT", `[cell.http] static: the link ${path} leads out of ${folder}`);
   }
-  const config = configFile(folder);
   const isIgnored = root === folder ? gitignoreFilter(folder) : () => false;
-  return listFolder(
+  const listing = listFolder(
     root,
-    (path, isFolder) => /^\.(?!well-known$)/.test(basename(path)) || path === config || isIgnored(path, isFolder),
+    (path, isFolder) => /^\.(?!well-known$)/.test(basename(path)) || isIgnored(path, isFolder),
   );
+  const { files = [], databases = [] } = Object.groupBy(
+    listing.files,
+    (file) => isDatabase(file) ? "databases" : "files",
+  );
+  return { ...listing, files, databases };
 }

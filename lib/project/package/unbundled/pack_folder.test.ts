@@ -1,10 +1,22 @@
+import { Database } from "bun:sqlite";
 import { expect, spyOn, test } from "bun:test";
-import { chmodSync, chownSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  chownSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { dataDirectory } from "../../../host/home/mod.ts";
 import { PROXY_METHODS } from "../../../service/proxy_protocol/mod.ts";
 import { TestHome } from "../../../service/testing/mod.ts";
 import {
+  assertStaysWritable,
   buildPackage,
   linkFiles,
   openPackage,
@@ -108,6 +120,114 @@ test("what a program writes stays in its data folder, and leaves the package who
     .toEqual(["2", "orders", ""]);
 });
 
+test("a database that is open on the desk is seeded with all its rows, and without its journals", async () => {
+  await using place = new TestHome();
+  const folder = write(place, { "cell.toml": `${PROGRAM}files = ["app.db*"]`, "app.py": "" });
+  using desk = new Database(join(folder, "app.db"));
+  desk.run("pragma journal_mode = wal; create table t (n); insert into t values (1)");
+  const opened = await pack(folder);
+  expect(namesIn(opened)).toEqual(["app.py"]);
+  show(opened);
+  using deployed = new Database(join(serviceFiles(opened).folder, "app.db"));
+  deployed.run("insert into t values (2)");
+  expect(deployed.query("select n from t").values()).toEqual([[1], [2]]);
+});
+
+test("a database is data however it is packed, and is no static file", async () => {
+  await using place = new TestHome();
+  const config = '[cell.http]\nstatic = "."';
+  const folder = write(place, { "cell.toml": config, "index.html": "", "a.db": "", "b.db": "", ".gitignore": "b.db" });
+  expect(namesIn(await pack(folder))).toEqual(["index.html"]);
+  expect((await buildPackage(folder)).warnings).toEqual([expect.stringContaining("a.db is a database")]);
+  symlinkSync("a.db", join(folder, "current"));
+  const opened = await pack(write(place, { "cell.toml": `${PROGRAM}files = ["b.db"]\n${config}` }));
+  expect(namesIn(opened)).toEqual([".gitignore", "index.html"]);
+  const data = show(opened);
+  for (const name of ["current", "b.db"]) writeFileSync(join(serviceFiles(opened).folder, name), name);
+  expect(["a.db", "b.db"].map((name) => readFileSync(join(data, name), "utf8"))).toEqual(["current", "b.db"]);
+});
+
+test("a program writes beside its code what git ignores, what it names as a database, and into folders with .gitkeep", async () => {
+  await using place = new TestHome();
+  const opened = await pack(write(place, {
+    "cell.toml": PROGRAM,
+    ".gitignore": "*.db\nstate/\ntodo.json\nvenv",
+    "app.py": 'import flask; URI = "sqlite:///site.db"',
+    "web/settings.py": 'NAME = BASE_DIR / "db.sqlite3"',
+    ...Object.fromEntries(
+      ["desk.db", "todo.json", "state/x", "venv/x", "uploads/.gitkeep", "uploads/test.png", "uploads/small/.keep"]
+        .concat("web/.gitkeep").map((name) => [name, "desk"]),
+    ),
+  }));
+  const [data, { folder }] = [show(opened), serviceFiles(opened)];
+  const written = ["desk.db", "todo.json", "state/x", "db.sqlite3", "instance/site.db", "uploads/a", "uploads/small/a"];
+  for (const name of written) {
+    expect(existsSync(join(folder, name)), name).toBe(false);
+    writeFileSync(join(folder, name), "");
+    expect(existsSync(join(data, name)), name).toBe(true);
+  }
+  expect(readFileSync(join(folder, "uploads/test.png"), "utf8")).toBe("desk");
+  expect(namesIn(opened)).toContain("web/settings.py");
+  expect(existsSync(join(data, "venv"))).toBe(false);
+});
+
+test("a later release finds the data of paths that are gone from the desk, and no code of the release before", async () => {
+  await using place = new TestHome();
+  const files = { "cell.toml": PROGRAM, "src/a.py": "", "src/app.db": "", "uploads/.gitkeep": "", "old/b.py": "" };
+  const folder = write(place, files);
+  const data = show(await pack(folder));
+  for (const name of ["src/app.db", "uploads/x"]) writeFileSync(join(data, name), "live");
+  for (const name of ["src/app.db", "uploads", "old"]) rmSync(join(folder, name), { recursive: true });
+  const later = serviceFiles(await pack(folder)).folder;
+  expect(["src/app.db", "uploads/x"].map((name) => readFileSync(join(later, name), "utf8"))).toEqual(["live", "live"]);
+  expect(existsSync(join(later, "old"))).toBe(false);
+});
+
+test("a release may not make a folder read-only that the one before writes into", async () => {
+  await using place = new TestHome();
+  const folder = write(place, { "cell.toml": PROGRAM, "app.py": "", "uploads/.gitkeep": "" });
+  const first = await pack(folder);
+  const data = show(first);
+  assertStaysWritable(first.manifest, (await pack(write(place, { "uploads/test.png": "" }))).manifest);
+  rmSync(join(folder, "uploads/.gitkeep"));
+  const { manifest } = await pack(folder);
+  assertStaysWritable(first.manifest, manifest, data);
+  writeFileSync(join(data, "uploads/x"), "");
+  for (const here of [data, undefined]) {
+    expect(() => assertStaysWritable(first.manifest, manifest, here)).toThrow("uploads/.gitkeep");
+  }
+});
+
+test("a release has its writable folder again after a later one has failed", async () => {
+  await using place = new TestHome();
+  const folder = write(place, { "cell.toml": PROGRAM, "app.py": "", "uploads/.gitkeep": "" });
+  const [first, failed] = [await pack(folder), await pack(write(place, { "uploads/a.py": "" }))];
+  using timer = spyOn(globalThis, "setInterval").mockReturnValue({ unref() {} } as never);
+  linkFiles(first, 1, () => expect.unreachable());
+  linkFiles(failed, 2, () => expect.unreachable());
+  (timer.mock.calls[0]![0] as () => void)();
+  expect(readdirSync(join(dataDirectory("web"), "uploads"))).toEqual([]);
+});
+
+test("a cell.toml is packed only where files names it", async () => {
+  await using place = new TestHome();
+  const config = `${PROGRAM}files = ["*", "c/cell.toml"]\n${SITE}`;
+  const others = { "a/cell.toml": "", "dist/cell.toml": "", "c/cell.toml": "", "dist/a.js": "" };
+  expect(namesIn(await pack(write(place, { "cell.toml": config, ...others })))).toEqual(["c/cell.toml", "dist/a.js"]);
+});
+
+test.each<Record<string, string>>([
+  { "app.py": "" },
+  { "api/index.php": "", "cell.toml": "[cell.http]" },
+  { "key.pem": "" },
+  { "package.json": "{}", "src/server.js": "" },
+  { "main.js": "", "server.js": "" },
+])("index.html beside %j is no site unless cell.toml says so", async (files) => {
+  await using place = new TestHome();
+  const folder = write(place, { "index.html": "<script src=main.js>", ...files });
+  expect(() => serviceSource(folder, undefined)).toThrow(/command = .*static = "\."/);
+});
+
 test("a site holds only its static files, and a TypeScript entry takes them along", async () => {
   await using place = new TestHome();
   const folder = write(place, { "cell.toml": SITE, "dist/a.js": "import 'absent'", "README.md": "" });
@@ -132,6 +252,8 @@ test.each<[Record<string, string>, string]>([
   [{ "index.html": "" }, "site"],
   [{ "index.html": "", "cell.toml": "[cell.http]" }, "site"],
   [{ "index.html": "", "app.js": "" }, "app.js"],
+  [{ "index.html": "<script src=app.js>", "app.js": "alert(1)" }, "site"],
+  [{ "index.html": "<script src=app.js>", "app.js": "export const f = () => 1;" }, "app.js"],
   [{ "cell.toml": SITE, "vite.config.ts": "", "main.js": "", "index.html": '<script src="/main.js">' }, "site"],
   [{ "cell.toml": '[cell.http]\nstatic = "."', "index.js": "" }, "site"],
   [{ "cell.toml": SITE, "server.ts": "", "vite.config.ts": "" }, "server.ts"],

@@ -1,11 +1,13 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { join, relative, resolve } from "node:path";
+import { basename, join, relative, resolve } from "node:path";
 import { CellError, counted } from "../../../base/mod.ts";
 import { programSettings } from "../config/program_settings.ts";
-import { CONFIG_FILE, configFile, type ServiceConfig } from "../config/service_config.ts";
+import { CONFIG_FILE, type ServiceConfig } from "../config/service_config.ts";
 import { platformsOf } from "../format/native_platform.ts";
 import { LINKED_FOLDER, type TreeManifest } from "../format/tree_manifest.ts";
 import type { PackedCode } from "../pack_bundle_or_tree.ts";
+import { dataPaths } from "./data_paths.ts";
+import { consistentCopy, isJournal } from "./database_files.ts";
 import { exclusionsOf, filesMatching, isInside, kindOf, matcherOf } from "./file_patterns.ts";
 import { type FolderListing, gitignoreFilter, listFolder, listStaticFolder } from "./folder_files.ts";
 import { addProductionPackages } from "./production_packages.ts";
@@ -14,11 +16,9 @@ import { assertSize, sizeText } from "./tree_size.ts";
 
 /** The part of a path that the working directory links to: a whole npm package, and any other file by itself. */
 const SHOWN_PART = /^node_modules\/(?:@[^/]+\/)?[^/]+|^.*/s;
-/** A program opens such a file for writing even if it only reads. */
-const DATABASE_NAME = /\.(?:db|sqlite3?)$/i;
-/** Holds the first content of the databases, whose own places in the package are links. */
+/** Holds the files whose own places in the package lead to the data folder. */
 const SEEDS_FOLDER = `${LINKED_FOLDER}/seeds`;
-const NO_FILES: FolderListing = { files: [], links: [], emptyFolders: [] };
+const NO_FILES = { files: [], links: [], emptyFolders: [], databases: [] };
 
 /**
  * Packs the folder of a program, or the static files of a site. `folder` has no links in its path. Throws INVALID_ARGUMENT for
@@ -28,7 +28,8 @@ export function packFolder(folder: string, config: ServiceConfig): PackedCode {
   const { command, http } = programSettings(config);
   const { files: patterns = [] } = config;
   const isExcluded = matcherOf(folder, exclusionsOf(patterns));
-  const own = command === undefined ? NO_FILES : listOwnFiles(folder, isExcluded);
+  const ignored: string[] = [];
+  const own = command === undefined ? NO_FILES : listOwnFiles(folder, isExcluded, ignored);
   const served = http?.static === undefined ? NO_FILES : listStaticFolder(folder, http.static);
   if (command === undefined && served.files.length === 0) {
     throw new CellError("INVALID_ARGUMENT", `[cell.http] static: ${join(folder, http!.static!)} has no files to serve`);
@@ -37,6 +38,11 @@ export function packFolder(folder: string, config: ServiceConfig): PackedCode {
   const warnings: string[] = [];
   for (const file of [...own.files, ...served.files, ...configuredFiles(folder, patterns)]) {
     if (!isExcluded(file)) content.add(file);
+  }
+  for (const file of served.databases.filter((file) => !content.holds(file) && !isExcluded(file))) {
+    const name = relative(folder, file);
+    const how = command === undefined ? `. To publish it: [cell] files = [${JSON.stringify(name)}]` : "";
+    warnings.push(`${name} is a database, and is not served${how}`);
   }
   if (http?.static !== undefined) content.follow(join(folder, http.static));
   const missing = command === undefined ? [] : addProductionPackages(content, folder);
@@ -51,30 +57,33 @@ export function packFolder(folder: string, config: ServiceConfig): PackedCode {
   assertSize(content, folder);
 
   const layout = new TreeLayout(content, join(folder, CONFIG_FILE));
-  const linked = new Set(content.links.values());
-  const databases = new Set(
-    own.files.filter((file) => DATABASE_NAME.test(file) && !linked.has(file) && !served.files.includes(file)),
-  );
+  const { folders, seeded, unseeded } = command === undefined
+    ? { folders: [], seeded: [], unseeded: [] }
+    : dataPaths(folder, content, { own, ignored, served: served.files });
   const nameOf = (path: string): string =>
-    databases.has(path) ? join(SEEDS_FOLDER, relative(folder, path)) : layout.nameOf(path)!;
-  const emptyFolders = own.emptyFolders.filter((path) => !content.holds(path));
-  const contents = new Map([...content.files].sort().map((file) => [file, readFileSync(file)]));
+    seeded.includes(path) || folders.some((one) => isInside(path, one))
+      ? join(SEEDS_FOLDER, relative(folder, path))
+      : layout.nameOf(path)!;
+  const contents = new Map(
+    [...content.files].sort().map((file) => [file, seeded.includes(file) ? consistentCopy(file) : readFileSync(file)]),
+  );
   const platforms = program === undefined ? [] : platformsOf(contents.get(program)!);
   const inner = [...content.files, ...content.links.keys()].filter((path) =>
-    isInside(path, folder) && !databases.has(path)
+    isInside(path, folder) && !seeded.includes(path)
   );
   const shown = command === undefined ? [] : inner.map((path) => SHOWN_PART.exec(relative(folder, path))![0]);
   const tree: TreeManifest = {
     folder: nameOf(folder),
     options: {},
-    links: Object.fromEntries([...content.links].map((link) => link.map(nameOf))),
+    links: Object.fromEntries([...content.links].map(([link, target]) => [nameOf(link), layout.nameOf(target)!])),
     executables: [...contents.keys()].filter((file) => file === program || statSync(file).mode & 0o100).map(nameOf),
     native: platforms.length === 0 ? {} : { [command![0]!]: platforms },
     shown: Object.fromEntries(shown.map((name) => [name, nameOf(join(folder, name))])),
     writable: Object.fromEntries(
-      [...emptyFolders, ...databases].sort().map((
-        path,
-      ) => [relative(folder, path), databases.has(path) ? nameOf(path) : null]),
+      [...folders, ...seeded, ...unseeded].sort().map((path) => [
+        relative(folder, path),
+        folders.includes(path) ? null : seeded.includes(path) ? nameOf(path) : "",
+      ]),
     ),
   };
   const bytes = contents.values().reduce((sum, { length }) => sum + length, 0);
@@ -87,20 +96,24 @@ export function packFolder(folder: string, config: ServiceConfig): PackedCode {
   };
 }
 
-/** The cell.toml stays out, because its variables may be passwords. A package.json decides about `node_modules`. */
-function listOwnFiles(folder: string, isExcluded: (path: string) => boolean): FolderListing {
+/** Adds the paths that `.gitignore` keeps out to `ignored`. A package.json decides about `node_modules`. */
+function listOwnFiles(folder: string, isExcluded: (path: string) => boolean, ignored: string[]): FolderListing {
   const isIgnored = gitignoreFilter(folder);
-  const others = [
-    configFile(folder),
-    ...existsSync(join(folder, "package.json")) ? [join(folder, "node_modules")] : [],
-  ];
-  return listFolder(folder, (path, isFolder) => others.includes(path) || isExcluded(path) || isIgnored(path, isFolder));
+  const modules = existsSync(join(folder, "package.json")) ? join(folder, "node_modules") : undefined;
+  return listFolder(folder, (path, isFolder) => {
+    if (path === modules || isExcluded(path)) return true;
+    if (!isIgnored(path, isFolder)) return false;
+    ignored.push(path);
+    return true;
+  });
 }
 
+/** A cell.toml has to be named by itself. */
 function configuredFiles(folder: string, patterns: readonly string[]): string[] {
   return patterns.filter((pattern) => !pattern.startsWith("!")).flatMap((pattern) => {
     const found = filesMatching(resolve(folder, pattern));
-    if (found.length > 0) return found;
+    const isWanted = (file: string) => basename(file) !== CONFIG_FILE || file === resolve(folder, pattern);
+    if (found.length > 0) return found.filter((file) => isWanted(file) && !isJournal(file));
     throw new CellError("INVALID_ARGUMENT", `[cell] files: no file matches ${JSON.stringify(pattern)} in ${folder}`);
   });
 }

@@ -1,0 +1,67 @@
+/** Keeps a program's data in its view from one release to the next. */
+import { type Dirent, readdirSync, symlinkSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { CellError, orElse, succeeds } from "../../../base/mod.ts";
+import { HERE_SUFFIX } from "../../../host/home/mod.ts";
+import type { PackageManifest } from "../format/manifest.ts";
+import { isBehindLink } from "../format/tree_manifest.ts";
+import type { DiskSteps } from "./disk_steps.ts";
+
+/** Modules and caches belong to one release, and SQLite looks for its journals beside the database itself. */
+const UNLINKED_NAME = /^(?:node_modules|__pycache__|\.draft-\d+)$|-(?:wal|shm|journal)$/;
+/** No more entries of one folder get a link. */
+const LINKS_MAX = 1000;
+/** The search for a file ends at this depth. */
+const DEPTH_MAX = 8;
+
+/**
+ * Gives the package in `folder` a link to each file and folder of the program's data whose name is free there. So a database
+ * stays where the program has left it, also when the folder that is deployed has it no longer. A worker in a sandbox can make
+ * no link, and finds those of the agent.
+ */
+export function* linksToData(folder: string, { service, tree }: PackageManifest): DiskSteps<void> {
+  if (tree?.writable === undefined || tree.entry !== undefined) return;
+  const { shown, writable } = tree;
+  const parents = new Set<string>();
+  for (let name of Object.keys({ ...shown, ...writable })) while (name !== ".") parents.add(name = dirname(name));
+  for (const parent of parents) {
+    if (parent.startsWith("node_modules") || isBehindLink(parent, writable)) continue;
+    const [packed, data] = [join(folder, tree.folder!, parent), join(folder, "../../data", service, parent)];
+    if (isBehindLink(join(tree.folder!, parent), tree.links)) continue;
+    for (const { name } of entriesOf(data).filter((entry) => isData(entry, 0)).slice(0, LINKS_MAX)) {
+      succeeds(() => symlinkSync(relative(packed, join(data, name)), join(packed, name)));
+    }
+    yield;
+  }
+}
+
+/**
+ * Throws FAILED_PRECONDITION if the release `after` has read-only files in a folder that `before` writes into. With the
+ * `dataFolder` of the only node, a folder without data does not count.
+ */
+export function assertStaysWritable(before: PackageManifest, after: PackageManifest, dataFolder?: string): void {
+  const { shown = {}, writable = {} } = after.tree ?? {};
+  const lost = Object.entries(before.tree?.writable ?? {}).find(([name, seed]) =>
+    seed === null && !isBehindLink(name, writable) && Object.keys(shown).some((file) => file.startsWith(`${name}/`)) &&
+    (dataFolder === undefined || entriesOf(join(dataFolder, name)).some((entry) => isData(entry, 0)))
+  )?.[0];
+  if (lost === undefined) return;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `deploying ${after.service}: the running release can write into ${lost}/, and this one has packed files there, which ` +
+      `make it read-only. Name the folder in .gitignore, or add ${lost}/.gitkeep and keep code and static files out of it. ` +
+      "--force deploys it as it is",
+  );
+}
+
+/** Whether an entry is a file of the program, or a folder with one. Packed files are links. */
+function isData(entry: Dirent, depth: number): boolean {
+  const { name, parentPath } = entry;
+  if (UNLINKED_NAME.test(name) || name.endsWith(HERE_SUFFIX)) return false;
+  if (!entry.isDirectory()) return entry.isFile();
+  return depth === DEPTH_MAX || entriesOf(join(parentPath, name)).some((inner) => isData(inner, depth + 1));
+}
+
+function entriesOf(folder: string): Dirent[] {
+  return orElse(() => readdirSync(folder, { withFileTypes: true }), []);
+}

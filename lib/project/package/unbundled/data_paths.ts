@@ -1,0 +1,69 @@
+/** Chooses the paths of a program's folder that lead to its data folder. */
+import { lstatSync, readFileSync, statSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
+import { orElse } from "../../../base/mod.ts";
+import { isInstalled } from "../bundler/import_graph.ts";
+import { CODE_NAME } from "../server_files.ts";
+import { databasesNamedIn, isDatabase } from "./database_files.ts";
+import { isInside, kindOf } from "./file_patterns.ts";
+import type { FolderListing } from "./folder_files.ts";
+import type { TreeContent } from "./tree_layout.ts";
+
+/** A start script may test for such a folder before it fills it, so an empty one would mislead. */
+const TOOL_FOLDER = /^(?:node_modules|\.?venv|env|vendor|target|build|dist|\..*cache)$/;
+const DATA_NAME = /\.(?:jsonl?|csv|log)$/i;
+const KEEP_NAME = /^\.(?:git)?keep$/;
+/** Flask keeps such files in the folder `instance`. */
+const FLASK_INSTANCE = /\binstance_path\b|sqlite:\/\/\/\w/;
+
+/** Absolute paths. */
+export interface DataPaths {
+  readonly folders: string[];
+  /** The packed databases. Each begins as a copy. */
+  readonly seeded: string[];
+  /** The files that the program makes itself. */
+  readonly unseeded: string[];
+}
+
+/** The data paths of the program in `root`. `ignored` is what `.gitignore` has kept out of `own`, and `served` the static files. */
+export function dataPaths(
+  root: string,
+  content: TreeContent,
+  { own, ignored, served }: { own: FolderListing; ignored: readonly string[]; served: readonly string[] },
+): DataPaths {
+  const files = [...content.files].filter((file) => isInside(file, root) && !isInstalled(`/${relative(root, file)}`));
+  const sources = files.filter((file) => CODE_NAME.test(file));
+  // Code finds its neighbours by its real path, and static files never lie behind a link that leaves their folder.
+  const fixed = [...sources, ...served, ...files.filter((file) => !basename(file).includes(".") && isExecutable(file))];
+  const marked = files.filter((file) => KEEP_NAME.test(basename(file))).map(dirname)
+    .filter((folder) => folder !== root && !fixed.some((file) => isInside(file, folder)));
+  const folders = [
+    ...own.emptyFolders,
+    ...ignored.filter((path) => kindOf(path) === "folder" && !TOOL_FOLDER.test(basename(path))),
+  ];
+  const unseeded = ignored.filter((path) => kindOf(path) === "file" && (isDatabase(path) || DATA_NAME.test(path)));
+  for (const source of sources) {
+    const text = readFileSync(source, "utf8");
+    const named = databasesNamedIn(text).flatMap((name) => [join(root, name), join(dirname(source), name)]);
+    for (const path of named.filter((path) => kindOf(path) !== "folder")) {
+      if (kindOf(dirname(path)) === "folder") unseeded.push(path);
+      else folders.push(dirname(path));
+    }
+    if (source.endsWith(".py") && FLASK_INSTANCE.test(text)) folders.push(join(root, "instance"));
+  }
+  const isFree = (path: string): boolean => !content.holds(path) && !hasLinkOnTheWay(path, root);
+  return {
+    folders: [...marked, ...folders.filter(isFree)],
+    seeded: files.filter(isDatabase),
+    unseeded: unseeded.filter(isFree),
+  };
+}
+
+function isExecutable(file: string): boolean {
+  return (statSync(file).mode & 0o100) !== 0;
+}
+
+function hasLinkOnTheWay(path: string, root: string): boolean {
+  return path !== root &&
+    (orElse(() => lstatSync(path).isSymbolicLink(), false) || hasLinkOnTheWay(dirname(path), root));
+}

@@ -1,0 +1,42 @@
+/** Finds the SQLite databases of a folder, and copies them. */
+import { Database } from "bun:sqlite";
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { CellError } from "../../../base/mod.ts";
+
+const DATABASE_NAME = /\.(?:db|sqlite3?)$/i;
+const JOURNAL_SUFFIX = /-(?:wal|shm|journal)$/;
+/** A relative path in quotes, or in the URL of a database. */
+const QUOTED_DATABASE = /["'`](?:sqlite:\/\/\/|file:)?\.?\/?((?:[\w-]{1,50}\/){0,4}[\w-]{1,50}\.(?:db|sqlite3?))["'`]/g;
+
+/** Whether a file is a database. A program opens one for writing even if it only reads. */
+export function isDatabase(path: string): boolean {
+  return DATABASE_NAME.test(path) || existsSync(`${path}-wal`);
+}
+
+/** Whether SQLite keeps this file beside a database. */
+export function isJournal(path: string): boolean {
+  return JOURNAL_SUFFIX.test(path) && isDatabase(path.replace(JOURNAL_SUFFIX, ""));
+}
+
+/** The relative paths of the databases that a source names. */
+export function databasesNamedIn(source: string): string[] {
+  return [...source.matchAll(QUOTED_DATABASE)].map(([, name]) => name!);
+}
+
+/** A database with all that is committed, also if a program has it open. Throws FAILED_PRECONDITION if SQLite cannot read it. */
+export function consistentCopy(path: string): Buffer {
+  const hasJournal = ["wal", "journal"].some((suffix) =>
+    statSync(`${path}-${suffix}`, { throwIfNoEntry: false })?.size
+  );
+  if (!hasJournal) return readFileSync(path);
+  try {
+    using database = new Database(path, { readonly: true });
+    return database.serialize();
+  } catch (error) {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `packing ${path}: the database has a journal, and cannot be copied: ${(error as Error).message}. ` +
+        "Let the program that uses it close it, or name it in .gitignore",
+    );
+  }
+}
