@@ -13,7 +13,9 @@ export async function ableMembers(members: readonly Member[], request: DeployReq
   const conditions = conditionsOfPackage(packageManifest(request.package), request.env);
   if (conditions.length === 0) return [...members];
   const answers = await askNodes(members, async (agent) => {
-    const reason = await unlessTooOld(agent.unfitFor(conditions));
+    const reason = await unlessTooOld(
+      agent.unfitFor(conditions, request.env === undefined ? request.service : undefined),
+    );
     return reason === undefined ? unmetText(conditions, {}) : reason;
   });
   const unfit = answers.flatMap(({ member, value }) => value ? [{ node: member.name, reason: value }] : []);

@@ -30,6 +30,7 @@ export function installCommand(): AnyCommand {
     .option("-e, --env <name=value>", "its environment, instead of the one before; repeatable", collect)
     .option("--env-file <file>", "the same, NAME=VALUE lines of a file; repeatable; --env wins", collect)
     .option("--host <name>", "a host name for its [cell.http], instead of those before; repeatable", collect)
+    .option("--no-host", "take its host names away")
     .option("--update", "choose this folder's dependencies anew")
     .option("--force", "install it even if its event types do not fit")
     .option("--dry-run", "only say what would change")
@@ -68,7 +69,7 @@ export function installCommand(): AnyCommand {
         name: given.as,
         mirrors: (given.mirror ?? []).map((mirror) => mirrorText(mirror)),
         env: environmentFor(given),
-        hosts: given.host && parseHosts(given.host, "--host"),
+        hosts: given.host === false ? [] : given.host && parseHosts(given.host, "--host"),
         node: on,
         isForced: force,
         deploy: installer({ ...given, on, json, ...dryRun && { dryRun } }, previews),

@@ -62,5 +62,6 @@ export function unmetText(conditions: readonly string[], labels: Labels): string
   if (unmet === undefined) return undefined;
   if (unmet.startsWith(PROGRAMS)) return "runs a cell that is too old for programs, HTTP and TCP";
   if (unmet.startsWith(PLATFORM)) return `is ${labels[PLATFORM]}, and the program is for ${unmet.split("=")[1]}`;
+  if (unmet.startsWith("arch=") && labels["arch"]) return `does not meet ${unmet}: it has arch=${labels["arch"]}`;
   return unmet.startsWith(LACKS) ? `lacks the program ${programsIn([unmet])[0]}` : `does not meet ${unmet}`;
 }

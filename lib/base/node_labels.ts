@@ -21,11 +21,6 @@ export const LABEL_RULE = "1 to 63 letters, digits, dots, hyphens, underscores a
 const WORD_PATTERN = /^[a-z0-9][a-z0-9._/-]{0,62}$/;
 const CONDITION_PATTERN = /^([^=!\s]+)\s*(==?|!=)\s*(["']?)([^=!\s"']+)\3$/;
 const SHOWN_LENGTH_MAX = 80;
-/** The names that Docker, Go and `uname` have for the values of the label `arch`. */
-const ARCH_ALIASES: ReadonlyMap<string, string> = new Map([["amd64", "x64"], ["x86_64", "x64"], ["x86-64", "x64"], [
-  "aarch64",
-  "arm64",
-]]);
 
 /** A key or a value in its canonical form; undefined if it cannot be one. */
 export function labelWord(text: string): string | undefined {
@@ -57,18 +52,13 @@ export function parseConditions(texts: readonly string[]): string[] {
 export function unmetCondition(conditions: readonly string[], labels: Labels): string | undefined {
   return conditions.find((condition) => {
     const { key, value, isEqual } = partsOf(condition);
-    const isSame = key === "arch" ? archOf(labels[key]) === archOf(value) : labels[key] === value;
-    return isSame !== isEqual;
+    return (labels[key] === value) !== isEqual;
   });
 }
 
 /** A node's own labels together with its name and place. */
 export function withBuiltInLabels(labels: Labels, place: { node: string; region: string; zone: string }): Labels {
   return { ...labels, ...Object.fromEntries(BUILT_IN_LABELS.map((key) => [key, place[key].toLowerCase()])) };
-}
-
-function archOf(name: string | undefined): string | undefined {
-  return ARCH_ALIASES.get(name ?? "") ?? name;
 }
 
 function parseCondition(text: string): string {

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { chmodSync, readFileSync } from "node:fs";
+import { chmodSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { HttpSite, KeptService } from "../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
@@ -73,6 +73,12 @@ test("an installed service has only the hosts that its operator gives it", async
   expect(await hostsAfter("--env", "A=1")).toEqual(["mine.example"]);
   await expectRefusal(ann, ["registry", "install", "wiki", "--host", "b.example"], "b.example belongs to shop");
   expect((await ann.cell(["registry", "install", "wiki", "--host", "a b"])).stderr).toContain("--host: expected");
+  expect(await hostsAfter("--no-host")).toEqual([]);
+
+  await hostsAfter("--host", "mine.example");
+  await ann.ok(["registry", "publish", folder(ann, "wiki", `${config}\npath = "/login"`), "--no-mirror"]);
+  expect((await ann.ok(["registry", "install", "wiki"])).stderr).toContain("wiki loses its hosts");
+  expect(await hostsAfter()).toEqual([]);
 });
 
 test("a database is built, writes into its data folder, and gets no second instance", async () => {
@@ -96,6 +102,9 @@ test("a database is built, writes into its data folder, and gets no second insta
     await expectRefusal(ann, args, "two would share the data folder");
   }
   await expectRefusal(ann, ["deploy", folder(ann, "db", config)], "[cell.tcp]: the table is gone");
+
+  rmSync(join(db, "uploads/.gitkeep"));
+  await expectRefusal(ann, ["deploy", folder(ann, "db", `${config}[cell.tcp]`, { "uploads/y": "" })], "read-only");
 });
 
 test("a node that lacks the machine's program gets no replica, and says why", async () => {
@@ -107,13 +116,38 @@ test("a node that lacks the machine's program gets no replica, and says why", as
     "--keep",
     "2",
     "--where",
-    `arch=${process.arch === "x64" ? "amd64" : "aarch64"}`,
+    `arch=${process.arch}`,
   ]);
   expect(stderr).toContain("bob gets no replica: it lacks the program only-here");
   expect(await bob.call<KeptService>("nucleus", "kept", "job")).toMatchObject({
     holders: [{ node: "ann", up: 2 }],
     unfit: [{ node: "bob", reason: "lacks the program only-here" }],
   });
+});
+
+test("a service keeps finding its program on its own PATH", async () => {
+  const path = `PATH=${dirname(tool)}:/usr/bin:/bin`;
+  for (
+    const [name, ...how] of [["kept", "--keep", "1", "--where", "node=bob"], ["spread", "--spread", "node", "-i", "2"]]
+  ) {
+    const job = folder(bob, name!, '[cell]\ncommand = ["only-here"]');
+    await bob.ok(["deploy", job, "--env", path, ...how]);
+    expect((await bob.ok(["deploy", job, ...how])).stderr).not.toContain("lacks the program");
+  }
+});
+
+test("a rollback is refused if the node with the data cannot run that release", async () => {
+  const notes = (command: string) => folder(ann, "notes", `[cell]\ncommand = ${command}`);
+  await ann.ok(["deploy", notes('["only-here"]'), "--keep", "1"]);
+  await ann.ok(["deploy", notes('["sleep", "1000"]'), "--observe", "0", "--where", "node!=ann"]);
+  writeFileSync(join(bob.home, "data/notes/rows"), "1");
+  await until(async () => (await ann.call<KeptService>("nucleus", "kept", "notes")).holders[0]?.hasData, "ann knows");
+  await expectRefusal(ann, ["rollback", "notes"], "bob lacks the program only-here");
+});
+
+test("a write that a read-only folder has refused gets advice", async () => {
+  const config = '[cell]\ncommand = ["sh", "-c", "echo Read-only file system; exit 1"]';
+  await expectRefusal(ann, ["deploy", folder(ann, "writer", config)], "Write new files by a relative path");
 });
 
 test("a binary for another processor is refused at once", async () => {

@@ -9,10 +9,17 @@ import type {
   PreviewApi,
   RegistryApi,
 } from "../../service/agent_api/mod.ts";
-import { CellError } from "../../base/mod.ts";
+import { CellError, orElse } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { assertUserServiceName, home } from "../../host/home/mod.ts";
-import { checkEnvironment, offerPackage, parseHosts, roleOf } from "../../project/package/mod.ts";
+import {
+  checkEnvironment,
+  offerPackage,
+  packageManifest,
+  parseHosts,
+  programSettings,
+  roleOf,
+} from "../../project/package/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import {
   type Code,
@@ -60,7 +67,10 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
     return await Promise.all(requests.map(async (one, index) => {
       const preview = await previewDeploy(this.#releaseOf(one), codes[index]!, this.options.local);
       const skipped = preview.isNew ? await this.#waitingSecretWarnings(one.name) : [];
-      return { ...preview, warnings: [...preview.warnings ?? [], ...skipped] };
+      const { hosts = [], areLost } = this.#hostsBefore(one);
+      const lost = `${one.name} loses its hosts, because this release has another path or methods in [cell.http]. ` +
+        `To publish it again, install it with --host ${hosts.join(" --host ")}`;
+      return { ...preview, warnings: [...preview.warnings ?? [], ...skipped, ...areLost ? [lost] : []] };
     }));
   }
 
@@ -118,12 +128,25 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
     return answer;
   }
 
-  #releaseOf({ name, package: sha256, origin, parallel, env }: InstallRequest): ReleaseRequest {
+  /** The hosts of the service so far, and whether an update would claim another path at them or publish other methods. */
+  #hostsBefore({ name, package: sha256, origin }: InstallRequest): { hosts?: string[]; areLost?: boolean } {
+    const before = this.options.local.supervisor.deployed.get(name)?.releases.at(-1);
+    const hosts = before?.marks.origin?.hosts;
+    if (origin.hosts !== undefined || !hosts?.length) return {};
+    const [old, now] = [before!.package, sha256].map((one) =>
+      orElse(() => programSettings(packageManifest(one)).http, undefined)
+    );
+    return { hosts, areLost: old?.path !== now?.path || old?.methods !== now?.methods };
+  }
+
+  #releaseOf(request: InstallRequest): ReleaseRequest {
+    const { name, package: sha256, origin, parallel, env } = request;
     const { deployed, core } = this.options.local.supervisor;
     const isAsleep = core.instances().every(({ id, pid }) => id.service !== name || pid === undefined);
     const settings = { ...deployed.get(name) === undefined && { replicas: 0, minReplicas: 0 }, ...env && { env } };
     const release = { service: name, package: sha256, mode: "deploy", parallel, force: true } as const;
-    const hosts = origin.hosts ?? deployed.get(name)?.releases.at(-1)?.marks.origin?.hosts;
+    const before = this.#hostsBefore(request);
+    const hosts = before.areLost ? undefined : origin.hosts ?? before.hosts;
     return {
       ...release,
       ...settings,

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import type { KeepRequest } from "../../service/agent_api/mod.ts";
-import { CellError, counted } from "../../base/mod.ts";
+import { CellError, counted, programsIn } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import type { DeployPort, Release, RuleCheck } from "../../cluster/fleet/mod.ts";
+import type { DeployPort, Release, ReleaseArtifacts, RuleCheck } from "../../cluster/fleet/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
 import {
   assertStaysWritable,
@@ -16,6 +16,7 @@ import { parseSchema } from "../../schema/mod.ts";
 import { compareServedSchemas } from "../../service/proxy_protocol/mod.ts";
 import { codeOf, type LocalServices, waitForSecretsTrial } from "../services/mod.ts";
 import { checkBounds } from "../deployed/mod.ts";
+import { UNREADABLE } from "./local_sealed_settings.ts";
 import { hasData } from "./service_files.ts";
 import { assertRulesFit } from "../autoscaler/mod.ts";
 
@@ -42,8 +43,14 @@ export class DeployChecks implements DeployPort {
     return species;
   }
 
-  async conditionsOf(service: string, sha256: string, env?: KeepRequest["env"]): Promise<string[]> {
-    return conditionsOfPackage(await this.#manifestOf(service, sha256), env);
+  async conditionsOf(release: Omit<ReleaseArtifacts, "where">, env?: KeepRequest["env"]): Promise<string[]> {
+    const { service, package: sha256, settings: sealed } = release;
+    const manifest = await this.#manifestOf(service, sha256);
+    const conditions = conditionsOfPackage(manifest, env);
+    if (env !== undefined || programsIn(conditions).length === 0) return conditions;
+    const kept = await this.local.sealed.variablesOf(service, { env: {}, marks: { sealed } });
+    // Variables that this node cannot read may have a PATH.
+    return conditionsOfPackage(manifest, Bun.deepEquals(kept, UNREADABLE) ? { PATH: "" } : kept);
   }
 
   assertHostsFree(service: string, sha256: string): Promise<void> {

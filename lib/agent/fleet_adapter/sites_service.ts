@@ -1,5 +1,6 @@
 import { DAY, programsIn, unmetText } from "../../base/mod.ts";
 import { type Fleet, ownMachineLabels, publishClaims, recordedClaims } from "../../cluster/fleet/mod.ts";
+import { hasProgram } from "../../project/package/mod.ts";
 import type { HttpSite, SitesApi } from "../../service/agent_api/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 
@@ -13,7 +14,7 @@ export class SitesService implements SitesApi {
       informed: () => fleet.informed(),
       claims: () => {
         this.#publish();
-        return fleet.session && recordedClaims(fleet.session.core.context);
+        return fleet.session && recordedClaims(fleet.session.core.context, fleet.session.core.self.id);
       },
     };
     local.supervisor.deployed.onChange = (name) => {
@@ -27,8 +28,11 @@ export class SitesService implements SitesApi {
     return this.local.sites.owners().sites();
   }
 
-  unfitFor(conditions: string[]): Promise<string | null> {
-    return Promise.resolve(unmetText(conditions, ownMachineLabels(programsIn(conditions))) ?? null);
+  async unfitFor(conditions: string[], service?: string): Promise<string | null> {
+    const release = service === undefined ? undefined : this.local.store.service(service)?.releases.at(-1);
+    const env = release && await this.local.sealed.variablesOf(service!, release);
+    const programs = programsIn(conditions).filter((program) => !hasProgram(program, env));
+    return unmetText(conditions, ownMachineLabels(programs)) ?? null;
   }
 
   /** Schedules a comparison of this node's records with its claims. */

@@ -16,6 +16,8 @@ interface SpawnOptions {
 export class WorkerChildren {
   /** False where the watcher would count against a limit of processes that was set without it in mind. */
   isWatched = true;
+  /** Hears what the children print, after it is logged. */
+  onLines: ((text: string) => void) | undefined;
   #outputs: { readonly stdout: ChildOutput; readonly stderr: ChildOutput } | undefined;
   #watcher: TreeWatcher | undefined;
   #isPreparing = false;
@@ -55,7 +57,8 @@ export class WorkerChildren {
 
   #pipes(): { readonly stdout: ChildOutput; readonly stderr: ChildOutput } {
     if (this.#outputs !== undefined) return this.#outputs;
-    const [stdout, stderr] = [new ChildOutput(this.log, "stdout"), new ChildOutput(this.log, "stderr")];
+    const output = (stream: "stdout" | "stderr") => new ChildOutput(this.log, stream, (text) => this.onLines?.(text));
+    const [stdout, stderr] = [output("stdout"), output("stderr")];
     this.log.beforeLine = () => (stdout.catchUp(), stderr.catchUp());
     return this.#outputs = { stdout, stderr };
   }

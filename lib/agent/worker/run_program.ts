@@ -8,6 +8,12 @@ import type { WorkerChildren } from "./capture_children.ts";
 
 /** The worker gives a start up so long before the agent would, because only the worker knows the reason. */
 const MARGIN_MS_MAX = 1 * SECOND;
+/** How programs report a write that was refused. */
+const REFUSED_WRITE =
+  /EROFS|[Rr]ead-only file system|readonly database|(?:EACCES|Permission denied).*\/packages\/[0-9a-f]{64}/;
+const WRITE_ADVICE =
+  "warn: packed files and their folders are read-only. Write new files by a relative path, or into a folder " +
+  "with a .gitkeep. To change a packed file there, write another file and rename it";
 
 /** What a worker has prepared for its program. */
 export interface PreparedWorker {
@@ -26,6 +32,11 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
   const { folder, hasEntry } = serviceFiles(opened);
   const { startTimeoutMs } = releaseSettings(manifest);
   const hasMethods = !Object.keys(schema.methods).every(isProxyMethod);
+  children.onLines = hasEntry ? undefined : (text) => {
+    if (!REFUSED_WRITE.test(text)) return;
+    children.onLines = undefined;
+    note(WRITE_ADVICE);
+  };
   return await serveProgram(schema, claim, note, serving, {
     settings: programSettings(manifest),
     entry: !hasEntry ? undefined : {

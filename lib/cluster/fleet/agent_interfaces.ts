@@ -55,8 +55,8 @@ export interface LeasePort extends FleetLeases {
 export interface DeployPort {
   /** Checks a request as a deploy to one node does. Returns the species of its package. */
   inspect(request: KeepRequest): Promise<string>;
-  /** The conditions that a node has to meet to run a package with these variables. Fetches the package if need be. */
-  conditionsOf(service: string, sha256: string, env?: KeepRequest["env"]): Promise<string[]>;
+  /** The conditions that a node has to meet to run a release, with `env` in place of its variables. Fetches the package. */
+  conditionsOf(release: Omit<ReleaseArtifacts, "where">, env?: KeepRequest["env"]): Promise<string[]>;
   /** Throws ALREADY_EXISTS if a package claims a host and path of another service. */
   assertHostsFree(service: string, sha256: string): Promise<void>;
   /** The check of scaling rules against the code of a package. */

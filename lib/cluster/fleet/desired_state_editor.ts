@@ -1,5 +1,5 @@
 import type { KeepAnswer, KeepRequest, ScalingChange } from "../../service/agent_api/mod.ts";
-import { CellError, isMachineTerm, KeyedMutex, programsIn, SECOND } from "../../base/mod.ts";
+import { CellError, isMachineTerm, KeyedMutex, SECOND } from "../../base/mod.ts";
 import type { Change, Release, SecretChange, Sizing } from "./core/mod.ts";
 import type { Fleet } from "./fleet.ts";
 import type { FleetSession } from "./core_io_session.ts";
@@ -89,16 +89,18 @@ export class DesiredStateEditor {
       const { releases: [current], size, before, trial } = changes.require(service);
       const earlier = changes.earlier(service, to);
       if (earlier.id === current?.id && trial === undefined) return answerOf(service, earlier, "unchanged", []);
-      // The release's sealed variables may have a PATH, so a rollback asks for no program that is not asked for now.
-      const conditions = (await this.options.deploys.conditionsOf(service, earlier.package))
-        .filter((one) => earlier.settings === undefined || programsIn([one]).length === 0 || size.where.includes(one));
-      const where = withConditions((before?.size ?? size).where, conditions);
+      const asked = (before?.size ?? size).where;
+      const where = withConditions(asked, await this.options.deploys.conditionsOf({ ...earlier, service }));
       const release = { service, package: earlier.package, settings: earlier.settings, where };
       const { settings, warnings } = await this.options.artifacts.prepare(release, { env: undefined, current });
       await this.options.deploys.assertHostsFree(service, earlier.package);
       this.#assertStill(session, service, current);
       const code = changes.rollback(service, earlier, settings);
       const sizing = { ...changes.require(service).size, where };
+      if (where.join() !== asked.join()) {
+        changes.assertPlaceable(service, sizing);
+        changes.assertDataStays(service, sizing);
+      }
       changes.assertOnePerNode(service, sizing);
       await session.commit(service, changes.publish(service, sizing, code));
       return answerOf(service, code.releases[0]!, "swapping", warnings);
@@ -211,7 +213,11 @@ export class DesiredStateEditor {
   ): Promise<{ current: Release | undefined; sizing: Sizing; sizingNow(): Sizing }> {
     const { service } = request;
     const { deploys, leases } = this.options;
-    const conditions = await deploys.conditionsOf(service, request.package, request.env);
+    const tried = changes.tried(service, request.package);
+    const conditions = await deploys.conditionsOf(
+      { service, package: request.package, settings: tried?.settings },
+      request.env ?? (tried === undefined ? deploys.environmentOf(service) : undefined),
+    );
     const before = changes.current(service);
     const given = sizingOf(request, before?.size.keep);
     const asked = { ...given, where: withConditions(given.where ?? before?.size.where ?? [], conditions) };

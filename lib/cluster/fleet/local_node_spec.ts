@@ -22,7 +22,7 @@ export function localNodeSpec(
   };
 }
 
-/** The labels that this machine has by itself, as far as these programs are concerned. */
+/** The labels for this machine's processor, and for those of `programs` that it lacks. */
 export function ownMachineLabels(programs: readonly string[]): Labels {
   const lacking = programs.filter((program) => !hasProgram(program));
   return { arch: process.arch, ...machineLabels(`${process.platform}-${process.arch}`, lacking) };

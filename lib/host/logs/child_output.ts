@@ -15,7 +15,11 @@ export class ChildOutput {
   readonly #decoder = new TextDecoder();
   #partial = "";
 
-  constructor(private readonly log: LogFile, private readonly stream: "stdout" | "stderr") {
+  constructor(
+    private readonly log: LogFile,
+    private readonly stream: "stdout" | "stderr",
+    private readonly onLines?: (text: string) => void,
+  ) {
     // A child may become another user and then open /dev/stdout. A pipe has no other path.
     succeeds(() => fchmodSync(this.pipe.writeFd, 0o622));
     void this.#follow();
@@ -51,6 +55,8 @@ export class ChildOutput {
     const end = text.lastIndexOf("\n");
     // One character beyond the bound says that the line was cut.
     this.#partial = text.slice(end + 1, end + LINE_BYTES_MAX + 2);
-    if (end !== -1) this.log.childLine(this.stream, text.slice(0, end));
+    if (end === -1) return;
+    this.log.childLine(this.stream, text.slice(0, end));
+    this.onLines?.(text);
   }
 }

@@ -14,6 +14,9 @@ export interface HttpSite {
 export interface SitesApi {
   /** Those of the whole cluster, by name: also the sleeping and stopped ones, and those of nodes that are away. */
   sites(): Promise<HttpSite[]>; // @remote @idempotent
-  /** Why this machine does not meet the conditions of a package, in words that follow the node's name; null if it does. */
-  unfitFor(conditions: string[]): Promise<string | null>; // @remote @idempotent
+  /**
+   * Why this machine does not meet the conditions of a package, in words that follow the node's name; null if it does. A program
+   * may also be on the `PATH` that `service` has here.
+   */
+  unfitFor(conditions: string[], service?: string): Promise<string | null>; // @remote @idempotent
 }

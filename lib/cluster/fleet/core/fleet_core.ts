@@ -34,7 +34,7 @@ export interface FleetCoreOptions extends Omit<ReconcilerOptions, "requestReconc
   readonly hasJoined: boolean;
   /** Services that wait for the end of listening. */
   readonly heldBack: readonly string[];
-  /** The labels that the machine has by itself, as far as these programs are concerned. Those of `spec` win. */
+  /** The labels for the machine's processor, and for those of `programs` that it lacks. The labels of `spec` win. */
   machineLabels(programs: readonly string[]): Labels;
   store(entry: StoredEntry): void;
   /** A record has come or gone. */
@@ -63,12 +63,12 @@ export class FleetCore {
   #programsAtMs = Infinity;
 
   constructor(private readonly options: FleetCoreOptions) {
-    const { keys, wallMs, store } = options;
+    const { keys, sha256, wallMs, store } = options;
     this.#sweepAtMs = this.#startedAtMs = options.steadyMs();
     const onChange = (record: Signed, replaced?: Signed) => this.#onChange(record, replaced);
     const onWritten = (record: Signed) => this.spreader.tell(record);
     this.#endorser = new RecordEndorser(keys.self);
-    this.records = new RecordStore({ keys, wallMs, store, onChange, onWritten }, options.stored);
+    this.records = new RecordStore({ keys, sha256, wallMs, store, onChange, onWritten }, options.stored);
     const hasOthers = options.hasJoined ||
       this.records.table.group("node", "").some(({ writer }) => writer !== keys.self);
     this.spreader = new RecordSpreader({

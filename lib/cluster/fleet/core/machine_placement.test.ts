@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { machineConditions } from "../../../base/mod.ts";
+import { machineConditions, SECOND, unmetText } from "../../../base/mod.ts";
 import { withHello } from "./testing/hello_service_fixture.ts";
 
 const machine = (platform: string, ...programs: string[]) => ({ machine: { platform, programs } });
@@ -35,4 +35,20 @@ test("a database never gets a second replica on a node", () => {
   world.settle();
   expect(world.running("hello")).toEqual(["ann v1"]);
   ann!.changes.assertOnePerNode("hello", size);
+});
+
+test("a node keeps a replica with data while the program is missing there", () => {
+  const nodes = [0, 1, 2].map(() => machine("linux-x64", "redis"));
+  const { world, holders } = withHello({ nodes }, { keep: 2, where: machineConditions({ program: "redis" }) });
+  for (const node of holders) node.host.data.add("hello");
+  world.run(60 * SECOND);
+  const before = world.running("hello");
+  nodes[world.nodes.indexOf(holders[0]!)]!.machine.programs.pop();
+  world.run(60 * SECOND);
+  expect(world.running("hello")).toEqual(before);
+});
+
+test("a condition on arch compares texts, as nodes of earlier releases do", () => {
+  expect(unmetText(["arch=amd64"], { arch: "x64" })).toBe("does not meet arch=amd64: it has arch=x64");
+  expect(unmetText(["arch=amd64"], { arch: "amd64" })).toBeUndefined();
 });

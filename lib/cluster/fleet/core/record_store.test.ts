@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { MalformedError, MINUTE } from "../../../base/mod.ts";
 import { Random } from "../../../base/sim/mod.ts";
+import { sha256OfText } from "../sha256_of_text.ts";
 import type { CodeRecord, RecordBody, Signed } from "./record_types.ts";
 import { MANAGERS_BYTES_MAX, MOVES_MAX, POLICY_BYTES_MAX } from "./record_body_codec.ts";
 import { type Answerer, answerExchange, BATCH_RECORDS_MAX, RecordExchange } from "./record_exchange.ts";
@@ -29,7 +30,9 @@ class Bench {
   ): RecordStore {
     const keys = this.authority.keysOf(Buffer.from(name.padEnd(16).slice(0, 16)).toString("hex"), name, isKnown);
     const callbacks = { store: (entry: StoredEntry) => stored.push(entry), onChange() {}, onWritten() {} };
-    return new RecordStore({ keys, wallMs: () => this.nowMs + aheadMs, ...callbacks }, [...stored]);
+    return new RecordStore({ keys, sha256: sha256OfText, wallMs: () => this.nowMs + aheadMs, ...callbacks }, [
+      ...stored,
+    ]);
   }
 }
 

@@ -1,12 +1,14 @@
 import type { RecordRefusals } from "../../../service/agent_api/mod.ts";
 import { assert, DAY, ifWellFormed, MINUTE } from "../../../base/mod.ts";
 import { conflictOf } from "./write_conflicts.ts";
+import type { Sha256 } from "./placement.ts";
 import type { RecordBody, Signed } from "./record_types.ts";
 import { RecordTable } from "./record_table.ts";
 import {
   compareRecords,
   type Draft,
   hasAuthor,
+  hasForeignSubject,
   isPersonal,
   isSigned,
   readRecord,
@@ -39,6 +41,7 @@ export interface StoredEntry {
 /** The dependencies of a `RecordStore`. */
 export interface RecordStoreOptions {
   readonly keys: FleetKeys;
+  readonly sha256: Sha256;
   wallMs(): number;
   store(entry: StoredEntry): void;
   /** A record has come or gone. `replaced` is the one that had its key. */
@@ -98,7 +101,7 @@ export class RecordStore {
     if (record.clock > this.options.wallMs() + FUTURE_MS_MAX) return "future";
     const writer = this.writers.get(record.writer);
     if (writer?.isVouched !== true || record.clock > writer.notAfterMs + FUTURE_MS_MAX) return "stranger";
-    if (!isSigned(record, writer.verify)) return "forged";
+    if (!isSigned(record, writer.verify) || hasForeignSubject(record, this.options.sha256)) return "forged";
     const before = this.#held(record);
     if (before === undefined && this.table.countOf(record.writer) >= WRITER_RECORDS_MAX) return "surplus";
     this.#put(record);

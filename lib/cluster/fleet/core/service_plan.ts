@@ -1,4 +1,4 @@
-import { isOnePerNode } from "../../../base/mod.ts";
+import { isOnePerNode, programsIn } from "../../../base/mod.ts";
 import type { Author, CodeRecord, Move, NodeStatus, Release, Signed, SizeRecord, VersionId } from "./record_types.ts";
 import {
   dataNodeOf,
@@ -7,6 +7,7 @@ import {
   hasWantedData,
   isBackSinceMove,
   isMoveSource,
+  isTakenOff,
 } from "./data_placement.ts";
 import { place, type Sha256 } from "./placement.ts";
 import { formerLeaseOwnerOf, isStranded, substitutesOf } from "./substitute_nodes.ts";
@@ -246,8 +247,15 @@ function candidatesOf(
 ): MemberNode[] {
   const isAwaited = ({ id, goneSinceMs }: MemberNode): boolean =>
     reports.get(id)?.status.isHeld === true && nowMs < goneSinceMs + size.replaceAfterMs;
+  // A program may be missing for a moment, during its upgrade. That takes no replica off its data.
+  const conditionsFor = (node: MemberNode): readonly string[] => {
+    const status = reports.get(node.id)?.status;
+    const staysWithData = status?.isHeld && status.hasData && !isTakenOff(size, node, status);
+    return staysWithData ? size.where.filter((condition) => programsIn([condition]).length === 0) : size.where;
+  };
   return [...membership.values()].filter((node) =>
-    node === dataNode || ((node.isLive || isAwaited(node)) && unfitness(node, size.where, authors) === undefined)
+    node === dataNode ||
+    ((node.isLive || isAwaited(node)) && unfitness(node, conditionsFor(node), authors) === undefined)
   );
 }
 

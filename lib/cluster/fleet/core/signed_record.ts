@@ -1,5 +1,6 @@
 import { ByteReader, ByteWriter, compareBytes, MalformedError } from "../../../base/mod.ts";
-import type { RecordBody, Signed } from "./record_types.ts";
+import type { Sha256 } from "./placement.ts";
+import type { RecordBody, Signed, SiteClaim } from "./record_types.ts";
 import { readBody, writeBody } from "./record_body_codec.ts";
 
 /** With the byte that names its kind, a record is a broadcast of 900 bytes at most. */
@@ -18,6 +19,7 @@ const HEAD_BYTES_MAX = 2 + 1 + SUBJECT_BYTES_MAX + 6 + WRITER_BYTES + 1 + NAME_B
 /** A node spec has neither subject nor author. */
 const NODE_HEAD_BYTES = 2 + 1 + 6;
 const SERVICE_PATTERN = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
+const SITE_SUBJECT_PATTERN = /^site-[0-9a-f]{32}$/;
 /** The position is the number on the wire. */
 const KINDS = ["code", "size", "node", "holding", "code-conflict", "size-conflict", "note"] as const;
 /** Stands before the signed bytes, so that they are taken for nothing else that a node signs. */
@@ -68,6 +70,16 @@ export function isRecordSubject(name: string): boolean {
 /** Whether `verify`, which has the writer's key, accepts the signature. */
 export function isSigned({ bytes }: Signed, verify: (bytes: Uint8Array, signature: Uint8Array) => boolean): boolean {
   return verify(labelled(bytes.subarray(0, -SIGNATURE_BYTES)), bytes.subarray(-SIGNATURE_BYTES));
+}
+
+/** The subject of a node's claim. */
+export function siteSubject({ service, host, path }: SiteClaim, writer: string, sha256: Sha256): string {
+  return `site-${sha256(`${service}/${writer}/${host}${path}`).toHex().slice(0, 32)}`;
+}
+
+/** Whether a record could replace the claim of another node, or is a claim under a subject that is not its own. */
+export function hasForeignSubject({ subject, body, writer }: Signed, sha256: Sha256): boolean {
+  return body.kind === "site" ? subject !== siteSubject(body, writer, sha256) : SITE_SUBJECT_PATTERN.test(subject);
 }
 
 /** Whether two bodies have the same bytes. */

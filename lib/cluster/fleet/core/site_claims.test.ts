@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import { SECOND } from "../../../base/mod.ts";
 import { publishClaims, recordedClaims, type SiteClaim, SiteOwners } from "./mod.ts";
 import { withHello } from "./testing/hello_service_fixture.ts";
+import { SAMPLE_SIZE } from "./testing/sample_records.ts";
 import type { SimulatedAgent } from "./testing/simulated_agent.ts";
 import { SimulatedFleet } from "./testing/simulated_fleet.ts";
 
@@ -14,7 +15,7 @@ function claim(node: SimulatedAgent, ...claims: (Partial<SiteClaim> & { service:
   publishClaims(whole, node.id, node.core.context, node.gossip.machine.clock.nowMs);
 }
 
-const ownersAt = (node: SimulatedAgent): SiteOwners => new SiteOwners(recordedClaims(node.core.context));
+const ownersAt = (node: SimulatedAgent): SiteOwners => new SiteOwners(recordedClaims(node.core.context, node.id));
 const hostsAt = (node: SimulatedAgent): string[] =>
   ownersAt(node).sites().map(({ service, hosts, path }) => `${service} ${hosts.join()}${path}`);
 
@@ -59,6 +60,31 @@ test("a lost node's claim for a kept service ends when another node has the serv
   world.until(() => world.running("hello").length > 0, "the replacement");
   claim(other!, { service: "hello", host: "new.example.com", isKept: true });
   expect(hostsAt(other!)).toEqual(["hello new.example.com/"]);
+});
+
+test("a node counts only its own claims and those of its managers", () => {
+  const world = new SimulatedFleet({ nodes: [{ managers: ["bob"] }, {}, {}] });
+  const [ann, bob, cid] = world.nodes;
+  claim(cid!, { service: "early" }, { service: "login", path: "/login" });
+  world.settle();
+  claim(bob!, { service: "shop" });
+  claim(ann!, { service: "blog", host: "blog.example.com" });
+  world.settle();
+  expect(hostsAt(ann!)).toEqual(["blog blog.example.com/", `shop ${SHOP}/`]);
+  expect(hostsAt(bob!)).toContain(`login ${SHOP}/login`);
+});
+
+test("no node replaces or withdraws the claim of another", () => {
+  const world = new SimulatedFleet({ nodes: 3 });
+  const [ann, bob, cid] = world.nodes;
+  claim(ann!, { service: "shop" });
+  world.settle();
+  for (const { subject, body } of bob!.core.records.table.group("site", "")) {
+    for (const other of [{ ...body, isWithdrawn: true }, { ...body, service: "blog" }, SAMPLE_SIZE]) {
+      expect(cid!.core.records.take(bob!.core.records.draft(subject, other).bytes)).toBe("forged");
+    }
+  }
+  expect(hostsAt(cid!)).toEqual([`shop ${SHOP}/`]);
 });
 
 test("the longest claim fits into a record", () => {

@@ -4,10 +4,11 @@
  */
 import { compareText } from "../../../base/mod.ts";
 import type { HttpSite } from "../../../service/agent_api/mod.ts";
+import { obeys } from "./fleet_membership.ts";
 import { type RecordStore, REFRESH_MS } from "./record_store.ts";
 import type { Signed, SiteClaim, SiteRecord } from "./record_types.ts";
 import type { PlanContext } from "./service_plan.ts";
-import { isSameBody } from "./signed_record.ts";
+import { isSameBody, siteSubject } from "./signed_record.ts";
 
 /** A single machine has no records, so its claims have no date. */
 type DatedClaim = SiteClaim & { readonly sinceMs?: number };
@@ -61,12 +62,14 @@ export function siteText({ host, path }: Pick<SiteClaim, "host" | "path">): stri
 }
 
 /**
- * The claims of all members. A node that is away cannot withdraw its claims. So those for a kept service count only until the
- * service is removed, or a live node has it.
+ * The claims of the node `self` and of its managers: whoever may deploy on a node may also publish a host there. A node that is
+ * away cannot withdraw its claims. So those for a kept service count only until the service is removed, or a live node has it.
  */
-export function recordedClaims({ records, membership }: PlanContext): SiteRecord[] {
+export function recordedClaims({ records, membership }: PlanContext, self: string): SiteRecord[] {
+  const isManager = (id: string): boolean =>
+    id === self || obeys(membership.get(self)!, { id, name: records.nameOf(id) });
   const all = records.table.group("site", "").filter(({ body, writer }) =>
-    !body.isWithdrawn && membership.has(writer) && records.writers.get(writer)?.isVouched === true
+    !body.isWithdrawn && membership.has(writer) && records.writers.get(writer)?.isVouched === true && isManager(writer)
   );
   const isServed = (service: string): boolean =>
     records.table.group("holding", service).some(({ body, writer }) => body.isHeld && membership.get(writer)?.isLive);
@@ -80,9 +83,9 @@ export function recordedClaims({ records, membership }: PlanContext): SiteRecord
 export function publishClaims(claims: readonly SiteClaim[], self: string, context: PlanContext, wallMs: number): void {
   const { records, sha256 } = context;
   const said = new Map(ownRecords(records, self).map((record) => [record.subject, record]));
-  const owners = new SiteOwners(recordedClaims(context));
+  const owners = new SiteOwners(recordedClaims(context, self));
   for (const claim of claims) {
-    const subject = `site-${sha256(`${claim.service}/${self}/${claim.host}${claim.path}`).toHex().slice(0, 32)}`;
+    const subject = siteSubject(claim, self, sha256);
     const before = said.get(subject);
     said.delete(subject);
     const sinceMs = before?.body.sinceMs ?? owners.sinceMsOf(claim, wallMs);
