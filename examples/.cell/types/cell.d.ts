@@ -252,7 +252,10 @@ declare module "cell" {
     /** Without the query. */
     readonly path: string;
     readonly headers: Headers;
-    /** The client's IP address. Behind a proxy, the gateway needs `trusted_proxies` to know it. */
+    /**
+     * The client's IP address, as the caller states it. With `allow = ["gateway"]` no other service can state one. Behind a
+     * proxy, the gateway needs `trusted_proxies` to know it.
+     */
     readonly address: string;
   }
 
