@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { PORT_MAX } from "../../lib/base/mod.ts";
 import { dataDirectory } from "../../lib/host/home/mod.ts";
 import { TreeWatcher } from "../../lib/host/sys/mod.ts";
-import { programSettings, releaseSettings, type ServiceConfig } from "../../lib/project/package/mod.ts";
+import { ownsDataFolder, programSettings, releaseSettings, type ServiceConfig } from "../../lib/project/package/mod.ts";
 import type { ProgramOptions } from "../../lib/service/program/mod.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { say } from "../terminal/stderr.ts";
@@ -30,6 +30,7 @@ export function localProgram(config: ServiceConfig, folder: string): LocalProgra
       filesFolder: folder,
       workingFolder: folder,
       dataFolder: () => dataFolderOf(service),
+      exclusiveFolder: ownsDataFolder(config) ? runFolderOf(service) : undefined,
       startTimeoutMs,
       readyByMs: performance.now() + startTimeoutMs,
       watcher: () => new TreeWatcher(),
@@ -44,8 +45,12 @@ export function localProgram(config: ServiceConfig, folder: string): LocalProgra
 }
 
 /** A deployed service of the same name has another folder. */
+function runFolderOf(service: string): string {
+  return join(dataDirectory(), `${service}.run`);
+}
+
 function dataFolderOf(service: string): string {
-  const folder = join(dataDirectory(), `${service}.run`);
+  const folder = runFolderOf(service);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   say(`{data} is ${folder}`);
   return folder;

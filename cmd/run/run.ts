@@ -36,7 +36,7 @@ export function command(): AnyCommand {
         const { serveFile } = await import("./serve_file.ts");
         return await serveFile(path, { args, ...(givenName === undefined ? {} : { name: givenName }) });
       }
-      const { file, name } = await watchedFile(path, givenName);
+      const { file, name, folder } = await watchedFile(path, givenName);
       // Their types are needed before the file is read.
       if (existsSync(file) && existsSync(findTomlFile(dirname(file), "cell.toml"))) {
         await (await import("../registry/install_dependencies.ts")).dependenciesToCheck(resolve(file), name);
@@ -44,7 +44,7 @@ export function command(): AnyCommand {
       const { superviseFile } = await import("../../lib/service/watch/mod.ts");
       process.exitCode = await superviseFile(file, {
         name: name ?? serviceNameOf(file),
-        serveCommand: selfCommand("__serve"),
+        serveCommand: [...selfCommand("__serve"), ...folder === undefined ? [] : ["--folder", folder]],
         schemaCommand: selfCommand("__schema"),
         expand: async (path) => (await import("./expand_in_child.ts")).expandInChild(path),
         args,
@@ -62,7 +62,7 @@ export function command(): AnyCommand {
 async function watchedFile(
   path: string,
   name: string | undefined,
-): Promise<{ file: string; name: string | undefined }> {
+): Promise<{ file: string; name: string | undefined; folder?: string }> {
   if (!orElse(() => statSync(path).isDirectory(), false)) return { file: path, name };
   const source = await (await import("./serve_folder.ts")).builtSource(path, name);
   if (source.kind === "typescript") return source;

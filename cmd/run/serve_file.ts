@@ -25,6 +25,8 @@ export interface ServeOptions {
   name?: string;
   /** The process that holds the name and decides when to stop. */
   parent?: Parent;
+  /** The folder whose entry the file is, and whose `cell.toml` counts. @default the file's own */
+  folder?: string | undefined;
   /** What a script finds in `process.argv` behind its own path. */
   args?: readonly string[];
 }
@@ -38,6 +40,10 @@ export interface Parent {
 
 /** Runs a file or a folder: a service until it is told to stop, then the process ends; a script until nothing is left to do. */
 export async function serveFile(path: string, options: ServeOptions): Promise<void> {
+  if (options.folder !== undefined) {
+    const { configIn } = await import("./lazy_config_reader.ts");
+    return await serveEntry(path, options.folder, configIn(options.folder), options);
+  }
   if (!orElse(() => statSync(path).isDirectory(), false)) {
     return await serveEntry(path, dirname(resolve(path)), undefined, options);
   }

@@ -1,3 +1,4 @@
+import { constants } from "node:os";
 import { assertUserServiceName, claimName, markDescendants } from "../../lib/host/home/mod.ts";
 import { releaseSettings, runBuildCommand, type ServiceSource, serviceSource } from "../../lib/project/package/mod.ts";
 import { finishSchema } from "../../lib/schema/mod.ts";
@@ -34,7 +35,11 @@ export async function serveFolder({ name, config, folder }: ServiceSource, args:
   const schema = withProxyMethods(finishSchema({ name, methods: {}, types: {} }), options.settings);
   const { drainTimeoutMs } = releaseSettings(config);
   const serving = { allow: program.allowOf(name), isPublic, routing, drainTimeoutMs, shedsLoad: true, isTraced: true };
+  // A signal's default action would skip the exit handler that gives a starting program its `stop_signal`.
+  const exit = (signal: NodeJS.Signals): never => process.exit(128 + constants.signals[signal]);
+  process.on("SIGINT", exit).on("SIGTERM", exit);
   const { service, port } = await serveProgram(schema, claim, log, serving, options);
+  process.off("SIGINT", exit).off("SIGTERM", exit);
   drainOnSignals(service, log);
   announce(service, { allow }, await program.open(name, port));
   await endWith(service, log);

@@ -3,6 +3,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { MIB } from "../../lib/base/mod.ts";
+import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { allPids, commandOf } from "../../lib/host/sys/mod.ts";
 import type { ServiceProcess } from "../../lib/service/inspect/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
@@ -75,6 +76,64 @@ export const greeting = (): Promise<string> => new Promise((resolve) =>
   forward.signal("SIGINT");
   expect(await forward.exited()).toBe(0);
   expect((await one.cell(["forward", "shop"])).stderr).toContain("has no [cell.tcp]");
+});
+
+test("a database waits for the one before it, also when a new agent has started meanwhile", async () => {
+  const source = DATABASE.replace(
+    "setTimeout(() => (",
+    'setInterval(() => (appendFileSync("asked", ""), require("node:fs").existsSync("may-stop")) && (',
+  );
+  writeProgram(
+    two,
+    "slow",
+    source,
+    ["{port}", "{host}", "{data}"],
+    'stop_signal = "SIGINT"\ndrain_timeout = "2m"\n[cell.tcp]',
+  );
+  await two.ok(["deploy", "slow"]);
+  const { pid } = await processOf(two, "slow");
+  await two.killAgent();
+  process.kill(pid!, "SIGTERM");
+  await until(() => existsSync(join(two.home, "data/slow/asked")), "the database to be asked to stop");
+  await two.up();
+  await until(
+    async () => (await two.ok(["logs", "slow"])).stdout.includes("waiting for the process before it"),
+    "the next worker",
+  );
+  writeFileSync(join(two.home, "data/slow/may-stop"), "");
+  const events = (): string => readFileSync(join(two.home, "data/slow/events"), "utf8");
+  await until(() => events() === "start stop start ", events);
+});
+
+test("a program that is ended before it is ready gets its stop_signal", async () => {
+  one.write(
+    "early/cell.toml",
+    `[cell]\ncommand = ["sh", "-c", "trap ': >asked' USR1; echo begun; sleep 86403 & wait"]
+stop_signal = "SIGUSR1"\nstart_timeout = "2m"\n[cell.tcp]`,
+  );
+  const run = one.start(["run", "early"]);
+  await run.until(() => run.stdout.includes("begun"), "the program");
+  run.signal("SIGINT");
+  expect(await run.exited()).toBe(130);
+  expect(existsSync(join(one.folder, "early/asked"))).toBe(true);
+});
+
+test("cell run --watch of a folder keeps its cell.toml, wherever the entry lies", async () => {
+  one.write("watched/cell.toml", '[cell]\nentry = "src/main.ts"\n[cell.access]\nallow = ["nobody"]');
+  one.write("watched/src/main.ts", "export const ping = (): number => 1;");
+  const run = one.start(["run", "watched", "--watch"]);
+  await run.serving();
+  expect((await one.cell(["call", "watched", "ping"])).exit).not.toBe(0);
+  run.signal("SIGINT");
+  await run.exited();
+});
+
+test.skipIf(lacksTools("prlimit"))("a program runs where its tree cannot be marked", async () => {
+  writeProgram(one, "limited", WEB, [], "[cell.http]");
+  const run = one.start(["run", "limited"], { command: ["prlimit", "--rttime=200000:200000", ...one.command] });
+  await run.until(() => run.stderr.includes("is ready at"), "the URL");
+  run.signal("SIGINT");
+  expect(await run.exited()).toBe(0);
 });
 
 test("a release that does not get ready says why, and a failing check takes an instance out until it passes", async () => {

@@ -20,7 +20,10 @@ export interface ProgramProblems {
 
 /** Asks the instances that have a program. */
 export async function programProblems(instances: readonly InstanceStatus[]): Promise<ProgramProblems> {
-  const asked = instances.filter(({ pid }) => pid !== null && treeRootOf(pid)?.pid === pid);
+  // Only Linux tells which processes have one.
+  const asked = instances.filter(({ pid }) =>
+    pid !== null && (process.platform !== "linux" || treeRootOf(pid)?.pid === pid)
+  );
   const reports = await Promise.all(asked.map(async (one) => ({ ...one, ...await reportOf(one.instance) })));
   return {
     failing: reports.flatMap(({ instance, problem }) =>

@@ -7,6 +7,8 @@ const POLL_MS = 250 * MS;
 const WAIT_MS = 20 * MS;
 /** So long before its permit ends the worker drains. An agent that runs has asked for that a second earlier. */
 const DRAIN_BEFORE_MS = 3 * SECOND;
+/** So long before the end a program gets its `stop_signal`. An idle connection would otherwise hold the drain until the kill. */
+const LAST_CHANCE_BEFORE_MS = 2500 * MS;
 /** So long before the end it kills itself and its children. The kernel's timer would leave those. */
 const KILL_BEFORE_MS = 2 * POLL_MS;
 
@@ -16,6 +18,8 @@ export interface EnforceLeaseOptions {
   readonly fence: number;
   /** Whether it has been told to end. */
   isEnding(): boolean;
+  /** Called, and again at each poll, when the kill is near. */
+  onLastChance(): void;
   /** Writes a line into the log at once. */
   note(line: string): void;
 }
@@ -24,7 +28,9 @@ export interface EnforceLeaseOptions {
  * Resolves when this process is the only worker of the service on this node, and has arranged its own end before that of the
  * permit. It needs no agent for that, and no free event loop. Throws FAILED_PRECONDITION without a permit for this fence.
  */
-export async function enforceLease({ service, fence, isEnding, note }: EnforceLeaseOptions): Promise<void> {
+export async function enforceLease(
+  { service, fence, isEnding, onLastChance, note }: EnforceLeaseOptions,
+): Promise<void> {
   const file = PermitFile.open(service);
   if (file === undefined) throw noLease(service);
   let untilMs = 0;
@@ -45,6 +51,7 @@ export async function enforceLease({ service, fence, isEnding, note }: EnforceLe
       return killGroup();
     }
     dieAt(untilMs);
+    if (left <= LAST_CHANCE_BEFORE_MS) onLastChance();
     if (left > DRAIN_BEFORE_MS || isLapsing || isEnding()) return;
     isLapsing = true;
     note(`its lease was not renewed, and is over in ${(left / SECOND).toFixed(1)} s: the process ends`);

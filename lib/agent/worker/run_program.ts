@@ -22,6 +22,8 @@ export interface PreparedWorker {
   readonly children: WorkerChildren;
   /** The time of `performance.now` from which the agent counts `start_timeout`. */
   readonly startedAtMs: number;
+  /** Aborts when the lease of an exactly-one service is nearly over. */
+  readonly leaseEnding: AbortSignal;
   readonly note: (line: string) => void;
 }
 
@@ -46,6 +48,8 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
     filesFolder: folder,
     workingFolder: dataDirectory(claim.name),
     dataFolder: () => dataDirectory(claim.name),
+    exclusiveFolder: manifest.isSingle && manifest.swap === "after" ? dataDirectory(claim.name) : undefined,
+    lastChance: worker.leaseEnding,
     startTimeoutMs,
     readyByMs: startedAtMs + startTimeoutMs - Math.min(MARGIN_MS_MAX, startTimeoutMs / 10),
     watcher: () => children.watcher(),

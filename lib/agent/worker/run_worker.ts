@@ -75,14 +75,28 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   watchSignalHandlers(note);
   const guard = guardStart(worker.instance, note, "ends the process");
   const fence = process.env[FENCE_VARIABLE];
+  const lease = new AbortController();
   const untilAllowed = async (species: string): Promise<void> => {
     if (isHeld) await awaitStartPermission(worker, species);
     if (fence === undefined) return;
     const { enforceLease } = await import("./enforce_lease.ts");
     const noteNow = (line: string): void => (note(line), log.flush());
-    await enforceLease({ service: worker.service, fence: Number(fence), isEnding: signals.isDraining, note: noteNow });
+    await enforceLease({
+      service: worker.service,
+      fence: Number(fence),
+      isEnding: signals.isDraining,
+      note: noteNow,
+      onLastChance: () => lease.abort(),
+    });
   };
-  const { service, handlers } = await start(worker, { isHeld, untilAllowed }, options, children, note, guard.fail)
+  const { service, handlers } = await start(
+    worker,
+    { isHeld, untilAllowed, leaseEnding: lease.signal },
+    options,
+    children,
+    note,
+    guard.fail,
+  )
     .catch(
       guard.fail,
     );
@@ -99,11 +113,13 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
 interface StartCondition {
   readonly isHeld: boolean;
   untilAllowed(species: string): Promise<void>;
+  /** Aborts when the lease that allowed it is nearly over. */
+  readonly leaseEnding: AbortSignal;
 }
 
 async function start(
   worker: WorkerArguments,
-  { isHeld, untilAllowed }: StartCondition,
+  { isHeld, untilAllowed, leaseEnding }: StartCondition,
   { sdk, threadPreload, roles }: WorkerOptions,
   children: WorkerChildren,
   note: (line: string) => void,
@@ -164,7 +180,7 @@ async function start(
   };
   if (manifest.format === PROGRAM_FORMAT) {
     const { runProgram } = await import("./run_program.ts");
-    return await runProgram(opened, { claim, serving, children, startedAtMs, note });
+    return await runProgram(opened, { claim, serving, children, startedAtMs, leaseEnding, note });
   }
   if (Object.keys(schema.methods).length === 0) {
     // A program may await at its top level for as long as it runs.

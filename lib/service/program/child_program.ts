@@ -7,10 +7,14 @@ const POLL_MS = 20 * MS;
 /** A process that SIGKILL has not ended by then waits in the kernel. The agent goes on waiting for it. */
 const KILLED_MS_MAX = 1 * SECOND;
 
+/** When this process exits without `stop`, as after a failed start, the program has so long to clean up. */
+const EXIT_WAIT_MS = 700 * MS;
+
 /** How a child is started. */
 export interface ChildOptions {
   /** Without placeholders. */
   readonly command: readonly string[];
+  readonly stopSignal: NodeJS.Signals;
   readonly filesFolder: string;
   readonly workingFolder: string;
   readonly watcher: TreeWatcher;
@@ -23,6 +27,7 @@ export class ChildProgram {
   readonly ended: Promise<string>;
   readonly #name: string;
   readonly #process: Bun.Subprocess;
+  #wasAsked = false;
 
   /** Starts it with the variables of this process. Throws FAILED_PRECONDITION if that fails. */
   constructor(private readonly options: ChildOptions) {
@@ -39,6 +44,7 @@ export class ChildProgram {
     }
     watcher.addGroup(this.#process.pid);
     this.ended = this.#process.exited.then(() => this.#describeEnd());
+    process.prependListener("exit", () => this.#stopAtExit());
   }
 
   /** Its exit code, if it has ended with one that says that it failed. Those above 127 stand for signals. */
@@ -52,21 +58,37 @@ export class ChildProgram {
     return this.#process.exitCode === 0 ? ". A service has to keep running, and to stay in the foreground" : "";
   }
 
-  /**
-   * Sends a signal to its process group, since a shell or npm may stand in front of the server. Then it kills the tree, once the
-   * group has ended or `timeoutMs` have passed. False in the second case.
-   */
-  async stop(signal: NodeJS.Signals, timeoutMs: number): Promise<boolean> {
-    const { tree } = this.options;
+  /** Sends `stop_signal` to its process group, since a shell or npm may stand in front of the server. Does so only once. */
+  askToStop(): void {
+    if (!this.#wasAsked) succeeds(() => process.kill(-this.#process.pid, this.options.stopSignal));
+    this.#wasAsked = true;
+  }
+
+  /** Asks it to stop, and kills the tree once its group has ended or `timeoutMs` have passed. False in the second case. */
+  async stop(timeoutMs: number): Promise<boolean> {
     const { pid } = this.#process;
+    this.askToStop();
     const isOver = (): boolean =>
-      (this.#process.exitCode ?? this.#process.signalCode) !== null &&
-      !tree.descendants().some(({ group }) => group === pid);
-    succeeds(() => process.kill(-pid, signal));
+      (this.#process.exitCode ?? this.#process.signalCode) !== null && !this.#isGroupAlive();
     const hasEnded = await until(isOver, timeoutMs);
     if (!hasEnded) succeeds(() => process.kill(-pid, "SIGKILL"));
-    await until(() => tree.kill(), KILLED_MS_MAX);
+    await until(() => this.options.tree.kill(), KILLED_MS_MAX);
     return hasEnded;
+  }
+
+  /** A database that is killed while it makes its first files leaves half of them. */
+  #stopAtExit(): void {
+    if (this.#wasAsked || !this.#isGroupAlive()) return;
+    this.askToStop();
+    const endsAtMs = performance.now() + EXIT_WAIT_MS;
+    while (this.#isGroupAlive() && performance.now() < endsAtMs) Bun.sleepSync(POLL_MS);
+  }
+
+  /** On Linux the tree tells it, which leaves zombies out. */
+  #isGroupAlive(): boolean {
+    const { pid } = this.#process;
+    if (process.platform !== "linux") return succeeds(() => process.kill(-pid, 0));
+    return this.options.tree.descendants().some(({ group }) => group === pid);
   }
 
   #describeEnd(): string {

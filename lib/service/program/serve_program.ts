@@ -7,7 +7,7 @@ import { DRAIN_GRACE_MS, type ProgramHooks, type RunningService, serve, type Ser
 import { HealthState, OUT_MS_MAX } from "./health_checks.ts";
 import { type ProgramOptions, type StartedProgram, startProgram } from "./start_program.ts";
 
-/** The calls of a program that has ended fail by themselves. They have so long to pass on what it has answered. */
+/** After the program has exited, its calls get this long to forward the responses that it has already sent. */
 const ENDED_DRAIN_MS = 1 * SECOND;
 /** The kernel's table of sockets may be long, so it is read at most this often. */
 const EXPOSURE_KEPT_MS = 10 * SECOND;
@@ -87,7 +87,7 @@ class ProgramMonitor implements ProgramHooks {
     const timeoutMs = stopTimeoutMs(this.serving.drainTimeoutMs ?? DRAIN_GRACE_MS);
     const code = child?.failureCode ?? 1;
     close?.();
-    const hasEnded = await child?.stop(stopSignal, timeoutMs);
+    const hasEnded = await child?.stop(timeoutMs);
     this.options.flushOutput();
     if (hasEnded === false) {
       this.log(`warn: the program was killed, because it still ran ${timeoutMs / SECOND} s after ${stopSignal}`);

@@ -7,6 +7,7 @@ import { type Exports, SLOW_IMPORT_MS } from "../loader/mod.ts";
 import type { HttpSettings, ProgramSettings } from "../proxy_protocol/mod.ts";
 import { ChildProgram } from "./child_program.ts";
 import { withPlaceholders } from "./command_line.ts";
+import { lockDataFolder } from "./data_lock.ts";
 import { awaitHealth, type HealthCheck } from "./health_checks.ts";
 import { HOST, ProgramPort, throwWithoutPort } from "./program_port.ts";
 
@@ -32,6 +33,10 @@ export interface ProgramOptions {
   readonly workingFolder: string;
   /** Makes the folder that `{data}` stands for. */
   dataFolder(): string;
+  /** The folder that no second process of a database may use; undefined for other services. */
+  readonly exclusiveFolder: string | undefined;
+  /** Aborts shortly before this process is killed. The program then gets its `stop_signal`, whatever calls are open. */
+  readonly lastChance?: AbortSignal;
   readonly startTimeoutMs: number;
   /** The time of `performance.now` at which the start is given up. */
   readonly readyByMs: number;
@@ -62,10 +67,11 @@ export async function startProgram(
   options: ProgramOptions,
   log: (line: string) => void,
 ): Promise<StartedProgram> {
-  const { settings: { command, http, isTcp, uses }, entry } = options;
+  const { settings: { command, stopSignal, http, isTcp, uses }, entry } = options;
   if (command === undefined && entry === undefined) {
     return { handlers: (await httpFront(undefined, http!, options, log)).handlers, child: undefined, port: undefined };
   }
+  if (options.exclusiveFolder !== undefined) await lockDataFolder(options.exclusiveFolder, options.readyByMs, log);
   const watcher = options.watcher();
   const tree = watcher.addTree();
   if (uses.length > 0) await openTunnels(service, uses, tree, log);
@@ -74,7 +80,8 @@ export async function startProgram(
   if (port !== undefined) Object.assign(process.env, { HOST, PORT: String(port.port) });
   const placeholders = { host: () => HOST, port: () => String(port!.port), data: options.dataFolder };
   const child = command &&
-    new ChildProgram({ ...options, command: withPlaceholders(command, placeholders), watcher, tree });
+    new ChildProgram({ ...options, command: withPlaceholders(command, placeholders), stopSignal, watcher, tree });
+  options.lastChance?.addEventListener("abort", () => child?.askToStop());
   const loaded = entry?.load();
   const exports = loaded && await (entry!.handlersOf ? loaded : untilLoadedOrListening(loaded, port));
   const typed = entry?.handlersOf?.(exports!);
@@ -92,7 +99,7 @@ export async function startProgram(
   };
 }
 
-/** Gives this process and its children NAME_HOST and NAME_PORT for each service in `uses`. A script has no `callerService`. */
+/** Sets NAME_HOST and NAME_PORT in `process.env` for each service in `uses`. A script has no `callerService`. */
 export async function openTunnels(
   callerService: string | undefined,
   uses: readonly string[],
@@ -181,7 +188,12 @@ async function untilReady(
     await answerWithin(child.ended, Math.min(SETTLE_MS, (readyByMs - performance.now()) / 2));
   }
   const failure = (message: string) => new CellError("FAILED_PRECONDITION", message);
-  if (usesPort && port!.isTaken()) throw failure(`another process has taken its port ${port!.port}. Start it again`);
+  if (usesPort && port!.isTaken()) {
+    throw failure(
+      `a process that it has not started listens at its port ${port!.port}. Start it again. ` +
+        "If the command has a daemon listen for it, as docker does, run the server itself",
+    );
+  }
   if (ended.signal.aborted) throw failure(`${ended.signal.reason}${child!.advice}`);
   if (problem === undefined) return;
   const why = (usesPort ? port!.mistake() : undefined) ?? `its health check fails: ${problem}`;

@@ -103,7 +103,7 @@ async function relay(socket: Socket, client: RemoteService): Promise<void> {
       const schema = client.connectedSchema();
       if (schema !== undefined) assertSpeaksTcp(schema);
       const isUnstarted = code === "UNAVAILABLE" && (data as { started?: boolean } | undefined)?.started === false;
-      // Without a byte that was asked for, the client has repeated the call itself.
+      // If no attempt has read from the socket, the RPC client has already retried the call.
       if (!isUnstarted || !input.canReplay || attempt === ATTEMPTS_MAX) throw thrown;
     }
   }

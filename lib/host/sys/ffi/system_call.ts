@@ -7,6 +7,7 @@ import { currentPlatform } from "./platform_table.ts";
 const NUMBERS = {
   capget: [125, 90],
   capset: [126, 91],
+  fcntl: [72, 25],
   mount: [165, 40],
   unshare: [272, 97],
   pipe2: [293, 59],

@@ -31,9 +31,16 @@ const ownTreeCpu = { lastMs: 0, totalMs: 0 };
 export class ProcessTree {
   /** Whether each process is of the tree, by its pid. A pid is judged once, so a poll costs one listing. */
   readonly #judged = new Map<number, boolean>();
+  /** Set by `followParents`. */
+  #earlierChildren: ReadonlySet<number> | undefined;
 
   /** `rootPid` is the root's pid in this pid namespace. */
   constructor(private readonly root: Start, private readonly rootPid: number = root.pid) {}
+
+  /** For a root that could not set its mark: from now on its new children count, with their descendants while those have parents. */
+  followParents(): void {
+    this.#earlierChildren = new Set(allPids().filter((pid) => processEntry(pid)?.parent === this.rootPid));
+  }
 
   /** The soft limit that its processes have. */
   get mark(): bigint {
@@ -84,26 +91,32 @@ export class ProcessTree {
     let isMember = this.#judged.get(pid);
     if (isMember === undefined) {
       this.#judged.set(pid, false);
-      // Parents tell of a process that has changed the limit.
-      isMember = markOf(pid) === this.mark || this.#isDescendant(processEntry(pid)?.parent ?? 0);
+      isMember = markOf(pid) === this.mark || this.#hasParentInTree(pid);
       this.#judged.set(pid, isMember);
     }
     return isMember;
   }
+
+  /** A process that has changed the limit is still a member if its parent is one. */
+  #hasParentInTree(pid: number): boolean {
+    const parent = processEntry(pid)?.parent ?? 0;
+    return parent === this.rootPid ? this.#earlierChildren?.has(pid) === false : this.#isDescendant(parent);
+  }
 }
 
-/** Makes this process the root of a tree. Where the limit cannot be set, the tree has no processes but the root. */
+/** Makes this process the root of a tree. A desktop session may have a hard limit below the mark: see `followParents`. */
 export function markOwnTree(): ProcessTree {
   // In a pid namespace `process.pid` is the pid that the machine knows.
   const innerPid = orElse(() => Number(readlinkSync("/proc/self")), process.pid);
   const tree = new ProcessTree({ pid: process.pid, startTicks: processEntry(innerPid)?.startTicks ?? 0 }, innerPid);
   const limits = new BigUint64Array(2);
   if (process.platform !== "linux") return own = tree;
-  succeeds(() => {
+  const isMarked = succeeds(() => {
     systemCall("reading a limit", "prlimit64", 0, RLIMIT_RTTIME, 0, limits);
     limits[0] = tree.mark;
     systemCall("marking this process", "prlimit64", 0, RLIMIT_RTTIME, limits);
   });
+  if (!isMarked) tree.followParents();
   return own = tree;
 }
 

@@ -1,0 +1,27 @@
+import { constants, mkdirSync, openSync } from "node:fs";
+import { join } from "node:path";
+import { CellError, MS } from "../../base/mod.ts";
+import { HERE_SUFFIX } from "../../host/home/mod.ts";
+import { tryLockExclusive } from "../../host/sys/mod.ts";
+
+/** The folder itself is not locked, because some databases do that. */
+const LOCK_FILE = `.running${HERE_SUFFIX}`;
+const POLL_MS = 50 * MS;
+
+/**
+ * Waits until this process is the only one that runs a database in `folder`, and stays so until it ends. The one before gives up
+ * the service's name when it begins to drain, so a new agent or a second `cell run` does not know that it still runs. Throws
+ * FAILED_PRECONDITION at `untilMs` of `performance.now`.
+ */
+export async function lockDataFolder(folder: string, untilMs: number, log: (line: string) => void): Promise<void> {
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  const fd = openSync(join(folder, LOCK_FILE), constants.O_RDONLY | constants.O_CREAT, 0o600);
+  if (tryLockExclusive(fd)) return;
+  log("waiting for the process before it, which still uses the data folder");
+  while (!tryLockExclusive(fd)) {
+    if (performance.now() >= untilMs) {
+      throw new CellError("FAILED_PRECONDITION", `another process still uses ${folder}`);
+    }
+    await Bun.sleep(POLL_MS);
+  }
+}
