@@ -107,6 +107,23 @@ test("a database is built, writes into its data folder, and gets no second insta
   await expectRefusal(ann, ["deploy", folder(ann, "db", `${config}[cell.tcp]`, { "uploads/y": "" })], "read-only");
 });
 
+test("a kept program finds its data in each release, whatever is on the desk", async () => {
+  const config = '[cell]\ncommand = ["node", "a.js"]\n[cell.tcp]';
+  const writes =
+    `for (const name of ["a.json", "up/x"]) require("node:fs").appendFileSync(__dirname + "/" + name, "+");`;
+  const files = { "a.js": writes + LISTENER, ".gitignore": "a.json", "a.json": "desk", "up/.gitkeep": "" };
+  const todo = folder(ann, "todo", config, files);
+  await ann.ok(["deploy", todo, "--keep", "1", "--where", "node=bob"]);
+  rmSync(join(todo, "a.json"));
+  await ann.ok(["deploy", folder(ann, "todo", config, { "up/test.png": "" }), "--observe", "0"]);
+  expect(["a.json", "up/x"].map((name) => readFileSync(join(bob.home, "data/todo", name), "utf8"))).toEqual([
+    "++",
+    "++",
+  ]);
+  rmSync(join(todo, "up/.gitkeep"));
+  await expectRefusal(ann, ["deploy", todo], "read-only");
+});
+
 test("a node that lacks the machine's program gets no replica, and says why", async () => {
   const job = folder(bob, "job", '[cell]\ncommand = ["only-here"]');
   await expectRefusal(bob, ["deploy", job], "this node lacks the program only-here");
