@@ -93,6 +93,10 @@ test("a page on the internet reaches only the hosts that are published", async (
   expect(await statusAt("shop.localhost", "https://localhost.evil.example")).toBe(403);
   expect(await statusAt("shop.localhost", "http://web.localhost:5173")).toBe(200);
   expect(await statusAt("shop.example.com", "https://evil.example")).toBe(200);
+  const ownForm = { "origin": "null", "sec-fetch-site": "same-origin" };
+  expect((await at("shop.localhost", "/", { method: "POST", headers: ownForm })).status).toBe(200);
+  const foreignScript = { "user-agent": "Mozilla/5.0 Gecko", "referer": "https://evil.example/" };
+  expect((await at("shop.service.cell", "/", { headers: foreignScript })).status).toBe(403);
 });
 
 test("a Response that was sent before is an error of the service", async () => {

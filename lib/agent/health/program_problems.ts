@@ -20,7 +20,7 @@ export interface ProgramProblems {
 
 /** Asks the instances that have a program. */
 export async function programProblems(instances: readonly InstanceStatus[]): Promise<ProgramProblems> {
-  // Only Linux tells which processes have one.
+  // Only Linux shows which workers run a program. Elsewhere all instances are asked.
   const asked = instances.filter(({ pid }) =>
     pid !== null && (process.platform !== "linux" || treeRootOf(pid)?.pid === pid)
   );

@@ -63,10 +63,7 @@ export class Gate {
   admitToSite(request: Request, server: Bun.Server<unknown>, service: string, isPublished: boolean): Grant {
     if (isPublished) return this.#visitorGrant(service);
     if (!this.needsToken) {
-      // This throws for a page on the internet, which could reach every service of the cluster through its user's browser.
-      if (!LOCAL_PAGE.test(request.headers.get("origin") ?? request.headers.get("referer") ?? "")) {
-        this.#grantOfSource(request);
-      }
+      this.#assertLocalPage(request);
       return this.options.localServices.grantOf(request, server) ?? this.#visitorGrant(service);
     }
     const token = tokenIn(request);
@@ -92,6 +89,16 @@ export class Gate {
     const { origins } = this.options;
     const origin = origins.length === 0 ? null : headers.get("origin");
     return origin !== null && origins.includes(origin) ? origin : undefined;
+  }
+
+  /** A page on the internet could reach every service of the cluster through its user's browser. A link may still open one. */
+  #assertLocalPage(request: Request): void {
+    const { headers } = request;
+    const site = headers.get("sec-fetch-site");
+    // A form of a page with `Referrer-Policy: no-referrer` has the Origin "null".
+    if (site === "same-origin" || LOCAL_PAGE.test(headers.get("origin") ?? headers.get("referer") ?? "")) return;
+    if (this.#grantOfSource(request) !== LINK_GRANT || site !== null || !headers.has("referer")) return;
+    throw refusal("PERMISSION_DENIED", "a page of another site made this request");
   }
 
   /** A visitor may call the one service, and its errors carry no details. */

@@ -1,11 +1,11 @@
 import { fchmodSync, readSync } from "node:fs";
 import { KIB, MS, succeeds } from "../../base/mod.ts";
-import { isReadableWithin, makePipe, type Pipe } from "../sys/mod.ts";
+import { enlargePipe, isReadableWithin, makePipe, type Pipe } from "../sys/mod.ts";
 import type { LogFile } from "./log_file.ts";
 import { LINE_BYTES_MAX } from "./log_line.ts";
 
-/** A pipe holds so much, so one read empties it. */
-const PIPE_BYTES = 64 * KIB;
+/** A pipe holds so much, so one read empties it. A child can write this much while the worker's event loop is blocked. */
+const PIPE_BYTES = 256 * KIB;
 const POLL_MS = 10 * MS;
 
 /** A pipe for one output stream of child processes. Each line goes into the log with the time at which it has ended. */
@@ -22,6 +22,7 @@ export class ChildOutput {
   ) {
     // A child may become another user and then open /dev/stdout. A pipe has no other path.
     succeeds(() => fchmodSync(this.pipe.writeFd, 0o622));
+    enlargePipe(this.pipe, PIPE_BYTES);
     void this.#follow();
   }
 

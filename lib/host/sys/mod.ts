@@ -132,6 +132,6 @@ export { displayPath } from "./files/display_path.ts";
 export { whyUnloadable } from "./files/unloadable_module_path.ts";
 export { makeTemporaryFolder } from "./files/make_temporary_folder.ts";
 export { runChild } from "./process/run_child.ts";
-export { makePipe, type Pipe } from "./files/make_pipe.ts";
+export { enlargePipe, makePipe, type Pipe } from "./files/make_pipe.ts";
 export { descendantUsage, ownUsage, ProcessTree, treeRootOf } from "./process/process_tree.ts";
 export { TreeWatcher } from "./process/tree_watcher.ts";

@@ -84,7 +84,7 @@ export class ChildProgram {
     while (this.#isGroupAlive() && performance.now() < endsAtMs) Bun.sleepSync(POLL_MS);
   }
 
-  /** On Linux the tree tells it, which leaves zombies out. */
+  /** On Linux this checks the process tree, which excludes zombies. */
   #isGroupAlive(): boolean {
     const { pid } = this.#process;
     if (process.platform !== "linux") return succeeds(() => process.kill(-pid, 0));

@@ -1,4 +1,4 @@
-import { MIB, succeeds } from "../../../base/mod.ts";
+import { succeeds } from "../../../base/mod.ts";
 import { lastError } from "../ffi/errno.ts";
 import { libc } from "../ffi/libc.ts";
 import { systemCall } from "../ffi/system_call.ts";
@@ -6,8 +6,6 @@ import { systemCall } from "../ffi/system_call.ts";
 /** Of Linux. Native code may start a child without closing the descriptors that it was not given. */
 const O_CLOEXEC = 0o2000000;
 const F_SETPIPE_SZ = 1031;
-/** The writer can write this much while the reader's event loop is blocked. It is the most that any user may ask for. */
-const PIPE_BYTES = 1 * MIB;
 
 /** The ends of a pipe. */
 export interface Pipe {
@@ -20,8 +18,12 @@ export function makePipe(): Pipe {
   const ends = new Int32Array(2);
   if (process.platform === "linux") systemCall("making a pipe", "pipe2", ends, O_CLOEXEC);
   else if (libc().pipe(ends) !== 0) throw lastError("making a pipe");
-  if (process.platform === "linux") {
-    succeeds(() => systemCall("enlarging a pipe", "fcntl", ends[0]!, F_SETPIPE_SZ, PIPE_BYTES));
-  }
   return { readFd: ends[0]!, writeFd: ends[1]! };
+}
+
+/** Lets a pipe hold so many bytes, where the system allows it. They count against the user's quota for all pipes. */
+export function enlargePipe({ readFd }: Pipe, bytes: number): void {
+  if (process.platform === "linux") {
+    succeeds(() => systemCall("enlarging a pipe", "fcntl", readFd, F_SETPIPE_SZ, bytes));
+  }
 }

@@ -37,7 +37,7 @@ export class ProcessTree {
   /** `rootPid` is the root's pid in this pid namespace. */
   constructor(private readonly root: Start, private readonly rootPid: number = root.pid) {}
 
-  /** For a root that could not set its mark: from now on its new children count, with their descendants while those have parents. */
+  /** If the root cannot set its mark, the tree is its later children and their descendants. Orphans are missed. */
   followParents(): void {
     this.#earlierChildren = new Set(allPids().filter((pid) => processEntry(pid)?.parent === this.rootPid));
   }

@@ -1,5 +1,5 @@
 /** Keeps a program's data in its view from one release to the next. */
-import { type Dirent, readdirSync, symlinkSync } from "node:fs";
+import { type Dirent, lstatSync, readdirSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { CellError, orElse, succeeds } from "../../../base/mod.ts";
 import { HERE_SUFFIX } from "../../../host/home/mod.ts";
@@ -36,11 +36,22 @@ export function* linksToData(folder: string, { service, tree }: PackageManifest)
 }
 
 /**
- * Throws FAILED_PRECONDITION if the release `after` has read-only files in a folder that `before` writes into. With the
+ * Throws FAILED_PRECONDITION if the release `after` has read-only files in place of a file or folder that `before` writes. With the
  * `dataFolder` of the only node, a folder without data does not count.
  */
 export function assertStaysWritable(before: PackageManifest, after: PackageManifest, dataFolder?: string): void {
   const { shown = {}, writable = {} } = after.tree ?? {};
+  const packedFile = Object.keys(before.tree?.writable ?? {}).find((name) =>
+    Object.hasOwn(shown, name) && !isBehindLink(name, writable) &&
+    (dataFolder === undefined || lstatSync(join(dataFolder, name), { throwIfNoEntry: false })?.isFile())
+  );
+  if (packedFile !== undefined) {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `deploying ${after.service}: the running release writes ${packedFile}, and this one would find the packed file in its ` +
+        "place. Name the file in .gitignore, or remove it from the folder. --force deploys it as it is",
+    );
+  }
   const lost = Object.entries(before.tree?.writable ?? {}).find(([name, seed]) =>
     seed === null && !isBehindLink(name, writable) && Object.keys(shown).some((file) => file.startsWith(`${name}/`)) &&
     (dataFolder === undefined || entriesOf(join(dataFolder, name)).some((entry) => isData(entry, 0)))

@@ -33,7 +33,8 @@ export function dataPaths(
 ): DataPaths {
   const files = [...content.files].filter((file) => isInside(file, root) && !isInstalled(`/${relative(root, file)}`));
   const sources = files.filter((file) => CODE_NAME.test(file));
-  // Code finds its neighbours by its real path, and static files never lie behind a link that leaves their folder.
+  // A folder with code or static files stays in the package: imports resolve from the real path, and the static server follows
+  // no link out of its folder.
   const fixed = [...sources, ...served, ...files.filter((file) => !basename(file).includes(".") && isExecutable(file))];
   const marked = files.filter((file) => KEEP_NAME.test(basename(file))).map(dirname)
     .filter((folder) => folder !== root && !fixed.some((file) => isInside(file, folder)));

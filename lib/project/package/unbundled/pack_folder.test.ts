@@ -198,6 +198,24 @@ test("a release may not make a folder read-only that the one before writes into"
   }
 });
 
+test("a release may not pack a file that the one before writes", async () => {
+  await using place = new TestHome();
+  const folder = write(place, {
+    "cell.toml": PROGRAM,
+    "app.py": '"/var/lib/x.db"',
+    "db.json": "",
+    ".gitignore": "db.json",
+  });
+  const first = await pack(folder);
+  expect(Object.keys(first.manifest.tree!.writable!)).toEqual(["db.json"]);
+  const data = show(first);
+  rmSync(join(folder, ".gitignore"));
+  const { manifest } = await pack(folder);
+  assertStaysWritable(first.manifest, manifest, data);
+  writeFileSync(join(data, "db.json"), "[]");
+  expect(() => assertStaysWritable(first.manifest, manifest, data)).toThrow("the running release writes db.json");
+});
+
 test("a release has its writable folder again after a later one has failed", async () => {
   await using place = new TestHome();
   const folder = write(place, { "cell.toml": PROGRAM, "app.py": "", "uploads/.gitkeep": "" });
