@@ -92,6 +92,14 @@ test("spa answers other paths with index.html, and with a program only its 404 f
   expect((await web.get("/api", "accept", "text/html")).text).toBe(large);
 });
 
+test("spa answers a missing script, style or image with 404, and a page with a dot in its name with index.html", async () => {
+  const web = serve(undefined, { spa: true }, site);
+  const statusOf = async (path: string, accept = "*/*") => (await web.get(path, "accept", accept)).status;
+  for (const path of ["/assets/old-Ab3dEf9h.js", "/old.css?v=2", "/logo.PNG"]) expect(await statusOf(path)).toBe(404);
+  for (const path of ["/users/john.doe", "/search?q=a.js"]) expect(await statusOf(path)).toBe(200);
+  expect(await statusOf("/projects/three.js", "text/html,*/*")).toBe(200);
+});
+
 test("a file does not pass the health check for a program that is down", async () => {
   expect(await serve({ port: 1 }, {}, site).http.check(new AbortController().signal)).toContain("no connection");
 });

@@ -3,6 +3,9 @@ import { NO_BYTES, Reply } from "./reply.ts";
 import { headerOf, type Source } from "./request.ts";
 import type { StaticFiles } from "./static_files.ts";
 
+/** The target of a script, style, font or image. */
+const ASSET = /^[^?]*\.(?:m?js|css|map|wasm|woff2?|[ot]tf|png|jpe?g|gif|svg|webp|avif|ico)(?:\?|$)/i;
+
 /** The source of a service that has no program: it refuses everything. */
 export const NO_SOURCE: Source = {
   request({ method }, _, reply) {
@@ -15,14 +18,14 @@ export const NO_SOURCE: Source = {
 
 /**
  * Puts static files in front of a source. With `isSpa`, index.html replaces the source's 404 for a browser that asks for a page.
- * Without a program it answers every other path.
+ * Without a program it also answers other clients, except for a missing asset: a browser would take the page for that file.
  */
 export function withStaticFiles(source: Source, files: StaticFiles, isSpa: boolean): Source {
   return {
     request(head, body, reply) {
       if (head.method !== "GET" && head.method !== "HEAD") return source.request(head, body, reply);
       if (files.answer(head, reply)) return;
-      if (isSpa && source === NO_SOURCE) files.answerWithIndex(head, reply);
+      if (isSpa && source === NO_SOURCE && !ASSET.test(head.target)) files.answerWithIndex(head, reply);
       else if (isSpa && headerOf(head.headers, "accept")?.includes("text/html")) answerPage(source, files, head, reply);
       else source.request(head, body, reply);
     },
