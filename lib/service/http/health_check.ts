@@ -14,6 +14,8 @@ export async function checkHealth(
 ): Promise<string | undefined> {
   const target = Buffer.from(health ?? path).toString("latin1").replace(/[^!-~]/g, escape);
   const host = hosts[0]?.replace("*", "www") ?? "localhost";
+  // A program that forces HTTPS would otherwise answer with a redirect, which passes whatever state the program is in.
+  const headers = ["host", host, "x-forwarded-proto", "https"];
   const reply = new Reply();
   const { promise, resolve } = Promise.withResolvers<void>();
   const giveUp = () => resolve();
@@ -23,7 +25,7 @@ export async function checkHealth(
   };
   signal.addEventListener("abort", giveUp);
   if (signal.aborted) giveUp();
-  else source.request({ method: "GET", target, headers: ["host", host], address: "127.0.0.1" }, NO_BYTES, reply);
+  else source.request({ method: "GET", target, headers, address: "127.0.0.1" }, NO_BYTES, reply);
   await promise;
   signal.removeEventListener("abort", giveUp);
   const { status, error } = reply;

@@ -122,12 +122,12 @@ test("a refused connection has not started", async () => {
   expect(await web.http.check(NEVER)).toBe("the program takes no connection: ECONNREFUSED");
 });
 
-test("the health check sends the first host, and no figure counts it", async () => {
+test("the health check sends the first host and states HTTPS, and no figure counts it", async () => {
   let got = "";
   const program = await rawProgram((text, socket) => (got = text, socket.write(HI.replace("200", "404"))));
   const web = serve(program, { path: "/api", hosts: ["shop.example"] });
   expect(await web.http.check(NEVER)).toBeUndefined();
-  expect(got).toBe("GET /api HTTP/1.1\r\nhost: shop.example\r\n\r\n");
+  expect(got).toBe("GET /api HTTP/1.1\r\nhost: shop.example\r\nx-forwarded-proto: https\r\n\r\n");
   expect(web.server.stats().calls).toBe(0);
   expect(await serve(program, { health: "/up" }).http.check(NEVER)).toBe("GET /up answered 404");
   expect(await serve(await rawProgram(() => {})).http.check(AbortSignal.timeout(1))).toBe(
