@@ -105,7 +105,7 @@ test("a Response that was sent before is an error of the service", async () => {
 
 test("a host is found at once after its deploy, and has only its paths", async () => {
   node.write("api/index.ts", "export default { fetch: () => new Response('api') };");
-  node.write("api/cell.toml", '[cell.http]\nhosts = ["api.example.com"]\npath = "/v1"');
+  node.write("api/cell.toml", '[cell.http]\nhosts = ["api.example.com"]\npath = "/v1"\nmethods = "/v1/rpc"');
   await node.ok(["deploy", "api"]);
   expect(await (await at("api.example.com", "/v1/x")).text()).toBe("api");
   expect(await (await at("api.example.com", "/metrics")).text()).toBe("404 Not Found\n");
@@ -116,6 +116,8 @@ test("a stopped service gives 503 with Retry-After, and only the gateway's log h
   const response = await at("api.example.com", "/v1?secret=1");
   expect([response.status, response.headers.get("retry-after")]).toEqual([503, "5"]);
   expect(await response.text()).toBe("503 Service Unavailable\n");
+  const call = await at("api.example.com", "/v1/rpc/any", { method: "POST" });
+  expect([call.status, call.headers.get("retry-after")]).toEqual([503, "5"]);
   await until(() => gateway.running.stderr.includes("GET /v1 for api: api is stopped"), () => gateway.running.stderr);
 });
 

@@ -96,6 +96,7 @@ function unknownHost(header: string, needsToken: boolean): Error {
   return refusal(
     "PERMISSION_DENIED",
     `the Host ${quoted(header)} is neither a service nor a name of this gateway. ` +
+      "A web application lists its names in [cell.http] hosts of its cell.toml. " +
       `To publish one service, have the proxy send the service's name as Host. ${whole}`,
   );
 }

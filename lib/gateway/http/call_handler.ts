@@ -4,6 +4,7 @@ import { parseLongJson } from "../../schema/json/mod.ts";
 import { isProxyMethod } from "../../service/proxy_protocol/mod.ts";
 import { HttpError, JSON_HEADERS, quoted, refusal, takesStream } from "../http_mapping/mod.ts";
 import type { Grant } from "../access/mod.ts";
+import { RETRY_AFTER } from "../proxy/mod.ts";
 import { argumentsOfBody, argumentsOfQuery, valuesOfQuery } from "./call_arguments.ts";
 import { PLAIN_TIMEOUT_MS, readCallHeaders } from "./call_headers.ts";
 import { responseOf } from "./compression.ts";
@@ -100,7 +101,8 @@ export class CallHandler {
       const why = grant.callLimit === undefined ? "" : `: ${grant.callLimit}`;
       throw refusal("PERMISSION_DENIED", `this request may not call ${quoted(service)}${why}`);
     }
-    const schema = await this.clients.schemaOf(service, grant);
+    const asking = this.clients.schemaOf(service, grant);
+    const schema = await (http === undefined ? asking : asking.catch((error) => throwSiteOutage(error, service)));
     // Only the proxy calls a proxy method: a client would choose its own address and Host.
     if (Object.hasOwn(schema.methods, name) && !isProxyMethod(name)) {
       return { service, name, method: schema.methods[name]!, schema, grant, http };
@@ -166,6 +168,12 @@ export class CallHandler {
     if (!server.upgrade(request, { data })) throw refusal("INVALID_ARGUMENT", "the WebSocket handshake is not valid");
     return undefined;
   }
+}
+
+/** The service of a site exists, also while no instance of it can be found. */
+function throwSiteOutage(error: CellError, service: string): never {
+  if (error.code !== "NOT_FOUND" && error.code !== "UNAVAILABLE") throw error;
+  throw new HttpError(503, "UNAVAILABLE", `${service} is not available`, RETRY_AFTER);
 }
 
 /** Links and caches repeat a GET, so it is for idempotent methods. EventSource has nothing else, and says what it is. */

@@ -20,7 +20,8 @@ import { TrustedProxies } from "./trusted_proxies.ts";
 
 /** A client may be silent so long. Proxies keep an idle connection for 60 s: the proxy closes first, and loses no request. */
 export const IDLE_SECONDS = 65;
-const RETRY_AFTER = { "Retry-After": "5" };
+/** The header of a 503. */
+export const RETRY_AFTER: Record<string, string> = { "Retry-After": "5" };
 /** Lines about failed requests in a minute. */
 const LOG_LINES_MAX = 20;
 const UPGRADED = 101;
@@ -77,7 +78,7 @@ export class HttpProxy {
       server.timeout(request, IDLE_SECONDS);
       if (request.signal.aborted) return new Response(null, { status: CLIENT_CLOSED });
       this.#logFailure(asked, thrown);
-      return failureResponse(toCellError(thrown));
+      return failureResponse(toCellError(thrown), request.method);
     }
   }
 
@@ -181,8 +182,10 @@ function bodyLength(headers: Headers): number {
   return headers.has("transfer-encoding") ? Infinity : Number(headers.get("content-length"));
 }
 
-function failureResponse(error: CellError): Response {
+/** A GET or HEAD whose instance was lost has gone to the others, so its error means that none is left. */
+function failureResponse(error: CellError, method: string): Response {
   if (error.code === "PERMISSION_DENIED") return statusResponse(403);
   if (error.code === "INVALID_ARGUMENT") return statusResponse(400);
-  return isUnstarted(error) ? statusResponse(503, RETRY_AFTER) : statusResponse(502);
+  const hasNoInstance = isUnstarted(error) || (error.code !== "DATA_LOSS" && (method === "GET" || method === "HEAD"));
+  return hasNoInstance ? statusResponse(503, RETRY_AFTER) : statusResponse(502);
 }

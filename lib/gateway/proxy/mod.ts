@@ -15,6 +15,6 @@
  * responses that wait for their client, each have a limit.
  */
 export { statusResponse } from "./client_response.ts";
-export { HttpProxy, IDLE_SECONDS } from "./http_proxy.ts";
+export { HttpProxy, IDLE_SECONDS, RETRY_AFTER } from "./http_proxy.ts";
 export { SiteDirectory } from "./site_directory.ts";
 export { hostName, type SiteMatch } from "./site_table.ts";
