@@ -8,6 +8,7 @@ import { NO_BYTES, Reply } from "./reply.ts";
 import { checkedBody, checkedHead, type RequestBody, type Source } from "./request.ts";
 import { StaticFiles } from "./static_files.ts";
 import { NO_SOURCE, withStaticFiles } from "./static_source.ts";
+import { UnansweredReplies } from "./unanswered_replies.ts";
 
 /** Failed requests get so many entries in the log in a minute. Any client can repeat one. */
 const LOG_ENTRIES_MAX = 20;
@@ -29,6 +30,8 @@ export interface HttpService {
   readonly handlers: Record<string, Handler>;
   /** The health check. Resolves to the reason why it fails, or to undefined. It fails when `signal` aborts. */
   check(signal: AbortSignal): Promise<string | undefined>;
+  /** Whether a request waits for the head of its response. */
+  isAwaited(): boolean;
   close(): void;
 }
 
@@ -39,8 +42,10 @@ export function serveHttp(options: HttpOptions): HttpService {
   const files = staticFolder === undefined ? undefined : new StaticFiles(staticFolder, settings.path, log);
   const behind = sourceOf(options.source, log);
   const source = files === undefined ? behind : withStaticFiles(behind, files, settings.spa);
+  const unanswered = new UnansweredReplies();
   const request = (head: RequestHead, body: RequestBody): Reply => {
     const reply = new Reply();
+    unanswered.add(reply);
     source.request(head, body, reply);
     return reply;
   };
@@ -62,6 +67,7 @@ export function serveHttp(options: HttpOptions): HttpService {
     handlers: Object.fromEntries(Object.entries(functions).map(([name, fn]) => [name, { fn }])),
     // A static file says nothing of the program behind it.
     check: (signal) => checkHealth(behind === NO_SOURCE ? source : behind, settings, signal),
+    isAwaited: () => unanswered.hasAny(),
     close: () => source.close(),
   };
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { HealthState, OUT_MS_MAX } from "./health_checks.ts";
+import { BUSY_MS_MAX, HealthState, OUT_MS_MAX } from "./health_checks.ts";
 
 test("two failures in a row take an instance out, and one passed check brings it back", () => {
   const state = new HealthState();
@@ -14,4 +14,12 @@ test("an instance is given up by the time since it was last taken out", () => {
   for (const problem of ["500", "500"]) state.record(problem, OUT_MS_MAX);
   expect(state.record("500", 2 * OUT_MS_MAX - 1)).toBe("nothing");
   expect(state.record("500", 2 * OUT_MS_MAX)).toBe("given up");
+});
+
+test("an instance that is busy with a request gets more time", () => {
+  const state = new HealthState();
+  for (const problem of ["late", "late"]) state.record(problem, 0, true);
+  expect(state.record("late", BUSY_MS_MAX - 1, true)).toBe("nothing");
+  expect(state.record("late", BUSY_MS_MAX - 1, false)).toBe("nothing");
+  expect(state.record("late", BUSY_MS_MAX, true)).toBe("given up");
 });

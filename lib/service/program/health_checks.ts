@@ -1,4 +1,4 @@
-import { MS, SECOND, TIMER_MS_MAX } from "../../base/mod.ts";
+import { MINUTE, MS, SECOND, TIMER_MS_MAX } from "../../base/mod.ts";
 
 /** Resolves to the reason why the program is not healthy, or to undefined. It gives up when `signal` aborts. */
 export type HealthCheck = (signal: AbortSignal) => Promise<string | undefined>;
@@ -11,6 +11,8 @@ const FAILING_PAUSE_MS = 1 * SECOND;
 const FAILURES_UNTIL_OUT = 2;
 /** An instance ends when it has been out for so long. */
 export const OUT_MS_MAX: number = 20 * SECOND;
+/** The same while its checks time out and a client waits for it: a server with one thread may be busy with that request. */
+export const BUSY_MS_MAX: number = 5 * MINUTE;
 /** The pause between the checks of a start is a tenth of the time so far, within these bounds. */
 const START_PAUSE_MS = { min: 5 * MS, max: 250 * MS };
 
@@ -40,24 +42,33 @@ export class HealthState {
   problem: string | undefined;
   #failures = 0;
   #outSinceMs = 0;
+  /** When it was taken out, or was last found busy. */
+  #unexcusedSinceMs = 0;
 
   /** Takes the result of a check, and says what has changed. */
-  record(problem: string | undefined, nowMs: number): "nothing" | "out" | "back" | "given up" {
+  record(problem: string | undefined, nowMs: number, isBusy = false): "nothing" | "out" | "back" | "given up" {
     const wasOut = this.problem !== undefined;
     this.#failures = problem === undefined ? 0 : this.#failures + 1;
     this.problem = this.#failures >= FAILURES_UNTIL_OUT ? problem : undefined;
     if (this.problem === undefined) return wasOut ? "back" : "nothing";
-    if (wasOut) return nowMs - this.#outSinceMs >= OUT_MS_MAX ? "given up" : "nothing";
+    if (isBusy || !wasOut) this.#unexcusedSinceMs = nowMs;
+    const isGivenUp = nowMs - this.#unexcusedSinceMs >= OUT_MS_MAX || nowMs - this.#outSinceMs >= BUSY_MS_MAX;
+    if (wasOut) return isGivenUp ? "given up" : "nothing";
     this.#outSinceMs = nowMs;
     return "out";
   }
 
   /** Waits for the next check and makes it, unless `isOver` by then. The wait does not keep the process alive. */
-  async next(check: HealthCheck, isOver: () => boolean): Promise<ReturnType<HealthState["record"]>> {
+  async next(
+    check: HealthCheck,
+    isOver: () => boolean,
+    isAwaited?: () => boolean,
+  ): Promise<ReturnType<HealthState["record"]>> {
     const pauseMs = this.#failures === 0 ? HEALTHY_PAUSE_MS : FAILING_PAUSE_MS;
     await new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
     if (isOver()) return "nothing";
-    const problem = await check(AbortSignal.timeout(CHECK_MS_MAX));
-    return isOver() ? "nothing" : this.record(problem, performance.now());
+    const timeout = AbortSignal.timeout(CHECK_MS_MAX);
+    const problem = await check(timeout);
+    return isOver() ? "nothing" : this.record(problem, performance.now(), timeout.aborted && isAwaited?.() === true);
   }
 }

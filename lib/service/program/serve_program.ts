@@ -98,14 +98,16 @@ class ProgramMonitor implements ProgramHooks {
   }
 
   async #followHealth(fail: (why: string) => void): Promise<void> {
-    const { check } = this.started;
+    const { check, isAwaited } = this.started;
     const isOver = (): boolean => this.#server.draining;
     while (check !== undefined && !isOver()) {
-      const change = await this.#health.next(check, isOver);
+      const change = await this.#health.next(check, isOver, isAwaited);
       const { problem } = this.#health;
       if (change === "out") this.log(`warn: it gets no calls, because its health check fails: ${problem}`);
       if (change === "back") this.log("its health check passes again");
-      if (change === "given up") return fail(`its health check has failed for ${OUT_MS_MAX / SECOND} s: ${problem}`);
+      if (change === "given up") {
+        return fail(`its health check has failed for at least ${OUT_MS_MAX / SECOND} s: ${problem}`);
+      }
       if (problem !== undefined) this.#server.dismissClients(`${this.instance} fails its health check`);
     }
   }

@@ -50,6 +50,8 @@ export interface ProgramOptions {
 interface Front {
   readonly handlers: Record<string, Handler>;
   readonly check?: HealthCheck;
+  /** Whether a client waits for an answer to begin. */
+  readonly isAwaited?: () => boolean;
   /** Whether it leads to the port. */
   readonly usesPort?: boolean;
   close?(): void;
