@@ -1,6 +1,5 @@
 import { createReadStream } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { promisify } from "node:util";
 import { MIB, setBounded } from "../../base/mod.ts";
 import type { StaticFile } from "./static_path.ts";
 
@@ -76,6 +75,7 @@ async function readEncoded(path: string, encoding: Encoding | undefined): Promis
   if (encoding === undefined) return bytes;
   if (encoding === "zstd") return await Bun.zstdCompress(bytes);
   const { brotliCompress, constants, gzip } = await import("node:zlib");
+  const { promisify } = await import("node:util");
   if (encoding === "gzip") return await promisify(gzip)(bytes);
   return await promisify(brotliCompress)(bytes, { params: { [constants.BROTLI_PARAM_QUALITY]: BROTLI_QUALITY } });
 }

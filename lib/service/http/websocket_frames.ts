@@ -1,5 +1,4 @@
 import { isUtf8 } from "node:buffer";
-import { randomFillSync } from "node:crypto";
 import { DEFAULT_LIMITS } from "../../rpc/mod.ts";
 
 /** The opcodes of RFC 6455, 5.2. */
@@ -31,7 +30,7 @@ export function clientFrame(opcode: number, payload: Uint8Array): Buffer {
   frame[1] = MASKED | (maskAt === 2 ? length : maskAt === 4 ? 126 : 127);
   if (maskAt === 4) frame.writeUInt16BE(length, 2);
   if (maskAt === 10) frame.writeBigUInt64BE(BigInt(length), 2);
-  randomFillSync(frame, maskAt, 4);
+  crypto.getRandomValues(frame.subarray(maskAt, maskAt + 4));
   for (let i = 0; i < length; i++) frame[maskAt + 4 + i] = payload[i]! ^ frame[maskAt + (i & 3)]!;
   return frame;
 }
