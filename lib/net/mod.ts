@@ -19,6 +19,7 @@ export {
   ANSWERED_STAGGER_MS,
   CANDIDATES_MAX,
   CLOSE_LINGER_MS,
+  countStreamGarbage,
   describePeer,
   type Dial,
   type DialCandidate,

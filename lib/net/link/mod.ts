@@ -53,4 +53,5 @@ export {
   StreamLink,
   type StreamLinkOptions,
 } from "./stream_link.ts";
+export { countStreamGarbage } from "./stream_garbage.ts";
 export { tunnelLink } from "./tunnel_link.ts";

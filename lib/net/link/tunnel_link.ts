@@ -1,6 +1,7 @@
 import { KIB, toCellError } from "../../base/mod.ts";
 import type { Link, RemotePeer } from "./link.ts";
 import { lost } from "./stall_watch.ts";
+import { countStreamGarbage } from "./stream_garbage.ts";
 import { StreamLink } from "./stream_link.ts";
 
 /** Bytes that wait for the tunnel to ask for them; beyond, whoever sends has to wait. */
@@ -85,6 +86,7 @@ class TunnelStream {
       this.#incoming = open(this.#outgoing());
       for await (const chunk of this.#incoming) {
         link.onData(chunk);
+        countStreamGarbage(chunk.length);
         while (this.#isPaused && !this.#isEnded) {
           await new Promise<void>((resolve) => (this.#wakeReader = resolve));
         }
@@ -104,6 +106,7 @@ class TunnelStream {
       if (chunk !== undefined) {
         this.#queuedBytes -= chunk.length;
         yield chunk;
+        countStreamGarbage(chunk.length);
         this.#notifyWritable();
       } else if (this.#isEnded) return;
       else await new Promise<void>((resolve) => (this.#wakeSender = resolve));

@@ -1,4 +1,5 @@
 import { Duplex } from "node:stream";
+import { countStreamGarbage } from "../link/mod.ts";
 import { PIPE_BYTES, PipeOutbox } from "./relay_pipe_outbox.ts";
 
 /** Bytes both ways, that lead to a port. */
@@ -33,7 +34,10 @@ export function bytePipe(exchange: Exchange, relay?: RelayHandle): Pipe {
     },
     read() {
       incoming.next().then(
-        ({ done, value }) => void pipe.push(done ? null : value),
+        ({ done, value }) => {
+          pipe.push(done ? null : value);
+          if (!done) countStreamGarbage(value.length);
+        },
         (error: Error) => pipe.destroy(error),
       );
     },

@@ -1,4 +1,5 @@
 import { answerWithin, CellError, formatAddress, MINUTE, SECOND } from "../../base/mod.ts";
+import { countStreamGarbage } from "../link/mod.ts";
 import { piecesOf, PIPE_BYTES } from "./relay_pipe_outbox.ts";
 import { prepare } from "./tcp_tuning.ts";
 import { networkError } from "./tls_errors.ts";
@@ -101,6 +102,7 @@ class RelayedConnection {
         this.inboxBytes -= chunk.length;
         if (this.inboxBytes <= PIPE_BYTES / 2) this.socket?.resume();
         yield* piecesOf(chunk);
+        countStreamGarbage(chunk.length);
       } else if (this.closed) {
         if (this.error !== undefined) throw this.error;
         return;
@@ -147,6 +149,7 @@ class RelayedConnection {
       const { done, value } = await source.next();
       if (done) return;
       await this.send(value);
+      countStreamGarbage(value.length);
     }
   }
 

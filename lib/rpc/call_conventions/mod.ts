@@ -40,4 +40,4 @@ export {
   type Tracer,
   writeTraceparent,
 } from "./trace_context.ts";
-export { PROXY_LIMITS, type ProxyKind, proxyKindOf } from "./proxy_calls.ts";
+export { bodyBytesOf, PROXY_LIMITS, type ProxyKind, proxyKindOf, splitProxyItem } from "./proxy_calls.ts";

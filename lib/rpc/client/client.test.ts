@@ -316,11 +316,11 @@ testOverTransports("a stream gives back credit as its items are consumed, in por
   const stream = client.stream("count", [5]);
   const first = stream.next();
   const callId = await nextRequest(server);
-  for (let sent = 0; sent < 7000; sent++) server.send(Kind.item, { callId, payload: Uint8Array.of(1) });
+  for (let sent = 0; sent < 4000; sent++) server.send(Kind.item, { callId, payload: Uint8Array.of(1) });
   await first;
-  for (let read = 1; read < 7000; read++) await stream.next();
+  for (let read = 1; read < 4000; read++) await stream.next();
   const { payload } = await server.frame(Kind.credit, callId);
-  expect(Array.from(payload)).toEqual([0xce, 0x00, 0x02, 0x00, 0x0a]);
+  expect(Array.from(payload)).toEqual([0xce, 0x00, 0x01, 0x00, 0x05]);
   expect(server.frames.filter(({ kind }) => kind === Kind.credit).length).toBe(1);
 });
 

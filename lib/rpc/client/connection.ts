@@ -1,5 +1,5 @@
 import { CellError, type Code } from "../../base/mod.ts";
-import type { Link, LinkReceiver } from "../../net/mod.ts";
+import { countStreamGarbage, type Link, type LinkReceiver } from "../../net/mod.ts";
 import {
   Cursor,
   Flag,
@@ -12,14 +12,15 @@ import {
 } from "../../net/wire/mod.ts";
 import {
   CallTable,
-  countStreamGarbage,
   DeadlineQueue,
   DeadlineSweep,
   DeadPeerDetector,
   KeepAlive,
   type KeepAliveOwner,
+  SendWindow,
   type StreamSource,
   UNFIXED,
+  WINDOW_PING_ID,
 } from "../connection/mod.ts";
 import { ClientFrames, type ClientFramesOwner } from "./frame_writer.ts";
 import type { ClientMethod } from "./method_descriptor.ts";
@@ -68,6 +69,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
   });
   private readonly resolveClosed: (error: CellError | undefined) => void;
   private lastCallId = 0;
+  private window: SendWindow | undefined;
   private goaway: (Goaway & { lastCallId: number }) | undefined;
   /** Why the link is closed; undefined while it is open. */
   private lost: CellError | undefined;
@@ -86,6 +88,12 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
 
   get inFlight(): number {
     return this.calls.size;
+  }
+
+  /** The window that the streams of proxy methods share. Undefined within one machine, where no network has a queue. */
+  get sendWindow(): SendWindow | undefined {
+    if (this.link.peer.kind === "process") return undefined;
+    return this.window ??= new SendWindow(() => this.sendPing(WINDOW_PING_ID), () => performance.now());
   }
 
   get isBusy(): boolean {
@@ -205,8 +213,8 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     this.link.commit();
   }
 
-  sendPing(): void {
-    this.frames.ping();
+  sendPing(id = 0): void {
+    this.frames.ping(id);
     this.link.commit();
   }
 
@@ -265,7 +273,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
       case Kind.ping:
         return this.sendPong(frame);
       case Kind.pong:
-        return;
+        return frame.callId === WINDOW_PING_ID ? this.window?.onPong() : undefined;
       case Kind.goaway:
         return this.onGoaway(frame);
       default:

@@ -119,8 +119,8 @@ export class ClientFrames {
     endFrame(writer, start);
   }
 
-  ping(): void {
-    endFrame(this.link.writer, beginFrame(this.link.writer, Kind.ping, 0, 0, 0, 0, 0));
+  ping(id: number): void {
+    endFrame(this.link.writer, beginFrame(this.link.writer, Kind.ping, 0, 0, id, 0, 0));
   }
 
   pong({ callId, low, high }: Frame): void {

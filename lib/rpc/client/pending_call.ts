@@ -315,7 +315,7 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
   }
 
   private async send(source: StreamSource): Promise<void> {
-    this.outgoing = new OutgoingStream(this);
+    this.outgoing = new OutgoingStream(this, this.method!.isProxy ? this.client.connection.sendWindow : undefined);
     try {
       if (await this.outgoing.run(source)) this.client.connection.sendEnd(this);
     } catch (thrown) {

@@ -2,8 +2,11 @@ import { CellError } from "../../base/mod.ts";
 import { HEADER_BYTES } from "../../net/wire/mod.ts";
 import { STREAM_WINDOW_BYTES } from "../call_conventions/mod.ts";
 
-/** Credit goes back in portions of this size, so that a small item costs no frame of its own. */
-const CREDIT_PORTION_BYTES = STREAM_WINDOW_BYTES / 2;
+/**
+ * Credit goes back in portions of this size, so that a small item costs no frame of its own. The sender lacks the part that is
+ * being collected: with larger portions a relay stalls on a long path, and so does every call in it.
+ */
+const CREDIT_PORTION_BYTES = STREAM_WINDOW_BYTES / 4;
 
 const END: IteratorReturnResult<undefined> = { value: undefined, done: true };
 
@@ -27,7 +30,7 @@ interface Consumer {
 
 /**
  * The items that arrive in one direction of a call, as what the code that reads them iterates over. At most
- * STREAM_WINDOW_BYTES and one item wait here; the sender has to stop until the consumer has taken half of that.
+ * STREAM_WINDOW_BYTES and one item wait here; the sender has to stop until the consumer has taken a quarter of that.
  */
 export class IncomingStream implements AsyncGenerator<unknown, void, void> {
   private items: unknown[] = [];

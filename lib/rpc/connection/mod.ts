@@ -1,6 +1,7 @@
 /**
  * The mechanisms that both ends of a connection use. `CallTable` finds the calls in flight, and `DeadlineQueue` and
  * `DeadlineSweep` end them at their deadlines. `IncomingStream` and `OutgoingStream` are streams with flow control.
+ * `SendWindow` keeps the long streams of proxy methods from filling the queue of a slow path.
  * `KeepAlive` and `DeadPeerDetector` close a connection whose peer is silent.
  */
 export { type Context, keepContext } from "./async_context.ts";
@@ -12,4 +13,4 @@ export { IncomingStream, type IncomingStreamOwner, itemCost } from "./incoming_s
 export { KeepAlive, type KeepAliveOwner } from "./keep_alive.ts";
 export { isStreamSource, OutgoingStream, type OutgoingStreamOwner, type StreamSource } from "./outgoing_stream.ts";
 export { PushedStream } from "./pushed_stream.ts";
-export { countStreamGarbage } from "./stream_garbage.ts";
+export { SendWindow, WINDOW_PING_ID } from "./send_window.ts";

@@ -2,6 +2,8 @@ import type { Link } from "../../net/mod.ts";
 import { STREAM_WINDOW_BYTES } from "../call_conventions/mod.ts";
 import { type Context, keepContext } from "./async_context.ts";
 import type { PushedStream } from "./pushed_stream.ts";
+import type { SendWindow } from "./send_window.ts";
+import { StreamPacer } from "./stream_pacer.ts";
 
 /** Whom an outgoing stream hands its items. */
 export interface OutgoingStreamOwner {
@@ -32,8 +34,12 @@ export class OutgoingStream {
   private wake: (() => void) | undefined;
   /** Where the source runs, from its first step to its cleaning up. */
   private context: Context | undefined;
+  private readonly pacer: StreamPacer | undefined;
 
-  constructor(private readonly owner: OutgoingStreamOwner) {}
+  /** With a `window`, the items are those of a proxy method, and also wait for that window. */
+  constructor(private readonly owner: OutgoingStreamOwner, window?: SendWindow) {
+    this.pacer = window && new StreamPacer(window, () => this.wakeUp());
+  }
 
   /**
    * Sends everything: true when the source ended, false when `stop` was called. Rejects with what the source throws or
@@ -44,17 +50,24 @@ export class OutgoingStream {
     const iterator = this.iterator = Symbol.asyncIterator in source
       ? source[Symbol.asyncIterator]()
       : source[Symbol.iterator]();
+    const { pacer } = this;
     if (this.stopped) this.release();
     while (!this.stopped) {
-      if (this.creditBytes <= 0) await this.untilCredit();
+      if (this.creditBytes <= 0) await this.untilWoken();
       if (this.stopped) break;
-      const { value, done } = await iterator.next();
-      if (this.stopped) break;
-      if (done) return true;
+      let value: unknown;
+      if (!pacer?.isHolding) {
+        const next = await iterator.next();
+        if (this.stopped) break;
+        if (next.done) return true;
+        value = next.value;
+        pacer?.hold(value);
+      }
+      while (pacer?.admit() === false && !this.stopped) await this.untilWoken();
       while (!this.owner.link.writable && !this.stopped) await this.untilWritable();
       if (this.stopped) break;
       try {
-        this.creditBytes -= this.owner.sendItem(value);
+        this.creditBytes -= this.owner.sendItem(pacer === undefined ? value : pacer.take());
         this.owner.link.afterItem?.();
       } catch (error) {
         this.stop();
@@ -66,7 +79,7 @@ export class OutgoingStream {
 
   /** Like `run`, without promises. `onDone` is called once, with what `run` would resolve to or reject with. */
   follow(source: PushedStream, onDone: (hasEnded: boolean, error?: unknown) => void): void {
-    const { owner } = this;
+    const { owner, pacer } = this;
     let isBusy = false;
     const finish = (hasEnded: boolean, error?: unknown): void => {
       isBusy = true;
@@ -79,16 +92,18 @@ export class OutgoingStream {
       if (isBusy) return;
       isBusy = true;
       try {
-        while (!this.stopped && !source.isEmpty && this.creditBytes > 0 && owner.link.writable) {
-          this.creditBytes -= owner.sendItem(source.take());
+        while (!this.stopped && this.hasItem(source) && this.creditBytes > 0 && owner.link.writable) {
+          if (pacer?.isHolding === false) pacer.hold(source.take());
+          if (pacer?.admit() === false) break;
+          this.creditBytes -= owner.sendItem((pacer ?? source).take());
         }
       } catch (error) {
         return finish(false, error);
       }
       if (this.stopped) return finish(false);
-      if (source.isEmpty && source.isOver) return finish(true, source.error);
+      if (!this.hasItem(source) && source.isOver) return finish(true, source.error);
       isBusy = false;
-      if (source.isEmpty || this.creditBytes <= 0 || this.isWaitingForLink) return;
+      if (!this.hasItem(source) || this.creditBytes <= 0 || owner.link.writable || this.isWaitingForLink) return;
       this.isWaitingForLink = true;
       owner.whenWritable(() => {
         this.isWaitingForLink = false;
@@ -112,13 +127,17 @@ export class OutgoingStream {
     this.release();
   }
 
+  private hasItem(source: PushedStream): boolean {
+    return !source.isEmpty || this.pacer?.isHolding === true;
+  }
+
   /** What a source throws while it cleans up is nobody's answer any more. */
   private release(): void {
     const { iterator, context } = this;
     void context?.(() => Promise.try(() => iterator?.return?.())).catch(() => {});
   }
 
-  private untilCredit(): Promise<void> {
+  private untilWoken(): Promise<void> {
     return new Promise((resolve) => this.wake = resolve);
   }
 

@@ -75,7 +75,7 @@ test("returning tells the owner once, drops what waits and takes nothing more", 
   expect(ended.told.returned).toBe(0);
 });
 
-test("credit comes back in halves of the window, and never exceeds what was consumed", async () => {
+test("credit comes back in quarters of the window, and never exceeds what was consumed", async () => {
   const { stream, told } = incoming();
   const payloadBytes = 10_000;
   const cost = itemCost(payloadBytes);
@@ -86,7 +86,7 @@ test("credit comes back in halves of the window, and never exceeds what was cons
   expect(() => stream.push("too much", 1)).toThrow("without credit");
   expect(told.granted).toEqual([]);
   for (let read = 0; read < pushed; read++) await stream.next();
-  expect(told.granted).toEqual([cost * Math.ceil(STREAM_WINDOW_BYTES / 2 / cost)]);
+  expect(told.granted).toEqual(Array(3).fill(cost * Math.ceil(STREAM_WINDOW_BYTES / 4 / cost)));
 });
 
 test("a source is not asked for an item that may not be sent", async () => {

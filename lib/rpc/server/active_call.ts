@@ -160,8 +160,8 @@ export class ActiveCall
 
   /** Takes the arguments, which had `bytes`, and runs the handler now or when its turn comes. */
   begin(args: unknown[], bytes: number): void {
-    const { streamParam, method } = this.served;
-    if (method.resultStream === true) this.outgoing = new OutgoingStream(this);
+    const { streamParam, method, proxyKind } = this.served;
+    if (method.resultStream === true) this.outgoing = new OutgoingStream(this, proxyKind && this.connection.sendWindow);
     if (streamParam !== -1) args[streamParam] = this.incoming = new IncomingStream(this);
     this.args = args;
     if (this.event === undefined) return this.onKeyFree(bytes);

@@ -1,5 +1,5 @@
 import { CellError, type Code, orElse } from "../../base/mod.ts";
-import { describePeer, type Link, type LinkReceiver } from "../../net/mod.ts";
+import { countStreamGarbage, describePeer, type Link, type LinkReceiver } from "../../net/mod.ts";
 import {
   CANCEL_LATE,
   CANCEL_OVERTAKEN,
@@ -22,11 +22,12 @@ import {
 } from "../call_conventions/mod.ts";
 import {
   CallTable,
-  countStreamGarbage,
   DeadPeerDetector,
   KeepAlive,
   type KeepAliveOwner,
+  SendWindow,
   SWEPT_FROM_MS,
+  WINDOW_PING_ID,
 } from "../connection/mod.ts";
 import { type Caller, callerOf, localCallerOf } from "./caller_identity.ts";
 import type { CallerStats } from "../stats/mod.ts";
@@ -70,6 +71,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   private isRefusalLogged = false;
   /** The newest request that was accepted. */
   private lastCallId = 0;
+  private window: SendWindow | undefined;
   /** How many an unauthenticated peer may still make. */
   private requestsLeft: number;
   private handshakeTimer: ReturnType<typeof setTimeout> | undefined;
@@ -86,6 +88,12 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     this.deadPeerDetector = link.readTcpState && new DeadPeerDetector(this, link);
     this.handshakeTimer = setTimeout(() => this.onHandshakeTimeout(), limits.handshakeMs);
     this.handshakeTimer.unref();
+  }
+
+  /** The window that the streams of proxy methods share. Undefined within one machine, where no network has a queue. */
+  get sendWindow(): SendWindow | undefined {
+    if (this.link.peer.kind === "process") return undefined;
+    return this.window ??= new SendWindow(() => this.sendPing(WINDOW_PING_ID), () => performance.now());
   }
 
   get isBusy(): boolean {
@@ -135,6 +143,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
       case Kind.ping:
         return this.sendPong(frame);
       case Kind.pong:
+        return frame.callId === WINDOW_PING_ID ? this.window?.onPong() : undefined;
       case Kind.goaway:
         return;
       default:
@@ -189,8 +198,8 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     this.server.onConnectionClosed(this);
   }
 
-  sendPing(): void {
-    this.frames.ping();
+  sendPing(id = 0): void {
+    this.frames.ping(id);
     this.commit();
   }
 

@@ -90,8 +90,8 @@ export class ServerFrames {
     endFrame(this.link.writer, beginFrame(this.link.writer, Kind.cancel, 0, call.served.index, call.id, 0, 0));
   }
 
-  ping(): void {
-    endFrame(this.link.writer, beginFrame(this.link.writer, Kind.ping, 0, 0, 0, 0, 0));
+  ping(id: number): void {
+    endFrame(this.link.writer, beginFrame(this.link.writer, Kind.ping, 0, 0, id, 0, 0));
   }
 
   pong({ callId, low, high }: Frame): void {

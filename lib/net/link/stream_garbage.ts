@@ -10,8 +10,8 @@ const HEAP_BYTES_MAX = 48 * MIB;
 let uncollectedBytes = 0;
 
 /**
- * Counts an item of a proxy method that was sent or received. By itself, the runtime lets 60 to 80 MiB of the buffers of a fast
- * download pile up.
+ * Counts an item of a proxy method or of a relay that was sent or received. By itself, the runtime lets 60 to 100 MiB of the
+ * buffers of a fast download pile up.
  */
 export function countStreamGarbage(itemBytes: number): void {
   if (itemBytes < LARGE_ITEM_BYTES || (uncollectedBytes += itemBytes) < COLLECT_BYTES) return;

@@ -1,0 +1,134 @@
+import { KIB, MS, SECOND } from "../../base/mod.ts";
+
+/** The call id of the pings of a `SendWindow`. Those of keep-alive have 0. */
+export const WINDOW_PING_ID = 1;
+/** A smaller piece would cost more in frames and pings than it saves in delay. */
+export const PIECE_BYTES_MIN: number = 8 * KIB;
+/** The window never shrinks below this. */
+const WINDOW_BYTES_MIN = 4 * PIECE_BYTES_MIN;
+/** A larger first window would hide the base round trip behind its own queue. */
+export const FIRST_WINDOW_BYTES: number = 64 * KIB;
+/** The growth in each round trip until the first queue appears. */
+const START_FACTOR = 1.5;
+const PIECES_PER_WINDOW = 8;
+
+/** The queue may add this share to the round trip. More would delay other calls, and less would leave the path idle at times. */
+const QUEUE_SHARE = 2 / 5;
+/** On a short path, busy processes delay a pong by this much without any queue. */
+const QUEUE_MS_MIN = 5 * MS;
+/** The base round trip is the shortest of this period and the one before. */
+const PERIOD_MS = 5 * SECOND;
+/** A delay that ends within fewer rounds is a passing stall. */
+const STUCK_ROUNDS_MAX = 3;
+/** Short streams cause at most one ping in this time. */
+const PROBE_PAUSE_MS = 1 * SECOND;
+/** The window shrinks so after its start and in each period, which empties the queue and shows the base round trip. */
+const DRAIN_FACTOR = 0.6;
+
+/**
+ * Limits the bytes that the long streams of one connection have on their way, so that its other calls meet a short queue.
+ *
+ * A ping goes ahead of each piece of a stream, and the piece counts until the pong comes. Credit cannot serve for this: it also
+ * waits for a slow reader, and one such reader would stop all streams. Like LEDBAT (RFC 6817), the window aims at a fixed delay
+ * above the base round trip. Once a round trip it is multiplied by sqrt(target / shortest round trip). The root damps the
+ * oscillation that comes from seeing each change one round trip late.
+ */
+export class SendWindow {
+  #windowBytes = FIRST_WINDOW_BYTES;
+  #isStarting = true;
+  /** Rounds in a row that were too long with the smallest window. */
+  #stuckRounds = 0;
+  #flightBytes = 0;
+  readonly #pings: { readonly sentAtMs: number; readonly bytes: number }[] = [];
+  readonly #waiting: { readonly bytes: number; readonly onAdmitted: () => void }[] = [];
+  #round = { startMs: -Infinity, rttMs: Infinity, peakBytes: 0 };
+  #period = { startMs: -Infinity, rttMs: Infinity, earlierRttMs: Infinity };
+  /**
+   * A round trip that even the smallest window did not shorten. Other traffic, jitter or a longer route causes it, so it serves
+   * as the base for a while, or until it is clearly gone. Yielding to it would starve the streams.
+   */
+  #foreign = { rttMs: 0, untilMs: -Infinity };
+
+  constructor(private readonly sendPing: () => void, private readonly nowMs: () => number) {}
+
+  /** The size into which a stream cuts its items. */
+  get pieceBytes(): number {
+    return Math.max(PIECE_BYTES_MIN, Math.floor(this.#windowBytes / PIECES_PER_WINDOW));
+  }
+
+  /** A stream begins. While nothing is on its way, a ping without a piece shows the base round trip best. */
+  onStream(): void {
+    if (this.#pings.length === 0 && this.nowMs() - this.#round.startMs >= PROBE_PAUSE_MS) this.#charge(0);
+  }
+
+  /** True if a piece may be sent now. Otherwise `onAdmitted` is called when it may, in the order of asking. */
+  admit(bytes: number, onAdmitted: () => void): boolean {
+    const isOpen = this.#waiting.length === 0 && this.#flightBytes < this.#windowBytes;
+    if (isOpen) this.#charge(bytes);
+    else this.#waiting.push({ bytes, onAdmitted });
+    return isOpen;
+  }
+
+  /** The oldest ping has its answer. */
+  onPong(): void {
+    const ping = this.#pings.shift();
+    if (ping === undefined) return;
+    const nowMs = this.nowMs();
+    this.#flightBytes -= ping.bytes;
+    if (nowMs - this.#period.startMs >= PERIOD_MS) this.#beginPeriod(nowMs);
+    this.#period.rttMs = Math.min(this.#period.rttMs, nowMs - ping.sentAtMs);
+    this.#round.rttMs = Math.min(this.#round.rttMs, nowMs - ping.sentAtMs);
+    if (ping.sentAtMs >= this.#round.startMs) this.#endRound(nowMs);
+    while (this.#waiting.length > 0 && this.#flightBytes < this.#windowBytes) {
+      const { bytes, onAdmitted } = this.#waiting.shift()!;
+      this.#charge(bytes);
+      onAdmitted();
+    }
+  }
+
+  #charge(bytes: number): void {
+    const nowMs = this.nowMs();
+    if (this.#pings.length === 0 && nowMs - this.#period.startMs >= 2 * PERIOD_MS) this.#restart(nowMs);
+    this.#pings.push({ sentAtMs: nowMs, bytes });
+    this.#flightBytes += bytes;
+    this.#round.peakBytes = Math.max(this.#round.peakBytes, this.#flightBytes);
+    this.sendPing();
+  }
+
+  /** After a long pause, the path may be another one. */
+  #restart(nowMs: number): void {
+    this.#windowBytes = FIRST_WINDOW_BYTES;
+    this.#isStarting = true;
+    this.#period = { startMs: nowMs, rttMs: Infinity, earlierRttMs: Infinity };
+  }
+
+  #beginPeriod(nowMs: number): void {
+    this.#period = { startMs: nowMs, rttMs: Infinity, earlierRttMs: this.#period.rttMs };
+    if (this.#waiting.length > 0) this.#resize(this.#windowBytes * DRAIN_FACTOR);
+  }
+
+  #endRound(nowMs: number): void {
+    const { rttMs, peakBytes } = this.#round;
+    this.#round = { startMs: nowMs, rttMs: Infinity, peakBytes: this.#flightBytes };
+    if (rttMs < this.#foreign.rttMs * DRAIN_FACTOR) this.#foreign.untilMs = -Infinity;
+    const foreignMs = nowMs < this.#foreign.untilMs ? this.#foreign.rttMs : 0;
+    const baseMs = Math.max(foreignMs, Math.min(this.#period.rttMs, this.#period.earlierRttMs));
+    const targetMs = baseMs + Math.max(QUEUE_MS_MIN, baseMs * QUEUE_SHARE);
+    const factor = Math.min(2, Math.max(1 / 2, Math.sqrt(targetMs / rttMs)));
+    const usedBytes = Math.min(this.#windowBytes, peakBytes);
+    this.#stuckRounds = factor < 1 && this.#windowBytes === WINDOW_BYTES_MIN ? this.#stuckRounds + 1 : 0;
+    if (factor >= 1) {
+      return this.#resize(Math.max(this.#windowBytes, usedBytes * (this.#isStarting ? START_FACTOR : factor)));
+    }
+    // Streams that send little have not made the queue.
+    if (usedBytes < Math.min(this.#windowBytes, 2 * FIRST_WINDOW_BYTES) / 2) return;
+    const decrease = this.#isStarting ? DRAIN_FACTOR : factor;
+    this.#isStarting = false;
+    this.#resize(usedBytes * decrease);
+    if (this.#stuckRounds >= STUCK_ROUNDS_MAX) this.#foreign = { rttMs, untilMs: nowMs + 2 * PERIOD_MS };
+  }
+
+  #resize(bytes: number): void {
+    this.#windowBytes = Math.max(WINDOW_BYTES_MIN, bytes);
+  }
+}
