@@ -40,6 +40,7 @@ import { traces } from "./tracing_overhead.ts";
 import { udp } from "./udp.ts";
 import { unixLatency } from "./unix_latency.ts";
 import { VIVALDI_CASES } from "./vivaldi/mod.ts";
+import { WEB_CASES } from "./web/mod.ts";
 import { wake } from "./cold_start.ts";
 
 export const CASES: readonly Case[] = [
@@ -73,6 +74,7 @@ export const CASES: readonly Case[] = [
   discovery,
   traces,
   gateway,
+  ...WEB_CASES,
   dashboard,
   udp,
   ...DHT_CASES,

@@ -42,11 +42,11 @@ export class Program {
   }
 
   /** The next line of stdout as JSON. */
-  async answer(): Promise<unknown> {
+  async answer(timeoutMs = ANSWER_TIMEOUT_MS): Promise<unknown> {
     const late = Promise.withResolvers<never>();
     const timer = setTimeout(
-      () => late.reject(this.failure(`did not answer within ${ANSWER_TIMEOUT_MS} ms`)),
-      ANSWER_TIMEOUT_MS,
+      () => late.reject(this.failure(`did not answer within ${timeoutMs} ms`)),
+      timeoutMs,
     );
     try {
       const line = await Promise.race([this.lines.next(), late.promise]);
@@ -58,10 +58,10 @@ export class Program {
   }
 
   /** Sends a request and gives the answer. */
-  ask(request: unknown): Promise<unknown> {
+  ask(request: unknown, timeoutMs?: number): Promise<unknown> {
     this.child.stdin.write(`${JSON.stringify(request)}\n`);
     this.child.stdin.flush();
-    return this.answer();
+    return this.answer(timeoutMs);
   }
 
   /** Throws with what the process said when it ended without being asked to. */

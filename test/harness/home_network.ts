@@ -1,4 +1,4 @@
-import { startDelayRelay } from "./delay_relay.ts";
+import { type LineQuality, startDelayRelay } from "./delay_relay.ts";
 import { ROUTER_RULES } from "./emulated_lan.ts";
 import { enableForwarding, ip, ipBatch, nft, uniqueNamespacePrefix } from "./network_namespaces.ts";
 
@@ -60,11 +60,16 @@ export class HomeNetwork implements AsyncDisposable {
 
   private constructor(private readonly hasIpv6: boolean) {}
 
-  /** The router and `machines` are switched on. `rttMs` is the round trip between the VPS and the home. */
-  static async build(machines: readonly HomeMachine[], rttMs: number, hasIpv6: boolean): Promise<HomeNetwork> {
+  /** The router and `machines` are switched on. `rttMs` is the round trip between the VPS and the home, and `quality` needs one. */
+  static async build(
+    machines: readonly HomeMachine[],
+    rttMs: number,
+    hasIpv6: boolean,
+    quality: LineQuality = {},
+  ): Promise<HomeNetwork> {
     const network = new HomeNetwork(hasIpv6);
     try {
-      await network.#buildFixedParts(rttMs);
+      await network.#buildFixedParts(rttMs, quality);
       for (const device of ["router", ...machines] as const) network.switchOn(device);
       return network;
     } catch (error) {
@@ -123,14 +128,14 @@ export class HomeNetwork implements AsyncDisposable {
     this.#existing.clear();
   }
 
-  async #buildFixedParts(rttMs: number): Promise<void> {
+  async #buildFixedParts(rttMs: number, quality: LineQuality): Promise<void> {
     for (const part of ["datacenter", "provider", "switch"] as const) {
       this.#add(part);
       ipBatch(this.#name(part), ["link add br0 type bridge mcast_snooping 0", "link set br0 up"]);
     }
     const [datacenter, provider] = [this.#name("datacenter"), this.#name("provider")];
     if (rttMs === 0) ip("-n", datacenter, "link", "add", "site0", "type", "veth", "peer", "name", "site1");
-    else this.#relay = await startDelayRelay(datacenter, [[0, rttMs], [rttMs, 0]]);
+    else this.#relay = await startDelayRelay(datacenter, [[0, rttMs], [rttMs, 0]], quality);
     ip("-n", datacenter, "link", "set", "site1", "netns", provider);
     const subnets = ["203.0.113", "198.51.100"];
     [datacenter, provider].forEach((namespace, site) => {

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ClusterNodes, describeNodes, TestCluster } from "./cluster.ts";
 import type { ClusterNode, ClusterNodeOptions } from "./cluster_node.ts";
-import { whyNoDelayRelay } from "./delay_relay.ts";
+import { type LineQuality, whyNoDelayRelay } from "./delay_relay.ts";
 import { ADDRESSES, HOME_MACHINES, type HomeMachine, HomeNetwork } from "./home_network.ts";
 import { BINARY } from "./isolated_machine.ts";
 import { excuse, whyNoRouter } from "./network_namespaces.ts";
@@ -18,6 +18,8 @@ const SLOW_PAUSE_MS = 400;
 export interface HomeStageOptions {
   /** The round trip between the VPS and the boards. @default 0 */
   readonly rttMs?: number;
+  /** The limits of the line between the VPS and the home, if it has a round trip. @default none */
+  readonly quality?: LineQuality;
   /** The first runs on the VPS, and up to three more on boards. @default vps, ann and bob, with the timings of a LAN */
   readonly nodes?: ClusterNodes;
   /** Whether the VPS has its floating IP from the start. @default false */
@@ -50,8 +52,10 @@ export class HomeStage implements AsyncDisposable {
     const nodes = describeNodes(options.nodes ?? { vps: {}, ann: {}, bob: {} });
     await using building = new AsyncDisposableStack();
     const binary = copyBinary(building);
-    const { rttMs = 0, hasIpv6 = false } = options;
-    const network = building.use(await HomeNetwork.build(HOME_MACHINES.slice(0, nodes.length), rttMs, hasIpv6));
+    const { rttMs = 0, hasIpv6 = false, quality } = options;
+    const network = building.use(
+      await HomeNetwork.build(HOME_MACHINES.slice(0, nodes.length), rttMs, hasIpv6, quality),
+    );
     const placed = nodes.map(([name, given], index): [string, ClusterNodeOptions] => {
       const machine = HOME_MACHINES[index]!;
       const enter = ["nsenter", `--net=${network.namespacePath(machine)}`, `--setuid=${NOBODY}`, `--setgid=${NOBODY}`];

@@ -1,0 +1,16 @@
+/** Web applications behind the gateway, beside nginx and Caddy in front of the same application (`services/web_app.ts`). */
+import type { Case } from "../../harness/mod.ts";
+import { webFirstRequest } from "./first_request.ts";
+import { webLostRequests } from "./lost_requests.ts";
+import { webSockets } from "./open_sockets.ts";
+import { webBeside, webTransfer } from "./relay.ts";
+import { webRate } from "./request_rate.ts";
+
+export const WEB_CASES: readonly Case[] = [
+  webRate,
+  webTransfer,
+  webBeside,
+  webSockets,
+  webLostRequests,
+  webFirstRequest,
+];
