@@ -7,6 +7,7 @@ import { ownsDataFolder, programSettings, releaseSettings, type ServiceConfig } 
 import type { ProgramOptions } from "../../lib/service/program/mod.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { say } from "../terminal/stderr.ts";
+import { assertNotDeployed } from "./deployed_name.ts";
 
 /** How `cell run` serves a service that has `command`, `uses`, `[cell.http]` or `[cell.tcp]`. */
 export interface LocalProgram {
@@ -17,8 +18,12 @@ export interface LocalProgram {
   open(service: string, programPort: number | undefined): Promise<string | undefined>;
 }
 
-/** The program runs in its folder and prints to this terminal. Reads `$PORT` now, before the program gets its own. */
-export function localProgram(config: ServiceConfig, folder: string): LocalProgram {
+/**
+ * The program runs in its folder and prints to this terminal. Reads `$PORT` now, before the program gets its own. Throws like
+ * `assertNotDeployed`.
+ */
+export async function localProgram(name: string, config: ServiceConfig, folder: string): Promise<LocalProgram> {
+  await assertNotDeployed(name);
   const settings = programSettings(config);
   const { http } = settings;
   const { startTimeoutMs } = releaseSettings(config);

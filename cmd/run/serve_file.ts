@@ -71,7 +71,7 @@ async function serveEntry(
   // What the caller sets is as `--env` of a deploy, which wins as well.
   for (const [name, value] of Object.entries(env)) process.env[name] ??= value;
   const program: LocalProgram | undefined = config.hasProgram
-    ? (await import("./local_program.ts")).localProgram(config, folder)
+    ? await (await import("./local_program.ts")).localProgram(name ?? serviceNameOf(file), config, folder)
     : undefined;
   const outcome = await runFile(file, {
     ...(name === undefined ? {} : { name }),

@@ -1,12 +1,19 @@
 import { constants } from "node:os";
 import { assertUserServiceName, claimName, markDescendants } from "../../lib/host/home/mod.ts";
-import { releaseSettings, runBuildCommand, type ServiceSource, serviceSource } from "../../lib/project/package/mod.ts";
+import {
+  commandWarnings,
+  releaseSettings,
+  runBuildCommand,
+  type ServiceSource,
+  serviceSource,
+} from "../../lib/project/package/mod.ts";
 import { finishSchema } from "../../lib/schema/mod.ts";
 import { drainOnSignals, setCallerRouting, setOwnService } from "../../lib/service/mod.ts";
 import { serveProgram } from "../../lib/service/program/mod.ts";
 import { withProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { say } from "../terminal/stderr.ts";
+import { warn } from "../terminal/warn.ts";
 import { announce, endWith } from "./banner_and_exit.ts";
 import { localProgram } from "./local_program.ts";
 
@@ -24,7 +31,8 @@ export async function serveFolder({ name, config, folder }: ServiceSource, args:
   assertUserServiceName(name);
   const log = (line: string): void => say(line);
   for (const [name, value] of Object.entries(config.env ?? {})) process.env[name] ??= value;
-  const program = localProgram(config, folder);
+  warn(commandWarnings(config));
+  const program = await localProgram(name, config, folder);
   const claim = await claimName(name);
   process.once("exit", () => claim.release());
   setOwnService(name);

@@ -11,7 +11,7 @@ import { packCode, type PackedCode } from "./pack_bundle_or_tree.ts";
 import { recordImports } from "./record_imports.ts";
 import type { ServiceConfig } from "./config/service_config.ts";
 import { withProxyMethods } from "../../service/proxy_protocol/mod.ts";
-import { needsProgramFormat, ownsDataFolder, programSettings } from "./config/program_settings.ts";
+import { commandWarnings, needsProgramFormat, ownsDataFolder, programSettings } from "./config/program_settings.ts";
 import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_source_entry.ts";
 import { writePackage } from "./store/write_package.ts";
 
@@ -96,11 +96,17 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     hasConfig,
     ...(source.events && { events: source.events, eventPlaces: source.eventPlaces! }),
     warnings,
-    notes: source.isProgram && programSettings(config).http === undefined
-      ? [...code.notes, `${basename(file)} has no methods, and is kept running as a program`]
-      : code.notes,
+    notes: [...code.notes, ...source.isProgram ? programNotes(file, config) : []],
     folder: entry.folder,
   };
+}
+
+/** The notes for an entry without methods. */
+function programNotes(file: string, config: ServiceConfig): string[] {
+  const { http, isTcp } = programSettings(config);
+  if (http !== undefined) return [];
+  const note = `${basename(file)} has no methods, and is kept running as a program`;
+  return [isTcp ? note : `${note}. To get HTTP requests from gateways, it needs [cell.http] in cell.toml`];
 }
 
 /** The package of a foreign program or a site. It has no methods but those of its table. */
@@ -115,7 +121,8 @@ async function buildFolder({ name, config, folder }: ServiceIdentity): Promise<B
     remoteImports: {},
     imports: {},
   });
-  const { warnings, notes } = code;
+  const warnings = [...code.warnings, ...commandWarnings(config)];
+  const { notes } = code;
   return { ...stored, service: name, species: schema.species, schema, config, warnings, notes, folder };
 }
 

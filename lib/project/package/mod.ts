@@ -52,7 +52,7 @@ export { CELL_KEYS } from "./config/cell_keys.ts";
 export { readArchive, storeArchive } from "./store/archive.ts";
 export { ArchiveReader, PREFIX_BYTES } from "./store/archive_reader.ts";
 export { type BuildOptions, buildPackage, type BuiltPackage } from "./build_package.ts";
-export { needsProgramFormat, ownsDataFolder, programSettings } from "./config/program_settings.ts";
+export { commandWarnings, needsProgramFormat, ownsDataFolder, programSettings } from "./config/program_settings.ts";
 export { parseHosts } from "./config/program_value_types.ts";
 export { releaseSettings } from "./config/release_settings.ts";
 export { checkEnvironment, parseEnvironment } from "./environment/parse_environment.ts";

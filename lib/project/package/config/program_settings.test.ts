@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import type { ProgramSettings } from "../../../service/proxy_protocol/mod.ts";
-import { programSettings } from "./program_settings.ts";
+import { commandWarnings, programSettings } from "./program_settings.ts";
 import { parseServiceConfig } from "./service_config.ts";
 
 const settingsOf = (text: string): ProgramSettings => programSettings(parseServiceConfig("cell.toml", text));
@@ -61,4 +61,15 @@ test("a dependency may still be called http or tcp", () => {
   const config = parseServiceConfig("cell.toml", `[cell]\nhttp = ${table}\ntcp = ${table}`);
   expect(Object.keys(config.dependencies!)).toEqual(["http", "tcp"]);
   expect(config.settings).toBeUndefined();
+});
+
+test.each([
+  ['["app", "{port}"]', ["Add [cell.http] or [cell.tcp]"]],
+  ['["app", "{port}"]\n[cell.tcp]', []],
+  ['["app", "--bind=$HOST:${PORT}"]\n[cell.http]', ["Write {host}", "Write {port}"]],
+  ['["app", "$PORTAL"]\n[cell.http]', []],
+  ['["/bin/sh", "-c", "app $PORT"]\n[cell.http]', []],
+])("the command %j gets the warnings %j", (text, expected) => {
+  expect(commandWarnings(parseServiceConfig("cell.toml", `[cell]\ncommand = ${text}`)))
+    .toEqual(expected.map((part) => expect.stringContaining(part)));
 });

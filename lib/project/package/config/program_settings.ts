@@ -6,6 +6,8 @@ import type { WrittenSettings } from "./release_settings.ts";
 /** Among the written settings, this entry says that the file has the table, which may be empty. */
 const HTTP_TABLE = "cell.http";
 
+const SHELL = /(?:^|\/)(?:a|ba|da|fi|k|z)?sh$/;
+
 /** The settings of a manifest or a configuration for a foreign program, HTTP and TCP. */
 export function programSettings({ settings }: { readonly settings?: WrittenSettings }): ProgramSettings {
   const { tcp, ...program } = valuesOrDefaults(CELL_KEYS.program, settings);
@@ -23,6 +25,23 @@ export function needsProgramFormat(written: { readonly settings?: WrittenSetting
 export function ownsDataFolder(written: { readonly settings?: WrittenSettings }): boolean {
   const { command = [], isTcp } = programSettings(written);
   return isTcp || command.some((word) => word.includes("{data}"));
+}
+
+/** Warnings of a command whose program would get no requests, or no port. */
+export function commandWarnings(written: { readonly settings?: WrittenSettings }): string[] {
+  const { command = [], http, isTcp } = programSettings(written);
+  const warnings: string[] = [];
+  if (http === undefined && !isTcp && command.some((word) => word.includes("{port}"))) {
+    warnings.push(
+      "[cell] command has {port}, but nothing leads to that port. Add [cell.http] or [cell.tcp] to cell.toml",
+    );
+  }
+  if (command.some((word) => SHELL.test(word))) return warnings;
+  for (const name of ["HOST", "PORT"]) {
+    if (!command.some((word) => new RegExp(`^\\S*\\$\\{?${name}\\b\\S*$`).test(word))) continue;
+    warnings.push(`[cell] command names no shell, so $${name} is not replaced. Write {${name.toLowerCase()}}`);
+  }
+  return warnings;
 }
 
 /** The settings of a site that serves its whole folder. */

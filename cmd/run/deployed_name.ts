@@ -1,0 +1,29 @@
+import { CellError, SECOND } from "../../lib/base/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { findKept, whereaboutsOf } from "../deploy/kept/fleet_queries.ts";
+import { nameList } from "../terminal/name_list.ts";
+
+/** `cell run` needs no agent, so it does not wait longer for one. */
+const ANSWER_MS_MAX = 2 * SECOND;
+
+/** Throws ALREADY_EXISTS if the cluster keeps a service of this name, or another node has one deployed. */
+export async function assertNotDeployed(service: string): Promise<void> {
+  const where = await deploymentOf(service);
+  if (where === undefined) return;
+  throw new CellError(
+    "ALREADY_EXISTS",
+    `${service} is ${where}, so this process would get a share of its traffic. Run it with --name ${service}-dev`,
+  );
+}
+
+async function deploymentOf(service: string): Promise<string | undefined> {
+  try {
+    await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
+    const { deployedOn } = await whereaboutsOf(agent, service);
+    if (deployedOn.length > 0) return `deployed on ${nameList(deployedOn)}`;
+    return await findKept(agent, service) === null ? undefined : "kept by the cluster";
+  } catch (error) {
+    if (error instanceof CellError) return undefined;
+    throw error;
+  }
+}
