@@ -22,6 +22,7 @@ const COLUMNS: readonly Column[] = [
   { title: "MEMORY", align: "right", leftOut: 8 },
   { title: "CPU", align: "right", leftOut: 11 },
 ];
+const ERRORS_COLUMN: Column = { title: "ERRORS", align: "right", leftOut: 10.5 };
 const UNKNOWN = "-";
 /** Where figures change every second, columns that are as wide as what mostly comes do not jump. */
 const STEADY_WIDTHS: { [title: string]: number } = { STATE: 8, UP: 9, "CALLS/S": 7, P50: 7, P99: 7, MEMORY: 9, CPU: 5 };
@@ -39,15 +40,22 @@ export function processTable(
   style: Style,
   isSteady = false,
 ): string[] {
-  const columns = isSteady ? STEADY_COLUMNS : COLUMNS;
-  const rows = processes.map((process) => {
-    const cells = row(process, style);
-    return isSteady ? cells.toSpliced(ERRORS_AT, 0, or(process.errorsPerSecond ?? null, formatRate)) : cells;
-  });
-  return tableOf(processes, columns, rows, style, width);
+  if (!isSteady) {
+    return tableWithErrors(
+      processes,
+      COLUMNS,
+      processes.map((process) => row(process, style)),
+      style,
+      width,
+    );
+  }
+  const rows = processes.map((process) =>
+    row(process, style).toSpliced(ERRORS_AT, 0, or(process.errorsPerSecond ?? null, formatRate))
+  );
+  return tableOf(processes, STEADY_COLUMNS, rows, style, width);
 }
 
-/** The same for processes of several nodes, with the node of each in the first column and its release in the last. */
+/** The same for processes of several nodes, with the node and the release of each. */
 export function clusterTable(
   processes: readonly (ServiceProcess & WithSandbox & { readonly node: string })[],
   width: number | undefined,
@@ -55,7 +63,7 @@ export function clusterTable(
 ): string[] {
   const columns: Column[] = [{ title: "NODE", align: "left" }, ...COLUMNS, { title: "RELEASE", align: "right" }];
   const rows = processes.map((process) => [process.node, ...row(process, style), or(process.release, String)]);
-  return tableOf(processes, columns, rows, style, width);
+  return tableWithErrors(processes, columns, rows, style, width);
 }
 
 /** Bytes as MiB with one digit. */
@@ -74,6 +82,19 @@ export function formatRate(perSecond: number): string {
 export function formatShare(share: number): string {
   const percent = share * 100;
   return percent >= 0.05 && percent < 9.95 ? `${percent.toFixed(1)}%` : `${Math.round(percent)}%`;
+}
+
+/** Adds a column with the number of failed calls, if a process has any. */
+function tableWithErrors(
+  processes: readonly (ServiceProcess & WithSandbox)[],
+  columns: readonly Column[],
+  rows: readonly (readonly string[])[],
+  style: Style,
+  width: number | undefined,
+): string[] {
+  if (!processes.some(({ errors }) => errors)) return tableOf(processes, columns, rows, style, width);
+  const counted = processes.map(({ errors }, index) => [...rows[index]!, or(errors, String)]);
+  return tableOf(processes, [...columns, ERRORS_COLUMN], counted, style, width);
 }
 
 /** Processes that were asked for their sandboxes get those columns, too, and then nothing is left out. */

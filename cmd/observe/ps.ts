@@ -33,7 +33,8 @@ export function command(): AnyCommand {
     ],
     notes: "NOW: calls in flight. P50: median of the method that is called most; P99: 99th\n" +
       "percentile of the slowest. MEMORY: what the process has for itself. CALLS/S and\n" +
-      "CPU: of the last heartbeat interval; with `cell run`, of half a second.",
+      "CPU: of the last heartbeat interval; with `cell run`, of half a second.\n" +
+      "ERRORS: failed calls and 5xx responses since the start; shown if there are any.",
   })
     .argument("[service]", "only this service", parseServiceName)
     .option("-a, --all", "of every node; exit code 1 if one does not answer or has failed")

@@ -81,6 +81,13 @@ test("errors have a column on a screen, and are in the head while there are any"
   expect(topFrame(startState(snapshot(1)), 200, 30, PLAIN)[2]).not.toContain("errors");
 });
 
+test("a printed table counts the errors if there are any, also at 80 columns", () => {
+  const printed = (errors: number) =>
+    topFrame(startState(snapshot(0, { processes: [instance(1, { errors })] })), 80, undefined, PLAIN).join("\n");
+  expect(printed(30)).toMatch(/ERRORS\n.* 30$/);
+  expect(printed(0)).not.toContain("ERRORS");
+});
+
 test("a frame is exactly as high and never wider than its screen, whatever is shown", () => {
   for (const count of [0, 1, 5, 200]) {
     for (const [width, height] of [[80, 24], [100, 30], [200, 60], [40, 10], [20, 3], [10, 1]] as const) {
