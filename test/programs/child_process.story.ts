@@ -144,7 +144,7 @@ test("a release that does not get ready says why, and a failing check takes an i
   writeProgram(one, "web", WEB, ["0"], 'start_timeout = "6s"\n[cell.http]');
   const { exit, stderr } = await one.cell(["deploy", "web"]);
   expect(exit).toBe(1);
-  expect(stderr).toMatch(/it listens at port \d+, and not at \$PORT/);
+  expect(stderr).toMatch(/failed to start: not ready within .*it listens at port \d+, and not at \$PORT/);
 
   const sick = join(one.home, "data/web/sick");
   writeFileSync(sick, "");

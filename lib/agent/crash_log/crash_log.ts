@@ -35,6 +35,14 @@ export function lastError(instance: string, reason: string): string[] {
   return errorIn(instance, ENDS.test(lines.at(-1) ?? "") ? lines.slice(0, -1) : lines);
 }
 
+/** How the reasons begin for which a worker gives up the start of its program. */
+const PROGRAM_FAILURE = /^(?:the program |not ready within |a process that it has not started )/;
+
+/** The core's reason, with the worker's exit code replaced by why its program did not start; undefined for other failures. */
+export function programReason(reason: string, headline: string | undefined): string | undefined {
+  return headline !== undefined && PROGRAM_FAILURE.test(headline) ? reason.replace(EXITED, () => headline) : undefined;
+}
+
 /** The first line of `lastError`, without the name of the instance. */
 export function headlineOf(instance: string, reason: string): string | undefined {
   const [first] = lastError(instance, reason);

@@ -13,5 +13,6 @@ export {
   lastError,
   LINES_SEARCHED_MAX,
   LINES_SHOWN_MAX,
+  programReason,
   readCrashLog,
 } from "./crash_log.ts";

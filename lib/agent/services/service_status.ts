@@ -7,7 +7,7 @@ import type {
 } from "../../service/agent_api/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import type { InstanceView, ServiceView } from "../core/mod.ts";
-import { headlineOf } from "../crash_log/mod.ts";
+import { headlineOf, programReason } from "../crash_log/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 
 /** What the core does not know of an instance. */
@@ -58,8 +58,11 @@ export function serviceStatus(stored: StoredService, view: ServiceView): Service
 /** An instance that has ended itself, with the headline of its error in the reason. */
 export function withError(status: InstanceStatus): InstanceStatus {
   const { instance, reason } = status;
-  const headline = reason === null ? undefined : headlineOf(instance, reason);
-  return headline === undefined ? status : { ...status, reason: `${reason}: ${headline}` };
+  if (reason === null) return status;
+  const headline = headlineOf(instance, reason);
+  return headline === undefined
+    ? status
+    : { ...status, reason: programReason(reason, headline) ?? `${reason}: ${headline}` };
 }
 
 /** What is not as it was asked for. That a node has left its cluster is as it was asked for. */

@@ -5,10 +5,12 @@ import type { InstanceView } from "../core/mod.ts";
 import { ownerOfPortIn } from "../../service/mod.ts";
 import {
   errorIn,
+  headlineOf,
   isSpawnFailure,
   lastError,
   LINES_SEARCHED_MAX,
   LINES_SHOWN_MAX,
+  programReason,
   readCrashLog,
 } from "../crash_log/mod.ts";
 
@@ -44,7 +46,8 @@ export function failureError(
     id.service === service && (state === "up" || state === "degraded")
   );
   const advice = instance === undefined ? "" : adviceFor(lines, lastError(instance, reason), hasOthers);
-  return new CellError(code, `${service}: ${reason}${log}${advice}`, { data: { service, lines } });
+  const why = (instance && programReason(reason, headlineOf(instance, reason))) ?? reason;
+  return new CellError(code, `${service}: ${why}${log}${advice}`, { data: { service, lines } });
 }
 
 /** The last lines of an instance, or, where those are the end of a long error, that error from its headline on. */
