@@ -87,6 +87,12 @@ test("failing calls name method, code and node within a second, and are told for
   expect(scene.run(25, { pi: WELL, vps: failed }).troubles()).toEqual([]);
 });
 
+test("responses with 5xx are told without the name of a proxy method", () => {
+  const failed = () => fakeReport([fakeReading({ UNKNOWN: { 15: 10 } }, { method: "$cell_get" })]);
+  expect(new Scene().run(10, { pi: WELL, vps: IDLE }).run(1, { pi: WELL, vps: failed }).troubles())
+    .toEqual(["bad: hello fails 2.0% of its calls [vps] requests are answered with 5xx"]);
+});
+
 test("answers to wrong requests count as errors and raise no alarm", () => {
   const { troubles, total } = new Scene().run(3, { pi: busy({ NOT_FOUND: { 15: 9 } }), vps: busy({ OK: { 15: 2 } }) })
     .overview();

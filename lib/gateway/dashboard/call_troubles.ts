@@ -1,4 +1,5 @@
 import { figuresOf, RECENT_MS_MAX, type Work } from "../../service/inspect/mod.ts";
+import { isProxyMethod, PROXY_METHODS } from "../../service/proxy_protocol/mod.ts";
 import type { Trouble } from "./overview_types.ts";
 import { durationText, microsText, percentText } from "./page/number_format.ts";
 
@@ -106,12 +107,19 @@ function faultsOf(work: readonly Work[], isFault = (code: string) => FAULTS.has(
     if (outcomes.length === 0) faults += errors * perSecond;
     for (const { method, code, durations } of outcomes.filter(({ code }) => isFault(code))) {
       const rate = durations.counts.reduce((sum, count) => sum + count, 0) * perSecond;
-      const what = `${method} answers ${code}`;
+      const what = failureText(method, code);
       rates.set(what, (rates.get(what) ?? 0) + rate);
       faults += rate;
     }
   }
   return { share: all === 0 ? 0 : faults / all, most: [...rates].sort((a, b) => b[1] - a[1])[0]?.[0] };
+}
+
+/** People do not know the proxy methods. A worker counts a response with 5xx as UNKNOWN. */
+function failureText(method: string, code: string): string {
+  if (!isProxyMethod(method)) return `${method} answers ${code}`;
+  if (method === PROXY_METHODS.tcp) return `connections fail with ${code}`;
+  return code === "UNKNOWN" ? "requests are answered with 5xx" : `requests fail with ${code}`;
 }
 
 function workOf(instances: readonly InstanceWork[]): Work[] {

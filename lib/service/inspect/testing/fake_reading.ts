@@ -12,14 +12,15 @@ export interface FakeProcess {
   uptimeMs?: number;
   cpuMs?: number;
   caller?: string;
+  method?: string;
 }
 
 /** A reading of hello@1, unless `process` says otherwise. */
 export function fakeReading(calls: FakeCalls, process: FakeProcess = {}): ProcessReading {
-  const { instance = "hello@1", pid = 7, uptimeMs = 60_000, cpuMs = 0, caller = "" } = process;
+  const { instance = "hello@1", pid = 7, uptimeMs = 60_000, cpuMs = 0, caller = "", method = "greet" } = process;
   const service = instance.split("@")[0]!;
   const outcomes = Object.entries(calls)
-    .map(([code, buckets]) => ({ method: "greet", code, hasStreams: false, durations: durationsOf(buckets) }));
+    .map(([code, buckets]) => ({ method, code, hasStreams: false, durations: durationsOf(buckets) }));
   const stats = { service, instance, uptimeMs, connections: 0, inFlight: 0, calls: 0, errors: 0, draining: false };
   const counters = countersOf({ ...stats, methods: {}, totals: { outcomes, callers: [] } });
   const { calls: all, errors } = counters;
