@@ -19,8 +19,11 @@ import type { ReleaseOptions } from "./deploy_options.ts";
 import type { DeploySource } from "./deploy_source.ts";
 import { InheritedGuards } from "./inherited_guards.ts";
 import { validationChanges } from "./input_validation_changes.ts";
+import type { KeepOptions } from "./kept/keep_options.ts";
 import { keepingGuards } from "./role_guards.ts";
+import { assertOneDatabase } from "./single_database.ts";
 import { saySiteAddresses } from "./site_addresses.ts";
+import { sayIfUnvisited } from "./unvisited_trial.ts";
 
 /** A source, and the name that it is deployed under. */
 export interface Release {
@@ -61,16 +64,22 @@ export async function deployTo<Request, Report>(
   packages: readonly Pick<BuiltPackage, "service" | "schema">[],
   { dryRun }: Pick<ReleaseOptions, "dryRun">,
   role?: RoleEntry,
-): Promise<{ changes: DeployChange[]; report?: Report }> {
-  const changes = sayChanges(await target.preview(agent, request), dryRun === true, role);
+): Promise<{ changes: DeployChange[]; isSwap: boolean; report?: Report }> {
+  const previews = await target.preview(agent, request);
+  const isSwap = previews.some(({ preview }) => preview?.isSwap);
+  const changes = sayChanges(previews, dryRun === true, role);
   for (const one of packages) {
     for (const change of await validationChanges(agent, one)) say(`  ${schemaChangeLine(change, stderrStyle())}`);
   }
-  return dryRun ? { changes } : { changes, report: await target.apply(agent, request, changes) };
+  return dryRun ? { changes, isSwap } : { changes, isSwap, report: await target.apply(agent, request, changes) };
 }
 
 /** Builds a release, and deploys it to a target. */
-export async function buildAndDeploy(target: SourceTarget, release: Release, options: ReleaseOptions): Promise<void> {
+export async function buildAndDeploy(
+  target: SourceTarget,
+  release: Release,
+  options: ReleaseOptions & KeepOptions,
+): Promise<void> {
   const env = environmentFor(options);
   // Whether there is an agent is known sooner than whether the source can be built.
   await using agent = await target.connect();
@@ -79,15 +88,28 @@ export async function buildAndDeploy(target: SourceTarget, release: Release, opt
   const built = await buildRelease(release, { ...options, hasVariables: env !== undefined, guardsOf });
   guards.assertKept(built, options.force === true);
   const { service, species, schema, config, folder, sha256 } = built;
+  if (target.reach === "cluster") assertOneDatabase(built, options);
+  const { uses, http } = programSettings(config);
+  if (uses.length > 0) {
+    await (await import("./used_services.ts")).warnOfUses(
+      agent,
+      uses.filter((used) => used !== service),
+    );
+  }
   await checkEvents(built, options);
   // The agent checks the paths, too, but does not know their lines.
   if (target.reach === "here" && folder !== undefined && config.capsid) assertCapsidPaths(folder, config.capsid);
   const prepared = { ...release, built, request: requestOf(release.mode, built, env, options) };
   const role = typeof release.source === "string" ? undefined : release.source;
   const guarded = role === undefined ? target : keepingGuards(target, role);
-  const { changes, report: wantsExample } = await deployTo(guarded, agent, prepared, [built], options, role);
+  const { changes, isSwap, report: wantsExample } = await deployTo(guarded, agent, prepared, [built], options, role);
   if (options.dryRun && options.json) await printJson({ service, species, package: sha256, dryRun: true, changes });
-  if (!options.dryRun && programSettings(config).http !== undefined) await saySiteAddresses(agent, service);
+  if (!options.dryRun && http !== undefined) {
+    if (isSwap && !options.detach && options.observe !== 0) {
+      await sayIfUnvisited(agent, service, target.reach === "cluster");
+    }
+    await saySiteAddresses(agent, service);
+  }
   if (!wantsExample) return;
   const example = firstExample(service, schema, role === undefined ? config : { role });
   if (example !== undefined) say(stderrStyle().dim(`Try: ${example}`));

@@ -42,6 +42,7 @@ test("a host belongs to one service in the whole cluster", async () => {
     (await bob.call<HttpSite[]>("nucleus", "sites")).find(({ hosts }) => hosts.includes(host))?.service;
   expect((await ann.ok(["deploy", site(ann, "shop", "a.example")])).stderr).toContain("cell deploy gateway");
   await until(async () => await ownerAtBob("a.example") === "shop", "bob knows the claim");
+  await expectRefusal(bob, ["run", site(bob, "shop", "a.example")], "shop is deployed on ann");
   const rival = site(bob, "blog", "a.example");
   for (const how of [[], ["--keep", "1"]]) {
     await expectRefusal(bob, ["deploy", rival, ...how], "a.example belongs to shop");
@@ -51,6 +52,7 @@ test("a host belongs to one service in the whole cluster", async () => {
   expect(stderr).toContain('http.hosts: ["a.example"] -> ["b.example"]');
   await until(async () => await ownerAtBob("a.example") === undefined, "the host is free");
   await bob.ok(["deploy", rival, "--keep", "2"]);
+  expect((await bob.ok(["deploy", rival, "-e", "A=1"])).stderr).toContain("blog got no request during its trial");
   await expectRefusal(ann, ["rollback", "shop"], "a.example belongs to blog");
   await bob.ok(["rm", "blog"]);
   await until(async () => await ownerAtBob("a.example") === undefined, "the host is free again");
@@ -92,12 +94,16 @@ test("a database is built, writes into its data folder, and gets no second insta
     "seed+",
     "+",
   ]);
-  const attempts = [["-i", "2"], ["--canary", "5%", "-e", "A=1"], ["--parallel"], ["--keep", "3"], [
-    "--spread",
-    "node",
-    "-i",
-    "3",
-  ]];
+  for (const options of [["--keep", "2"], ["--keep", "every-node"], ["--spread", "node", "-i", "2"]]) {
+    await expectRefusal(ann, ["deploy", db, ...options], "clients would see different data");
+  }
+  const client = folder(bob, "client", '[cell]\ncommand = ["sleep", "1000"]\nuses = ["db", "dbb", "shop"]');
+  const { stderr } = await bob.ok(["deploy", client, "--dry-run"]);
+  expect(stderr.match(/\[cell\] uses: .*/g)).toEqual([
+    expect.stringMatching(/dbb does not answer.* db\b/),
+    expect.stringContaining("shop takes no TCP connections"),
+  ]);
+  const attempts = [["-i", "2"], ["--canary", "5%", "-e", "A=1"], ["--parallel"]];
   for (const args of [["scale", "db", "2"], ...attempts.map((options) => ["deploy", db, ...options])]) {
     await expectRefusal(ann, args, "two would share the data folder");
   }
@@ -114,6 +120,7 @@ test("a kept program finds its data in each release, whatever is on the desk", a
   const files = { "a.js": writes + LISTENER, ".gitignore": "a.json", "a.json": "desk", "up/.gitkeep": "" };
   const todo = folder(ann, "todo", config, files);
   await ann.ok(["deploy", todo, "--keep", "1", "--where", "node=bob"]);
+  await expectRefusal(ann, ["run", todo], "Run it with --name todo-dev");
   rmSync(join(todo, "a.json"));
   await ann.ok(["deploy", folder(ann, "todo", config, { "up/test.png": "" }), "--observe", "0"]);
   expect(["a.json", "up/x"].map((name) => readFileSync(join(bob.home, "data/todo", name), "utf8"))).toEqual([

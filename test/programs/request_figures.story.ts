@@ -14,6 +14,8 @@ test("a release that passes its health check and answers 500 is rolled back", as
   node.write("web/cell.toml", '[cell.http]\nhosts = ["web.example.com"]\nhealth = "/up"');
   const gateway = await TestGateway.start(node, []);
   await node.ok(["deploy", "web", "--env", "STATUS=200"]);
+  const unvisited = await node.ok(["deploy", "web", "--env", "STATUS=200", "--env", "A=1"]);
+  expect(unvisited.stderr).toContain("web got no request during its trial");
   const page = async (): Promise<number> => {
     const response = await gateway.fetch("/", { headers: { host: "web.example.com" } });
     await response.text();
@@ -26,6 +28,6 @@ test("a release that passes its health check and answers 500 is rolled back", as
   const { exit, stderr } = await node.cell(["deploy", "web", "--env", "STATUS=500", "--observe", "60s"]);
   isDecided = true;
   await traffic;
-  expect([exit, stderr]).toEqual([1, expect.stringContaining("release 2 is rolled back")]);
+  expect([exit, stderr]).toEqual([1, expect.stringContaining("release 3 is rolled back")]);
   expect(await page()).toBe(200);
 });

@@ -1,7 +1,12 @@
 import type { DeployChange, KeepRequest } from "../../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
 import { orElse } from "../../../lib/base/mod.ts";
-import { packageManifest, type ServiceConfig, serviceIdentity } from "../../../lib/project/package/mod.ts";
+import {
+  packageManifest,
+  programSettings,
+  type ServiceConfig,
+  serviceIdentity,
+} from "../../../lib/project/package/mod.ts";
 import { stderrStyle } from "../../terminal/color.ts";
 import type { ReleaseOptions } from "../deploy_options.ts";
 import { warnOfNodes } from "../node_warnings.ts";
@@ -11,6 +16,7 @@ import { namingBreaks } from "../build_and_upload.ts";
 import { isAbsent } from "../../node/agent_status_probe.ts";
 import { withScalingWarnings } from "../scaling_warnings.ts";
 import { ableMembers } from "../unfit_nodes.ts";
+import { sayIfUnvisited } from "../unvisited_trial.ts";
 import { say } from "../../terminal/stderr.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 import { warn } from "../../terminal/warn.ts";
@@ -101,6 +107,9 @@ async function keep(
   if (kept === undefined) return false;
   // Such a service gets more replicas only once its release has passed.
   if (action === "swapping" && before?.keep === "exactly-one") warnOfSeparateFiles(before, kept);
+  if (action === "swapping" && options.observe !== 0 && programSettings(packageManifest(request.package)).http) {
+    await sayIfUnvisited(agent, service, true);
+  }
   const style = stderrStyle();
   say(`${style.bold(style.green(service))} is kept: release ${release}, ${upText(kept)}`);
   return action === "created";

@@ -1,0 +1,23 @@
+import { CellError } from "../../lib/base/mod.ts";
+import { type BuiltPackage, packageManifest } from "../../lib/project/package/mod.ts";
+import type { ReleaseOptions } from "./deploy_options.ts";
+import type { KeepOptions } from "./kept/keep_options.ts";
+
+/** Throws FAILED_PRECONDITION if the command line asks the cluster for several replicas of a database, and cell.toml does not. */
+export function assertOneDatabase(
+  { service, sha256, config }: BuiltPackage,
+  { keep, instances, maxReplicas }: ReleaseOptions & KeepOptions,
+): void {
+  if (![keep, instances, maxReplicas].some(isSeveral) || isSeveral(config.cluster?.keep)) return;
+  if (!packageManifest(sha256).isSingle) return;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `deploying several replicas of ${service}: a service with [cell.tcp], or with {data} in its command, has one, ` +
+      "because each node has its own data folder and clients would see different data. " +
+      "If that is right, write keep below [cell.cluster], or max_replicas below [cell.biology], in cell.toml",
+  );
+}
+
+function isSeveral(count: KeepOptions["keep"]): boolean {
+  return count === "every-node" || (typeof count === "number" && count > 1);
+}

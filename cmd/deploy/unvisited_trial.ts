@@ -1,0 +1,16 @@
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { askNodes } from "../observe/ask_nodes.ts";
+import { say } from "../terminal/stderr.ts";
+
+/** After the trial of a service with `[cell.http]`: says so if no request has reached the new instances. */
+export async function sayIfUnvisited(agent: AgentClient, service: string, isOnAnyNode: boolean): Promise<void> {
+  const found = isOnAnyNode ? await agent.discover(service) : [];
+  const members = (await agent.members()).filter(({ id }) => found.some(({ nodeId }) => nodeId === id));
+  const answers = isOnAnyNode
+    ? (await askNodes(members, (other) => other.instances())).map(({ value }) => value)
+    : [await agent.instances()];
+  if (answers.includes(undefined)) return;
+  const loads = answers.flat().flatMap((one) => one?.service === service && one.load !== null ? [one.load] : []);
+  if (loads.length === 0 || loads.some(({ calls, inFlight }) => calls + inFlight > 0)) return;
+  say(`${service} got no request during its trial, so only its health check is tested. --observe makes a trial longer`);
+}
