@@ -31,10 +31,9 @@ export function command(): AnyCommand {
       ["cell ps nucleus", "the agent itself, else left out"],
       ["cell ps --json", "with the counters of every method"],
     ],
-    notes: "NOW: calls in flight. P50: median of the method that is called most; P99: 99th\n" +
-      "percentile of the slowest. MEMORY: what the process has for itself. CALLS/S and\n" +
-      "CPU: of the last heartbeat interval; with `cell run`, of half a second.\n" +
-      "ERRORS: failed calls and 5xx responses since the start; shown if there are any.",
+    notes: "NOW: calls in flight. P50: median of the busiest method; P99: of the slowest.\n" +
+      "MEMORY: private memory. ERRORS: failed calls and 5xx so far, if any. CALLS/S and\n" +
+      "CPU: of the last heartbeat interval; with `cell run`, of half a second.",
   })
     .argument("[service]", "only this service", parseServiceName)
     .option("-a, --all", "of every node; exit code 1 if one does not answer or has failed")
