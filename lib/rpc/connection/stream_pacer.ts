@@ -12,7 +12,7 @@ export class StreamPacer {
   #unchargedBytes = 0;
 
   constructor(private readonly window: SendWindow, private readonly onAdmitted: () => void) {
-    window.onStream();
+    this.window.onStream();
   }
 
   /** Whether a part of the last item has not been taken. */
