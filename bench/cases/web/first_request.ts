@@ -1,8 +1,12 @@
+import { writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { type Case, compare, takeTurns } from "../../harness/mod.ts";
-import { WebHome } from "./fronts.ts";
+import { appConfig, WebHome } from "./fronts.ts";
 import { WebClient } from "./web_client.ts";
 
 const ROUNDS = { warmUps: 3, rounds: 21 };
+/** As small as examples/hello.ts. An export with `websocket` also starts a server. */
+const PLAIN_EXPORT = 'export default { fetch: () => new Response("x".repeat(1024)) };';
 
 /** The first call is that of the case `wake`: from a running client, without the gateway. */
 export const webFirstRequest: Case = {
@@ -13,7 +17,10 @@ export const webFirstRequest: Case = {
     const web = await WebHome.start(context);
     const { home } = web;
     await home.cell("deploy", home.writeHello("hello"), "--min", "0");
-    const client = new WebClient(context.resources, await web.deploy("fetch", "--min", "0"));
+    const folder = dirname(home.write("fetch", PLAIN_EXPORT));
+    writeFileSync(join(folder, "cell.toml"), appConfig("fetch"));
+    await home.cell("deploy", folder, "--min", "0");
+    const client = new WebClient(context.resources, { port: web.port, host: "fetch.test" });
     const caller = home.startClient("wake_client.ts", "hello");
     await caller.answer();
     const asleep = (measure: () => Promise<number>) => async (): Promise<number> => {
