@@ -12,9 +12,9 @@ export function assertOneDatabase(
   if (!packageManifest(sha256).isSingle) return;
   throw new CellError(
     "FAILED_PRECONDITION",
-    `deploying several replicas of ${service}: a service with [cell.tcp], or with {data} in its command, has one, ` +
-      "because each node has its own data folder and clients would see different data. " +
-      "If that is right, write keep below [cell.cluster], or max_replicas below [cell.biology], in cell.toml",
+    `deploying several replicas of ${service}: a service with [cell.tcp], or with {data} in its command, has one replica, ` +
+      "because each node has its own data folder. If the replicas may have different data, set keep below [cell.cluster] " +
+      "in cell.toml",
   );
 }
 

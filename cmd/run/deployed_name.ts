@@ -1,4 +1,4 @@
-import { CellError, SECOND } from "../../lib/base/mod.ts";
+import { answerWithin, CellError, SECOND } from "../../lib/base/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { findKept, whereaboutsOf } from "../deploy/kept/fleet_queries.ts";
 import { nameList } from "../terminal/name_list.ts";
@@ -8,7 +8,7 @@ const ANSWER_MS_MAX = 2 * SECOND;
 
 /** Throws ALREADY_EXISTS if the cluster keeps a service of this name, or another node has one deployed. */
 export async function assertNotDeployed(service: string): Promise<void> {
-  const where = await deploymentOf(service);
+  const where = await answerWithin(deploymentOf(service), ANSWER_MS_MAX);
   if (where === undefined) return;
   throw new CellError(
     "ALREADY_EXISTS",

@@ -1,5 +1,5 @@
 import { type CellError, LineQuota, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
-import type { Tracer } from "../../rpc/mod.ts";
+import { notStarted, type Tracer } from "../../rpc/mod.ts";
 import { openService } from "../../service/mod.ts";
 import {
   INLINE_BODY_BYTES_MAX,
@@ -78,7 +78,7 @@ export class HttpProxy {
       server.timeout(request, IDLE_SECONDS);
       if (request.signal.aborted) return new Response(null, { status: CLIENT_CLOSED });
       this.#logFailure(asked, thrown);
-      return failureResponse(toCellError(thrown), request.method);
+      return failureResponse(toCellError(thrown));
     }
   }
 
@@ -93,7 +93,11 @@ export class HttpProxy {
     if (length > INLINE_BODY_BYTES_MAX) return await this.#upload(asked);
     const args = isGet ? [head] : [head, await request.bytes()];
     const call = this.#callOf<ResponsePart>(asked, isGet ? PROXY_METHODS.get : PROXY_METHODS.request, "request");
-    return await this.#respond(asked, await call.begin(args), call);
+    const first = await call.begin(args).catch((error: CellError) => {
+      // A GET was retried on the other instances, so this error means that none is available.
+      throw isGet && error.code !== "DATA_LOSS" ? notStarted(error) : error;
+    });
+    return await this.#respond(asked, first, call);
   }
 
   async #upload(asked: SiteRequest): Promise<Response> {
@@ -182,10 +186,8 @@ function bodyLength(headers: Headers): number {
   return headers.has("transfer-encoding") ? Infinity : Number(headers.get("content-length"));
 }
 
-/** A GET or HEAD whose instance was lost has gone to the others, so its error means that none is left. */
-function failureResponse(error: CellError, method: string): Response {
+function failureResponse(error: CellError): Response {
   if (error.code === "PERMISSION_DENIED") return statusResponse(403);
   if (error.code === "INVALID_ARGUMENT") return statusResponse(400);
-  const hasNoInstance = isUnstarted(error) || (error.code !== "DATA_LOSS" && (method === "GET" || method === "HEAD"));
-  return hasNoInstance ? statusResponse(503, RETRY_AFTER) : statusResponse(502);
+  return isUnstarted(error) ? statusResponse(503, RETRY_AFTER) : statusResponse(502);
 }

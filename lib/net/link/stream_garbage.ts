@@ -1,7 +1,7 @@
 import { KIB, MIB } from "../../base/mod.ts";
 
 /** Garbage is collected after this many bytes in large items. That takes about 4 ms; a young collection frees too little. */
-const COLLECT_BYTES = 16 * MIB;
+const COLLECT_BYTES = 8 * MIB;
 /** With smaller items, the runtime collects often enough for the objects around their bytes. */
 const LARGE_ITEM_BYTES = 8 * KIB;
 /** Above this size of the heap, the buffers are a small part of the memory, and a collection would hold up other calls. */

@@ -1,5 +1,4 @@
 import { Duplex } from "node:stream";
-import { countStreamGarbage } from "../link/mod.ts";
 import { PIPE_BYTES, PipeOutbox } from "./relay_pipe_outbox.ts";
 
 /** Bytes both ways, that lead to a port. */
@@ -34,10 +33,7 @@ export function bytePipe(exchange: Exchange, relay?: RelayHandle): Pipe {
     },
     read() {
       incoming.next().then(
-        ({ done, value }) => {
-          pipe.push(done ? null : value);
-          if (!done) countStreamGarbage(value.length);
-        },
+        ({ done, value }) => void pipe.push(done ? null : value),
         (error: Error) => pipe.destroy(error),
       );
     },

@@ -22,7 +22,7 @@ const PERIOD_MS = 5 * SECOND;
 const STUCK_ROUNDS_MAX = 3;
 /** Short streams cause at most one ping in this time. */
 const PROBE_PAUSE_MS = 1 * SECOND;
-/** The window shrinks so after its start and in each period, which empties the queue and shows the base round trip. */
+/** The window is multiplied by this when slow start ends and once in each period. The empty queue shows the base round trip. */
 const DRAIN_FACTOR = 0.6;
 
 /**

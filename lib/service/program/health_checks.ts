@@ -11,7 +11,7 @@ const FAILING_PAUSE_MS = 1 * SECOND;
 const FAILURES_UNTIL_OUT = 2;
 /** An instance ends when it has been out for so long. */
 export const OUT_MS_MAX: number = 20 * SECOND;
-/** The same while its checks time out and a client waits for it: a server with one thread may be busy with that request. */
+/** Replaces `OUT_MS_MAX` while checks time out and a request is unanswered: a server with one thread may be busy with it. */
 export const BUSY_MS_MAX: number = 5 * MINUTE;
 /** The pause between the checks of a start is a tenth of the time so far, within these bounds. */
 const START_PAUSE_MS = { min: 5 * MS, max: 250 * MS };

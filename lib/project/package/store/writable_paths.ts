@@ -48,7 +48,7 @@ export function assertStaysWritable(before: PackageManifest, after: PackageManif
   if (packedFile !== undefined) {
     throw new CellError(
       "FAILED_PRECONDITION",
-      `deploying ${after.service}: the running release writes ${packedFile}, and this one would find the packed file in its ` +
+      `deploying ${after.service}: the running release can write ${packedFile}, and this one would find the packed file in its ` +
         "place. Name the file in .gitignore, or remove it from the folder. --force deploys it as it is",
     );
   }

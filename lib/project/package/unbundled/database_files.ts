@@ -5,9 +5,9 @@ import { CellError } from "../../../base/mod.ts";
 
 const DATABASE_NAME = /\.(?:db|sqlite3?)$/i;
 const JOURNAL_SUFFIX = /-(?:wal|shm|journal)$/;
-/** A relative path in quotes, or in the URL of a database. */
+/** A relative path in quotes, or in the URL of a database. After a plus sign, as in `__dirname + "/app.db"`, it begins with a slash. */
 const QUOTED_DATABASE =
-  /["'`](?:sqlite:\/\/\/|file:)?(?:\.\/)?((?:[\w-]{1,50}\/){0,4}[\w-]{1,50}\.(?:db|sqlite3?))["'`]/g;
+  /(?:\+\s{0,20}["'`]\/|["'`](?:sqlite:\/\/\/|file:)?(?:\.\/)?)((?:[\w-]{1,50}\/){0,4}[\w-]{1,50}\.(?:db|sqlite3?))["'`]/g;
 
 /** Whether a file is a database. A program opens one for writing even if it only reads. */
 export function isDatabase(path: string): boolean {

@@ -202,18 +202,18 @@ test("a release may not pack a file that the one before writes", async () => {
   await using place = new TestHome();
   const folder = write(place, {
     "cell.toml": PROGRAM,
-    "app.py": '"/var/lib/x.db"',
+    "app.py": '"/var/lib/x.db", BASE + "/app.db"',
     "db.json": "",
     ".gitignore": "db.json",
   });
   const first = await pack(folder);
-  expect(Object.keys(first.manifest.tree!.writable!)).toEqual(["db.json"]);
+  expect(Object.keys(first.manifest.tree!.writable!)).toEqual(["app.db", "db.json"]);
   const data = show(first);
   rmSync(join(folder, ".gitignore"));
   const { manifest } = await pack(folder);
   assertStaysWritable(first.manifest, manifest, data);
   writeFileSync(join(data, "db.json"), "[]");
-  expect(() => assertStaysWritable(first.manifest, manifest, data)).toThrow("the running release writes db.json");
+  expect(() => assertStaysWritable(first.manifest, manifest, data)).toThrow("the running release can write db.json");
 });
 
 test("a release has its writable folder again after a later one has failed", async () => {
