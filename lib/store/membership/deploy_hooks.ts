@@ -86,7 +86,7 @@ async function found(service: string, foundOnAny: () => Promise<unknown>): Promi
       const others = reports.filter((report) => !isBlank(report));
       // Any other member would found an empty store beside a backup.
       const chosen = mostAdvanced(others) ?? others[0];
-      await (chosen?.client.call("found", []) ?? foundOnAny());
+      await (chosen?.connect().then((client) => client.call("found", [])) ?? foundOnAny());
       return false;
     }
     if (!await hasHeardCluster()) continue;

@@ -15,7 +15,8 @@ const POLL_MS = 500 * MS;
 
 /** What one running member says of itself. */
 export interface MemberReport {
-  readonly client: RpcClient;
+  /** Returns an open client of the member. It connects again if needed: a command closes a QUIC connection that is idle. */
+  readonly connect: () => Promise<RpcClient>;
   /** The id of its node; undefined on this machine. */
   readonly nodeId: string | undefined;
   readonly status: Api.StoreStatus;
@@ -66,9 +67,15 @@ export class MemberSurvey implements AsyncDisposable {
     for (const client of this.#clients.splice(0)) void client.close();
   }
 
-  async #ask(endpoint: Endpoint): Promise<MemberReport> {
+  async #dial(endpoint: Endpoint): Promise<RpcClient> {
     const client = createClient(await endpoint.dial("auto"), { service: this.service });
     this.#clients.push(client);
+    return client;
+  }
+
+  async #ask(endpoint: Endpoint): Promise<MemberReport> {
+    let client = await this.#dial(endpoint);
+    const connect = async (): Promise<RpcClient> => client.draining ? client = await this.#dial(endpoint) : client;
     const status = await client.call("status", []) as Api.StoreStatus;
     const isStranded = status.member !== undefined && status.leader === undefined;
     const members = isStranded ? await client.call("members", []).catch(() => []) as Api.MemberStatus[] : [];
@@ -76,7 +83,7 @@ export class MemberSurvey implements AsyncDisposable {
     const index = members.find(({ member }) => member === status.member)?.log_index;
     const logEnd = logEndIn(status.warnings) ?? (index === undefined ? undefined : { index, term: status.term });
     const nodeId = endpoint.id.includes("/") ? endpoint.id.split("/")[0] : undefined;
-    return { client, nodeId, status, members, logEnd };
+    return { connect, nodeId, status, members, logEnd };
   }
 }
 
@@ -112,6 +119,7 @@ export function awaitsRestore({ status }: MemberReport): boolean {
 }
 
 /** Has a member begin a new store with a snapshot. Returns its revision. */
-export async function restoreOn({ client }: MemberReport, snapshot: AsyncIterable<unknown>): Promise<number> {
+export async function restoreOn({ connect }: MemberReport, snapshot: AsyncIterable<unknown>): Promise<number> {
+  const client = await connect();
   return (await client.call("restore", [snapshot]) as { revision: number }).revision;
 }

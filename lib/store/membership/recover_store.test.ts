@@ -30,7 +30,8 @@ test("of two survivors the one that is ahead begins the new store, and all other
   expect(best.status.member).toMatch(/\.2\./);
   // A member refuses until it has missed a leader for some seconds.
   await until(
-    () => restoreOn(best, best.client.stream("snapshot", [{ consistency: "stale" }])).catch(() => undefined),
+    async () =>
+      restoreOn(best, (await best.connect()).stream("snapshot", [{ consistency: "stale" }])).catch(() => undefined),
     "the restore to be accepted",
   );
   for (const number of [3, 4, 5]) await members.start(number);
@@ -43,6 +44,17 @@ test("of two survivors the one that is ahead begins the new store, and all other
   const waiting = await client.call("queue", [{ prefix: "lock/", lease: next.lease }]) as { fence: number };
   expect(waiting).toHaveProperty("waits_for");
   expect(waiting.fence).toBeGreaterThan(held.fence + 2 ** 39);
+});
+
+test("a survey connects again to a member whose connection has ended since its report", async () => {
+  await using members = await TestMembers.start(1);
+  await members.untilVoters(1);
+  await using survey = new MemberSurvey("consensus");
+  const report = (await survey.ask())[0]!;
+  const first = await report.connect();
+  expect(await report.connect()).toBe(first);
+  await first.close();
+  expect(await (await report.connect()).call("status", [])).toHaveProperty("warnings");
 });
 
 test("a new store that lacks the wanted keys does not count as recovered", async () => {

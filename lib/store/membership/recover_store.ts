@@ -71,12 +71,12 @@ export async function recoverStore(
   const chosen = chooseMember(reports, hasSnapshot);
   const answering = reports.map(({ nodeId }) => nodeId);
   const added = await prepare({ members: chosen.members, nodeId: chosen.nodeId, answering });
-  const { client } = chosen;
+  const client = await chosen.connect();
   const revision = await restoreOn(chosen, snapshot ?? client.stream("snapshot", [{ consistency: "stale" }]));
   const members = reports.length + added;
   const warnings = await settledWarnings({
-    members: () => client.call("members", []) as Promise<Api.MemberStatus[]>,
-    status: () => client.call("status", []) as Promise<Api.StoreStatus>,
+    members: async () => await (await chosen.connect()).call("members", []) as Api.MemberStatus[],
+    status: async () => await (await chosen.connect()).call("status", []) as Api.StoreStatus,
   }, members);
   return { revision, members, warnings };
 }
@@ -100,8 +100,8 @@ async function isRecovered(reports: readonly MemberReport[], hasSnapshot: boolea
 }
 
 /** Whether a majority confirms a read. A refusal by the rules comes after that confirmation. */
-function reads({ client }: MemberReport): Promise<boolean> {
-  return client.call("range", [{ prefix: "", limit: 0 }], { timeoutMs: CONFIRM_MS_MAX })
+function reads({ connect }: MemberReport): Promise<boolean> {
+  return connect().then((client) => client.call("range", [{ prefix: "", limit: 0 }], { timeoutMs: CONFIRM_MS_MAX }))
     .then(() => true, (error) => error instanceof CellError && error.code === "PERMISSION_DENIED");
 }
 
