@@ -95,7 +95,7 @@ test("a database is built, writes into its data folder, and gets no second insta
     "+",
   ]);
   for (const options of [["--keep", "2"], ["--keep", "every-node"], ["--spread", "node", "-i", "2"]]) {
-    await expectRefusal(ann, ["deploy", db, ...options], "clients would see different data");
+    await expectRefusal(ann, ["deploy", db, ...options], "each node has its own data folder");
   }
   const client = folder(bob, "client", '[cell]\ncommand = ["sleep", "1000"]\nuses = ["db", "dbb", "shop"]');
   const { stderr } = await bob.ok(["deploy", client, "--dry-run"]);
