@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { CellError, MIB } from "../../base/mod.ts";
 import { claimName } from "../../host/home/mod.ts";
+import { descriptorOf, enlargeAcceptQueue } from "../../host/sys/mod.ts";
 import { ownRefusal } from "../../rpc/mod.ts";
 import { finishSchema } from "../../schema/mod.ts";
 import { openService } from "../client/mod.ts";
@@ -15,7 +16,8 @@ import { received, send } from "./socket_streams.ts";
 /** Serves a program as "db". Its handler refuses the first `refusals` calls after their first bytes. */
 async function serveDb(home: TestHome, program: (socket: Socket) => unknown, refusals = 0): Promise<void> {
   const server = createServer({ allowHalfOpen: true }, (socket) => program(socket.on("error", () => {})));
-  await once(server.listen({ host: "127.0.0.1", port: 0, backlog: 2048 }), "listening");
+  await once(server.listen({ host: "127.0.0.1", port: 0 }), "listening");
+  enlargeAcceptQueue(descriptorOf(server));
   const { fn: relay } = tcpHandlers((server.address() as AddressInfo).port)[PROXY_METHODS.tcp]!;
   async function* refuse(bytes: AsyncIterator<Uint8Array>): AsyncGenerator<never> {
     await bytes.next();
@@ -86,6 +88,15 @@ test("more connections are open at once than one client of a service carries", a
   const sockets = await Promise.all(Array.from({ length: 1100 }, connect));
   await Promise.all(sockets.map((socket) => once(socket, "data")));
   for (const socket of sockets) socket.destroy();
+});
+
+test.skipIf(Bun.which("ss") === null)("the accept queue holds a burst of connections (needs ss)", async () => {
+  await using home = new TestHome();
+  const tunnel = new Tunnel({ open: () => openService("db"), admit: ownUser(), warn: () => {} });
+  home.defer(() => tunnel.close());
+  const row = await Bun.$`ss -Hltn sport = :${await tunnel.listen(0)}`.text();
+  const systemMax = Number(await Bun.file("/proc/sys/net/core/somaxconn").text());
+  expect(Number(row.split(/\s+/)[2])).toBe(Math.min(4096, systemMax));
 });
 
 test("a call that an instance refuses is repeated with the same bytes", async () => {

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { CellError, KIB, SECOND, toCellError } from "../../base/mod.ts";
+import { descriptorOf, enlargeAcceptQueue } from "../../host/sys/mod.ts";
 import { DEFAULT_LIMITS, outsideCalls } from "../../rpc/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
@@ -15,7 +16,6 @@ const REPLAY_BYTES_MAX = 512 * KIB;
 const ATTEMPTS_MAX = 4;
 /** The same warning is repeated after this time. */
 const QUIET_MS = 10 * SECOND;
-const BACKLOG = 4096;
 
 /** Where a tunnel leads, and for whom. */
 export interface TunnelOptions {
@@ -52,7 +52,8 @@ export class Tunnel {
 
   /** Resolves to the port; the system chooses one for 0. The listener does not keep the process alive. */
   async listen(port: number): Promise<number> {
-    await once(this.#server.listen({ host: "127.0.0.1", port, backlog: BACKLOG }).unref(), "listening");
+    await once(this.#server.listen({ host: "127.0.0.1", port }).unref(), "listening");
+    enlargeAcceptQueue(descriptorOf(this.#server));
     return (this.#server.address() as AddressInfo).port;
   }
 

@@ -8,6 +8,7 @@ export interface Libc extends Errno {
   setsockopt(fd: number, level: number, option: number, value: Uint8Array, byteCount: number): number;
   getsockname(fd: number, address: Uint8Array, length: Uint8Array): number;
   bind(fd: number, address: Uint8Array, length: number): number;
+  listen(fd: number, backlog: number): number;
   connect(fd: number, address: Uint8Array, length: number): number;
   sendto(fd: number, bytes: Uint8Array, count: number, flags: number, address: Uint8Array, length: number): number;
   shutdown(fd: number, how: number): number;
@@ -45,6 +46,7 @@ function open(platform: Platform): Libc {
     getsockopt: { args: ["int", "int", "int", "ptr", "ptr"], returns: "int" },
     setsockopt: { args: ["int", "int", "int", "ptr", "u32"], returns: "int" },
     bind: { args: ["int", "ptr", "u32"], returns: "int" },
+    listen: { args: ["int", "int"], returns: "int" },
     connect: { args: ["int", "ptr", "u32"], returns: "int" },
     getsockname: { args: ["int", "ptr", "ptr"], returns: "int" },
     // It returns a `ssize_t`; nothing that is sent here is too long for an int.
