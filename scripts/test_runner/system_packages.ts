@@ -13,7 +13,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "g++": ["cc", "gcc", "g++"],
   "git": ["git"],
   "golang-go": ["go", "gofmt"],
-  "iproute2": ["ip"],
+  "iproute2": ["ip", "ss"],
   "libc6-arm64-cross": ["/usr/aarch64-linux-gnu"],
   "linux-libc-dev": ["/usr/include/asm-generic/unistd.h"],
   "maven": ["mvn"],

@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { CellError, MIB } from "../../base/mod.ts";
+import { lacksTools } from "../../base/testing/mod.ts";
 import { claimName } from "../../host/home/mod.ts";
 import { descriptorOf, enlargeAcceptQueue } from "../../host/sys/mod.ts";
 import { ownRefusal } from "../../rpc/mod.ts";
@@ -90,7 +91,7 @@ test("more connections are open at once than one client of a service carries", a
   for (const socket of sockets) socket.destroy();
 });
 
-test.skipIf(Bun.which("ss") === null)("the accept queue holds a burst of connections (needs ss)", async () => {
+test.skipIf(lacksTools("ss"))("the accept queue holds a burst of connections", async () => {
   await using home = new TestHome();
   const tunnel = new Tunnel({ open: () => openService("db"), admit: ownUser(), warn: () => {} });
   home.defer(() => tunnel.close());
