@@ -1,4 +1,5 @@
 /** The options that close a role, such as `--tokens`. A deploy replaces all other options, and keeps these. */
+import { CellError } from "../../lib/base/mod.ts";
 import type { DeployChange } from "../../lib/service/agent_api/mod.ts";
 import type { RoleEntry, RoleOption } from "../../lib/service/role/mod.ts";
 import { negatedFlag } from "../options/role_options.ts";
@@ -17,6 +18,7 @@ export function keepingGuards<Report>(
     async preview(agent, prepared) {
       const { service, env } = prepared.request;
       const answers = await target.preview(agent, prepared);
+      assertNoLoss(service, options.filter(({ variable }) => env && !Object.hasOwn(env, variable)), answers);
       const omitted = options.filter(({ variable, guard }) => guard && env && !Object.hasOwn(env, variable));
       kept = omitted.filter(({ variable }) => answers.some(({ preview }) => preview?.turnsOff?.includes(variable)));
       for (const option of omitted) {
@@ -41,6 +43,19 @@ export function keepingGuards<Report>(
       return target.apply(agent, { ...prepared, request: { ...prepared.request, env } }, changes);
     },
   };
+}
+
+/** Such a flag is not kept like a guard: it needs its other options, and a `--spread` would give it to all nodes. */
+function assertNoLoss(service: string, omitted: readonly RoleOption[], answers: readonly NodePreview[]): void {
+  const lost = omitted.find(({ variable, loss }) =>
+    loss && answers.some(({ preview }) => preview?.turnsOff?.includes(variable))
+  );
+  if (lost === undefined) return;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `${service} runs with ${lost.flags}. This deploy replaces all its options, and would ${lost.loss}. ` +
+      `Repeat ${lost.flags} and the options that belong to it, or add ${negatedFlag(lost)}.`,
+  );
 }
 
 function withoutChangesOf(options: readonly RoleOption[], answer: NodePreview): NodePreview {

@@ -1,3 +1,4 @@
+import { resolve } from "node:path";
 import { Option } from "@commander-js/extra-typings";
 import type { RoleEntry, RoleOption } from "../../lib/service/role/mod.ts";
 import type { AnyCommand } from "../cli/command.ts";
@@ -9,11 +10,16 @@ export function addRoleOptions(command: AnyCommand, { options = [] }: RoleEntry,
   const isHidden = shown === "hidden";
   for (const one of options) {
     const option = new Option(one.flags, one.description).hideHelp(isHidden);
-    command.addOption(option.required ? option.argParser(joined) : option);
-    if (one.guard === undefined) continue;
-    command.addOption(
-      new Option(negatedFlag(one), `turn ${one.flags} off; deploys keep it otherwise`).hideHelp(isHidden),
-    );
+    const parse = one.flags.endsWith("<file>") ? (path: string) => resolve(path) : joined;
+    // Two roles may have the same flag.
+    if (!command.options.some(({ flags }) => flags === one.flags)) {
+      command.addOption(option.required ? option.argParser(parse) : option);
+    }
+    if (one.guard !== undefined) {
+      command.addOption(
+        new Option(negatedFlag(one), `turn ${one.flags} off; deploys keep it otherwise`).hideHelp(isHidden),
+      );
+    } else if (one.loss !== undefined) command.addOption(new Option(negatedFlag(one)).hideHelp());
   }
 }
 
@@ -32,19 +38,22 @@ export function roleVariables({ options = [] }: RoleEntry, given: object): Recor
 
 /** The options of `cell deploy` with those of its role as `--env`. Throws UsageError for options of another role. */
 export function withRoleVariables(given: ReleaseOptions, source: string, roles: readonly RoleEntry[]): ReleaseOptions {
-  const env = roles.flatMap((role) => {
-    const variables = Object.entries(roleVariables(role, given));
-    const stray = role.name === source
-      ? undefined
-      : role.options?.find(({ variable }) => variable === variables[0]?.[0]);
-    if (stray !== undefined) {
-      throw new UsageError(`${stray.flags.split(" ")[0]} belongs to \`cell deploy ${role.name}\``);
-    }
-    return variables.map(([name, value]) => `${name}=${value}`);
-  });
+  const own = roles.find(({ name }) => name === source);
+  for (const role of roles) {
+    const variables = roleVariables(role, given);
+    const stray = role.options?.find(({ variable, flags }) => variable in variables && !hasFlags(own, flags));
+    if (stray === undefined) continue;
+    const commands = roles.filter((one) => hasFlags(one, stray.flags)).map(({ name }) => `\`cell deploy ${name}\``);
+    throw new UsageError(`${stray.flags.split(" ")[0]} belongs to ${commands.join(" or ")}`);
+  }
+  const env = Object.entries(own ? roleVariables(own, given) : {}).map(([name, value]) => `${name}=${value}`);
   return env.length === 0 ? given : { ...given, env: [...given.env ?? [], ...env] };
 }
 
 function joined(value: string, before: string | undefined): string {
   return before === undefined ? value : `${before},${value}`;
+}
+
+function hasFlags(role: RoleEntry | undefined, flags: string): boolean {
+  return role?.options?.some((option) => option.flags === flags) === true;
 }

@@ -11,6 +11,8 @@
  *     websocket/     the WebSocket of a client
  *     proxy/         requests for services with `[cell.http]`, by Host and path
  *     http/          the listener, and calls as `/SERVICE/METHOD`, with their streams
+ *     port/          a public listening socket whose certificates can change
+ *     public/        the listeners at ports 80 and 443, which reach only published hosts
  *     catalog/       the cluster's services for Consul's API, DNS and Prometheus's discovery
  *     poller/        readings of the processes of all nodes, for the next two
  *     metrics/       `/metrics`: this node's processes

@@ -23,7 +23,7 @@ export async function autodeployGateway(
   const entry = roles?.find(({ name }) => name === GATEWAY);
   const deployed = services.get(GATEWAY);
   const current = deployed?.releases.at(-1)?.env[TABLE_VARIABLE];
-  const isOff = table === undefined || !(table.http || table.consul || table.dns);
+  const isOff = table === undefined || !(table.http || table.consul || table.dns || table.isPublic);
   const wanted = isOff ? undefined : Bun.hash(JSON.stringify(table)).toString(16);
   if (entry === undefined || current === wanted || (deployed !== undefined && current === undefined)) return;
   try {

@@ -1,5 +1,5 @@
 import type { Hono } from "hono";
-import type { ListenAddress } from "../../host/home/mod.ts";
+import type { GatewaySettings, ListenAddress } from "../../host/home/mod.ts";
 import type { RoleHost } from "../../service/role/mod.ts";
 import type { Gate, Grant } from "../access/mod.ts";
 import type { ClusterView, UserServices } from "../cluster/mod.ts";
@@ -26,8 +26,7 @@ export interface Gateway {
   readonly routes: Hono<RouteEnv>;
   readonly listeners: Listeners;
   readonly requests: RequestCounter;
-  /** `[gateway] trusted_proxies` */
-  readonly trustedProxies: readonly string[];
+  readonly settings: GatewaySettings;
   /** Aborts when the gateway begins to stop: timers end, and requests that are held get their answer. */
   readonly stopping: AbortSignal;
   /** The gate for an HTTP server at this address. */

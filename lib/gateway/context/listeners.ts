@@ -5,7 +5,7 @@ import type { GatewaySettings, ListenAddress } from "../../host/home/mod.ts";
 const RETRY_MS = 2 * SECOND;
 
 /** The listeners of a gateway, by their keys in `[gateway]`. */
-export type ListenerName = "http" | "consul" | "dns";
+export type ListenerName = "http" | "consul" | "dns" | "public_http" | "public_https";
 
 /** A listener that is open. */
 export interface Listener {
@@ -33,15 +33,19 @@ export class Listeners {
    * again until it succeeds: after a boot an address may come later than the gateway, and a port may become free.
    */
   async open(name: ListenerName, listen: (address: ListenAddress) => Listener | Promise<Listener>): Promise<void> {
-    const wanted = this.settings[name];
+    const wanted = wantedAddress(name, this.settings);
     if (wanted === false || this.#isClosed) return;
     try {
       const listener = await listen(wanted);
       if (this.#isClosed) return await listener.close();
       const address = { host: wanted.host, port: listener.port };
       this.#open.set(name, { address, listener });
-      this.log(`${name}: ${name === "dns" ? "" : "http://"}${formatAddress(address.host, address.port)}`);
-      if (isLoopback(address.host)) this.#warnings.delete(name);
+      this.log(
+        `${name}: ${name === "dns" ? "" : name === "public_https" ? "https://" : "http://"}${
+          formatAddress(address.host, address.port)
+        }`,
+      );
+      if (isLoopback(address.host) || name.startsWith("public_")) this.#warnings.delete(name);
       else this.#warn(name, exposure(name, address));
     } catch (error) {
       const why = errorCode(error) === "EADDRINUSE" ? "the port is taken" : toCellError(error).message;
@@ -49,7 +53,9 @@ export class Listeners {
         name,
         `${name} is off: listening at ${
           formatAddress(wanted.host, wanted.port)
-        }: ${why}. The gateway keeps trying. Choose another address with --${name}, or in [gateway] of node.toml.`,
+        }: ${why}. The gateway keeps trying. Choose another address with --${
+          name.replace("_", "-")
+        }, or in [gateway] of node.toml.`,
       );
       setTimeout(() => void this.open(name, listen), RETRY_MS).unref();
     }
@@ -83,6 +89,11 @@ export class Listeners {
 /** Whether only this machine reaches an IP address. */
 export function isLoopback(host: string): boolean {
   return host === "::1" || host.startsWith("127.");
+}
+
+function wantedAddress(name: ListenerName, settings: GatewaySettings): ListenAddress | false {
+  if (name === "public_http") return settings.isPublic && settings.publicHttp;
+  return name === "public_https" ? settings.isPublic && settings.publicHttps : settings[name];
 }
 
 function exposure(name: ListenerName, address: ListenAddress): string {

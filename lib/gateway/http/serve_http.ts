@@ -24,20 +24,28 @@ const CALL_PATH = /^\/([a-z][a-z0-9-]*)\/([^/]+)\/?$/i;
 
 type Server = Bun.Server<ClientSocket>;
 
+/** The objects that the public listeners share with the HTTP listener, so that their limits hold for all together. */
+export interface SiteServing {
+  readonly sites: SiteDirectory;
+  readonly proxy: HttpProxy;
+  handlerFor(gate: Gate): SiteHandler;
+}
+
 /** Opens the HTTP listener. */
-export async function serveHttp(gateway: Gateway): Promise<StartedPart> {
-  const { name, env, log, view, stopping, trustedProxies } = gateway;
+export async function serveHttp(gateway: Gateway): Promise<Required<Pick<StartedPart, "stop">> & SiteServing> {
+  const { name, env, log, view, stopping, settings } = gateway;
   const clients = new ServiceClients(gateway);
   const tracer = await tracerFromEnvironment({ service: name, instance: name, release: undefined, env, log });
-  const proxy = new HttpProxy({ name, trustedProxies, tracer, stopping, log });
+  const proxy = new HttpProxy({ name, trustedProxies: settings.trustedProxies, tracer, stopping, log });
   const sites = new SiteDirectory(view);
   await sites.follow(stopping);
+  // Anybody may visit a site. Visitors have their own budget for bodies, so that they cannot use up that of tokens.
+  const visitorCalls = new CallHandler(clients, stopping, tracer);
+  const handlerFor = (gate: Gate): SiteHandler => new SiteHandler(view, gate, visitorCalls, proxy);
   const dispatcherAt = (address: ListenAddress): Dispatcher => {
     const gate = gateway.gateAt(address);
     serveOpenApi(gateway, (service, grant) => clients.schemaOf(service, grant), gate.needsToken);
-    // Anybody may visit a site. Its handler has its own budget for bodies, so that visitors cannot use up that of tokens.
-    const siteHandler = new SiteHandler(view, gate, new CallHandler(clients, stopping, tracer), proxy);
-    return new Dispatcher(gateway, gate, new CallHandler(clients, stopping, tracer), sites, siteHandler);
+    return new Dispatcher(gateway, gate, new CallHandler(clients, stopping, tracer), sites, handlerFor(gate));
   };
   let made: Dispatcher | undefined;
   await gateway.listeners.open("http", (address) => {
@@ -57,7 +65,12 @@ export async function serveHttp(gateway: Gateway): Promise<StartedPart> {
     });
     return { port: server.port!, close: () => answerWithin(server.stop(), DRAIN_MS_MAX, () => void server.stop(true)) };
   });
-  return { stop: async () => void await Promise.all([clients.close(), proxy.close(), tracer?.close()]) };
+  return {
+    sites,
+    proxy,
+    handlerFor,
+    stop: async () => void await Promise.all([clients.close(), proxy.close(), tracer?.close()]),
+  };
 }
 
 /** Gives each request to a site, the probes, the calls or the routes. */

@@ -68,7 +68,7 @@ export class GatewayRole implements Role {
       routes: new Hono<RouteEnv>(),
       listeners,
       requests: new RequestCounter(services),
-      trustedProxies: settings.trustedProxies,
+      settings,
       stopping,
       gateAt: ({ host }) =>
         new Gate({

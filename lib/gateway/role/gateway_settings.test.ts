@@ -31,6 +31,7 @@ test("the gateway is off without its table, and options win over the table", asy
     '[gateway]\nhttp = 9000\ndns = false\norigins = "HTTPS://App.example.com:443/"\ntokens = true',
   );
   expect(gatewaySettings({ GATEWAY_CONSUL: "false", GATEWAY_HOSTS: "A.example.com,b:80" }, table)).toEqual({
+    ...GATEWAY_DEFAULTS,
     http: { host: "127.0.0.1", port: 9000 },
     consul: false,
     dns: false,

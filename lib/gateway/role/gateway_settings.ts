@@ -20,6 +20,9 @@ export function gatewaySettings(env: RoleHost["env"], inFile: GatewaySettings = 
     );
   };
   const last = (words: string[]): string => words.at(-1)!;
+  const acmeEmail = setting("acmeEmail", last);
+  // A path may have blanks and commas.
+  const acmeCa = setting("acmeCa", () => env["GATEWAY_ACME_CA"]);
   return checked({
     http: setting("http", last),
     consul: setting("consul", last),
@@ -28,6 +31,13 @@ export function gatewaySettings(env: RoleHost["env"], inFile: GatewaySettings = 
     origins: setting("origins", (words) => words),
     trustedProxies: setting("trustedProxies", (words) => words),
     tokens: setting("tokens", (words) => parseBoolean(last(words))),
+    isPublic: setting("isPublic", (words) => parseBoolean(last(words))),
+    publicHttp: setting("publicHttp", last),
+    publicHttps: setting("publicHttps", last),
+    publicRate: setting("publicRate", (words) => Number(last(words))),
+    acmeUrl: setting("acmeUrl", last),
+    ...acmeEmail && { acmeEmail },
+    ...acmeCa && { acmeCa },
   });
 }
 

@@ -5,11 +5,11 @@ import { serveHttp } from "../http/mod.ts";
 import { serveMetrics } from "../metrics/mod.ts";
 import { ClusterPoller } from "../poller/mod.ts";
 
-/** The parts in the order of their start. `serveHttp` is the last: routes cannot be added after the first request. */
+/** The parts in the order of their start. `serveRequests` is the last: routes cannot be added after the first request. */
 export const GATEWAY_PARTS: readonly GatewayPart[] = [
   serveCatalog,
   serveMonitoring,
-  serveHttp,
+  serveRequests,
 ];
 
 /** The part that serves `/metrics` and the dashboard. Both read one poller, so their figures agree. */
@@ -19,4 +19,11 @@ function serveMonitoring(gateway: Gateway): StartedPart {
   serveDashboard(gateway, poller);
   poller.begin();
   return metrics;
+}
+
+/** The part that opens the HTTP listener, and the public listeners of a public node. */
+async function serveRequests(gateway: Gateway): Promise<StartedPart> {
+  const http = await serveHttp(gateway);
+  if (gateway.settings.isPublic) await (await import("../public/mod.ts")).servePublic(gateway, http);
+  return http;
 }

@@ -4,7 +4,10 @@ import type { Role } from "./role_interface.ts";
 
 /** An option of a role at the command line. */
 export interface RoleOption {
-  /** Such as "--port <number>". An option without a value sets its variable to "true"; repeated values are joined by commas. */
+  /**
+   * Such as "--port <number>". An option without a value sets its variable to "true". Repeated values are joined by commas. A
+   * `<file>` becomes an absolute path.
+   */
   readonly flags: string;
   readonly description: string;
   readonly variable: string;
@@ -13,6 +16,8 @@ export interface RoleOption {
    * until `--no-NAME` turns it off.
    */
   readonly guard?: string;
+  /** Marks a flag that a deploy may drop only with `--no-NAME`. The text says what dropping it would do. */
+  readonly loss?: string;
 }
 
 /** What is known of a role before its code is loaded: one row of the program's table of roles. */

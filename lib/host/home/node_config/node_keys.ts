@@ -26,12 +26,15 @@ import { ipVersion } from "./ip_version.ts";
 import {
   ADDRESS_RANGE,
   amountOrOff,
+  EMAIL,
   HOST_NAME,
+  HTTPS_URL,
   LABELS,
   listenAddress,
   LOOPBACK,
   ORIGIN,
   PORT_RANGE,
+  publicAddress,
 } from "./node_value_types.ts";
 import { WEIGHT, WEIGHT_DEFAULT } from "./node_weight.ts";
 
@@ -163,6 +166,39 @@ export const NODE_KEYS = {
       default: false,
       option: "gateway --tokens",
       doc: "Whether requests to a loopback address need a token, too.",
+    }),
+    isPublic: key("gateway.public", BOOLEAN, {
+      default: false,
+      option: "gateway --public",
+      doc: "Whether to serve the published hosts to the internet, [over HTTPS](../https.md).",
+    }),
+    publicHttp: key("gateway.public_http", publicAddress(80), {
+      default: { host: "::", port: 80 },
+      option: "gateway --public-http",
+      doc: "The public listener for redirects and challenges. Port 80 of each host has to lead to it.",
+    }),
+    publicHttps: key("gateway.public_https", publicAddress(443), {
+      default: { host: "::", port: 443 },
+      option: "gateway --public-https",
+      doc: "The public listener for HTTPS.",
+    }),
+    publicRate: key("gateway.public_rate", wholeNumber(0, 1_000_000), {
+      default: 0,
+      option: "gateway --public-rate",
+      doc: "Requests a second for each client address at the public listeners. 0 is no limit.",
+    }),
+    acmeEmail: key("gateway.acme_email", EMAIL, {
+      option: "gateway --acme-email",
+      doc: "The contact address that the certificate authority gets.",
+    }),
+    acmeUrl: key("gateway.acme_url", HTTPS_URL, {
+      default: "https://acme-v02.api.letsencrypt.org/directory",
+      option: "gateway --acme-url",
+      doc: "The ACME directory of the certificate authority.",
+    }),
+    acmeCa: key("gateway.acme_ca", text("the path of a file"), {
+      option: "gateway --acme-ca",
+      doc: "A PEM file of the roots to trust for `acme_url`. A relative path begins at the home.",
     }),
   },
   registry: {

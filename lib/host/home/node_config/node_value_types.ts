@@ -36,6 +36,33 @@ export function listenAddress(usualPort: number): ValueType<ListenAddress | fals
   return { expected: `an IP address and a port such as "${LOOPBACK}:${usualPort}", or false`, read };
 }
 
+/** As `listenAddress`, but a port alone means all addresses of the machine. */
+export function publicAddress(usualPort: number): ValueType<ListenAddress> {
+  const { read } = listenAddress(usualPort);
+  return {
+    expected: `a port, or an IP address and a port such as "203.0.113.7:${usualPort}"`,
+    read: (value) =>
+      typeof value !== "object" && read(String(value).replace(/^\s*:?(\d+)\s*$/, "[::]:$1")) || undefined,
+  };
+}
+
+/** One address, without `mailto:`. */
+export const EMAIL: ValueType<string> = {
+  expected: 'an address such as "me@example.com"',
+  read: fromText((text) => /^(?:mailto:)?([^\s@,:?<>]{1,64}@[^\s@,:?<>]{1,253})$/i.exec(text.trim())?.[1]),
+};
+
+/** A URL with the scheme https, and without a password. */
+export const HTTPS_URL: ValueType<string> = {
+  expected: 'a URL that begins with "https://"',
+  read: fromText((text) => {
+    const url = URL.parse(text.trim());
+    return url?.protocol === "https:" && url.username + url.password === "" && url.href.length <= 512
+      ? url.href
+      : undefined;
+  }),
+};
+
 /** A host's name in lower case, without a port. */
 export const HOST_NAME: ValueType<string> = {
   expected: 'a list of names such as "api.example.com"',
