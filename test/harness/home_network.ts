@@ -1,9 +1,9 @@
 import { type LineQuality, startDelayRelay } from "./delay_relay.ts";
 import { ROUTER_RULES } from "./emulated_lan.ts";
-import { enableForwarding, ip, ipBatch, nft, uniqueNamespacePrefix } from "./network_namespaces.ts";
+import { allowLowPorts, enableForwarding, ip, ipBatch, nft, uniqueNamespacePrefix } from "./network_namespaces.ts";
 
-/** The machines that run Cell: the VPS, and the boards behind the router. Most tests leave the third board off. */
-export const HOME_MACHINES = ["vps", "ann", "bob", "cid"] as const;
+/** The machines that run Cell: the VPS, the boards behind the router, and a second VPS. Most tests leave the last two off. */
+export const HOME_MACHINES = ["vps", "ann", "bob", "cid", "vps2"] as const;
 export type HomeMachine = (typeof HOME_MACHINES)[number];
 
 /** The address of each machine's interface. The public ones are reserved for documentation (RFC 5737). */
@@ -12,7 +12,10 @@ export const ADDRESSES: Readonly<Record<HomeMachine, string>> = {
   ann: "192.168.1.11",
   bob: "192.168.1.12",
   cid: "192.168.1.13",
+  vps2: "203.0.113.17",
 };
+/** The address of the data center's gateway, where tests run the servers and the clients of the internet. */
+export const INTERNET_ADDRESS = "203.0.113.1";
 /** The floating IP that the VPS can be given. */
 export const SECOND_VPS_ADDRESS = "203.0.113.8";
 
@@ -31,6 +34,7 @@ const IPV6_FIREWALL = `table ip6 home {
 /** The addresses of IPv6 (RFC 3849) of each part, by interface, and its gateway. */
 const IPV6: Readonly<Record<string, { readonly addresses: Record<string, string>; readonly gateway: string }>> = {
   vps: { addresses: { eth0: VPS_IPV6_ADDRESS }, gateway: "2001:db8:1::1" },
+  vps2: { addresses: { eth0: "2001:db8:1::17" }, gateway: "2001:db8:1::1" },
   datacenter: { addresses: { br0: "2001:db8:1::1", site0: "2001:db8:9::1" }, gateway: "2001:db8:9::2" },
   provider: { addresses: { br0: "2001:db8:2::1", site1: "2001:db8:9::2" }, gateway: "2001:db8:9::1" },
   router: { addresses: { eth0: "2001:db8:2::2", home0: "2001:db8:3::1" }, gateway: "2001:db8:2::1" },
@@ -45,8 +49,8 @@ type Fixed = "datacenter" | "provider" | "switch";
 /**
  * The network of the home stage, in network namespaces. Needs root.
  *
- *     vps ── datacenter ══ provider ── router (NAT) ── switch ─┬─ ann
- *                        delay                                 └─ bob
+ *     vps  ─┬─ datacenter ══ provider ── router (NAT) ── switch ─┬─ ann
+ *     vps2 ─┘             delay                                  └─ bob
  *
  * A machine that is switched on gets a new namespace. So its kernel has forgotten all connections, as after a real boot.
  */
@@ -79,7 +83,7 @@ export class HomeNetwork implements AsyncDisposable {
   }
 
   /** The file that nsenter(1) needs to enter a machine's network. It exists while the machine is on. */
-  namespacePath(machine: HomeMachine): string {
+  namespacePath(machine: HomeMachine | "datacenter"): string {
     return `/run/netns/${this.#name(machine)}`;
   }
 
@@ -90,11 +94,12 @@ export class HomeNetwork implements AsyncDisposable {
   switchOn(device: HomeMachine | "router"): void {
     this.#add(device);
     if (device === "router") return this.#setUpRouter();
-    const [uplink, gateway] = device === "vps"
-      ? ["datacenter", "203.0.113.1"] as const
+    const [uplink, gateway] = isVps(device)
+      ? ["datacenter", INTERNET_ADDRESS] as const
       : ["switch", "192.168.1.1"] as const;
     this.#plug(device, "eth0", uplink);
     ipBatch(this.#name(device), [`addr add ${ADDRESSES[device]}/24 dev eth0`, `route add default via ${gateway}`]);
+    if (isVps(device)) allowLowPorts(this.#name(device));
     if (device === "vps" && this.#hasSecondAddress) this.#addSecondAddress();
     if (this.hasIpv6) this.#addIpv6(device);
   }
@@ -120,6 +125,14 @@ export class HomeNetwork implements AsyncDisposable {
   giveVpsSecondAddress(): void {
     if (!this.#hasSecondAddress && this.isOn("vps")) this.#addSecondAddress();
     this.#hasSecondAddress = true;
+  }
+
+  /** Makes the firewall of a machine refuse connections to a TCP port, until the result is disposed of. */
+  closePort(machine: HomeMachine, port: number): Disposable {
+    const table = `table inet closed${port}`;
+    const rule = `tcp dport ${port} reject with tcp reset`;
+    nft(this.#name(machine), `${table} { chain in { type filter hook input priority 0; ${rule}; }; }`);
+    return { [Symbol.dispose]: () => nft(this.#name(machine), `delete ${table}`) };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -190,7 +203,7 @@ export class HomeNetwork implements AsyncDisposable {
   }
 
   #setBoardPorts(state: "up" | "down"): void {
-    const boards = HOME_MACHINES.filter((machine) => machine !== "vps" && this.isOn(machine));
+    const boards = HOME_MACHINES.filter((machine) => !isVps(machine) && this.isOn(machine));
     ipBatch(this.#name("switch"), boards.map((board) => `link set to-${board} ${state}`));
   }
 
@@ -215,4 +228,8 @@ export class HomeNetwork implements AsyncDisposable {
   #name(part: string): string {
     return `${this.#prefix}-${part}`;
   }
+}
+
+function isVps(machine: HomeMachine): boolean {
+  return machine === "vps" || machine === "vps2";
 }

@@ -22,6 +22,8 @@ export interface HomeStageOptions {
   readonly quality?: LineQuality;
   /** The first runs on the VPS, and up to three more on boards. @default vps, ann and bob, with the timings of a LAN */
   readonly nodes?: ClusterNodes;
+  /** Whether the last of `nodes` runs on a second VPS, "vps2", instead of a board. @default false */
+  readonly hasSecondVps?: boolean;
   /** Whether the VPS has its floating IP from the start. @default false */
   readonly hasSecondAddress?: boolean;
   /** Whether every machine also has a public address of IPv6. The router's firewall guards those of the boards. @default false */
@@ -45,7 +47,11 @@ export function whyNoHomeStage(): string | undefined {
  * `network` has the moves of the router and of addresses.
  */
 export class HomeStage implements AsyncDisposable {
-  private constructor(readonly network: HomeNetwork, readonly cluster: TestCluster) {}
+  private constructor(
+    readonly network: HomeNetwork,
+    readonly cluster: TestCluster,
+    private readonly machines: readonly HomeMachine[],
+  ) {}
 
   /** Resolves when all nodes see each other. */
   static async start(options: HomeStageOptions = {}): Promise<HomeStage> {
@@ -53,16 +59,16 @@ export class HomeStage implements AsyncDisposable {
     await using building = new AsyncDisposableStack();
     const binary = copyBinary(building);
     const { rttMs = 0, hasIpv6 = false, quality } = options;
-    const network = building.use(
-      await HomeNetwork.build(HOME_MACHINES.slice(0, nodes.length), rttMs, hasIpv6, quality),
-    );
+    const machines = HOME_MACHINES.slice(0, nodes.length);
+    if (options.hasSecondVps) machines[machines.length - 1] = "vps2";
+    const network = building.use(await HomeNetwork.build(machines, rttMs, hasIpv6, quality));
     const placed = nodes.map(([name, given], index): [string, ClusterNodeOptions] => {
-      const machine = HOME_MACHINES[index]!;
+      const machine = machines[index]!;
       const enter = ["nsenter", `--net=${network.namespacePath(machine)}`, `--setuid=${NOBODY}`, `--setgid=${NOBODY}`];
       const host = { address: ADDRESSES[machine], command: [...enter, binary], user: NOBODY };
       return [name, { network: ['preset = "lan"'], ...given, host }];
     });
-    const stage = new HomeStage(network, TestCluster.ofHomes(Object.fromEntries(placed), building.move()));
+    const stage = new HomeStage(network, TestCluster.ofHomes(Object.fromEntries(placed), building.move()), machines);
     try {
       if (options.hasSecondAddress) network.giveVpsSecondAddress();
       await stage.cluster.form();
@@ -74,7 +80,7 @@ export class HomeStage implements AsyncDisposable {
   }
 
   node(machine: HomeMachine): ClusterNode {
-    return this.cluster.nodes[HOME_MACHINES.indexOf(machine)]!;
+    return this.cluster.nodes[this.machines.indexOf(machine)]!;
   }
 
   /** Shuts a machine down in order, as its init system would. */

@@ -10,7 +10,14 @@ export { BINARY, type CommandOptions, Machine } from "./isolated_machine.ts";
 export { type LineQuality } from "./delay_relay.ts";
 export { Lan, type LanHost } from "./emulated_lan.ts";
 export { Wan, whyNoWan } from "./emulated_wan.ts";
-export { type HomeMachine, SECOND_VPS_ADDRESS, TRANSLATED_VPS_ADDRESS, VPS_IPV6_ADDRESS } from "./home_network.ts";
+export {
+  ADDRESSES,
+  type HomeMachine,
+  INTERNET_ADDRESS,
+  SECOND_VPS_ADDRESS,
+  TRANSLATED_VPS_ADDRESS,
+  VPS_IPV6_ADDRESS,
+} from "./home_network.ts";
 export { HomeStage, type HomeStageOptions, whyNoHomeStage } from "./home_stage.ts";
 export { whyNoLan, whyNoRouter } from "./network_namespaces.ts";
 export { Running } from "./running_process.ts";
