@@ -78,7 +78,7 @@ function writtenDefault({ path, type, default: value }: Key): string | undefined
   const amounts = Object.entries({ GiB: GIB, m: MINUTE, s: SECOND })
     .filter(([, size]) => Number(value) > 0 && Number(value) % size === 0)
     .map(([unit, size]) => `${Number(value) / size}${unit}`);
-  const found = [false, value, `${host}:${port}`, ...amounts]
+  const found = [false, value, `${host}:${port}`, port, ...amounts]
     .find((spelling) => Bun.deepEquals(orElse(() => type.read(spelling), undefined), value));
   if (found === undefined) throw new Error(`writing the reference: found no spelling of the default of ${path}`);
   return `\`${JSON.stringify(found)}\``;

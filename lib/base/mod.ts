@@ -12,7 +12,7 @@
  *     waiting      `DeadlineTimer`, `Notifier`, `answerWithin`, `KeyedMutex`, `mapConcurrent`, `backoffMs`
  *     limits       `TokenBucket`, `KeyedBuckets`, `ConnectionQuota`, `LineQuota`, `setBounded`, `validateOptions`
  *     collections  `MinHeap`, `sum`
- *     names        the patterns of the names of services and nodes; the labels of nodes, and conditions on them
+ *     names        the patterns of the names of services and nodes; the labels of nodes, and conditions on them; `isLocalName`
  *     randomness   `seededRandom`
  *
  * Its files lie side by side, except for one part. `testing/` has the helpers that the tests of all modules share.
@@ -78,3 +78,5 @@ export { KeyedMutex } from "./keyed_mutex.ts";
 export { mapConcurrent } from "./map_concurrent.ts";
 export { backoffMs } from "./backoff.ts";
 export { LineQuota } from "./line_quota.ts";
+export { isLocalName, wildcardOf } from "./host_names.ts";
+export { parseRetryAfterMs } from "./parse_retry_after.ts";

@@ -30,7 +30,7 @@ const signingKeys = new WeakMap<KeyObject, CryptoKey>();
 
 /** Makes and signs a certificate. Loads the certificate library. */
 export async function issueCertificate(content: CertificateContent, issuer: Issuer): Promise<Certificate> {
-  const x509 = await import("./x509_library_import.ts");
+  const x509 = await loadX509Library();
   const { name, publicKey, notBeforeMs, notAfterMs, pathLength, uri, nodeCertificate } = content;
   const isIssuer = pathLength !== undefined;
   const keyUse = x509.KeyUsageFlags.digitalSignature | (isIssuer ? x509.KeyUsageFlags.keyCertSign : 0);
@@ -74,4 +74,9 @@ async function signingKey({ privateKey }: KeyPair): Promise<CryptoKey> {
 
 function hex(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString("hex");
+}
+
+/** Loads the library that writes certificates and signing requests. */
+export function loadX509Library(): Promise<typeof import("./x509_library_import.ts")> {
+  return import("./x509_library_import.ts");
 }

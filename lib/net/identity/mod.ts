@@ -128,3 +128,4 @@ export { createPinnedTrust, createTrust, fingerprintOf, type Trust } from "./tru
 export { verifyIdentity } from "./verify_instance_identity.ts";
 export { verifyNode } from "./verify_node_certificate.ts";
 export { RefusalLog } from "./refusal_log.ts";
+export { loadX509Library } from "./issue_certificate.ts";

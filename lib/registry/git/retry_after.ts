@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { CellError, SECOND } from "../../base/mod.ts";
+import { CellError, parseRetryAfterMs, SECOND } from "../../base/mod.ts";
 import { RETRIES_MAX, RETRY_WAIT_MS_MAX } from "./git_limits.ts";
 
 /** GitHub answers 403 at its rate limit. */
@@ -10,13 +10,9 @@ const pauses = new Map<string, { readonly endMs: number; readonly reason: string
 
 /** The wait that a response asks for with `Retry-After` (RFC 9110, 10.2.3); undefined if it asks for none. */
 export function retryAfterMs(status: number, headers: Readonly<Record<string, string>>): number | undefined {
-  const text = headers["retry-after"]?.trim();
-  if (text === undefined || !BUSY_STATUSES.includes(status)) return undefined;
-  // The RFC allows whole seconds only, but some servers send fractions.
-  if (/^\d+(?:\.\d+)?$/.test(text)) return Number(text) * SECOND;
+  if (!BUSY_STATUSES.includes(status)) return undefined;
   // The host's clock may differ from this machine's.
-  const ms = Date.parse(text) - (Date.parse(headers["date"] ?? "") || Date.now());
-  return /^[a-z]{3}/i.test(text) && !Number.isNaN(ms) ? Math.max(ms, 0) : undefined;
+  return parseRetryAfterMs(headers["retry-after"], Date.parse(headers["date"] ?? "") || Date.now());
 }
 
 /** The waits of one job for a busy repository. */

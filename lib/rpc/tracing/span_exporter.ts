@@ -1,4 +1,4 @@
-import { answerWithin, errorCode, MINUTE, Notifier, SECOND } from "../../base/mod.ts";
+import { answerWithin, errorCode, MINUTE, Notifier, parseRetryAfterMs, SECOND } from "../../base/mod.ts";
 import { outsideCalls } from "../server/mod.ts";
 import { readCollectorAnswer } from "./collector_answer.ts";
 import { type Attributes, type EndedSpan, exportJson } from "./otlp_json.ts";
@@ -159,7 +159,7 @@ async function failureIn(response: Response, sent: Headers): Promise<Failure | u
     return {
       why: `it answers with status ${response.status}${told}`,
       isRetried: RETRIED.has(response.status),
-      retryAfterMs: retryAfterMs(response.headers.get("Retry-After") ?? ""),
+      retryAfterMs: parseRetryAfterMs(response.headers.get("Retry-After"), Date.now()),
     };
   }
   if (rejectedSpans === 0 && reason === "") return undefined;
@@ -168,10 +168,4 @@ async function failureIn(response: Response, sent: Headers): Promise<Failure | u
     isRetried: false,
     lostSpans: rejectedSpans,
   };
-}
-
-/** Seconds or a date. */
-function retryAfterMs(text: string): number | undefined {
-  const ms = /^\d+$/.test(text) ? Number(text) * SECOND : Date.parse(text) - Date.now();
-  return Number.isNaN(ms) ? undefined : Math.max(ms, 0);
 }

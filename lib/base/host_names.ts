@@ -1,0 +1,11 @@
+const LOCAL_NAME = /\.(?:localhost|local|home\.arpa|internal)$|^[\d.]+$|^[^.]+$/;
+
+/** Whether a host is no public DNS name: an IP address, a single label, or a name below a suffix for private use. */
+export function isLocalName(host: string): boolean {
+  return LOCAL_NAME.test(host);
+}
+
+/** The name of a wildcard certificate that covers a host: `*.example.com` for `shop.example.com`. */
+export function wildcardOf(host: string): string {
+  return host.replace(/^[^.]+\./, "*.");
+}

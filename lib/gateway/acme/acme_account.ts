@@ -1,0 +1,66 @@
+import { AcmeError } from "./acme_error.ts";
+import type { AcmeResponse, AcmeTransport } from "./acme_transport.ts";
+import { base64Url, ES256, importKey } from "./keys.ts";
+
+/** A refusal of a nonce carries a fresh one, so the request is repeated at once. */
+const NONCE_ATTEMPTS_MAX = 20;
+
+/** The URLs of an authority (RFC 8555, 7.1.1). */
+export type Directory = Partial<Record<"newNonce" | "newAccount" | "newOrder" | "renewalInfo", string>>;
+
+/** An account at an authority. It signs requests. */
+export class AcmeAccount {
+  /** Undefined until the authority knows the key. */
+  #url: string | undefined;
+
+  private constructor(
+    private readonly transport: AcmeTransport,
+    private readonly directory: Directory,
+    private readonly key: Awaited<ReturnType<typeof importKey>>,
+  ) {}
+
+  /** Finds the account of a key, or registers it. So an authority that has lost its accounts needs no special case. */
+  static async open(
+    transport: AcmeTransport,
+    directory: Directory,
+    key: string,
+    email: string | null,
+  ): Promise<AcmeAccount> {
+    const account = new AcmeAccount(transport, directory, await importKey(key));
+    const wanted = email === null ? {} : { contact: [`mailto:${email}`] };
+    const { location, json } = await account.post<typeof wanted>(directory.newAccount, {
+      termsOfServiceAgreed: true,
+      ...wanted,
+    });
+    if (location === undefined) throw new Error("its answer lacks the account's URL");
+    account.#url = location;
+    if (wanted.contact && !Bun.deepEquals(json.contact, wanted.contact)) await account.post(location, wanted);
+    return account;
+  }
+
+  /** The answer to the challenge with this token (RFC 8555, 8.1). */
+  keyAuthorization(token: string): string {
+    return `${token}.${Bun.SHA256.hash(JSON.stringify(this.key.jwk), "base64url")}`;
+  }
+
+  /** Without a payload it only reads. Throws like `AcmeTransport.request`. */
+  async post<Json>(url: unknown, payload?: object): Promise<AcmeResponse<Json>> {
+    const { transport } = this;
+    for (let attempt = 1;; attempt++) {
+      if (transport.nonces.length === 0) await transport.request("HEAD", this.directory.newNonce);
+      try {
+        return await transport.request("POST", url, await this.#sign(url, transport.nonces.pop(), payload));
+      } catch (error) {
+        if (!(error instanceof AcmeError) || error.type !== "badNonce" || attempt === NONCE_ATTEMPTS_MAX) throw error;
+      }
+    }
+  }
+
+  async #sign(url: unknown, nonce: string | undefined, content: object | undefined): Promise<string> {
+    const signer = this.#url === undefined ? { jwk: this.key.jwk } : { kid: this.#url };
+    const header = base64Url(JSON.stringify({ alg: "ES256", nonce, url, ...signer }));
+    const payload = content === undefined ? "" : base64Url(JSON.stringify(content));
+    const signature = await crypto.subtle.sign(ES256, this.key.privateKey, Buffer.from(`${header}.${payload}`));
+    return JSON.stringify({ protected: header, payload, signature: base64Url(signature) });
+  }
+}

@@ -1,0 +1,18 @@
+/**
+ * A client of ACME (RFC 8555) with HTTP-01 challenges and renewal information (ARI, RFC 9773). It stores nothing and decides
+ * nothing: `certificates/` says when to order.
+ *
+ * `acme_transport.ts` makes bounded requests, `acme_account.ts` signs them, and `acme_client.ts` takes an order through its steps.
+ * **An order can be resumed** at any step from its URL and its key, also on another node.
+ *
+ * Turned down (decision 0122): npm's `acme-client`, which has no ARI and brings its own HTTP and crypto libraries.
+ */
+export {
+  AcmeClient,
+  type CertificateAuthority,
+  type Orders,
+  type PendingOrder,
+  type RenewalInfo,
+} from "./acme_client.ts";
+export { AcmeError } from "./acme_error.ts";
+export { newPrivateKey } from "./keys.ts";

@@ -1,0 +1,64 @@
+/** The agent's methods about the certificates of a public node: part of `AgentMethods`. */
+
+/** A host and its certificate. */
+export interface Domain {
+  host: string;
+  /** The services that publish the host. Empty for a certificate that only the user has named. */
+  services: string[];
+  /** "own": the user's. "plain": no authority certifies the name, so it is served without TLS. */
+  certificate: "acme" | "own" | "none" | "plain";
+  expiresAt: Date | null;
+  /** When the next order is due. */
+  renewsAt: Date | null;
+  /** Why the certificate is missing or is not renewed, in a sentence. */
+  error: string | null;
+}
+
+/** The settings of a public gateway that its agent needs. A port is null while its listener is not open. */
+export interface PublicGateway {
+  httpPort: number | null;
+  httpsPort: number | null;
+  acmeUrl: string;
+  acmeEmail: string | null;
+  /** An absolute path. */
+  acmeCa: string | null;
+}
+
+/** A node whose gateway is public. */
+export interface PublicNodeStatus {
+  node: string;
+  gateway: PublicGateway;
+  /** Whether the gateway has loaded the certificates of `domains`. */
+  isLoaded: boolean;
+  domains: Domain[];
+  /** The hosts whose orders are due or under way, and have not failed. */
+  ordering: string[];
+  /** Problems that concern all hosts. */
+  warnings: string[];
+}
+
+/** A certificate with its intermediates, and its private key, in PEM. */
+export interface CertificatePem {
+  chain: string;
+  key: string;
+}
+
+/** Everything that a public gateway serves on behalf of its agent. */
+export interface CertificateSet {
+  version: string;
+  certificates: { host: string; chain: string; key: string }[];
+  /** The key authorizations of open HTTP-01 challenges. Each begins with its token and a dot. */
+  challenges: string[];
+}
+
+/** A node is public while its gateway polls. */
+export interface DomainsApi {
+  /** Null if the gateway has the current version. */
+  pollCertificates(gateway: PublicGateway, version: string): Promise<CertificateSet | null>; // @local @idempotent
+  /** Null if this node is not public. */
+  publicNode(): Promise<PublicNodeStatus | null>; // @remote @idempotent
+  /** Sets the user's own certificate of a host; null removes it. */
+  setCertificate(host: string, pem: CertificatePem | null): Promise<void>; // @remote @idempotent
+  /** Orders a certificate now. Throws RESOURCE_EXHAUSTED if that would exceed a limit of the authority. */
+  renewCertificate(host: string): Promise<void>; // @remote
+}
