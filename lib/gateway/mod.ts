@@ -3,6 +3,8 @@
  * clients do not speak Cell's protocol and have no certificate. `docs/gateway.md`, `docs/monitoring.md` and
  * `docs/discovery.md` are the manuals.
  *
+ *     acme/          a client of certificate authorities
+ *     certificates/  orders, renews and shares certificates; the only part that runs in the agent, with `acme/`
  *     http_mapping/  how arguments and errors are written in HTTP
  *     cluster/       the gateway's view of the nodes and their services
  *     access/        the gate: Host, Origin and tokens

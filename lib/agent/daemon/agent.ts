@@ -5,6 +5,7 @@ import { home, initHome, type InitResult, keysDirectory, restrictSecretFiles, st
 import { BridgeProcesses, ReachRpcHandler } from "../socket_bridge/mod.ts";
 import type { Role, RoleHost } from "../../service/role/mod.ts";
 import { findWorkers, Supervisor } from "../supervisor/mod.ts";
+import { DomainsAdapter } from "./domains_adapter.ts";
 import { EventHubAdapter } from "./event_hub_adapter.ts";
 import { FleetWiring, heldBackOf } from "../fleet_adapter/mod.ts";
 import { PeerAgentAdapter } from "./peer_agent_adapter.ts";
@@ -41,6 +42,7 @@ export class Agent implements Role {
   #cluster: Cluster | undefined;
   #kept: FleetWiring | undefined;
   #events: EventHubAdapter | undefined;
+  #domains: DomainsAdapter | undefined;
   readonly #bridges: BridgeProcesses;
   #isServing = false;
   readonly #stopped = Promise.withResolvers<void>();
@@ -119,8 +121,10 @@ export class Agent implements Role {
     parts.push(new RegistryInstallService({ ...dependencies, isKept: (service) => this.#kept!.fleet.isKept(service) }));
     const events = this.#events = new EventHubAdapter(this.services, this.#cluster, log);
     this.services.announce = () => events.announce();
+    this.#domains = new DomainsAdapter({ ...dependencies, fleet: this.#kept.fleet, log });
     parts.push(
       ...this.#kept.parts,
+      this.#domains,
       events,
       events.methods,
       new ClusterService(this.#cluster),
@@ -225,6 +229,10 @@ export class Agent implements Role {
         this.services.supervisor.processes.inProcessRoles.resume();
       }
     }, EXECUTE_DELAY_MS);
+  }
+
+  certificateProblems(): string[] {
+    return this.#domains!.problems();
   }
 
   status(): NodeStatus {

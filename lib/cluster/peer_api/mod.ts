@@ -21,5 +21,11 @@ export { JOIN_SCHEMA, type JoinAnswer, type JoinRequest, KNOWS_ROOTS } from "./j
 export type { Condition, LocalNode } from "./local_node_interface.ts";
 export { peerClient } from "./peer_client.ts";
 export { type PeerAnswers, type PeerCaller, PeerHandlers } from "./peer_handlers.ts";
-export { OUTDATED_MAX, type PeerMethod, SEALED_FILE_BYTES_MAX } from "./peer_methods.ts";
+export {
+  CERTIFICATE_BATCH_MAX,
+  CERTIFICATE_RECORDS_MAX,
+  OUTDATED_MAX,
+  type PeerMethod,
+  SEALED_FILE_BYTES_MAX,
+} from "./peer_methods.ts";
 export { PEER_SCHEMA, type PeerApi, type PeerValue } from "./peer_schema.ts";

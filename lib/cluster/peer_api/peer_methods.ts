@@ -22,6 +22,10 @@ export interface PeerMethod extends Pick<Method, "params" | "result" | "resultSt
 export const SEALED_FILE_BYTES_MAX = 1 * MIB;
 /** The maximum number of processes in an answer to `outdated`. */
 export const OUTDATED_MAX = 16;
+/** The maximum number of certificate records on a node. A host has up to three for one authority. */
+export const CERTIFICATE_RECORDS_MAX = 4096;
+/** The maximum number of them in one call. */
+export const CERTIFICATE_BATCH_MAX = 16;
 
 const bytes = (maxLength: number) => ({ kind: "bytes", maxLength } as const);
 const text = (maxLength: number) => ({ kind: "string", maxLength } as const);
@@ -33,6 +37,13 @@ const eventBytes = bytes(12 * MIB);
 const roots = {
   kind: "object",
   properties: { digest: { type: text(32) }, list: { type: bytes(ROOTS_BYTES_MAX) } },
+} as const;
+const recordKey = text(1 * KIB);
+const recordVersion = { key: { type: recordKey }, version: { type: name } } as const;
+const certificateRecords = {
+  kind: "array",
+  items: { kind: "object", properties: { ...recordVersion, json: { type: text(512 * KIB) } } },
+  maxItems: CERTIFICATE_BATCH_MAX,
 } as const;
 
 /** Every method between agents. An older agent answers NOT_FOUND to a method that it does not have. */
@@ -150,6 +161,26 @@ export const PEER_METHODS = {
   },
   /** An item of the registry, such as "packages/HASH". Throws NOT_FOUND if this node does not offer it. */
   lend: { from: "agent", params: [{ name: "item", type: name }], result: piece, resultStream: true },
+
+  /** The versions of a public node's certificate records. Any other node throws NOT_FOUND; a public one answers only managers. */
+  certificateVersions: {
+    from: "agent",
+    params: [],
+    result: { kind: "array", items: { kind: "object", properties: recordVersion }, maxItems: CERTIFICATE_RECORDS_MAX },
+    idempotent: true,
+    timeoutMs: 2 * SECOND,
+  },
+  /** Merges the caller's certificate records, and returns those with the wanted keys. They contain private keys. */
+  exchangeCertificates: {
+    from: "manager",
+    params: [
+      { name: "records", type: certificateRecords },
+      { name: "wanted", type: { kind: "array", items: recordKey, maxItems: CERTIFICATE_BATCH_MAX } },
+    ],
+    result: certificateRecords,
+    idempotent: true,
+    timeoutMs: 5 * SECOND,
+  },
 
   /** A query about events. `lib/events` defines the encoding, and answers queries about dead letters to managers only. */
   askEvents: {

@@ -43,7 +43,7 @@ test("the metrics have OpenTelemetry's names, buckets from 1 µs on, and no labe
   totals.enter(report, [], 0);
   const self = fakeMember("pi");
   const cluster = { self, members: [self, fakeMember("vps", "failed")], hasAgent: true };
-  const sources = { accounts: totals.accounts, kept: [fakeKept()], answered: [], report, cluster };
+  const sources = { accounts: totals.accounts, kept: [fakeKept()], answered: [], domains: [], report, cluster };
   const text = exposition(metricFamilies(sources), "text");
   const labels = 'rpc_system_name="cell",rpc_method="hello/greet",rpc_response_status_code="OK",service="hello"';
   const buckets = text.split("\n").filter((line) => line.includes(`_bucket{${labels},`));

@@ -1,4 +1,4 @@
-import type { KeptService, MemberState } from "../../service/agent_api/mod.ts";
+import type { Domain, KeptService, MemberState } from "../../service/agent_api/mod.ts";
 import { SECOND } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import type { ProcessState } from "../../service/inspect/mod.ts";
@@ -14,18 +14,41 @@ const BOUNDS = [...BOUNDS_MICROS.map((micros) => boundText(micros / MICROS_PER_S
 const STATES: readonly ProcessState[] = ["starting", "up", "degraded", "draining", "down", "crash-looping", "silent"];
 const MEMBER_STATES: readonly MemberState[] = ["alive", "suspect", "failed", "left"];
 
-/** The sources of one answer. `accounts`, `kept` and `answered` have only the services that the request may see. */
+/** The sources of one answer. `accounts`, `kept`, `answered` and `domains` have only the services that the request may see. */
 export interface MetricSources {
   readonly accounts: readonly ServiceCounters[];
   readonly kept: readonly KeptService[];
   readonly answered: readonly RequestCount[];
+  readonly domains: readonly Domain[];
   readonly report: NodeReport;
   readonly cluster: Pick<ClusterState, "self" | "members" | "hasAgent">;
 }
 
 /** Every metric. No label is named `instance` or `job`: Prometheus gives those to the target. */
 export function metricFamilies(sources: MetricSources): Family[] {
-  return [...serviceFamilies(sources), ...clusterFamilies(sources), requestFamily(sources)];
+  return [
+    ...serviceFamilies(sources),
+    ...clusterFamilies(sources),
+    requestFamily(sources),
+    ...certificateFamilies(sources),
+  ];
+}
+
+function certificateFamilies({ domains }: MetricSources): Family[] {
+  return [{
+    name: "cell_certificate_expiry_timestamp_seconds",
+    type: "gauge",
+    unit: "seconds",
+    help: "When the certificate of a host expires.",
+    samples: domains.flatMap(({ host, expiresAt }) =>
+      expiresAt ? [{ labels: { host }, value: expiresAt.getTime() / SECOND }] : []
+    ),
+  }, {
+    name: "cell_certificate_failing",
+    type: "gauge",
+    help: "1 if the last order for a host has failed, or its own certificate is about to expire.",
+    samples: domains.map(({ host, error }) => ({ labels: { host }, value: Number(error !== null) })),
+  }];
 }
 
 function requestFamily({ answered }: MetricSources): Family {

@@ -9,7 +9,10 @@ import { readTotals, writeTotals } from "./totals_file.ts";
 import { metricFamilies } from "./metric_families.ts";
 
 /** Adds `GET /metrics`. Each request looks at the processes anew. */
-export function serveMetrics({ name, routes, view, requests, log }: Gateway, poller: ClusterPoller): StartedPart {
+export function serveMetrics(
+  { name, routes, view, requests, settings, log }: Gateway,
+  poller: ClusterPoller,
+): StartedPart {
   const path = join(cacheDirectory(), `${name}-totals.json`);
   const totals = readTotals(path, performance.now());
   let warning = "";
@@ -40,7 +43,10 @@ export function serveMetrics({ name, routes, view, requests, log }: Gateway, pol
     const kept = poller.kept.filter(({ name }) => grant.maySee(name));
     const format = formatFor(c.req.header("accept"));
     const answered = requests.counts.filter(({ service }) => grant.maySee(service));
-    const text = exposition(metricFamilies({ accounts, kept, answered, report, cluster: view.state }), format);
+    // `cell_agent_up` tells of an agent that does not answer.
+    const status = settings.isPublic ? await view.agent?.publicNode().catch(() => null) : null;
+    const domains = (status?.domains ?? []).filter(({ services }) => services.some((service) => grant.maySee(service)));
+    const text = exposition(metricFamilies({ accounts, kept, answered, domains, report, cluster: view.state }), format);
     return c.body(text, 200, { "Content-Type": CONTENT_TYPES[format], "Cache-Control": "no-store" });
   });
   return { stop: save };

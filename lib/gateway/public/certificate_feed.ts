@@ -1,18 +1,87 @@
+import { resolve } from "node:path";
+import { answerWithin, isLocalName, MS, SECOND, toCellError, wildcardOf } from "../../base/mod.ts";
+import { home } from "../../host/home/mod.ts";
+import type { CertificateSet, PublicGateway } from "../../service/agent_api/mod.ts";
+import type { Gateway } from "../context/mod.ts";
 import type { ServedCertificate } from "../port/mod.ts";
 
-/** The certificates and challenges of this node. */
+const POLL_MS = 1 * SECOND;
+/** A request for an unknown challenge causes a poll. Anybody can send such requests, so polls keep this distance. */
+const POLL_MS_MIN = 50 * MS;
+/** Such a request waits no longer for the agent. */
+const CHALLENGE_WAIT_MS = 3 * SECOND;
+
+/** The certificates and challenges that the agent has for this gateway. While no agent answers, the last ones stay. */
 export class CertificateFeed {
-  certificates: readonly ServedCertificate[] = [];
-  /** Called with each new list. */
+  /** Called with each new list. The agent hears that the list is in use when this has resolved. */
   onChange: (certificates: readonly ServedCertificate[]) => Promise<void> = () => Promise.resolve();
+  #set: CertificateSet = { version: "", certificates: [], challenges: [] };
+  #hosts: ReadonlySet<string> = new Set();
+  #failure = "";
+  #running: Promise<void> = Promise.resolve();
+  #next: Promise<void> | undefined;
+
+  constructor(private readonly gateway: Pick<Gateway, "view" | "settings" | "listeners" | "stopping" | "log">) {}
+
+  get certificates(): readonly ServedCertificate[] {
+    return this.#set.certificates;
+  }
+
+  /** Resolves after the next poll, and goes on polling until the gateway stops. */
+  follow(): Promise<void> {
+    const timer = setInterval(() => void this.poll(), POLL_MS).unref();
+    this.gateway.stopping.addEventListener("abort", () => clearInterval(timer));
+    return this.poll();
+  }
+
+  /** Resolves after a poll that has begun after this call. */
+  poll(): Promise<void> {
+    if (this.#next !== undefined) return this.#next;
+    const next = this.#next = this.#running.then(() => (this.#next = undefined, this.#ask()));
+    this.#running = next.then(() => Bun.sleep(POLL_MS_MIN));
+    return next;
+  }
 
   /** Whether a host is served over plain HTTP: no authority certifies it, and it has no certificate of the user's. */
   isPlain(host: string): boolean {
-    return /\.(?:localhost|local|home\.arpa|internal)$|^[\d.]+$|^[^.]+$/.test(host);
+    return isLocalName(host) && this.#set.version !== "" && !this.#hosts.has(host) &&
+      !this.#hosts.has(wildcardOf(host));
   }
 
   /** The answer to an HTTP-01 challenge; undefined if no order has this token. */
-  challengeAnswer(_token: string): Promise<string | undefined> {
-    return Promise.resolve(undefined);
+  async challengeAnswer(token: string): Promise<string | undefined> {
+    const find = (): string | undefined => this.#set.challenges.find((answer) => answer.startsWith(`${token}.`));
+    if (find() === undefined) await answerWithin(this.poll(), CHALLENGE_WAIT_MS);
+    return find();
+  }
+
+  async #ask(): Promise<void> {
+    const { view, stopping, log } = this.gateway;
+    if (stopping.aborted) return;
+    try {
+      const changed = await view.agent?.pollCertificates(this.#settings(), this.#set.version);
+      this.#failure = "";
+      if (!changed) return;
+      this.#set = { ...this.#set, challenges: changed.challenges };
+      if (!Bun.deepEquals(changed.certificates, this.certificates)) await this.onChange(changed.certificates);
+      this.#set = changed;
+      this.#hosts = new Set(changed.certificates.map(({ host }) => host));
+    } catch (error) {
+      const { code, message } = toCellError(error);
+      // An agent that restarts is no failure.
+      if (code === "UNAVAILABLE" || code === "CANCELLED" || message === this.#failure) return;
+      log(`warn: loading the certificates: ${this.#failure = message}`);
+    }
+  }
+
+  #settings(): PublicGateway {
+    const { listeners, settings: { acmeUrl, acmeEmail = null, acmeCa } } = this.gateway;
+    return {
+      httpPort: listeners.addressOf("public_http")?.port ?? null,
+      httpsPort: listeners.addressOf("public_https")?.port ?? null,
+      acmeUrl,
+      acmeEmail,
+      acmeCa: acmeCa === undefined ? null : resolve(home(), acmeCa),
+    };
   }
 }

@@ -6,7 +6,8 @@ import { PublicRequests } from "./public_requests.ts";
 
 /** Opens the two public listeners. */
 export async function servePublic(gateway: Gateway, serving: SiteServing): Promise<void> {
-  const feed = new CertificateFeed();
+  const feed = new CertificateFeed(gateway);
+  await feed.poll();
   const requests = new PublicRequests(gateway, serving, feed);
   await gateway.listeners.open("public_https", async (address) => {
     const port = await PublicPort.open(address, requests.https, feed.certificates);
@@ -14,4 +15,5 @@ export async function servePublic(gateway: Gateway, serving: SiteServing): Promi
     return port;
   });
   await gateway.listeners.open("public_http", (address) => PublicPort.open(address, requests.http));
+  await feed.follow();
 }

@@ -1,5 +1,5 @@
 import { Hono } from "hono";
-import { formatAddress } from "../../base/mod.ts";
+import { CellError, formatAddress } from "../../base/mod.ts";
 import { dataDirectory, initHome } from "../../host/home/mod.ts";
 import type { Role, RoleEntry, RoleHost } from "../../service/role/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
@@ -44,6 +44,10 @@ export class GatewayRole implements Role {
   async #start({ claim, env, log }: RoleHost): Promise<readonly object[]> {
     const node = initHome();
     const settings = gatewaySettings(env, node.gateway);
+    if (settings.isPublic && claim.name !== "gateway") {
+      const why = "other nodes find a public gateway by the name gateway. Leave out --name, or add --no-public.";
+      throw new CellError("INVALID_ARGUMENT", `starting ${claim.name}: ${why}`);
+    }
     // Other nodes know a caller by the service in its certificate.
     setOwnService(claim.name, claim.instance);
     const stopping = this.#stopping.signal;

@@ -1,5 +1,6 @@
 import type { AgentApi } from "./supervision_api.ts";
 import type { ClusterApi } from "./cluster_api.ts";
+import type { DomainsApi } from "./domains_api.ts";
 import type { EventsApi } from "./events_api.ts";
 import type { FleetApi } from "./fleet_api.ts";
 import type { AuthorityApi } from "./authority_api.ts";
@@ -24,4 +25,5 @@ export type AgentMethods =
   & AuthorityApi
   & ReadingsApi
   & SitesApi
+  & DomainsApi
   & EventsApi;

@@ -1,0 +1,113 @@
+import { CellError, Notifier, parseBoolean, SECOND } from "../../base/mod.ts";
+import { type Fleet, obeys } from "../../cluster/fleet/mod.ts";
+import type { Cluster } from "../../cluster/mod.ts";
+import type { PeerGateway, PublicNode } from "../../gateway/certificates/mod.ts";
+import { keysDirectory, type NodeSettings } from "../../host/home/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import type {
+  CertificatePem,
+  CertificateSet,
+  DomainsApi,
+  PublicGateway,
+  PublicNodeStatus,
+} from "../../service/agent_api/mod.ts";
+import type { LocalServices } from "../services/mod.ts";
+
+const GATEWAY = "gateway";
+/** For so long after its start, an agent that expects a public gateway waits for it before it says that there is none. */
+const FIRST_POLL_MS_MAX = 8 * SECOND;
+
+/** The parts of the agent that certificates need. */
+export interface DomainsAdapterOptions {
+  readonly local: LocalServices;
+  readonly cluster: Cluster;
+  readonly fleet: Fleet;
+  readonly settings: NodeSettings;
+  log(line: string): void;
+}
+
+/** Connects `lib/gateway/certificates` with this agent's sites and network. The first poll of a public gateway loads it. */
+export class DomainsAdapter implements DomainsApi {
+  readonly #startedAtMs = performance.now();
+  /** Notified by each poll of a gateway that has tried to open its listeners. */
+  readonly #polled = new Notifier();
+  #node: PublicNode | undefined;
+
+  constructor(private readonly options: DomainsAdapterOptions) {
+    options.cluster.answer({
+      certificateVersions: (caller) => {
+        const { exchange } = this.#public();
+        caller.assertManager();
+        return exchange.versions();
+      },
+      exchangeCertificates: (_caller, records, wanted) => this.#public().exchange.answer(records, wanted),
+    });
+  }
+
+  /** The lines for `cell health`. */
+  problems(): string[] {
+    return this.#node?.isPublic ? this.#node.problems() : [];
+  }
+
+  async pollCertificates(gateway: PublicGateway, version: string): Promise<CertificateSet | null> {
+    const node = this.#node ?? await this.#load(gateway);
+    await this.options.fleet.loaded();
+    const changed = node.poll(gateway, version);
+    if (!this.options.local.isEnding) void outsideCalls(() => node.work());
+    if (version !== "") this.#polled.notify();
+    return changed;
+  }
+
+  async publicNode(): Promise<PublicNodeStatus | null> {
+    const { local, cluster, fleet, settings } = this.options;
+    const option = local.supervisor.deployed.get(GATEWAY)?.releases.at(-1)?.env["GATEWAY_PUBLIC"];
+    if (option === undefined ? settings.gateway?.isPublic : parseBoolean(option)) {
+      await this.#polled.after(0, fleet.ended, Math.max(0, this.#startedAtMs + FIRST_POLL_MS_MAX - performance.now()));
+    }
+    return this.#node?.isPublic ? { node: cluster.name, ...this.#node.status() } : null;
+  }
+
+  setCertificate(host: string, pem: CertificatePem | null): Promise<void> {
+    return outsideCalls(() => this.#public().setOwn(host, pem));
+  }
+
+  renewCertificate(host: string): Promise<void> {
+    return outsideCalls(() => this.#public().renew(host));
+  }
+
+  #public(): PublicNode {
+    if (this.#node?.isPublic) return this.#node;
+    throw new CellError("NOT_FOUND", `no public gateway runs on ${this.options.cluster.name}`);
+  }
+
+  async #load(gateway: PublicGateway): Promise<PublicNode> {
+    const { local, cluster, fleet, log } = this.options;
+    const { PublicNode, sealedFiles } = await import("../../gateway/certificates/mod.ts");
+    const { AcmeClient } = await import("../../gateway/acme/mod.ts");
+    return this.#node ??= new PublicNode(gateway, {
+      files: sealedFiles(keysDirectory(), log),
+      authorityFor: (settings) => new AcmeClient(settings, fleet.ended),
+      sites: () => local.sites.owners().sites(),
+      gateways: () => this.#otherGateways(),
+      knowsCluster: () => fleet.session?.core.spreader.isListening !== true,
+      nodeId: () => fleet.session?.core.self.id ?? "",
+      removedNodes: () => cluster.network?.revoked() ?? [],
+      wallMs: Date.now,
+      steadyMs: () => performance.now(),
+      log,
+    });
+  }
+
+  #otherGateways(): PeerGateway[] {
+    const remoteNodes = this.options.cluster.network?.remoteNodes;
+    const self = this.options.fleet.session?.core.self;
+    if (remoteNodes === undefined || self === undefined) return [];
+    const nodes = new Map(remoteNodes.instances(GATEWAY).map(({ nodeId, node }) => [nodeId, node]));
+    return [...nodes].map(([id, name]) => ({
+      id,
+      name,
+      isManager: obeys(self, { id, name }),
+      agent: () => remoteNodes.agentOf(id),
+    }));
+  }
+}

@@ -1,0 +1,84 @@
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { createSecureContext } from "node:tls";
+import { CellError, MINUTE, orElse, shortened, succeeds, wildcardOf } from "../../base/mod.ts";
+import { readPem } from "../../net/identity/mod.ts";
+import type { CertificatePem } from "../../service/agent_api/mod.ts";
+
+const CHAIN_LENGTH_MAX = 8;
+/** The issuer's clock may be ahead by so much. */
+const SKEW_MS_MAX = 10 * MINUTE;
+
+/** A checked certificate. Its chain begins with the leaf. */
+export interface Certificate extends Readonly<CertificatePem> {
+  readonly serial: string;
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+  /** Whether the leaf points to an issuer's certificate that the chain lacks. Many clients then refuse it. */
+  readonly lacksIntermediate: boolean;
+}
+
+/** Finds the key's certificate and its issuers, in any order. Throws INVALID_ARGUMENT unless TLS can use them for `host`. */
+export function readCertificate(host: string, pem: CertificatePem): Certificate {
+  const all = readPem(pem.chain, "CERTIFICATE").map((der) => orElse(() => new X509Certificate(der), undefined));
+  if (all.length === 0 || !all.every((one) => one !== undefined)) {
+    throw unusable(host, "found no whole certificate in PEM");
+  }
+  if (/BEGIN ENCRYPTED|Proc-Type: 4,ENCRYPTED/.test(pem.key)) {
+    throw unusable(host, "its key has a passphrase. Remove it: openssl pkey -in KEY -out NEW_KEY");
+  }
+  const privateKey = orElse(() => createPrivateKey(pem.key), undefined);
+  if (privateKey === undefined) throw unusable(host, "found no whole private key in PEM");
+  const leaf = all.find((one) => orElse(() => one.checkPrivateKey(privateKey), false));
+  if (leaf === undefined) throw unusable(host, "the key belongs to another certificate");
+  const names = (leaf.subjectAltName ?? "").toLowerCase().split(", ").flatMap((name) =>
+    /^dns:(.*)/.exec(name)?.[1] ?? []
+  );
+  if (!names.includes(host) && !names.includes(wildcardOf(host))) {
+    throw unusable(
+      host,
+      names.length === 0 ? "it has no DNS name in its subjectAltName" : `it is for ${shortened(names.join(", "), 200)}`,
+    );
+  }
+  const path = pathFrom(leaf, all);
+  const chain = path.map((one) => `${one.toString().trim()}\n`).join("");
+  const key = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+  if (!succeeds(() => createSecureContext({ cert: chain, key }))) {
+    throw unusable(host, "TLS does not support its kind of key");
+  }
+  return {
+    chain,
+    key,
+    serial: leaf.serialNumber,
+    notBeforeMs: leaf.validFromDate.getTime(),
+    notAfterMs: leaf.validToDate.getTime(),
+    lacksIntermediate: path.length === 1 && /CA Issuers/.test(leaf.infoAccess ?? ""),
+  };
+}
+
+/** As `readCertificate`, for one that is about to replace a working one: it also has to be valid now. */
+export function checkOwnCertificate(host: string, pem: CertificatePem, nowMs: number): Certificate {
+  const certificate = readCertificate(host, pem);
+  const { notBeforeMs, notAfterMs } = certificate;
+  if (nowMs > notAfterMs) throw unusable(host, `it expired at ${timeText(notAfterMs)}`);
+  if (nowMs < notBeforeMs - SKEW_MS_MAX) throw unusable(host, `it is not valid before ${timeText(notBeforeMs)}`);
+  return certificate;
+}
+
+/** "2027-03-26 10:42 UTC" */
+export function timeText(timeMs: number): string {
+  return `${new Date(timeMs).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+}
+
+function pathFrom(leaf: X509Certificate, all: readonly X509Certificate[]): X509Certificate[] {
+  const path = [leaf];
+  while (path.length < CHAIN_LENGTH_MAX) {
+    const issuer = all.find((one) => path.at(-1)!.checkIssued(one) && !path.some(({ raw }) => raw.equals(one.raw)));
+    if (issuer === undefined) break;
+    path.push(issuer);
+  }
+  return path;
+}
+
+function unusable(host: string, why: string): CellError {
+  return new CellError("INVALID_ARGUMENT", `reading the certificate for ${host}: ${why}`);
+}

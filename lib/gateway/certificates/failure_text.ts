@@ -1,0 +1,42 @@
+import { errorCode, shortened, toCellError } from "../../base/mod.ts";
+import { AcmeError } from "../acme/mod.ts";
+
+/** Some authorities report a name without an address as a failed connection. */
+const NO_ADDRESS = /could not resolve|no such host|NXDOMAIN|no valid (?:A|IP)/i;
+
+/** Why an order has failed and what to do, in a sentence. The words of the authority follow in parentheses. */
+export function failureText(error: unknown, host: string, authorityUrl: string): string {
+  if (error instanceof AcmeError) return `${refusalText(error, host, authorityUrl)} (${error.message})`;
+  const code = String(errorCode(error));
+  const advice = /^CERT_(?:HAS_EXPIRED|NOT_YET_VALID)$/.test(code)
+    ? `: check the clock of this node, which says ${new Date().toISOString().slice(0, 10)}`
+    : /SELF_SIGNED|UNABLE_TO_(?:GET|VERIFY)/.test(code)
+    ? ": if it is your own authority, name its root in acme_ca"
+    : "";
+  return `the authority at ${authorityUrl} cannot be reached${advice} (${shortened(toCellError(error).message, 200)})`;
+}
+
+function refusalText(
+  { type, message, status, isRateLimit, isTemporary }: AcmeError,
+  host: string,
+  authorityUrl: string,
+): string {
+  if (isRateLimit) return "a limit of the authority is reached: Cell orders again when it ends";
+  if (type === "dns" || NO_ADDRESS.test(message)) {
+    return `the name does not lead here: give ${host} an A or AAAA record with the address of a public node`;
+  }
+  if (type === "connection") {
+    return `port 80 is closed at an address of ${host}: open it in the firewall, or correct the A and AAAA records`;
+  }
+  if (status === "invalid" && ["unauthorized", "incorrectResponse", "tls"].includes(type)) {
+    return `the name does not lead here: another server answers at port 80 of ${host}, so check its A and AAAA records`;
+  }
+  if (type === "caa") return `a CAA record of ${host} forbids this authority`;
+  if (type === "rejectedIdentifier") {
+    return "the authority does not certify this name: use a domain of your own, or a name that ends in .internal";
+  }
+  if (type === "invalidContact" || type === "unsupportedContact") {
+    return "the authority refuses the address in acme_email";
+  }
+  return `the authority at ${authorityUrl} ${isTemporary ? "is unavailable" : "has refused the order"}`;
+}

@@ -1,0 +1,100 @@
+/** Which certificate each host gets, and what users are told about it. */
+import { DAY, isLocalName, wildcardOf } from "../../base/mod.ts";
+import type { CertificateSet, Domain, HttpSite } from "../../service/agent_api/mod.ts";
+import { type Certificate, timeText } from "./certificate.ts";
+import type { RecordStore } from "./record_store.ts";
+import type { Renewer } from "./renewer.ts";
+
+/** A node orders certificates for so many hosts. */
+export const ORDERED_HOSTS_MAX = 1000;
+/** The end of a user's own certificate is a problem so long before, or in the last third of a shorter life. */
+const OWN_WARNING_MS = 21 * DAY;
+
+/** A host, and the certificate that it is served with. */
+export interface HostCertificate {
+  readonly host: string;
+  /** Empty for a host that no service publishes. */
+  readonly services: string[];
+  readonly kind: Domain["certificate"];
+  readonly certificate: Certificate | undefined;
+}
+
+/** The published hosts and those of the user's own certificates, sorted. */
+export function hostCertificates(
+  sites: readonly HttpSite[],
+  store: RecordStore,
+  authorityUrl: string,
+): HostCertificate[] {
+  const claims = Map.groupBy(
+    sites.flatMap(({ service, hosts }) => hosts.map((host) => ({ service, host }))),
+    ({ host }) => host,
+  );
+  const wildcards = [...claims.keys()].filter((host) => host.startsWith("*.")).sort((one, other) =>
+    other.length - one.length
+  );
+  const ownHosts = store.all("own").flatMap(({ host, value }) => value === null ? [] : [host]);
+  // After a change of the authority, the old certificate serves until the new one has come.
+  const issued = store.all("issued").sort((one, other) => one.value.notAfterMs - other.value.notAfterMs);
+  const ofAnyAuthority = new Map(issued.map(({ host, value }) => [host, value]));
+  return [...new Set([...claims.keys(), ...ownHosts])].sort().map((host) => {
+    const claimed = claims.get(host) ?? claims.get(
+      wildcards.find((pattern) => host.endsWith(pattern.slice(1))) ?? "",
+    ) ?? [];
+    const own = store.get("own", host)?.value ?? store.get("own", wildcardOf(host))?.value;
+    const certificate = own ?? store.get("issued", host, authorityUrl)?.value ?? ofAnyAuthority.get(host);
+    const kind = own ? "own" : certificate ? "acme" : isLocalName(host) ? "plain" : "none";
+    return { host, services: [...new Set(claimed.map(({ service }) => service))], kind, certificate };
+  });
+}
+
+/** The hosts whose certificates come from the authority. HTTP-01 cannot validate a wildcard. */
+export function orderedHosts(hosts: readonly HostCertificate[]): string[] {
+  const ofKind = (wanted: Domain["certificate"]): string[] =>
+    hosts.flatMap(({ host, kind }) => kind === wanted ? [host] : []);
+  return [...ofKind("acme"), ...ofKind("none").filter((host) => !host.startsWith("*."))].slice(0, ORDERED_HOSTS_MAX);
+}
+
+/** The certificates of the published hosts. */
+export function servedCertificates(hosts: readonly HostCertificate[]): CertificateSet["certificates"] {
+  return hosts.flatMap(({ host, services, certificate }) =>
+    certificate && services.length > 0 ? [{ host, chain: certificate.chain, key: certificate.key }] : []
+  );
+}
+
+/** The row of `cell domains`. */
+export function domainOf(entry: HostCertificate, renewer: Renewer | undefined, nowMs: number): Domain {
+  const { host, services, kind, certificate } = entry;
+  return {
+    host,
+    services,
+    certificate: kind,
+    expiresAt: certificate === undefined ? null : new Date(certificate.notAfterMs),
+    renewsAt: renewer === undefined ? null : new Date(Math.max(renewer.orderAtMs, nowMs)),
+    error:
+      (renewer === undefined ? unrenewedProblem(entry, nowMs) : renewer.error ?? clockProblem(certificate, nowMs)) ??
+        null,
+  };
+}
+
+/** A clock that is far behind keeps a node from trusting the authority, so the node never learns that a renewal is due. */
+function clockProblem(certificate: Certificate | undefined, nowMs: number): string | undefined {
+  const isBehind = certificate !== undefined && nowMs < certificate.notBeforeMs - DAY;
+  return isBehind
+    ? `the clock of this node says ${timeText(nowMs)}: set it, or the certificate is not renewed`
+    : undefined;
+}
+
+function unrenewedProblem({ host, kind, certificate }: HostCertificate, nowMs: number): string | undefined {
+  const command = `cell domains cert '${host}' CHAIN KEY`;
+  if (kind === "plain") return undefined;
+  if (kind !== "own") {
+    return host.startsWith("*.")
+      ? `a wildcard needs a certificate of your own: ${command}`
+      : `Cell orders certificates for at most ${ORDERED_HOSTS_MAX} hosts`;
+  }
+  const { notBeforeMs, notAfterMs } = certificate!;
+  if (notAfterMs - nowMs > Math.min(OWN_WARNING_MS, (notAfterMs - notBeforeMs) / 3)) return undefined;
+  return `your own certificate ${nowMs > notAfterMs ? "expired" : "expires"} at ${
+    timeText(notAfterMs)
+  }. Replace it: ${command}`;
+}

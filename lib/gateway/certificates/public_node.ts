@@ -1,0 +1,192 @@
+import { CellError, DAY, didYouMean, SECOND } from "../../base/mod.ts";
+import type {
+  CertificatePem,
+  CertificateSet,
+  HttpSite,
+  PublicGateway,
+  PublicNodeStatus,
+} from "../../service/agent_api/mod.ts";
+import type { CertificateAuthority } from "../acme/mod.ts";
+import { checkOwnCertificate, timeText } from "./certificate.ts";
+import {
+  domainOf,
+  type HostCertificate,
+  hostCertificates,
+  orderedHosts,
+  servedCertificates,
+} from "./host_certificates.ts";
+import { type PeerGateway, RecordExchange } from "./record_exchange.ts";
+import { type RecordFiles, RecordStore } from "./record_store.ts";
+import { Renewer, type RenewerOptions } from "./renewer.ts";
+
+/** The node stays public for so long after its gateway's last poll, which covers a restart of the gateway. */
+const POLL_GAP_MS_MAX = 5 * SECOND;
+const HOSTS_AT_ONCE = 4;
+/** The failures of a host that is no longer published count for so long, as the authority's longest limit does. */
+const ATTEMPT_KEPT_MS = 7 * DAY;
+
+/** The dependencies of a `PublicNode`. */
+export interface PublicNodeOptions extends Pick<RenewerOptions, "nodeId" | "removedNodes" | "steadyMs" | "log"> {
+  readonly files: RecordFiles;
+  authorityFor(gateway: PublicGateway): CertificateAuthority;
+  sites(): HttpSite[];
+  gateways(): PeerGateway[];
+  /** False while a starting node has not heard of the others. They may have the certificate that it lacks. */
+  knowsCluster(): boolean;
+  wallMs(): number;
+}
+
+/** What follows from the sites and the records. `inputs` changes with either. */
+interface View {
+  readonly inputs: string;
+  readonly hosts: readonly HostCertificate[];
+  readonly served: CertificateSet;
+}
+
+/** The certificates of a public node. It has no timer: each poll of its gateway starts the work that is due. */
+export class PublicNode {
+  readonly exchange: RecordExchange;
+  readonly #store: RecordStore;
+  readonly #working = new Set<string>();
+  #renewers = new Map<string, Renewer>();
+  #authority: CertificateAuthority;
+  #polled = { atMs: -Infinity, version: "" };
+  #view: View | undefined;
+
+  constructor(private gateway: PublicGateway, private readonly options: PublicNodeOptions) {
+    this.#store = new RecordStore(options.files, options.log);
+    this.exchange = new RecordExchange(this.#store, options.gateways, options.steadyMs);
+    this.#authority = options.authorityFor(gateway);
+  }
+
+  get isPublic(): boolean {
+    return this.options.steadyMs() - this.#polled.atMs < POLL_GAP_MS_MAX;
+  }
+
+  /** See `DomainsApi.pollCertificates`. */
+  poll(gateway: PublicGateway, version: string): CertificateSet | null {
+    if ((["acmeUrl", "acmeEmail", "acmeCa"] as const).some((name) => gateway[name] !== this.gateway[name])) {
+      [this.#authority, this.#renewers, this.#view] = [this.options.authorityFor(gateway), new Map(), undefined];
+    }
+    this.gateway = gateway;
+    this.#polled = { atMs: this.options.steadyMs(), version };
+    const { served } = this.#current();
+    return served.version === version ? null : served;
+  }
+
+  /** Starts the work that is due, and resolves when it is done. Never throws. */
+  async work(): Promise<void> {
+    const started = [this.exchange.runIfDue(), this.#store.flush()];
+    // Without the HTTP listener, an order would only use up the authority's limit on failed validations.
+    for (const [host, renewer] of this.gateway.httpPort !== null && this.options.knowsCluster() ? this.#renewers : []) {
+      if (this.#working.has(host) || !renewer.hasWork() || this.#working.size >= HOSTS_AT_ONCE) continue;
+      this.#working.add(host);
+      started.push(renewer.work().finally(() => this.#working.delete(host)));
+    }
+    await Promise.all(started);
+  }
+
+  status(): Omit<PublicNodeStatus, "node"> {
+    const { gateway, exchange: { excluded } } = this;
+    const { hosts, served } = this.#current();
+    const nowMs = this.#nowMs();
+    const due = new Set([...this.#renewers].flatMap(([host, renewer]) => renewer.orderAtMs <= nowMs ? [host] : []));
+    const domains = hosts.map((entry) => domainOf(entry, this.#renewers.get(entry.host), nowMs));
+    for (const domain of gateway.httpPort === null ? domains.filter(({ host }) => due.has(host)) : []) {
+      domain.error = "port 80 is closed: the gateway could not open its public HTTP listener, and cell health says why";
+    }
+    const warnings = excluded.map((name) =>
+      `the public node ${name} shares no certificates or challenges with this one: each needs the other among its managers`
+    );
+    if (this.#store.diskError) warnings.push(`certificates would be lost in a restart: ${this.#store.diskError}`);
+    const ordering = domains.flatMap(({ host, error }) => due.has(host) && error === null ? [host] : []);
+    return { gateway, isLoaded: served.version === this.#polled.version, domains, ordering, warnings };
+  }
+
+  /** The lines for `cell health`. */
+  problems(): string[] {
+    const { domains, warnings } = this.status();
+    return domains.flatMap(({ host, services, certificate, expiresAt, error }) => {
+      if (error === null || services.length === 0) return [];
+      if (expiresAt === null) return `${host} has no certificate: ${error}`;
+      if (certificate === "own") return `${host}: ${error}`;
+      return `the certificate of ${host} is valid until ${
+        timeText(expiresAt.getTime())
+      }, and its renewal has failed: ${error}`;
+    }).concat(warnings);
+  }
+
+  /** See `DomainsApi.setCertificate`. */
+  async setOwn(host: string, pem: CertificatePem | null): Promise<void> {
+    const certificate = pem && checkOwnCertificate(host, pem, this.#nowMs());
+    // The new version has to follow the latest one of any node, whatever the clocks say.
+    await this.exchange.run();
+    await this.#store.put("own", host, "", certificate, this.#nowMs());
+    await this.exchange.run();
+    const { diskError } = this.#store;
+    if (diskError) {
+      throw new CellError("FAILED_PRECONDITION", `the change for ${host} would be lost in a restart: ${diskError}`);
+    }
+  }
+
+  /** See `DomainsApi.renewCertificate`. */
+  async renew(host: string): Promise<void> {
+    await this.exchange.run();
+    const hosts = this.#current().hosts.map((entry) => entry.host);
+    if (!hosts.includes(host)) {
+      throw new CellError("NOT_FOUND", `no service publishes ${host}.${didYouMean(host, hosts)}`);
+    }
+    const renewer = this.#renewers.get(host);
+    if (renewer === undefined) {
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `Cell orders no certificate for ${host}. cell domains cert sets one of your own.`,
+      );
+    }
+    await renewer.force();
+  }
+
+  #nowMs(): number {
+    return this.#authority.nowMs ?? this.options.wallMs();
+  }
+
+  #current(): View {
+    const sites = this.options.sites();
+    const inputs = `${this.#store.revision} ${JSON.stringify(sites)}`;
+    if (this.#view?.inputs === inputs) return this.#view;
+    const hosts = hostCertificates(sites, this.#store, this.gateway.acmeUrl);
+    this.#renewers = new Map(
+      orderedHosts(hosts).map((host) => [host, this.#renewers.get(host) ?? this.#newRenewer(host)]),
+    );
+    this.#forgetUnused();
+    const challenges = this.#store.all("attempt").flatMap(({ value }) => value.order?.challenge || []);
+    const content = { certificates: servedCertificates(hosts), challenges };
+    return this.#view = {
+      inputs,
+      hosts,
+      served: { version: Bun.SHA256.hash(JSON.stringify(content), "hex"), ...content },
+    };
+  }
+
+  #newRenewer(host: string): Renewer {
+    const { exchange, gateway: { acmeUrl: authorityUrl } } = this;
+    return new Renewer(host, {
+      ...this.options,
+      authority: this.#authority,
+      authorityUrl,
+      store: this.#store,
+      exchange,
+      nowMs: () => this.#nowMs(),
+    });
+  }
+
+  /** A certificate stays until it expires, so that a host can come back without an order. Only the authority's clock decides. */
+  #forgetUnused(): void {
+    const { nowMs = 0 } = this.#authority;
+    const outdated = [
+      ...this.#store.all("issued").filter(({ value }) => value.notAfterMs < nowMs),
+      ...this.#store.all("attempt").filter(({ version }) => parseInt(version) + ATTEMPT_KEPT_MS < nowMs),
+    ];
+    for (const { key, host } of outdated) if (!this.#renewers.has(host)) this.#store.forget(key);
+  }
+}

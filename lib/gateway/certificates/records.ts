@@ -1,0 +1,110 @@
+/**
+ * The key of a record is "KIND HOST AUTHORITY", where the authority is its directory's URL. So a change of `acme_url` causes new
+ * orders, and two nodes with different authorities do not replace each other's certificates.
+ */
+import { createPrivateKey } from "node:crypto";
+import { MalformedError } from "../../base/mod.ts";
+import type { PendingOrder } from "../acme/mod.ts";
+import { type Certificate, readCertificate } from "./certificate.ts";
+
+/** The key with which all public nodes sign in at an authority. */
+export interface Account {
+  readonly key: string;
+  /** The nodes that were removed from the cluster before the key was made, and so cannot have it. */
+  readonly removedNodes: readonly string[];
+}
+
+/** An order under way. */
+export interface OpenOrder extends PendingOrder {
+  readonly createdAtMs: number;
+  /** The key of the account that owns it. */
+  readonly accountKey: string;
+  /** The id of the node that has worked on it last. */
+  readonly node: string;
+  /** The answer to its challenge; empty until it is known. */
+  readonly challenge: string;
+}
+
+/** The progress towards a host's next certificate. All times are the authority's. */
+export interface Attempt {
+  /** The serial number of the certificate to replace; empty for the first. The attempt is over when the host has another one. */
+  readonly replaces: string;
+  /** Whether a user has asked for the renewal. */
+  readonly isForced: boolean;
+  readonly failures: number;
+  /** The end of the backoff, which a user may skip. */
+  readonly retryAtMs: number;
+  /** The end of the authority's `Retry-After`, which nobody may skip. */
+  readonly blockedUntilMs: number;
+  /** The last failures, also those of earlier attempts. */
+  readonly failedAtMs: readonly number[];
+  /** Empty for none. */
+  readonly error: string;
+  readonly order: OpenOrder | null;
+}
+
+/** The value of each kind of record. */
+export interface RecordValues {
+  /** Its key has no host. */
+  account: Account;
+  issued: Certificate;
+  attempt: Attempt;
+  /** The user's own certificate; null after its removal. Its key has no authority. */
+  own: Certificate | null;
+}
+
+/** The kinds of records. */
+export type RecordKind = keyof RecordValues;
+
+/** A record as it is stored and sent. Later versions sort later. */
+export interface RecordText {
+  readonly key: string;
+  readonly version: string;
+  readonly json: string;
+}
+
+/** A record that has been checked. */
+export interface CheckedRecord<Kind extends RecordKind = RecordKind> extends RecordText {
+  readonly kind: Kind;
+  readonly host: string;
+  readonly value: RecordValues[Kind];
+}
+
+const TIME_DIGITS = 15;
+const KEY = /^(account|issued|attempt|own) ([a-z0-9_*.-]{0,253}) \S{0,512}$/;
+const VERSION = /^0\d{14}-[0-9a-f]{8}$/;
+
+/** The version after `before`: the time if that is later, and random digits that decide a tie. */
+export function nextVersion(before: string | undefined, nowMs: number): string {
+  const time = Math.max(Math.floor(nowMs), parseInt(before ?? "0") + 1);
+  return `${String(time).padStart(TIME_DIGITS, "0")}-${crypto.randomUUID().slice(0, 8)}`;
+}
+
+/** Throws for a record that cannot be used. */
+export function checkRecord({ key, version, json }: RecordText): CheckedRecord {
+  const [, kind, host = ""] = KEY.exec(key) as [string, RecordKind, string] | null ?? [];
+  if (kind === undefined || !VERSION.test(version)) throw new MalformedError("its key or version is unknown");
+  return { key, version, json, kind, host, value: checkValue(kind, host, JSON.parse(json)) };
+}
+
+function checkValue(kind: RecordKind, host: string, value: unknown): RecordValues[RecordKind] {
+  if (kind === "own" && value === null) return null;
+  if (kind === "own" || kind === "issued") return readCertificate(host, value as Certificate);
+  if (kind === "account" ? isAccount(value as Account) : isAttempt(value as Attempt)) return value as Account | Attempt;
+  throw new MalformedError("a field has the wrong type");
+}
+
+function isAccount({ key, removedNodes }: Account): boolean {
+  return createPrivateKey(key).asymmetricKeyType === "ec" && Array.isArray(removedNodes);
+}
+
+function isAttempt({ replaces, error, failures, retryAtMs, blockedUntilMs, failedAtMs, order }: Attempt): boolean {
+  const texts = [
+    replaces,
+    error,
+    ...order === null ? [] : [order.url, order.key, order.accountKey, order.node, order.challenge],
+  ];
+  const numbers = [failures, retryAtMs, blockedUntilMs, ...failedAtMs, order === null ? 0 : order.createdAtMs];
+  return texts.every((text) => typeof text === "string") &&
+    numbers.every((number) => typeof number === "number" && number >= 0 && number < 10 ** TIME_DIGITS);
+}

@@ -1,0 +1,212 @@
+import { backoffMs, CellError, HOUR, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
+import { AcmeError, type CertificateAuthority, newPrivateKey, type Orders, type RenewalInfo } from "../acme/mod.ts";
+import { type Certificate, readCertificate, timeText } from "./certificate.ts";
+import { failureText } from "./failure_text.ts";
+import type { RecordExchange } from "./record_exchange.ts";
+import type { RecordStore } from "./record_store.ts";
+import type { Attempt, OpenOrder, RecordKind, RecordValues } from "./records.ts";
+import { afterFailure, currentAttempt, limitEndMs, orderTimeMs, scaledMs } from "./schedule.ts";
+
+/** A node waits so long for each public node that comes before it. An order takes a few seconds. */
+const TURN_MS = 15 * SECOND;
+/** How often the authority is asked for renewal information, within these bounds on its `Retry-After`. */
+const INFO_MS_MIN = 1 * MINUTE;
+const INFO_MS_MAX = 6 * HOUR;
+/** The longest backoff while the authority is away. Such failures count against no limit, so they are not stored. */
+const OUTAGE_MS_MAX = 10 * MINUTE;
+/** An order that is still unfinished after so long is replaced. */
+const ORDER_MS_MAX = 24 * HOUR;
+
+/** The dependencies of a `Renewer`. */
+export interface RenewerOptions {
+  readonly authority: CertificateAuthority;
+  readonly authorityUrl: string;
+  readonly store: RecordStore;
+  readonly exchange: Pick<RecordExchange, "run" | "peers">;
+  nodeId(): string;
+  /** The ids of the nodes that were removed from the cluster. */
+  removedNodes(): readonly string[];
+  /** The authority's time if it is known, and else this machine's. */
+  nowMs(): number;
+  steadyMs(): number;
+  log(line: string): void;
+}
+
+/** Gets and renews the certificate of one host. Its own fields are only timers and caches; the progress is in the records. */
+export class Renewer {
+  #info: { serial: string; value: RenewalInfo | undefined; askAtMs: number } | undefined;
+  /** Since when, by the steady clock, the order is due and no node has changed the records. */
+  #waiting = { versions: "", sinceMs: 0 };
+  #outage: { replaces: string; count: number; error: string; untilMs: number } | undefined;
+
+  constructor(private readonly host: string, private readonly options: RenewerOptions) {}
+
+  get certificate(): Certificate | undefined {
+    return this.#record("issued")?.value;
+  }
+
+  /** When the next order is due, by the authority's clock. */
+  get orderAtMs(): number {
+    const { certificate } = this;
+    return orderTimeMs(
+      this.#attempt,
+      certificate,
+      this.#info?.serial === certificate?.serial ? this.#info?.value : undefined,
+    );
+  }
+
+  /** Why the last order has failed. A single lost request is no failure. */
+  get error(): string | undefined {
+    const { replaces, error } = this.#attempt;
+    return this.#outage?.replaces === replaces && this.#outage.count > 1 ? this.#outage.error : error || undefined;
+  }
+
+  /** Whether `work` has something to do. To be called every few seconds. */
+  hasWork(): boolean {
+    return this.#isOwnTurn() || this.#needsInfo();
+  }
+
+  /** Asks for renewal information, and orders if that is due. Never throws. */
+  async work(): Promise<void> {
+    if (this.#needsInfo()) await this.#askInfo(this.certificate!);
+    if (!this.#isOwnTurn()) return;
+    await this.options.exchange.run();
+    if (!this.#isOwnTurn()) return;
+    const attempt = this.#attempt;
+    await this.#order(attempt).catch((error: unknown) => this.#onOutage(attempt, error));
+  }
+
+  /** Makes an order due now. Throws RESOURCE_EXHAUSTED while a limit of the authority is reached. */
+  async force(): Promise<void> {
+    const attempt = this.#attempt;
+    if (limitEndMs(attempt) > this.options.nowMs()) {
+      const until = timeText(limitEndMs(attempt) + MINUTE);
+      throw new CellError(
+        "RESOURCE_EXHAUSTED",
+        `renewing ${this.host}: a limit of the authority allows no order before ${until}`,
+      );
+    }
+    this.#outage = undefined;
+    await this.#share("attempt", { ...attempt, isForced: true, retryAtMs: 0, error: "" });
+  }
+
+  get #attempt(): Attempt {
+    return currentAttempt(this.#record("attempt")?.value, this.certificate);
+  }
+
+  #isOwnTurn(): boolean {
+    const { exchange: { peers }, nodeId, nowMs, steadyMs } = this.options;
+    const isDue = nowMs() >= this.orderAtMs;
+    const versions = `${this.#record("issued")?.version} ${this.#record("attempt")?.version}`;
+    if (!isDue || versions !== this.#waiting.versions) this.#waiting = { versions, sinceMs: steadyMs() };
+    if (!isDue || steadyMs() < (this.#outage?.untilMs ?? 0)) return false;
+    const orderer = this.#attempt.order?.node;
+    const nodesBefore = orderer === nodeId() ? 0 : peers.filter((id) => id === orderer || id < nodeId()).length;
+    return steadyMs() - this.#waiting.sinceMs >= nodesBefore * TURN_MS;
+  }
+
+  #needsInfo(): boolean {
+    const serial = this.certificate?.serial;
+    return serial !== undefined && (this.#info?.serial !== serial || this.options.steadyMs() >= this.#info.askAtMs);
+  }
+
+  async #askInfo(certificate: Certificate): Promise<void> {
+    const { authority, steadyMs } = this.options;
+    const { serial, chain } = certificate;
+    let value = this.#info?.serial === serial ? this.#info.value : undefined;
+    let waitMs: number;
+    try {
+      value = await authority.renewalInfo(chain);
+      waitMs = value?.retryAfterMs ?? INFO_MS_MAX;
+    } catch (error) {
+      // A renewal needs no such information, and reports its own failure.
+      waitMs = error instanceof AcmeError ? error.retryAfterMs ?? HOUR : OUTAGE_MS_MAX;
+    }
+    const askAtMs = steadyMs() + scaledMs(Math.min(Math.max(waitMs, INFO_MS_MIN), INFO_MS_MAX), certificate);
+    this.#info = { serial, value, askAtMs };
+  }
+
+  /** Stores a failure that counts against the authority's limits, and throws any other. */
+  async #order(attempt: Attempt): Promise<void> {
+    const { host, options: { authorityUrl, nowMs, log } } = this;
+    const resumed = attempt.order !== null && nowMs() - attempt.order.createdAtMs < ORDER_MS_MAX
+      ? attempt.order
+      : undefined;
+    let orders: Orders | undefined;
+    try {
+      const accountKey = resumed?.accountKey ?? await this.#accountKey();
+      orders = await this.options.authority.signIn(accountKey);
+      // The authority's answer has corrected a wrong clock.
+      if (!this.#isOwnTurn()) return void (this.#outage = undefined);
+      const certificate = await this.#complete(orders, attempt, resumed ?? await this.#create(orders, accountKey));
+      await this.#share("issued", certificate);
+      log(`${host} has a new certificate until ${timeText(certificate.notAfterMs)}`);
+    } catch (error) {
+      if (this.#attempt.replaces !== attempt.replaces) return;
+      if (!(error instanceof AcmeError)) throw error;
+      const text = failureText(error, host, authorityUrl);
+      const waitMs = error.retryAfterMs || (error.isRateLimit ? HOUR : 0);
+      const isAccountClosed = orders === undefined && error.type === "unauthorized";
+      if (error.isTemporary && waitMs > 0) {
+        await this.#share("attempt", { ...this.#attempt, blockedUntilMs: nowMs() + waitMs, error: text });
+      } else if (!error.isTemporary && (orders !== undefined || isAccountClosed)) {
+        if (isAccountClosed) await this.#accountKey("new");
+        await this.#share("attempt", afterFailure(this.#attempt, this.certificate, text, nowMs()));
+      } else throw error;
+      log(`warn: ordering a certificate for ${host}: ${text}`);
+    }
+    this.#outage = undefined;
+  }
+
+  async #create(orders: Orders, accountKey: string): Promise<Omit<OpenOrder, "node">> {
+    const key = await newPrivateKey();
+    const url = await orders.create(this.host, this.certificate?.chain);
+    return { url, key, accountKey, createdAtMs: this.options.nowMs(), challenge: "" };
+  }
+
+  async #complete(orders: Orders, attempt: Attempt, order: Omit<OpenOrder, "node">): Promise<Certificate> {
+    const node = this.options.nodeId();
+    const publish = (challenge: string): Promise<void> =>
+      this.#share("attempt", { ...attempt, order: { ...order, node, challenge } });
+    await publish(order.challenge);
+    const chain = await orders.complete(this.host, order, publish);
+    try {
+      const certificate = readCertificate(this.host, { chain, key: order.key });
+      if (certificate.notAfterMs > this.options.nowMs() && certificate.serial !== attempt.replaces) return certificate;
+      throw new Error("it has sent an old certificate");
+    } catch (error) {
+      throw new AcmeError({ detail: toCellError(error).message }, "invalid");
+    }
+  }
+
+  /** A removed node may have the account's key, and could order with every authorization that this account gets later. */
+  async #accountKey(wish?: "new"): Promise<string> {
+    const { store, authorityUrl, nowMs } = this.options;
+    // The key is made first, so that nothing waits between reading and writing the record.
+    const key = await newPrivateKey();
+    const removedNodes = this.options.removedNodes();
+    const account = store.get("account", "", authorityUrl)?.value;
+    if (wish !== "new" && account && removedNodes.every((id) => account.removedNodes.includes(id))) return account.key;
+    await store.put("account", "", authorityUrl, { key, removedNodes }, nowMs());
+    return key;
+  }
+
+  #onOutage({ replaces }: Attempt, cause: unknown): void {
+    const { authorityUrl, steadyMs, log } = this.options;
+    const count = this.#outage?.replaces === replaces ? this.#outage.count + 1 : 1;
+    const error = failureText(cause, this.host, authorityUrl);
+    if (count === 2) log(`warn: ordering a certificate for ${this.host}: ${error}`);
+    const untilMs = steadyMs() + backoffMs(count, SECOND / 2, scaledMs(OUTAGE_MS_MAX, this.certificate));
+    this.#outage = { replaces, count, error, untilMs };
+  }
+
+  #record<Kind extends RecordKind>(kind: Kind) {
+    return this.options.store.get(kind, this.host, this.options.authorityUrl);
+  }
+
+  async #share<Kind extends RecordKind>(kind: Kind, value: RecordValues[Kind]): Promise<void> {
+    const { store, exchange, authorityUrl, nowMs } = this.options;
+    await store.put(kind, this.host, authorityUrl, value, nowMs());
+    await exchange.run();
+  }
+}

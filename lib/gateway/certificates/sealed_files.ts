@@ -1,0 +1,39 @@
+import { readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { MIB, toCellError } from "../../base/mod.ts";
+import { Envelope, SealKey } from "../../cluster/fleet/artifacts/mod.ts";
+import { replaceFile } from "../../host/sys/mod.ts";
+import { readKeyFile } from "../../net/identity/mod.ts";
+import type { RecordFiles } from "./record_store.ts";
+import type { RecordText } from "./records.ts";
+
+const FILE_NAME = /^domain-[0-9a-f]{32}\.sealed$/;
+const FILE_BYTES_MAX = 1 * MIB;
+
+/** Each record as one envelope in the folder of keys, sealed for this node. */
+export function sealedFiles(folder: string, log: (line: string) => void): RecordFiles {
+  const sealKey = SealKey.load(folder);
+  const pathOf = (key: string): string => join(folder, `domain-${Bun.SHA256.hash(key, "hex").slice(0, 32)}.sealed`);
+  const read = (path: string): RecordText[] => {
+    try {
+      const text = Envelope.decode(readKeyFile(path, FILE_BYTES_MAX)!).open(sealKey);
+      if (text === undefined) throw new Error("it is damaged, or was sealed for another seal.key");
+      return [JSON.parse(text) as RecordText];
+    } catch (error) {
+      log(`warn: the certificate record ${path} is ignored: ${toCellError(error).message}`);
+      return [];
+    }
+  };
+  return {
+    readAll: () =>
+      readdirSync(folder).filter((name) => FILE_NAME.test(name)).flatMap((name) => read(join(folder, name))),
+    async write({ key, version, json }): Promise<void> {
+      const reader = { id: "", name: "", sealKey: sealKey.publicKey };
+      replaceFile(
+        pathOf(key),
+        (await Envelope.seal("gateway", JSON.stringify({ key, version, json }), [reader])).encode(),
+      );
+    },
+    remove: (key) => rmSync(pathOf(key), { force: true }),
+  };
+}
