@@ -177,6 +177,14 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../forward/forward.ts"),
   },
   {
+    name: "domains",
+    group: "Services",
+    usage: "domains [cert|renew]",
+    summary: "show the public hosts and their certificates",
+    operands: ["action"],
+    load: () => import("../domains/domains.ts"),
+  },
+  {
     name: "publish",
     group: "Services",
     isEssential: true,

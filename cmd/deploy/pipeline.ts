@@ -108,7 +108,7 @@ export async function buildAndDeploy(
     if (isSwap && !options.detach && options.observe !== 0) {
       await sayIfUnvisited(agent, service, target.reach === "cluster");
     }
-    await saySiteAddresses(agent, service);
+    await saySiteAddresses(agent, service, options.detach === true);
   }
   if (!wantsExample) return;
   const example = firstExample(service, schema, role === undefined ? config : { role });

@@ -2,14 +2,17 @@ import { SECOND } from "../../lib/base/mod.ts";
 import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { openService } from "../../lib/service/mod.ts";
 import { say } from "../terminal/stderr.ts";
+import { sayPublicAddresses } from "./public_addresses.ts";
 
 const GATEWAY = "gateway";
 const ANSWER_MS_MAX = 2 * SECOND;
 
 /** Says where a service with `[cell.http]` answers, or how to start the gateway that it needs. */
-export async function saySiteAddresses(agent: AgentClient, service: string): Promise<void> {
+export async function saySiteAddresses(agent: AgentClient, service: string, isDetached: boolean): Promise<void> {
   const sites = (await unlessTooOld(agent.sites()) ?? []).filter((site) => site.service === service);
   if (sites.length === 0) return;
+  const hasHosts = sites.some(({ hosts }) => hosts.length > 0);
+  if (hasHosts && await sayPublicAddresses(service, sites, isDetached)) return;
   const gateways = await agent.discover(GATEWAY);
   const port = gateways.length === 0 ? undefined : await gatewayPort();
   const suffix = port === undefined || port === "80" ? "" : `:${port}`;
@@ -20,6 +23,7 @@ export async function saySiteAddresses(agent: AgentClient, service: string): Pro
   );
   if (port === undefined) {
     const why = gateways.length === 0 ? "No gateway runs" : "No gateway listens for HTTP";
+    if (hasHosts) return say("To try it on this machine only: cell deploy gateway");
     return say(`${why}, so ${service} gets no HTTP requests yet. Start one: cell deploy gateway`);
   }
   const nodes = [...new Set(gateways.map(({ node }) => node))].sort().join(", ");

@@ -1,0 +1,72 @@
+import { isLocalName, SECOND } from "../../lib/base/mod.ts";
+import type { Domain, HttpSite, PublicGateway } from "../../lib/service/agent_api/mod.ts";
+import { dayText, GO_PUBLIC, PublicNodes } from "../domains/public_nodes.ts";
+import { ProgressLine } from "../terminal/progress_line.ts";
+import { say } from "../terminal/stderr.ts";
+import { warn } from "../terminal/warn.ts";
+
+/** A claim of a host reaches the other nodes within a second or two. */
+const CLAIM_MS_MAX = 5 * SECOND;
+const ORDER_MS_MAX = 45 * SECOND;
+
+/** Waits for the first certificates of a service, and says its public URLs. Returns false if the cluster has no public node. */
+export async function sayPublicAddresses(
+  service: string,
+  sites: readonly HttpSite[],
+  isDetached: boolean,
+): Promise<boolean> {
+  const hosts = [...new Set(sites.flatMap((site) => site.hosts))];
+  await using nodes = await PublicNodes.connect();
+  warn(nodes.silent);
+  if (nodes.nodes.length === 0) {
+    const advice = hosts.every(isLocalName) ? "To serve it at port 80, run: cell deploy gateway --public" : GO_PUBLIC;
+    if (nodes.silent.length === 0) say(`No public gateway serves ${hosts.join(", ")}. ${advice}`);
+    return false;
+  }
+  const isKnown = (domains: readonly Domain[]): boolean =>
+    hosts.every((host) => domains.some((one) => one.host === host && one.services.includes(service)));
+  await nodes.until(({ domains }) => isKnown(domains), CLAIM_MS_MAX);
+  if (!isDetached) await awaitCertificates(nodes, hosts);
+  for (const { status: { node, domains } } of nodes.nodes) {
+    if (!isKnown(domains)) warn([`the public node ${node} has not heard of the hosts of ${service} yet`]);
+  }
+  for (const domain of nodes.domains) {
+    const site = sites.find((one) => one.hosts.includes(domain.host));
+    if (site !== undefined) sayAddress(service, domain, site.path, nodes.first.status.gateway);
+  }
+  return true;
+}
+
+async function awaitCertificates(nodes: PublicNodes, hosts: readonly string[]): Promise<void> {
+  const missing = nodes.domains.filter(({ host, certificate, renewsAt }) =>
+    hosts.includes(host) && certificate === "none" && renewsAt
+  );
+  // Whoever deploys again has probably repaired the cause. If a limit forbids the retry, the old error is shown.
+  await Promise.allSettled(
+    missing.filter(({ error }) => error).map(({ host }) => nodes.first.agent.renewCertificate(host)),
+  );
+  const names = missing.map(({ host }) => host);
+  const progress = new ProgressLine();
+  if (names.length > 0) progress.update(`ordering a certificate for ${names.join(", ")}`);
+  await nodes.untilOrdered(names, names.length > 0 ? ORDER_MS_MAX : CLAIM_MS_MAX);
+  progress.clear();
+}
+
+function sayAddress(service: string, domain: Domain, path: string, { httpPort, httpsPort }: PublicGateway): void {
+  const { host, certificate, expiresAt, error } = domain;
+  const [scheme, port, usualPort] = certificate === "plain" ? ["http", httpPort, 80] : ["https", httpsPort, 443];
+  const url = `${scheme}://${host}${port === null || port === usualPort ? "" : `:${port}`}${path === "/" ? "" : path}`;
+  if (port === null) {
+    return warn([`${url} does not answer: the gateway could not open its port. cell health --all says why`]);
+  }
+  if (certificate === "plain") {
+    return say(
+      `${service} is deployed: ${url} (plain HTTP: no authority certifies this name. Anybody who reaches the port can ask for it)`,
+    );
+  }
+  if (expiresAt === null) {
+    return warn([`${url} has no certificate yet: ${error ?? "the order is under way"}. See cell domains`]);
+  }
+  say(`${service} is deployed: ${url} (certificate until ${dayText(expiresAt)})`);
+  if (error !== null) warn([`${host}: ${error}`]);
+}

@@ -1,0 +1,159 @@
+import { CellError, DAY, didYouMean, MINUTE, SECOND, wildcardOf } from "../../lib/base/mod.ts";
+import { parseHosts } from "../../lib/project/package/mod.ts";
+import type { CertificatePem, Domain } from "../../lib/service/agent_api/mod.ts";
+import { type AnyCommand, createCommand, createSubcommand } from "../cli/command.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { formatDuration } from "../options/duration.ts";
+import { stdoutStyle } from "../terminal/color.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { type Column, titledTable } from "../terminal/table.ts";
+import { warn } from "../terminal/warn.ts";
+import { readCertificateFiles } from "./certificate_files.ts";
+import { dayText, GO_PUBLIC, PublicNodes } from "./public_nodes.ts";
+
+const COLUMNS: readonly Column[] = ["HOST", "SERVICE", "CERTIFICATE", "RENEWAL", "LAST ERROR"].map((title) => ({
+  title,
+  align: "left",
+}));
+const LOAD_MS_MAX = 10 * SECOND;
+const RENEW_MS_MAX = 2 * MINUTE;
+
+/** `cell domains` */
+export function command(): AnyCommand {
+  const domains = createCommand("domains", {
+    description: "Show the hosts that public nodes serve, their certificates, and why an order has failed.",
+    examples: [
+      ["cell domains", "a line for each host"],
+      ["cell domains renew shop.example.com", "after repairing its DNS record"],
+    ],
+    notes: "A service publishes a host by [cell.http] hosts; see docs/https.md.",
+  }).helpCommand(false).allowExcessArguments()
+    .option("--json", "print [{ host, services, certificate, expiresAt, ... }]");
+  return domains.addCommand(certCommand()).addCommand(renewCommand()).action(({ json }) => {
+    const [action] = domains.args;
+    if (action === undefined) return showDomains(json === true);
+    throw new UsageError(
+      `there is no action "${action}".${didYouMean(action, ["cert", "renew"]) || " Expected cert or renew."}`,
+    );
+  });
+}
+
+async function showDomains(isJson: boolean): Promise<void> {
+  await using nodes = await PublicNodes.connect();
+  if (nodes.nodes.length === 0 && nodes.silent.length > 0) throw new CellError("UNAVAILABLE", nodes.silent.join("\n"));
+  const { domains } = nodes;
+  if (isJson) await printJson(domains);
+  else if (domains.length > 0) await printLines(titledTable(COLUMNS, domains.map(rowOf), stdoutStyle()));
+  if (nodes.nodes.length === 0) say(`No public gateway runs. ${GO_PUBLIC}`);
+  else if (domains.length === 0) {
+    say("No service publishes a host. Add [cell.http] hosts to a cell.toml, and deploy it");
+  }
+  warn([
+    ...nodes.silent,
+    ...nodes.nodes.flatMap(({ status }) => status.warnings.map((line) => `${status.node}: ${line}`)),
+  ]);
+}
+
+function rowOf({ host, services, certificate, expiresAt, renewsAt, error }: Domain): string[] {
+  const end = expiresAt && `${expiresAt.getTime() < Date.now() ? "expired" : "until"} ${dayText(expiresAt)}`;
+  const state = { acme: `${end}`, own: `own, ${end}`, none: "none", plain: "plain HTTP" }[certificate];
+  return [host, services.join(", ") || "-", state, renewsAt === null ? "-" : renewalText(renewsAt), error ?? ""];
+}
+
+function renewalText(renewsAt: Date): string {
+  const leftMs = renewsAt.getTime() - Date.now();
+  return leftMs < SECOND ? "now" : leftMs < DAY ? `in ${formatDuration(leftMs)}` : dayText(renewsAt);
+}
+
+function certCommand(): AnyCommand {
+  return createSubcommand("cert", "use a certificate of your own", {
+    description: "Serve a host with a certificate of your own, on all public nodes. Cell does not renew it.",
+    examples: [
+      ["cell domains cert '*.example.com' chain.pem key.pem", "a wildcard"],
+      ["cell domains cert '*.example.com' --remove", "Cell orders again"],
+    ],
+  })
+    .argument("<host>", "a name, or a wildcard", parseHost)
+    .argument("[chain]", "a file with the certificate and its intermediates")
+    .argument("[key]", "a file with its private key, unless the first has it")
+    .option("--remove", "remove the certificate")
+    .action(async (host, chain, key, { remove }, cert) => {
+      if ((chain === undefined) !== (remove === true)) {
+        throw new UsageError("expected HOST CHAIN KEY, or HOST --remove");
+      }
+      const pem = chain === undefined ? null : await checkedFiles(host, [chain, key ?? chain]);
+      await using nodes = await PublicNodes.connect();
+      const domain = await setCertificate(nodes, host, pem);
+      if (wantsJson(cert)) await printJson(domain ?? null);
+    });
+}
+
+async function checkedFiles(host: string, paths: readonly string[]): Promise<CertificatePem> {
+  const { readCertificate } = await import("../../lib/gateway/certificates/mod.ts");
+  const { chain, key, lacksIntermediate } = readCertificate(host, readCertificateFiles(paths));
+  if (lacksIntermediate) {
+    warn([`${paths[0]} has no intermediate certificate, so clients may refuse it. Use the full chain`]);
+  }
+  return { chain, key };
+}
+
+async function setCertificate(
+  nodes: PublicNodes,
+  host: string,
+  pem: CertificatePem | null,
+): Promise<Domain | undefined> {
+  const find = (): Domain | undefined => nodes.domains.find((domain) => domain.host === host);
+  const { first } = nodes;
+  if (pem === null && find()?.certificate !== "own") {
+    throw new CellError("NOT_FOUND", `${host} has no certificate of your own`);
+  }
+  // Each node is told, because `managers` may keep two of them from sharing.
+  for (const { agent } of new Set([first, ...nodes.nodes])) await agent.setCertificate(host, pem);
+  if (!await nodes.untilOrdered([], LOAD_MS_MAX)) {
+    warn(["a gateway has not loaded the change yet: see cell logs gateway"]);
+  }
+  warn(nodes.silent);
+  const domain = find();
+  if (domain?.certificate !== "own") say(`${host} no longer has a certificate of your own`);
+  else if (pem === null) say(`${host} is served with your certificate for ${wildcardOf(host)}`);
+  else say(`${host} has your certificate until ${dayText(domain.expiresAt!)}`);
+  return domain;
+}
+
+function renewCommand(): AnyCommand {
+  return createSubcommand("renew", "order a certificate now", {
+    description:
+      "Order a certificate now, instead of at its renewal or at the next retry. The authority's limits still hold.",
+    examples: [["cell domains renew shop.example.com", "waits for the result"]],
+  })
+    .argument("<host>", "as cell domains shows it", parseHost)
+    .action(async (host, _, renew) => {
+      await using nodes = await PublicNodes.connect();
+      await nodes.first.agent.renewCertificate(host);
+      if (!await nodes.untilOrdered([host], RENEW_MS_MAX)) {
+        throw new CellError(
+          "DEADLINE_EXCEEDED",
+          `the order for ${host} is still under way. cell domains will show its result`,
+        );
+      }
+      const domain = nodes.first.status.domains.find((one) => one.host === host);
+      if (!domain?.expiresAt || domain.error !== null) {
+        throw new CellError("FAILED_PRECONDITION", `renewing ${host}: ${domain?.error ?? "it is no longer published"}`);
+      }
+      if (wantsJson(renew)) await printJson(domain);
+      say(`${host} has a new certificate until ${dayText(domain.expiresAt)}`);
+    });
+}
+
+function wantsJson(subcommand: { optsWithGlobals(): object }): boolean {
+  return "json" in subcommand.optsWithGlobals();
+}
+
+function parseHost(text: string): string {
+  try {
+    return parseHosts([text], "the host")[0]!;
+  } catch {
+    throw new UsageError(`expected a host such as shop.example.com or '*.example.com', found ${JSON.stringify(text)}`);
+  }
+}

@@ -1,0 +1,92 @@
+import { CellError, mapConcurrent, MS, SECOND, toCellError } from "../../lib/base/mod.ts";
+import type { Domain, PublicNodeStatus } from "../../lib/service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+
+const ANSWER_MS_MAX = 15 * SECOND;
+const NODES_AT_ONCE = 16;
+const POLL_MS = 200 * MS;
+
+/** The command that a cluster without a public node lacks. */
+export const GO_PUBLIC = "On the node that the internet reaches, run: cell deploy gateway --public";
+
+/** A public node, and its last answer. */
+export interface PublicNode {
+  readonly agent: AgentClient;
+  status: PublicNodeStatus;
+}
+
+/** Connections to the public nodes of the cluster. */
+export class PublicNodes implements AsyncDisposable {
+  /** Sorted by name. */
+  readonly nodes: PublicNode[] = [];
+  /** A sentence for each node that runs a gateway and has not answered. */
+  readonly silent: string[] = [];
+  readonly #connections = new AsyncDisposableStack();
+
+  /** Asks this node, and all others that run a gateway. */
+  static async connect(): Promise<PublicNodes> {
+    const found = new PublicNodes();
+    const own = found.#connections.use(await connectToAgent({ timeoutMs: ANSWER_MS_MAX }));
+    const [members, gateways] = await Promise.all([own.members(), own.discover("gateway")]);
+    const asked = members.filter(({ id, isSelf }) => isSelf || gateways.some(({ nodeId }) => nodeId === id));
+    await mapConcurrent(asked, NODES_AT_ONCE, async ({ id, name, isSelf }) => {
+      try {
+        const agent = isSelf
+          ? own
+          : found.#connections.use(await connectToAgent({ node: id, timeoutMs: ANSWER_MS_MAX }));
+        const status = await unlessTooOld(agent.publicNode());
+        if (status) found.nodes.push({ agent, status });
+      } catch (error) {
+        found.silent.push(`${name} runs a gateway, and does not tell its domains: ${toCellError(error).message}`);
+      }
+    });
+    found.nodes.sort((one, other) => one.status.node.localeCompare(other.status.node));
+    return found;
+  }
+
+  /** The node that takes changes. Throws FAILED_PRECONDITION if there is none. */
+  get first(): PublicNode {
+    if (this.nodes[0] !== undefined) return this.nodes[0];
+    throw new CellError("FAILED_PRECONDITION", this.silent[0] ?? `no public gateway runs. ${GO_PUBLIC}`);
+  }
+
+  /** One row for each host. Where nodes differ, it is that with an error, or else that with the oldest certificate. */
+  get domains(): Domain[] {
+    const endOf = ({ expiresAt }: Domain): number => expiresAt?.getTime() ?? 0;
+    const rows = this.nodes.flatMap(({ status }) => status.domains).sort((one, other) => endOf(one) - endOf(other));
+    return [...Map.groupBy(rows, ({ host }) => host).values()].map((same) =>
+      same.find(({ error }) => error) ?? same[0]!
+    )
+      .sort((one, other) => one.host.localeCompare(other.host));
+  }
+
+  /** Asks again until `holds` is true of every node. Returns false if it is not after `timeoutMs`. */
+  async until(holds: (status: PublicNodeStatus) => boolean, timeoutMs: number): Promise<boolean> {
+    for (const endMs = performance.now() + timeoutMs;; await Bun.sleep(POLL_MS)) {
+      const answers = await Promise.all(this.nodes.map(async (node) => {
+        // A node that restarts may answer again in time.
+        const status = await node.agent.publicNode().catch(() => null);
+        return status !== null && holds(node.status = status);
+      }));
+      if (answers.every(Boolean)) return true;
+      if (performance.now() >= endMs) return false;
+    }
+  }
+
+  /** Waits until the gateways serve the certificates of these hosts, or their orders have failed. */
+  untilOrdered(hosts: readonly string[], timeoutMs: number): Promise<boolean> {
+    return this.until(
+      ({ isLoaded, ordering }) => isLoaded && !hosts.some((host) => ordering.includes(host)),
+      timeoutMs,
+    );
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#connections.disposeAsync();
+  }
+}
+
+/** "2027-03-26" */
+export function dayText(date: Date): string {
+  return date.toISOString().slice(0, 10);
+}
