@@ -10,7 +10,11 @@ const PEM_BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----((?:(?!-----).)*)-----END \1-----
 /** The certificates and the key in a user's files, whichever file has which. Takes PEM and DER. Throws INVALID_ARGUMENT. */
 export function readCertificateFiles(paths: readonly string[]): CertificatePem {
   const blocks = [...new Set(paths)].flatMap((path) => {
-    const found = [...textOf(path).matchAll(PEM_BLOCK)];
+    const text = textOf(path);
+    const found = [...text.matchAll(PEM_BLOCK)];
+    if (found.length < text.split("-----BEGIN ").length - 1) {
+      throw new CellError("INVALID_ARGUMENT", `reading ${path}: a block is cut off before its END line`);
+    }
     if (found.length > 0) return found;
     const advice = "To convert a .pfx or .p12 file: openssl pkcs12 -nodes -in FILE -out NEW_FILE";
     throw new CellError("INVALID_ARGUMENT", `reading ${path}: expected a certificate or a key in PEM. ${advice}`);

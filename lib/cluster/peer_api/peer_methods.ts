@@ -22,8 +22,8 @@ export interface PeerMethod extends Pick<Method, "params" | "result" | "resultSt
 export const SEALED_FILE_BYTES_MAX = 1 * MIB;
 /** The maximum number of processes in an answer to `outdated`. */
 export const OUTDATED_MAX = 16;
-/** The maximum number of certificate records on a node. A host has up to three for one authority. */
-export const CERTIFICATE_RECORDS_MAX = 4096;
+/** The maximum number of certificate records on a node. A host has two, and one for each node that has ordered for it. */
+export const CERTIFICATE_RECORDS_MAX = 8192;
 /** The maximum number of them in one call. */
 export const CERTIFICATE_BATCH_MAX = 16;
 

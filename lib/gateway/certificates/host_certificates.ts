@@ -17,6 +17,8 @@ export interface HostCertificate {
   readonly services: string[];
   readonly kind: Domain["certificate"];
   readonly certificate: Certificate | undefined;
+  /** The name under which the user has set its certificate: the host, or a wildcard. */
+  readonly ownName: string | undefined;
 }
 
 /** The published hosts and those of the user's own certificates, sorted. */
@@ -40,10 +42,16 @@ export function hostCertificates(
     const claimed = claims.get(host) ?? claims.get(
       wildcards.find((pattern) => host.endsWith(pattern.slice(1))) ?? "",
     ) ?? [];
-    const own = store.get("own", host)?.value ?? store.get("own", wildcardOf(host))?.value;
-    const certificate = own ?? store.get("issued", host, authorityUrl)?.value ?? ofAnyAuthority.get(host);
+    const own = [host, wildcardOf(host)].map((name) => store.get("own", name)).find((record) => record?.value);
+    const certificate = own?.value ?? store.get("issued", host, authorityUrl)?.value ?? ofAnyAuthority.get(host);
     const kind = own ? "own" : certificate ? "acme" : isLocalName(host) ? "plain" : "none";
-    return { host, services: [...new Set(claimed.map(({ service }) => service))], kind, certificate };
+    return {
+      host,
+      services: [...new Set(claimed.map(({ service }) => service))],
+      kind,
+      certificate,
+      ownName: own?.host,
+    };
   });
 }
 
@@ -84,8 +92,8 @@ function clockProblem(certificate: Certificate | undefined, nowMs: number): stri
     : undefined;
 }
 
-function unrenewedProblem({ host, kind, certificate }: HostCertificate, nowMs: number): string | undefined {
-  const command = `cell domains cert '${host}' CHAIN KEY`;
+function unrenewedProblem({ host, kind, certificate, ownName }: HostCertificate, nowMs: number): string | undefined {
+  const command = `cell domains cert '${ownName ?? host}' CHAIN KEY`;
   if (kind === "plain") return undefined;
   if (kind !== "own") {
     return host.startsWith("*.")

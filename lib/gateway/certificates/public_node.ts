@@ -159,7 +159,7 @@ export class PublicNode {
       orderedHosts(hosts).map((host) => [host, this.#renewers.get(host) ?? this.#newRenewer(host)]),
     );
     this.#forgetUnused();
-    const challenges = this.#store.all("attempt").flatMap(({ value }) => value.order?.challenge || []);
+    const challenges = this.#store.all("challenge").map(({ value }) => value).sort();
     const content = { certificates: servedCertificates(hosts), challenges };
     return this.#view = {
       inputs,
@@ -185,7 +185,9 @@ export class PublicNode {
     const { nowMs = 0 } = this.#authority;
     const outdated = [
       ...this.#store.all("issued").filter(({ value }) => value.notAfterMs < nowMs),
-      ...this.#store.all("attempt").filter(({ version }) => parseInt(version) + ATTEMPT_KEPT_MS < nowMs),
+      ...[...this.#store.all("attempt"), ...this.#store.all("challenge")].filter(({ version }) =>
+        parseInt(version) + ATTEMPT_KEPT_MS < nowMs
+      ),
     ];
     for (const { key, host } of outdated) if (!this.#renewers.has(host)) this.#store.forget(key);
   }

@@ -35,8 +35,8 @@ export class RecordStore {
     return this.#records;
   }
 
-  get<Kind extends RecordKind>(kind: Kind, host: string, authority: string = ""): CheckedRecord<Kind> | undefined {
-    return this.#records.get(`${kind} ${host} ${authority}`) as CheckedRecord<Kind> | undefined;
+  get<Kind extends RecordKind>(kind: Kind, host: string, scope: string = ""): CheckedRecord<Kind> | undefined {
+    return this.#records.get(`${kind} ${host} ${scope}`) as CheckedRecord<Kind> | undefined;
   }
 
   all<Kind extends RecordKind>(kind: Kind): CheckedRecord<Kind>[] {
@@ -47,12 +47,12 @@ export class RecordStore {
   put<Kind extends RecordKind>(
     kind: Kind,
     host: string,
-    authority: string,
+    scope: string,
     value: RecordValues[Kind],
     nowMs: number,
   ): Promise<void> {
-    const version = nextVersion(this.get(kind, host, authority)?.version, nowMs);
-    this.#take({ key: `${kind} ${host} ${authority}`, version, json: JSON.stringify(value) });
+    const version = nextVersion(this.get(kind, host, scope)?.version, nowMs);
+    this.#take({ key: `${kind} ${host} ${scope}`, version, json: JSON.stringify(value) });
     return this.flush();
   }
 

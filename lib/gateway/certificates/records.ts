@@ -1,5 +1,5 @@
 /**
- * The key of a record is "KIND HOST AUTHORITY", where the authority is its directory's URL. So a change of `acme_url` causes new
+ * The key of a record is "KIND HOST SCOPE". The scope is mostly the URL of the authority. So a change of `acme_url` causes new
  * orders, and two nodes with different authorities do not replace each other's certificates.
  */
 import { createPrivateKey } from "node:crypto";
@@ -21,8 +21,6 @@ export interface OpenOrder extends PendingOrder {
   readonly accountKey: string;
   /** The id of the node that has worked on it last. */
   readonly node: string;
-  /** The answer to its challenge; empty until it is known. */
-  readonly challenge: string;
 }
 
 /** The progress towards a host's next certificate. All times are the authority's. */
@@ -49,7 +47,9 @@ export interface RecordValues {
   account: Account;
   issued: Certificate;
   attempt: Attempt;
-  /** The user's own certificate; null after its removal. Its key has no authority. */
+  /** The answer to a node's last challenge. Its scope is the node's id, so two orders can be open. */
+  challenge: string;
+  /** The user's own certificate; null after its removal. Its scope is empty. */
   own: Certificate | null;
 }
 
@@ -71,7 +71,7 @@ export interface CheckedRecord<Kind extends RecordKind = RecordKind> extends Rec
 }
 
 const TIME_DIGITS = 15;
-const KEY = /^(account|issued|attempt|own) ([a-z0-9_*.-]{0,253}) \S{0,512}$/;
+const KEY = /^(account|issued|attempt|challenge|own) ([a-z0-9_*.-]{0,253}) \S{0,512}$/;
 const VERSION = /^0\d{14}-[0-9a-f]{8}$/;
 
 /** The version after `before`: the time if that is later, and random digits that decide a tie. */
@@ -89,8 +89,10 @@ export function checkRecord({ key, version, json }: RecordText): CheckedRecord {
 
 function checkValue(kind: RecordKind, host: string, value: unknown): RecordValues[RecordKind] {
   if (kind === "own" && value === null) return null;
+  if (kind === "challenge" && typeof value === "string") return value;
   if (kind === "own" || kind === "issued") return readCertificate(host, value as Certificate);
-  if (kind === "account" ? isAccount(value as Account) : isAttempt(value as Attempt)) return value as Account | Attempt;
+  if (kind === "account" && isAccount(value as Account)) return value as Account;
+  if (kind === "attempt" && isAttempt(value as Attempt)) return value as Attempt;
   throw new MalformedError("a field has the wrong type");
 }
 
@@ -102,7 +104,7 @@ function isAttempt({ replaces, error, failures, retryAtMs, blockedUntilMs, faile
   const texts = [
     replaces,
     error,
-    ...order === null ? [] : [order.url, order.key, order.accountKey, order.node, order.challenge],
+    ...order === null ? [] : [order.url, order.key, order.accountKey, order.node],
   ];
   const numbers = [failures, retryAtMs, blockedUntilMs, ...failedAtMs, order === null ? 0 : order.createdAtMs];
   return texts.every((text) => typeof text === "string") &&

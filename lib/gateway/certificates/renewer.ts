@@ -36,7 +36,7 @@ export interface RenewerOptions {
 export class Renewer {
   #info: { serial: string; value: RenewalInfo | undefined; askAtMs: number } | undefined;
   /** Since when, by the steady clock, the order is due and no node has changed the records. */
-  #waiting = { versions: "", sinceMs: 0 };
+  #waiting = { state: "", sinceMs: 0 };
   #outage: { replaces: string; count: number; error: string; untilMs: number } | undefined;
 
   constructor(private readonly host: string, private readonly options: RenewerOptions) {}
@@ -97,8 +97,8 @@ export class Renewer {
   #isOwnTurn(): boolean {
     const { exchange: { peers }, nodeId, nowMs, steadyMs } = this.options;
     const isDue = nowMs() >= this.orderAtMs;
-    const versions = `${this.#record("issued")?.version} ${this.#record("attempt")?.version}`;
-    if (!isDue || versions !== this.#waiting.versions) this.#waiting = { versions, sinceMs: steadyMs() };
+    const state = `${isDue} ${this.#record("issued")?.version} ${this.#record("attempt")?.version}`;
+    if (state !== this.#waiting.state) this.#waiting = { state, sinceMs: steadyMs() };
     if (!isDue || steadyMs() < (this.#outage?.untilMs ?? 0)) return false;
     const orderer = this.#attempt.order?.node;
     const nodesBefore = orderer === nodeId() ? 0 : peers.filter((id) => id === orderer || id < nodeId()).length;
@@ -161,15 +161,13 @@ export class Renewer {
   async #create(orders: Orders, accountKey: string): Promise<Omit<OpenOrder, "node">> {
     const key = await newPrivateKey();
     const url = await orders.create(this.host, this.certificate?.chain);
-    return { url, key, accountKey, createdAtMs: this.options.nowMs(), challenge: "" };
+    return { url, key, accountKey, createdAtMs: this.options.nowMs() };
   }
 
   async #complete(orders: Orders, attempt: Attempt, order: Omit<OpenOrder, "node">): Promise<Certificate> {
     const node = this.options.nodeId();
-    const publish = (challenge: string): Promise<void> =>
-      this.#share("attempt", { ...attempt, order: { ...order, node, challenge } });
-    await publish(order.challenge);
-    const chain = await orders.complete(this.host, order, publish);
+    await this.#share("attempt", { ...attempt, order: { ...order, node } });
+    const chain = await orders.complete(this.host, order, (answer) => this.#share("challenge", answer, node));
     try {
       const certificate = readCertificate(this.host, { chain, key: order.key });
       if (certificate.notAfterMs > this.options.nowMs() && certificate.serial !== attempt.replaces) return certificate;
@@ -204,9 +202,13 @@ export class Renewer {
     return this.options.store.get(kind, this.host, this.options.authorityUrl);
   }
 
-  async #share<Kind extends RecordKind>(kind: Kind, value: RecordValues[Kind]): Promise<void> {
-    const { store, exchange, authorityUrl, nowMs } = this.options;
-    await store.put(kind, this.host, authorityUrl, value, nowMs());
+  async #share<Kind extends RecordKind>(
+    kind: Kind,
+    value: RecordValues[Kind],
+    scope = this.options.authorityUrl,
+  ): Promise<void> {
+    const { store, exchange, nowMs } = this.options;
+    await store.put(kind, this.host, scope, value, nowMs());
     await exchange.run();
   }
 }

@@ -68,3 +68,23 @@ test("a gateway on loopback takes trusted proxies only together with tokens", ()
   expect(gatewaySettings({ ...env, GATEWAY_TOKENS: "true" }).trustedProxies).toEqual(["127.0.0.1", "10.0.0.0/8"]);
   expect(() => gatewaySettings({ GATEWAY_TRUSTED_PROXIES: "10.0.0.0/33" })).toThrow("--trusted-proxies");
 });
+
+test("a public port without an address is open at all addresses", async () => {
+  const table = await tableOf('[gateway]\npublic = true\npublic_http = 8080\nacme_email = " MAILTO:me@example.com"');
+  expect(gatewaySettings({ GATEWAY_PUBLIC_HTTPS: "127.0.0.1", GATEWAY_ACME_CA: "/my roots, old.pem" }, table))
+    .toMatchObject({
+      isPublic: true,
+      publicHttp: { host: "::", port: 8080 },
+      publicHttps: { host: "127.0.0.1", port: 443 },
+      acmeEmail: "me@example.com",
+      acmeCa: "/my roots, old.pem",
+    });
+});
+
+test.each([["PUBLIC_HTTP", "false"], ["PUBLIC_HTTPS", "70000"], ["PUBLIC_RATE", "fast"], [
+  "ACME_URL",
+  "http://ca.test/",
+], ["ACME_EMAIL", "me"]])(
+  "GATEWAY_%s=%s is refused",
+  (name, value) => expect(() => gatewaySettings({ [`GATEWAY_${name}`]: value })).toThrow(name),
+);

@@ -8,7 +8,7 @@ const FOLDER = "keys";
 /** Processes of one machine know each other by it; each machine makes its own. */
 const LOCAL_SECRET = "local.key";
 
-/** Who the node is to others, and its cluster's authority where it holds that. */
+/** Who the node is to others, its cluster's authority where it holds that, and a public node's certificates. */
 export const KEYS: BackupStore = {
   names: [FOLDER],
 
