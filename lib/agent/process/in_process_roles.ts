@@ -46,7 +46,7 @@ export class InProcessRoles {
   admit(id: InstanceId, code: WorkerCode): boolean {
     const { roles } = this.options;
     const role = roles.length === 0 ? undefined : roleOf(code.package);
-    if (role === undefined) return false;
+    if (role === undefined || !roles.some(({ name }) => name === role)) return false;
     const instance = formatInstanceId(id);
     const hosted: InProcessRole = { id, service: this.#run(id, role, code).catch(() => undefined) };
     this.#instances.set(instance, hosted);

@@ -117,3 +117,12 @@ test("a role whose types have changed with the program is renewed when the agent
   }, () => `the new release to be active:\n${lines.join("\n")}`);
   expect((await agent.health()).problems).toEqual([]);
 });
+
+test("with little memory, a role that needs a process of its own gets one", async () => {
+  await using _home = new TestHome();
+  const lines: string[] = [];
+  await using _agent = await smallAgent([mirror({ name: "other" }), mirror({ isApart: true })], lines);
+  await using agent = await connectToAgent();
+  await agent.deploy({ service: "mirror", package: await packageOf(mirror()), mode: "deploy" });
+  await until(() => lines.some((line) => line.includes("/nonexistent")), () => `a worker:\n${lines.join("\n")}`);
+});
