@@ -1,7 +1,7 @@
 import { LOCK_VARIABLE, PROCESS_TITLE } from "../../service/agent_client/mod.ts";
 import { CellError, SECOND } from "../../base/mod.ts";
 import { type Claim, home, NUCLEUS, resumeClaim } from "../../host/home/mod.ts";
-import { execute, inheritable, runChild } from "../../host/sys/mod.ts";
+import { execute, inheritable, runChild, withLowPorts } from "../../host/sys/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 
 /** Whoever wants the agent to end while its program is replaced is heard by the next one. */
@@ -50,7 +50,9 @@ export function executeAgain({ command }: AgentOptions, { lockFd }: Claim): neve
   const copy = inheritable(lockFd);
   try {
     const env = { ...process.env, [LOCK_VARIABLE]: String(copy.fd) };
-    return execute({ command, title: PROCESS_TITLE, env, ignoredSignals: ["SIGHUP"], heldSignals: ENDING_SIGNALS });
+    return withLowPorts(() =>
+      execute({ command, title: PROCESS_TITLE, env, ignoredSignals: ["SIGHUP"], heldSignals: ENDING_SIGNALS })
+    );
   } finally {
     copy.close();
   }

@@ -3,7 +3,7 @@ import { CellError, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { hostRole } from "../../service/role/mod.ts";
 import type { RunningService } from "../../service/mod.ts";
-import { releaseSignals } from "../../host/sys/mod.ts";
+import { releaseSignals, withholdLowPorts } from "../../host/sys/mod.ts";
 import { Agent } from "./agent.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { startPublisherKeepalive } from "./publisher_keepalive_timer.ts";
@@ -18,6 +18,7 @@ const SIGNAL_EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
  * the home has an agent.
  */
 export async function runNodeAgent(options: AgentOptions): Promise<void> {
+  withholdLowPorts();
   const agent = new Agent(options);
   // A signal that comes while the agent starts is not to be lost.
   let hosted: Promise<RunningService> | undefined;

@@ -10,6 +10,8 @@ import {
   storedSandboxes,
 } from "../../host/sandbox/mod.ts";
 import { dataDirectory, formatInstanceId, logsDirectory, runDirectory } from "../../host/home/mod.ts";
+import { withLowPorts } from "../../host/sys/mod.ts";
+import { roleOf } from "../../project/package/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
 import type { ReleaseMarks } from "../state/mod.ts";
@@ -19,6 +21,8 @@ import { InProcessRoles } from "./in_process_roles.ts";
 import { ownPlaces, type ReleaseSandboxes } from "./release_sandboxes.ts";
 import { WorkerProcesses } from "./worker_processes.ts";
 
+/** The one role that inherits the right to open ports below 1024. Its worker runs no code of a package. */
+const LOW_PORTS_ROLE = "gateway";
 const LOG_MODE = 0o600;
 /** Of 1000, which stands for all of the memory. */
 const EXPENDABLE = "500";
@@ -91,7 +95,8 @@ export class ProcessManager {
     const chosen = sandboxes?.choose(code);
     const plan = chosen && sandboxes!.prepare(id, code, chosen);
     try {
-      const started = this.#start(id, code, plan);
+      const start = (): WorkerProcesses => this.#start(id, code, plan);
+      const started = plan === undefined && roleOf(code.package) === LOW_PORTS_ROLE ? withLowPorts(start) : start();
       this.#workers.set(formatInstanceId(id), started);
       this.#attempt(`recording the sandbox of ${formatInstanceId(id)}`, () => started.store());
       return started.pid;

@@ -44,7 +44,7 @@
  * **libc** is reached through bun:ffi. The first call that needs it opens it, so a command that asks the kernel nothing
  * pays neither the start-up time (0.5 ms) nor the memory (200 KB). Differences between platforms stand in one table,
  * `ffi/platform_table.ts`; no struct layout and no constant appears anywhere else, except in the files that only Linux needs:
- * io_uring, confinement, and the passing of descriptors.
+ * io_uring, confinement, shared listening sockets, and the passing of descriptors.
  */
 export { anonymousFile } from "./files/anonymous_file.ts";
 export { restrictToOwner } from "./files/restrict_to_owner.ts";
@@ -126,6 +126,7 @@ export {
   scopeOwnSignals,
 } from "./confinement/landlock.ts";
 export { type Capability, dropPrivileges } from "./confinement/drop_privileges.ts";
+export { withholdLowPorts, withLowPorts } from "./confinement/low_port_capability.ts";
 export { canMakeDevicesReadOnly, makeDevicesReadOnly, ownsDevices } from "./confinement/read_only_devices.ts";
 export { restrictBySeccomp, seccompFilter } from "./confinement/seccomp.ts";
 export { hasMarkOf, markStart } from "./process/child_rlimit_mark.ts";

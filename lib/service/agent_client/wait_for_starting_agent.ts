@@ -1,7 +1,7 @@
-import { readlinkSync } from "node:fs";
+import { readlinkSync, statSync } from "node:fs";
 import { MS, orElse, SECOND } from "../../base/mod.ts";
 import { home, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
-import { allPids, commandOf, environmentOf } from "../../host/sys/mod.ts";
+import { allPids, commandOf, effectiveUserId, environmentOf, processEntry } from "../../host/sys/mod.ts";
 
 /** A small board reads the binary from its card for this long. */
 const BEGINNING_MS_MAX = 5 * SECOND;
@@ -25,7 +25,9 @@ export async function waitForStartingAgent(): Promise<boolean> {
 
 /** Whether a process runs this program as the agent of this home, or may be about to. */
 function isAgent(pid: number): boolean {
-  if (pid === process.pid || programOf(pid) !== programOf(process.pid)) return false;
+  const program = programOf(pid);
+  if (program === undefined) return isHiddenAgent(pid);
+  if (pid === process.pid || program !== programOf(process.pid)) return false;
   const command = commandOf(pid);
   // The kernel shows no arguments while a program is being executed, and an agent executes itself for its title.
   if (command.length === 0) return true;
@@ -33,6 +35,17 @@ function isAgent(pid: number): boolean {
   if (!command.slice(1, 3).some((word) => AGENT_COMMANDS.has(word))) return false;
   const variable = environmentOf(pid).find((text) => text.startsWith("CELL_HOME="))?.slice("CELL_HOME=".length);
   return variable === home() || variable === process.env["CELL_HOME"];
+}
+
+/** The kernel hides the program and the home of an agent that has a capability, as under systemd. So any new one of this user counts. */
+function isHiddenAgent(pid: number): boolean {
+  if (orElse(() => statSync(`/proc/${pid}`).uid, undefined) !== effectiveUserId()) return false;
+  const entry = processEntry(pid);
+  if (entry === undefined || entry.isZombie || entry.ageMs > BEGINNING_MS_MAX || !entry.name.startsWith("cell")) {
+    return false;
+  }
+  const [, word] = commandOf(pid);
+  return word === undefined || AGENT_COMMANDS.has(word);
 }
 
 function programOf(pid: number): string | undefined {

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { until } from "../../../../test/harness/until.ts";
 import { MIB } from "../../../base/mod.ts";
+import { lacksTools, skipsWithout } from "../../../base/testing/mod.ts";
 import type { ResourceLimits } from "../capsid_settings.ts";
 import { type Delegation, delegationOf } from "./cgroup_delegation.ts";
 import { InstanceCgroup, limitFiles, workerThreadsMax } from "./instance_cgroup.ts";
@@ -104,6 +105,26 @@ test("the controllers of a unit are switched off when its agent dies", async () 
   await Bun.spawn([process.execPath, "--eval", agent]).exited;
   expect(await until(() => read().startsWith("-") && read(), "the guard")).toBe("-memory -pids\n");
 });
+
+test.skipIf(lacksTools("setpriv") || process.geteuid!() !== 0 && skipsWithout("root"))(
+  "the controllers stay on when an agent with a capability executes its new binary",
+  async () => {
+    const folder = join(folderWith({ "cell.service/cgroup.subtree_control": "+memory" }), "cell.service");
+    const untilGuardEnds = `import { allPids, processEntry } from "../../sys/mod.ts";
+    while (allPids().map(processEntry).some((one) => one?.parent === process.pid && !one.isZombie)) await Bun.sleep(5);`;
+    const agent = `import { execute, withholdLowPorts, withLowPorts } from "../../sys/mod.ts";
+    import { guardRestart } from "./systemd_restart_guard.ts";
+    withholdLowPorts();
+    guardRestart(${JSON.stringify(folder)}, ["memory"]);
+    const command = [process.execPath, "--eval", ${JSON.stringify(untilGuardEnds)}];
+    withLowPorts(() => execute({ command, env: {}, ignoredSignals: [], heldSignals: [] }));`;
+    const capabilities = "+net_bind_service,+dac_override";
+    await Bun
+      .$`setpriv --securebits=+noroot --inh-caps=${capabilities} --ambient-caps=${capabilities} ${process.execPath} --eval ${agent}`
+      .cwd(import.meta.dir);
+    expect(readFileSync(join(folder, "cgroup.subtree_control"), "utf8")).toBe("+memory");
+  },
+);
 
 test("a group that cannot be divided is told, and then a required CPU limit refuses the start", () => {
   const lines: string[] = [];

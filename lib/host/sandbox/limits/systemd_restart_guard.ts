@@ -1,8 +1,11 @@
 import { join } from "node:path";
 import type { Controller } from "./cgroup_delegation.ts";
 
-/** The pipe also closes when the agent executes its new binary. Its process then still has a program. */
-const SCRIPT = 'read line; [ -e "/proc/$1/exe" ] || echo "$2" > "$3"';
+/**
+ * The pipe also closes when the agent executes its new binary. Its process then still has memory. The guard cannot look at
+ * `exe` instead: the kernel hides that from a process with fewer capabilities.
+ */
+const SCRIPT = 'read line; read pages rest < "/proc/$1/statm"; [ "${pages:-0}" != 0 ] || echo "$2" > "$3"';
 
 /** The garbage collector would close the pipe of a forgotten guard. */
 const guards: Bun.Subprocess[] = [];

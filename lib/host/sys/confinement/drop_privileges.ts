@@ -1,7 +1,7 @@
 import { systemCall } from "../ffi/system_call.ts";
 
 /** Some of capabilities(7), by their numbers. */
-const CAPABILITIES = {
+export const CAPABILITIES = {
   chown: 0,
   dac_override: 1,
   fowner: 3,
@@ -25,10 +25,15 @@ const PR_SET_NO_NEW_PRIVS = 38;
  */
 export function dropPrivileges(kept: readonly Capability[]): void {
   systemCall("giving up new privileges", "prctl", PR_SET_NO_NEW_PRIVS, 1);
-  // struct { u32 version; int pid; }, and twice struct { u32 effective, permitted, inheritable; }: low bits, then high bits.
+  const mask = kept.reduce((bits, name) => bits | 1 << CAPABILITIES[name], 0);
+  changeCapabilities((bits, index) => index < 3 ? bits & mask : 0);
+}
+
+/** Maps the six words of this thread's capabilities: the low bits of effective, permitted and inheritable, then the high bits. */
+export function changeCapabilities(change: (bits: number, index: number) => number): void {
+  // struct { u32 version; int pid; }
   const header = Uint32Array.of(LINUX_CAPABILITY_VERSION_3, 0);
   const sets = new Uint32Array(6);
   systemCall("reading capabilities", "capget", header, sets);
-  const mask = kept.reduce((bits, name) => bits | 1 << CAPABILITIES[name], 0);
-  systemCall("dropping capabilities", "capset", header, sets.map((bits, index) => index < 3 ? bits & mask : 0));
+  systemCall("changing capabilities", "capset", header, sets.map(change));
 }

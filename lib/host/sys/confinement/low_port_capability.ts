@@ -1,0 +1,39 @@
+import { systemCall } from "../ffi/system_call.ts";
+import { textIfReadable } from "../files/read_if_readable.ts";
+import { CAPABILITIES, changeCapabilities } from "./drop_privileges.ts";
+
+const BIT = 1 << CAPABILITIES.net_bind_service;
+const INHERITABLE_AT = 2;
+const PR_CAP_AMBIENT = 47;
+const PR_CAP_AMBIENT_RAISE = 2;
+
+let isWithheld = false;
+
+/**
+ * Keeps an ambient CAP_NET_BIND_SERVICE, the right to open ports below 1024, from the programs that this thread starts or
+ * executes. This process keeps the right. Does nothing if the capability is not ambient.
+ */
+export function withholdLowPorts(): void {
+  const [, ambient = "0"] = /^CapAmb:\s+\w*(\w{4})$/m.exec(textIfReadable("/proc/self/status") ?? "") ?? [];
+  if ((parseInt(ambient, 16) & BIT) === 0) return;
+  setInherited(false);
+  isWithheld = true;
+}
+
+/** Passes the withheld capability on to the programs that `start` starts or executes before it returns. */
+export function withLowPorts<T>(start: () => T): T {
+  if (!isWithheld) return start();
+  setInherited(true);
+  try {
+    return start();
+  } finally {
+    setInherited(false);
+  }
+}
+
+/** A capability that leaves the inheritable set leaves the ambient set, too (capabilities(7)). */
+function setInherited(isInherited: boolean): void {
+  changeCapabilities((bits, index) => index !== INHERITABLE_AT ? bits : isInherited ? bits | BIT : bits & ~BIT);
+  if (!isInherited) return;
+  systemCall("passing on a capability", "prctl", PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, CAPABILITIES.net_bind_service);
+}
