@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import type { DeployRequest } from "../../service/agent_api/mod.ts";
-import { CellError, MIB, toCellError } from "../../base/mod.ts";
+import { CellError, MIB, MS, orElse, SECOND, toCellError } from "../../base/mod.ts";
 import { packageManifest, packRole, roleOf } from "../../project/package/mod.ts";
 import { findRole, type RoleEntry, roleSchema } from "../../service/role/mod.ts";
 import type { StoredService } from "../state/mod.ts";
@@ -8,6 +8,9 @@ import type { Supervisor } from "../supervisor/mod.ts";
 
 /** With less memory a node has no headroom for a process per role. */
 export const APART_BYTES_MIN = 1024 * MIB;
+/** An adopted process answers the agent's first ping within this time, unless it hangs. */
+const ADOPTION_MS_MAX = 5 * SECOND;
+const POLL_MS = 10 * MS;
 
 /** What an agent is told about roles. */
 export interface RolesOptions {
@@ -89,12 +92,19 @@ export class LocalRoles {
         const isNew = renewed.sha256 !== sha256 && releases.at(-1)!.marks.kept === undefined;
         // The old types went with the old program: no process can answer their callers.
         if (isNew) await deploy({ service: name, package: renewed.sha256, mode: "deploy", force: true });
-        else if (!pidsOf(name, supervisor).every(runsThisProgram)) supervisor.restart(name);
+        else if (!pidsOf(name, supervisor).every(runsThisProgram)) await restartWhenUp(name, supervisor);
       } catch (error) {
         log(`error: renewing the role ${name}: ${toCellError(error).message}`);
       }
     }
   }
+}
+
+/** A restart ends a process at once that is not known to be up, without waiting for its successor. */
+async function restartWhenUp(service: string, supervisor: Supervisor): Promise<void> {
+  const deadlineMs = performance.now() + ADOPTION_MS_MAX;
+  while (!supervisor.core.isUp(service) && performance.now() < deadlineMs) await Bun.sleep(POLL_MS);
+  if (supervisor.core.service(service) !== undefined) supervisor.restart(service);
 }
 
 function pidsOf(service: string, { core }: Supervisor): number[] {
@@ -104,8 +114,11 @@ function pidsOf(service: string, { core }: Supervisor): number[] {
 /** Whether a process was started from the same file as this one, which may have been replaced since. */
 function runsThisProgram(pid: number): boolean {
   if (pid === process.pid) return true;
-  const [own, other] = [process.pid, pid].map((one) => statSync(`/proc/${one}/exe`, { throwIfNoEntry: false }));
-  // Where the kernel does not tell, a restart too many does no harm.
+  // The kernel may not tell, as of a process with more capabilities. A restart too many does no harm.
+  const [own, other] = orElse(
+    () => [process.pid, pid].map((one) => statSync(`/proc/${one}/exe`, { throwIfNoEntry: false })),
+    [],
+  );
   return own !== undefined && (other === undefined || (own.ino === other.ino && own.dev === other.dev));
 }
 

@@ -11,6 +11,8 @@ export interface RunRoleOptions {
   readonly env: RoleHost["env"];
   /** The agent says when the role may begin: another process has what it needs until then. */
   readonly isHeld: boolean;
+  /** See `Signals.onEarlyStart`. @default nobody is told */
+  readonly onEarlyStart?: (stop: () => Promise<void>) => void;
   readonly log: (line: string) => void;
 }
 
@@ -18,7 +20,7 @@ export interface RunRoleOptions {
 export async function runRole(
   worker: WorkerArguments,
   role: string,
-  { roles, env, isHeld, log }: RunRoleOptions,
+  { roles, env, isHeld, onEarlyStart, log }: RunRoleOptions,
 ): Promise<RunningService> {
   const { service, number, release } = worker;
   const entry = findRole(roles, role);
@@ -28,8 +30,9 @@ export async function runRole(
   try {
     // Its code is loaded while the process before it still serves: nobody does between that one's end and this start.
     const loaded = await entry.load();
-    if (isHeld) await awaitStartPermission(worker, schema.species);
-    return await hostRole(loaded, { schema, claim, env, log });
+    if (isHeld && loaded.startsEarly) onEarlyStart?.(() => loaded.stop());
+    const endPredecessor = isHeld ? () => awaitStartPermission(worker, schema.species) : undefined;
+    return await hostRole(loaded, { schema, claim, env, log, endPredecessor });
   } catch (error) {
     claim.release();
     throw error;

@@ -43,7 +43,7 @@ import { captureOutput } from "./capture_output.ts";
 import { startHeartbeat } from "./heartbeat.ts";
 import { withSandboxAdvice } from "./sandbox_error_advice.ts";
 import { claimThroughAgent } from "./sandboxed_name_claim.ts";
-import { handleSignals } from "./worker_signals.ts";
+import { handleSignals, type Signals } from "./worker_signals.ts";
 import { parseWorkerArguments, type WorkerArguments } from "./worker_arguments.ts";
 
 /** What a worker is started with. */
@@ -91,7 +91,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   };
   const { service, handlers } = await start(
     worker,
-    { isHeld, untilAllowed, leaseEnding: lease.signal },
+    { isHeld, untilAllowed, leaseEnding: lease.signal, onEarlyStart: signals.onEarlyStart },
     options,
     children,
     note,
@@ -110,7 +110,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
 }
 
 /** When the code of the service may run. */
-interface StartCondition {
+interface StartCondition extends Pick<Signals, "onEarlyStart"> {
   readonly isHeld: boolean;
   untilAllowed(species: string): Promise<void>;
   /** Aborts when the lease that allowed it is nearly over. */
@@ -119,7 +119,7 @@ interface StartCondition {
 
 async function start(
   worker: WorkerArguments,
-  { isHeld, untilAllowed, leaseEnding }: StartCondition,
+  { isHeld, untilAllowed, leaseEnding, onEarlyStart }: StartCondition,
   { sdk, threadPreload, roles }: WorkerOptions,
   children: WorkerChildren,
   note: (line: string) => void,
@@ -137,7 +137,7 @@ async function start(
   if (role !== undefined) {
     setOwnService(service, worker.instance);
     const { runRole } = await import("./run_role.ts");
-    return { service: await runRole(worker, role, { roles, env: process.env, isHeld, log: note }) };
+    return { service: await runRole(worker, role, { roles, env: process.env, isHeld, onEarlyStart, log: note }) };
   }
   const origin = { species: schema.species, release };
   const folder = ownFolder();

@@ -9,6 +9,8 @@ const EXIT_TERMINATED = 143;
 export interface Signals {
   /** Whether SIGTERM has come. */
   isDraining(): boolean;
+  /** The worker has clients before it serves. Until then, SIGTERM awaits `stop` before it ends the process. */
+  onEarlyStart(stop: () => Promise<void>): void;
   /** From now on SIGTERM drains this service. */
   onServing(service: RunningService): void;
 }
@@ -19,12 +21,15 @@ export interface Signals {
  */
 export function handleSignals(note: (line: string) => void, mayGoOn: () => Promise<boolean>): Signals {
   let serving: RunningService | undefined;
+  let stopEarly: (() => Promise<void>) | undefined;
   let isDraining = false;
   process.on("SIGINT", () => {});
   process.on("SIGTERM", () => {
     if (serving === undefined) {
       note("told to end before it served");
-      process.exit(0);
+      if (stopEarly === undefined || isDraining) process.exit(0);
+      isDraining = true;
+      return void stopEarly().finally(() => process.exit(0));
     }
     if (isDraining) {
       note("SIGTERM again, ending at once");
@@ -48,6 +53,7 @@ export function handleSignals(note: (line: string) => void, mayGoOn: () => Promi
   });
   return {
     isDraining: () => isDraining,
+    onEarlyStart: (stop) => void (stopEarly = stop),
     onServing(service) {
       callHandlersAfter(service.stopped);
       serving = service;

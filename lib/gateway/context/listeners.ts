@@ -1,8 +1,13 @@
-import { CellError, errorCode, formatAddress, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, errorCode, formatAddress, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { GatewaySettings, ListenAddress } from "../../host/home/mod.ts";
+import { textIfReadable } from "../../host/sys/mod.ts";
+import { lowPortAdvice } from "./low_port_advice.ts";
 
 /** A listener that could not be opened is tried again this often. */
 const RETRY_MS = 2 * SECOND;
+/** The same while the old gateway ends: it frees its ports before it drains. */
+const TAKEOVER_RETRY_MS = 50 * MS;
+const UNPRIVILEGED_PORT_MIN = 1024;
 
 /** The listeners of a gateway, by their keys in `[gateway]`. */
 export type ListenerName = "http" | "consul" | "dns" | "public_http" | "public_https";
@@ -11,6 +16,8 @@ export type ListenerName = "http" | "consul" | "dns" | "public_http" | "public_h
 export interface Listener {
   /** The port that it got. */
   readonly port: number;
+  /** Called before the gateway begins to stop. Ends within a bound of its own. */
+  stopAccepting?(): Promise<void>;
   /** Ends within a bound of its own. */
   close(): Promise<void> | void;
 }
@@ -19,9 +26,16 @@ export interface Listener {
 export class Listeners {
   readonly #warnings = new Map<ListenerName, string>();
   readonly #open = new Map<ListenerName, { address: ListenAddress; listener: Listener }>();
+  /** Attempts that have failed beside the old gateway, which probably has their ports. */
+  readonly #postponed: (() => Promise<void>)[] = [];
   #isClosed = false;
 
-  constructor(private readonly settings: GatewaySettings, private readonly log: (line: string) => void) {}
+  constructor(
+    private readonly settings: GatewaySettings,
+    private readonly log: (line: string) => void,
+    /** See `RoleHost.endPredecessor`. Undefined when no old gateway runs. */
+    private endPredecessor?: (() => Promise<void>) | undefined,
+  ) {}
 
   /** For the operator; each is in the log, too. */
   get warnings(): string[] {
@@ -48,16 +62,18 @@ export class Listeners {
       if (isLoopback(address.host) || name.startsWith("public_")) this.#warnings.delete(name);
       else this.#warn(name, exposure(name, address));
     } catch (error) {
-      const why = errorCode(error) === "EADDRINUSE" ? "the port is taken" : toCellError(error).message;
-      this.#warn(
-        name,
-        `${name} is off: listening at ${
-          formatAddress(wanted.host, wanted.port)
-        }: ${why}. The gateway keeps trying. Choose another address with --${
-          name.replace("_", "-")
-        }, or in [gateway] of node.toml.`,
-      );
+      if (this.endPredecessor !== undefined) return void this.#postponed.push(() => this.open(name, listen));
+      this.#warn(name, failure(name, wanted, error));
       setTimeout(() => void this.open(name, listen), RETRY_MS).unref();
+    }
+  }
+
+  /** Ends the old gateway, if one runs, and opens each of its ports as soon as it is free. */
+  async takeOver(): Promise<void> {
+    const ended = this.endPredecessor?.().then(() => true);
+    while (ended !== undefined && this.endPredecessor !== undefined) {
+      if (await answerWithin(ended, TAKEOVER_RETRY_MS)) this.endPredecessor = undefined;
+      for (const attempt of this.#postponed.splice(0)) await attempt();
     }
   }
 
@@ -71,6 +87,12 @@ export class Listeners {
     if (this.#open.size > 0) return;
     const why = this.warnings.length === 0 ? "http, consul and dns are all false" : "no listener could be opened";
     throw new CellError("FAILED_PRECONDITION", `starting the gateway: ${why}`);
+  }
+
+  /** Moves the clients of the public ports to the next gateway, while this one still answers all requests. */
+  async stopAccepting(): Promise<void> {
+    this.#isClosed = true;
+    await Promise.all([...this.#open.values()].map(({ listener }) => listener.stopAccepting?.()));
   }
 
   async close(): Promise<void> {
@@ -94,6 +116,17 @@ export function isLoopback(host: string): boolean {
 function wantedAddress(name: ListenerName, settings: GatewaySettings): ListenAddress | false {
   if (name === "public_http") return settings.isPublic && settings.publicHttp;
   return name === "public_https" ? settings.isPublic && settings.publicHttps : settings[name];
+}
+
+function failure(name: ListenerName, { host, port }: ListenAddress, error: unknown): string {
+  const off = `${name} is off: listening at ${formatAddress(host, port)}`;
+  const elsewhere = `another address with --${name.replace("_", "-")}, or in [gateway] of node.toml.`;
+  if (errorCode(error) === "EACCES" && port < UNPRIVILEGED_PORT_MIN && process.platform === "linux") {
+    const advice = lowPortAdvice(port, textIfReadable("/proc/self/cgroup") ?? "");
+    return `${off}: this user may not open ports below ${UNPRIVILEGED_PORT_MIN}. ${advice} Or choose ${elsewhere}`;
+  }
+  const why = errorCode(error) === "EADDRINUSE" ? "the port is taken" : toCellError(error).message;
+  return `${off}: ${why}. The gateway keeps trying. Choose ${elsewhere}`;
 }
 
 function exposure(name: ListenerName, address: ListenAddress): string {

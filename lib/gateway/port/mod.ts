@@ -1,2 +1,16 @@
-/** A public listening socket whose certificates can change. */
+/**
+ * A public port, which stays open while its certificates change and while the gateway is replaced.
+ *
+ * **The port is one listening socket for all its life**, so it has one accept queue, and nothing in that queue is ever lost.
+ * Servers and processes take turns at accepting from it. It has no SO_REUSEPORT, so no other program can share the port.
+ *
+ * **New certificates need a new server**, because the runtime cannot change those of a server that runs. Stopping the old
+ * server would close its idle connections. So it only ceases to accept, and is stopped after its last connection has ended
+ * (`retired_servers.ts`).
+ *
+ * **A new gateway gets the socket from the old one** (`socket_handover.ts`), and accepts before the old one is told to end.
+ *
+ * Outside of Linux each server has a socket of its own. New certificates close idle connections there, and a restart closes
+ * the port for a moment. `docs/decisions/0121-a-public-port-is-one-socket.md` has the alternatives.
+ */
 export { type PortHandlers, PublicPort, type ServedCertificate } from "./public_port.ts";

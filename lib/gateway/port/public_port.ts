@@ -1,8 +1,22 @@
-import { answerWithin, SECOND } from "../../base/mod.ts";
+import { orElse, SECOND, succeeds } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
+import {
+  canShareListeningSockets,
+  connectionsAt,
+  ListeningSocket,
+  PLACEHOLDER_ADDRESS,
+} from "../../host/sys/tcp_listeners/mod.ts";
+import type { Listener } from "../../net/mod.ts";
 import type { ClientSocket } from "../websocket/mod.ts";
+import { RetiredServers } from "./retired_servers.ts";
+import { SocketHandover } from "./socket_handover.ts";
 
+/** Closing a keep-alive connection fails a request that is just being sent. So busy clients get this long to leave by themselves. */
+const LINGER_MS_MAX = 1 * SECOND;
+/** Requests that run when the port closes have so long to end. */
 const DRAIN_MS_MAX = 8 * SECOND;
+/** The runtime answers unknown names with its first entry. This one has no certificate, so their handshakes fail. */
+const NO_CERTIFICATE = { serverName: "invalid" };
 
 /** A certificate and its key in PEM. `host` may begin with "*.". */
 export interface ServedCertificate {
@@ -19,49 +33,124 @@ export interface PortHandlers {
   readonly idleTimeout: number;
 }
 
+/** The server that gets the new connections. */
+interface AcceptingServer {
+  readonly server: Bun.Server<ClientSocket>;
+  stopAccepting(): void;
+}
+
 /** An HTTP server, with TLS if it has a list of certificates. */
 export class PublicPort {
   readonly port: number;
-  #server: Bun.Server<ClientSocket>;
+  readonly #retired = new RetiredServers();
+  /** Undefined once the port is closing. */
+  #accepting: AcceptingServer | undefined;
+  #offer: Listener | undefined;
 
   private constructor(
     private readonly address: ListenAddress,
+    /** Undefined where each server needs a socket of its own. */
+    private readonly socket: ListeningSocket | undefined,
     private readonly handlers: PortHandlers,
-    certificates?: readonly ServedCertificate[],
+    certificates: readonly ServedCertificate[] | undefined,
   ) {
-    this.#server = this.#serve(address.port, certificates);
-    this.port = this.#server.port!;
+    this.#accepting = this.#accept(address.port, certificates);
+    this.port = socket?.port ?? this.#accepting.server.port!;
   }
 
+  /**
+   * Opens the port, or joins the gateway that this process replaces. Clients come at once, so `certificates` has to be
+   * complete. The host "::" takes IPv4, too. Throws the runtime's error, such as EADDRINUSE or EACCES.
+   */
   static async open(
-    address: ListenAddress,
+    wanted: ListenAddress,
     handlers: PortHandlers,
     certificates?: readonly ServedCertificate[],
   ): Promise<PublicPort> {
-    return await new PublicPort(address, handlers, certificates);
+    const address = wanted.host === "::" && !hasIpv6() ? { ...wanted, host: "0.0.0.0" } : wanted;
+    if (!canShareListeningSockets()) return new PublicPort(address, undefined, handlers, certificates);
+    const handover = new SocketHandover(address, certificates !== undefined);
+    const socket = await handover.request() ?? ListeningSocket.bind(address.host, address.port);
+    try {
+      const opened = new PublicPort(address, socket, handlers, certificates);
+      opened.#offer = await handover.offer(socket);
+      return opened;
+    } catch (error) {
+      socket.close();
+      throw error;
+    }
   }
 
-  /** Resolves when new connections get these certificates. */
+  /** Resolves when new connections get these certificates. If the runtime refuses one, it rejects and the old ones stay. */
   setCertificates(certificates: readonly ServedCertificate[]): Promise<void> {
-    void this.#server.stop();
-    this.#server = this.#serve(this.port, certificates);
-    return Promise.resolve();
+    return Promise.try(() => {
+      const old = this.#accepting;
+      if (old === undefined) return;
+      if (this.socket === undefined) {
+        // The old server has to free the port first, so the certificates are tried at another one.
+        void this.#serve(PLACEHOLDER_ADDRESS, certificates).stop(true);
+        old.stopAccepting();
+      }
+      this.#accepting = this.#accept(this.port, certificates);
+      this.#retire(old);
+    });
   }
 
-  close(): Promise<void> {
-    return answerWithin(this.#server.stop(), DRAIN_MS_MAX, () => void this.#server.stop(true));
+  /** Leaves new connections to the next gateway, if there is one. Resolves when busy clients have had time to move there. */
+  async stopAccepting(): Promise<void> {
+    if (this.#accepting === undefined) return;
+    void this.#offer?.close();
+    this.socket?.close();
+    this.#retire(this.#accepting);
+    this.#accepting = undefined;
+    await this.#retired.untilUnused(LINGER_MS_MAX);
   }
 
-  #serve(port: number, certificates: readonly ServedCertificate[] | undefined): Bun.Server<ClientSocket> {
+  /** Stops accepting, lets the requests end within a bound, and closes all connections. */
+  async close(): Promise<void> {
+    await this.stopAccepting();
+    await this.#retired.drain(DRAIN_MS_MAX);
+  }
+
+  #accept(port: number, certificates: readonly ServedCertificate[] | undefined): AcceptingServer {
+    const server = this.#serve(this.socket ? PLACEHOLDER_ADDRESS : { ...this.address, port }, certificates);
+    try {
+      return { server, stopAccepting: this.socket?.attach(server.port!) ?? (() => void server.stop()) };
+    } catch (error) {
+      void server.stop(true);
+      throw error;
+    }
+  }
+
+  #retire({ server, stopAccepting }: AcceptingServer): void {
+    stopAccepting();
+    // Listing the connections needs a free descriptor. Without the list, the server closes its idle ones at once.
+    this.#retired.add(server, this.socket ? orElse(() => connectionsAt(this.port), []) : []);
+  }
+
+  #serve(
+    { host, port }: ListenAddress,
+    certificates: readonly ServedCertificate[] | undefined,
+  ): Bun.Server<ClientSocket> {
     const named = certificates?.map(({ host, chain, key }) => ({ serverName: host, cert: chain, key }));
     return Bun.serve({
       ...this.handlers,
-      hostname: this.address.host,
+      fetch: async (request, server) => {
+        const response = await this.handlers.fetch(request, server);
+        // The runtime leaves this header out on HTTP/2.
+        if (this.#accepting === undefined) response?.headers.set("Connection", "close");
+        return response;
+      },
+      hostname: host,
       port,
       development: false,
       reusePort: false,
       maxRequestBodySize: Number.MAX_SAFE_INTEGER,
-      ...named && { tls: [{ serverName: "invalid" }, ...named], http2: true },
+      ...named && { tls: [NO_CERTIFICATE, ...named], http2: true },
     });
   }
+}
+
+function hasIpv6(): boolean {
+  return succeeds(() => Bun.listen({ hostname: "::", port: 0, socket: { data: () => {} } }).stop());
 }

@@ -21,9 +21,11 @@ import type { Status } from "../role_api.ts";
 
 /** The role `gateway`. */
 export class GatewayRole implements Role {
+  readonly startsEarly = true;
   readonly #stopping = new AbortController();
   readonly #started: StartedPart[] = [];
   #listeners: Listeners | undefined;
+  #stopped: Promise<void> | undefined;
 
   /** `roles` are all that this program has. */
   constructor(private readonly roles: readonly RoleEntry[]) {}
@@ -35,23 +37,30 @@ export class GatewayRole implements Role {
     });
   }
 
-  async stop(): Promise<void> {
+  stop(): Promise<void> {
+    return this.#stopped ??= this.#stop();
+  }
+
+  async #stop(): Promise<void> {
+    await this.#listeners?.stopAccepting();
     this.#stopping.abort();
     await this.#listeners?.close();
     await Promise.all(this.#started.map((part) => part.stop?.()));
   }
 
-  async #start({ claim, env, log }: RoleHost): Promise<readonly object[]> {
+  async #start({ claim, env, log, endPredecessor }: RoleHost): Promise<readonly object[]> {
     const node = initHome();
     const settings = gatewaySettings(env, node.gateway);
     if (settings.isPublic && claim.name !== "gateway") {
       const why = "other nodes find a public gateway by the name gateway. Leave out --name, or add --no-public.";
       throw new CellError("INVALID_ARGUMENT", `starting ${claim.name}: ${why}`);
     }
+    // A public gateway serves its public ports before the old one ends, so that they never close.
+    if (!settings.isPublic) await endPredecessor?.();
     // Other nodes know a caller by the service in its certificate.
     setOwnService(claim.name, claim.instance);
     const stopping = this.#stopping.signal;
-    const listeners = this.#listeners = new Listeners(settings, log);
+    const listeners = this.#listeners = new Listeners(settings, log, settings.isPublic ? endPredecessor : undefined);
     const view = new ClusterView(node, stopping);
     await view.follow();
     const services = await UserServices.of(view, this.roles, claim.name);
@@ -86,6 +95,7 @@ export class GatewayRole implements Role {
       log,
     };
     for (const start of GATEWAY_PARTS) this.#started.push(await start(gateway) ?? {});
+    await listeners.takeOver();
     listeners.assertAny();
     return [{ status: () => statusOf(listeners, proxies) }, ...this.#started.flatMap(({ methods }) => methods ?? [])];
   }

@@ -20,6 +20,8 @@ export interface HostOptions {
   claim?: Claim;
   /** See `RoleHost.env`. @default empty */
   env?: RoleHost["env"];
+  /** See `RoleHost.endPredecessor`. It is called before the start of a role that does not start early. @default none runs */
+  endPredecessor?: RoleHost["endPredecessor"];
 }
 
 /**
@@ -27,7 +29,7 @@ export interface HostOptions {
  * ALREADY_EXISTS, which says who holds the name, when another process does.
  */
 export async function hostRole(role: Role, options: HostOptions): Promise<RunningService> {
-  const { schema, log, claim: held, env = {} } = options;
+  const { schema, log, claim: held, env = {}, endPredecessor } = options;
   const claim = held ?? await claimName(schema.name);
   const started = Promise.withResolvers<HostedRole>();
   // A role may ask for its end while it begins; one that fails to begin has nothing to end.
@@ -36,7 +38,8 @@ export async function hostRole(role: Role, options: HostOptions): Promise<Runnin
       .catch((error: unknown) => log(`error: ${toCellError(error).message}`));
   };
   try {
-    const parts = await role.start({ claim, env, log, end: () => end() });
+    if (!role.startsEarly) await endPredecessor?.();
+    const parts = await role.start({ claim, env, log, end: () => end(), ...role.startsEarly && { endPredecessor } });
     try {
       const service = await serve(schema, roleHandlers(schema, parts), claim, log, {
         needs: role.needs ?? [],

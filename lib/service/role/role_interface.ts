@@ -10,6 +10,11 @@ export interface RoleHost {
    * here and not in `process.env`, because several may share one process.
    */
   readonly env: { readonly [name: string]: string | undefined };
+  /**
+   * Only for a role that `startsEarly`, while the process that it replaces still runs. Has the agent end that process, and
+   * resolves when it has ended. `start` has to await it.
+   */
+  readonly endPredecessor?: (() => Promise<void>) | undefined;
   log(line: string): void;
   /** Ends the role, as a caller of it or a signal may ask for: `stop` is called, then its service drains. */
   end(): void;
@@ -17,6 +22,12 @@ export interface RoleHost {
 
 /** A part that a node plays: an object with a beginning and an end whose methods are called as a service. */
 export interface Role {
+  /**
+   * Whether `start` is called beside the old process in spite of `swap: "after"`; see `RoleHost.endPredecessor`. Then `stop`
+   * may be called before `start` has ended.
+   * @default false
+   */
+  readonly startsEarly?: boolean;
   /** Files of the home without which the role cannot go on. @default none */
   readonly needs?: readonly string[];
   /** The methods that sandboxed workers of this machine may call. @default all */

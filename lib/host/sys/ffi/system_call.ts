@@ -7,6 +7,8 @@ import { currentPlatform } from "./platform_table.ts";
 const NUMBERS = {
   capget: [125, 90],
   capset: [126, 91],
+  dup3: [292, 24],
+  epoll_ctl: [233, 21],
   fcntl: [72, 25],
   mount: [165, 40],
   unshare: [272, 97],

@@ -1,0 +1,56 @@
+import { MS, SECOND } from "../../base/mod.ts";
+import { isStillOpen, type OwnSocket } from "../../host/sys/tcp_listeners/mod.ts";
+
+const SWEEP_MS = 5 * SECOND;
+const POLL_MS = 20 * MS;
+
+type Server = Pick<Bun.Server<unknown>, "stop">;
+
+/** Servers that accept no more. Each is stopped, which frees its certificates, when its last connection has ended. */
+export class RetiredServers {
+  /** The runtime does not count the connections of a server, so the kernel is asked for them. */
+  readonly #connections = new Map<Server, OwnSocket[]>();
+  /** Servers that were told to stop, and still answer requests. */
+  readonly #stopping = new Set<Server>();
+  #timer: ReturnType<typeof setTimeout> | undefined;
+
+  /** `connections` are all that the port has now. Those of no earlier server are this one's. */
+  add(server: Server, connections: readonly OwnSocket[]): void {
+    const earlier = new Set([...this.#connections.values()].flat().map(({ inode }) => inode));
+    this.#connections.set(server, connections.filter(({ inode }) => !earlier.has(inode)));
+    this.#sweep();
+  }
+
+  /** Resolves when all connections have ended, or after `timeoutMs`. */
+  async untilUnused(timeoutMs: number): Promise<void> {
+    const deadlineMs = performance.now() + timeoutMs;
+    while (this.#connections.size + this.#stopping.size > 0 && performance.now() < deadlineMs) {
+      await Bun.sleep(POLL_MS);
+      this.#sweep();
+    }
+  }
+
+  /** Closes idle connections, and sends GOAWAY on HTTP/2. Other connections close after their answer, or after `timeoutMs`. */
+  async drain(timeoutMs: number): Promise<void> {
+    for (const server of this.#connections.keys()) this.#stop(server);
+    await this.untilUnused(timeoutMs);
+    for (const server of new Set([...this.#connections.keys(), ...this.#stopping])) void server.stop(true);
+  }
+
+  #sweep(): void {
+    for (const [server, connections] of this.#connections) {
+      connections.length = connections.findLastIndex(isStillOpen) + 1;
+      if (connections.length > 0) continue;
+      this.#connections.delete(server);
+      this.#stop(server);
+    }
+    clearTimeout(this.#timer);
+    if (this.#connections.size > 0) this.#timer = setTimeout(() => this.#sweep(), SWEEP_MS).unref();
+  }
+
+  #stop(server: Server): void {
+    if (this.#stopping.has(server)) return;
+    this.#stopping.add(server);
+    void server.stop().then(() => this.#stopping.delete(server));
+  }
+}
