@@ -95,9 +95,13 @@ test.skipIf(isNotLinux || lacksTools("go"))("no request fails in a restart, a de
   await using node = new PublicNode();
   await node.begin();
   const authority = await OwnAuthority.create();
+  const { cert, key } = await authority.issue("secure.internal");
+  await node.ok(["domains", "cert", "secure.internal", node.write("chain.pem", cert), node.write("key.pem", key)]);
+  const tls = { ca: authority.root, serverName: "secure.internal" };
+  await until(() => fetch(`https://127.0.0.1:${node.ports.https}/`, { tls }).catch(() => undefined), "the certificate");
   const program = join(node.folder, "busy_clients");
   await Bun.$`go build -o ${program} ${import.meta.dir}/fixtures/busy_clients.go`;
-  const urls = [`http://shop.internal:${node.ports.http}/`];
+  const urls = [`http://shop.internal:${node.ports.http}/`, `https://secure.internal:${node.ports.https}/`];
   await using clients = Bun.spawn([program, node.write("root.pem", authority.root), ...urls]);
   const output = clients.stdout.pipeThrough(new TextDecoderStream()).values();
   expect((await output.next()).value).toBe("ready\n");
@@ -110,7 +114,7 @@ test.skipIf(isNotLinux || lacksTools("go"))("no request fails in a restart, a de
 
   clients.kill();
   const outcomes = JSON.parse((await Array.fromAsync(output)).join(""));
-  expect(Object.keys(outcomes)).toEqual(["http HTTP/1.1 200"]);
+  expect(Object.keys(outcomes)).toEqual(["http HTTP/1.1 200", "https HTTP/1.1 200", "https HTTP/2.0 200"]);
   expect(await node.call("gateway", "status")).toMatchObject({ http: `127.0.0.1:${node.ports.own}`, warnings: [] });
 });
 
