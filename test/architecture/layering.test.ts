@@ -14,7 +14,7 @@ const LAYERS = [
   ["lib/service"],
   ["lib/project", "lib/store"],
   ["lib/cluster"],
-  ["lib/events", "lib/dht", "lib/gateway"],
+  ["lib/events", "lib/dht", "lib/gateway", "lib/data"],
   ["lib/registry"],
   ["lib/agent"],
   ["sdk"],

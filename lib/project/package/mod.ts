@@ -110,3 +110,4 @@ export { runTrial, TRIAL_LAUNCHER } from "./npm_trial_start_child.ts";
 export { withPaths } from "./format/tree_manifest.ts";
 export { settingTexts, type SettingValues } from "./config/setting_texts.ts";
 export { PROGRAM_FORMAT } from "./format/manifest.ts";
+export { type DataSettings, dataSettings } from "./config/data_settings.ts";

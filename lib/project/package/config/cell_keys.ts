@@ -206,6 +206,21 @@ export const CELL_KEYS = {
     }),
     methods: key("cell.http.methods", PATH_PREFIX, { doc: "The path below which browsers call the typed methods." }),
   },
+  // The manifest holds this group, too: see `dataSettings`.
+  data: {
+    copies: key("cell.data.copies", wholeNumber(1, 7), {
+      default: 3,
+      doc: "The number of nodes that have the data folder, the service's own node included.",
+    }),
+    minCopies: key("cell.data.min_copies", wholeNumber(1, 7), {
+      unset: "2, or 1 until a second copy has existed",
+      doc: "With fewer copies in sync, answers that follow a write wait and then fail.",
+    }),
+    exclude: key("cell.data.exclude", listOf(text('a list of patterns such as ["tmp/", "*.log"]'), 64), {
+      default: [],
+      doc: "Files that are neither copied nor backed up, written as in `.gitignore`.",
+    }),
+  },
   scaling: {
     cpuTarget: key("cell.biology.cpu_target", CPU_TARGET, {
       doc: "The CPU use of one instance, as a share of one core. A service with threads may exceed 100 %.",

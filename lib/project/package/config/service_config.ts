@@ -6,6 +6,7 @@ import { type CapsidSettings, localPathProblem, writtenPathProblem } from "../..
 import { findTomlFile, isTable, KeyReader, rowsOf, showValue, type Values } from "../../../host/toml/mod.ts";
 import type { ServiceRouting } from "../../../service/mod.ts";
 import { CONFIG_BYTES_MAX } from "../format/package_limits.ts";
+import { writtenDataSettings } from "./data_settings.ts";
 import { writtenProgramSettings } from "./program_settings.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import type { WrittenSettings } from "./release_settings.ts";
@@ -86,7 +87,11 @@ export function parseServiceConfig(path: string, text: string): ServiceConfig {
   reader.refuseUnknown();
   const { isPublic, ...service } = reader.read(CELL_KEYS.service);
   const { cpuTarget, ...scaling } = readScaling(reader, service);
-  const settings = { ...reader.written(CELL_KEYS.settings), ...writtenProgramSettings(reader) };
+  const settings = {
+    ...reader.written(CELL_KEYS.settings),
+    ...writtenProgramSettings(reader),
+    ...writtenDataSettings(reader),
+  };
   return {
     ...service,
     ...Object.keys(settings).length > 0 && { settings },

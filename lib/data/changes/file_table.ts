@@ -1,0 +1,156 @@
+import { ByteReader, ByteWriter, KIB, MalformedError } from "../../base/mod.ts";
+import { type Change, decodeChanges, encodeChanges } from "./change.ts";
+
+/** The block of a file that is no database. It is larger than any page, so the size of its blocks tells a database. */
+export const PLAIN_BLOCK_BYTES = 128 * KIB;
+/** A database of 256 GiB with the usual pages. */
+const BLOCKS_MAX = 2 ** 26;
+const PIECE_BYTES = 256 * KIB;
+const SQLITE_MAGIC = "SQLite format 3\0";
+
+/** A file, and a hash of each of its blocks. */
+export interface FileEntry extends Extract<Change, { kind: "file" }> {
+  /** It may be longer than the file needs. A block that was not written has 0. */
+  readonly hashes: BigUint64Array;
+  /** The exclusive or of `hashes`. */
+  sum: bigint;
+}
+
+/** What a table knows of a path. */
+export type TableEntry = FileEntry | Extract<Change, { kind: "link" }> | {
+  readonly kind: "folder";
+  readonly path: string;
+};
+
+/** The page size if a file begins like a SQLite database, and else `PLAIN_BLOCK_BYTES`. It needs the first 18 bytes. */
+export function blockBytesOf(head: Uint8Array): number {
+  if (head.length < 18 || String.fromCharCode(...head.subarray(0, 16)) !== SQLITE_MAGIC) return PLAIN_BLOCK_BYTES;
+  const pageBytes = head[16]! << 8 | head[17]! << 16;
+  return pageBytes >= 512 && 64 * KIB % pageBytes === 0 ? pageBytes : PLAIN_BLOCK_BYTES;
+}
+
+/** The hash of the block with this index. */
+export function hashBlock(bytes: Uint8Array, index: number): bigint {
+  return Bun.hash.xxHash3(bytes, BigInt(index));
+}
+
+/** The contents of a folder as hashes: 2 MiB for each GiB of databases. Equal folders have equal checksums, whatever their history. */
+export class FileTable {
+  readonly #entries = new Map<string, TableEntry>();
+  #checksum = 0n;
+
+  /** Reads the pieces of `encode`. Throws MalformedError. */
+  static decode(pieces: readonly Uint8Array[]): FileTable {
+    const [table, reader] = [new FileTable(), new ByteReader(Buffer.concat(pieces))];
+    while (reader.left > 0) {
+      const [change] = decodeChanges(reader.block(8 * KIB, "an entry"));
+      if (change?.kind === "file") {
+        const hashes = new BigUint64Array(new Uint8Array(reader.view(8 * blockCount(change), "hashes")).buffer);
+        table.set({ ...change, hashes, sum: hashes.reduce((sum, hash) => sum ^ hash, 0n) });
+      } else if (change !== undefined) table.apply(change);
+    }
+    return table;
+  }
+
+  /** A folder comes before its contents. */
+  get entries(): ReadonlyMap<string, TableEntry> {
+    return this.#entries;
+  }
+
+  /** It covers paths, kinds and contents, and neither modes nor times. */
+  get checksum(): string {
+    return this.#checksum.toString(16);
+  }
+
+  /** Throws MalformedError for a change that does not fit the table. */
+  apply(change: Change): void {
+    const { path } = change;
+    const before = this.#entries.get(path);
+    if (change.kind === "write") return this.#write(before, change);
+    if (before !== undefined && before.kind !== change.kind) this.#remove(before);
+    if (change.kind === "file") this.set(resized(before, change));
+    else if (change.kind === "link") this.set(change);
+    else if (change.kind === "folder") this.set({ kind: "folder", path });
+  }
+
+  /** Takes an entry, which must not be in use in another table. */
+  set(entry: TableEntry): void {
+    const before = this.#entries.get(entry.path);
+    this.#checksum ^= (before === undefined ? 0n : hashEntry(before)) ^ hashEntry(entry);
+    this.#entries.set(entry.path, entry);
+  }
+
+  clone(): FileTable {
+    const table = new FileTable();
+    for (const entry of this.#entries.values()) {
+      table.set(entry.kind === "file" ? { ...entry, hashes: entry.hashes.slice() } : entry);
+    }
+    return table;
+  }
+
+  /** Pieces of at most 256 KiB. */
+  encode(): Uint8Array[] {
+    const writer = new ByteWriter();
+    for (const entry of this.#entries.values()) {
+      writer.block(encodeChanges([entry]));
+      if (entry.kind === "file") writer.raw(new Uint8Array(entry.hashes.buffer, 0, 8 * blockCount(entry)));
+    }
+    const bytes = writer.finish();
+    return Array.from(
+      { length: Math.ceil(bytes.length / PIECE_BYTES) },
+      (_, index) => bytes.subarray(index * PIECE_BYTES, (index + 1) * PIECE_BYTES),
+    );
+  }
+
+  #write(entry: TableEntry | undefined, { path, offset, bytes }: Extract<Change, { kind: "write" }>): void {
+    const end = offset + bytes.length;
+    if (
+      entry?.kind !== "file" || offset % entry.blockBytes !== 0 || end > entry.size ||
+      (end < entry.size && end % entry.blockBytes !== 0)
+    ) {
+      throw new MalformedError(`a write to ${JSON.stringify(path)} has no whole blocks of a file`);
+    }
+    const { hashes, blockBytes } = entry;
+    this.#checksum ^= hashEntry(entry);
+    for (let at = 0, index = offset / blockBytes; at < bytes.length; at += blockBytes, index++) {
+      const hash = hashBlock(bytes.subarray(at, at + blockBytes), index);
+      entry.sum ^= hashes[index]! ^ hash;
+      hashes[index] = hash;
+    }
+    this.#checksum ^= hashEntry(entry);
+  }
+
+  #remove(top: TableEntry): void {
+    const prefix = `${top.path}/`;
+    const below = top.kind === "folder" ? this.#entries.values().filter(({ path }) => path.startsWith(prefix)) : [];
+    for (const entry of [top, ...below]) {
+      this.#checksum ^= hashEntry(entry);
+      this.#entries.delete(entry.path);
+    }
+  }
+}
+
+function blockCount({ size, blockBytes }: Pick<FileEntry, "size" | "blockBytes">): number {
+  return Math.ceil(size / blockBytes);
+}
+
+function hashEntry(entry: TableEntry): bigint {
+  const content = entry.kind === "file" ? `${entry.size} ${entry.sum}` : entry.kind === "link" ? entry.target : "";
+  return Bun.hash.xxHash3(`${entry.path}\0${entry.kind}\0${content}`);
+}
+
+function resized(before: TableEntry | undefined, change: Extract<Change, { kind: "file" }>): FileEntry {
+  const count = blockCount(change);
+  if (count > BLOCKS_MAX) throw new MalformedError(`${JSON.stringify(change.path)} has more than ${BLOCKS_MAX} blocks`);
+  if (before?.kind !== "file" || before.blockBytes !== change.blockBytes) {
+    return { ...change, hashes: new BigUint64Array(count), sum: 0n };
+  }
+  const cut = before.hashes.subarray(count, blockCount(before));
+  const sum = cut.reduce((rest, hash) => rest ^ hash, before.sum);
+  cut.fill(0n);
+  if (count <= before.hashes.length) return { ...change, hashes: before.hashes, sum };
+  // A database grows page by page.
+  const hashes = new BigUint64Array(Math.ceil(count * 1.125));
+  hashes.set(before.hashes);
+  return { ...change, hashes, sum };
+}

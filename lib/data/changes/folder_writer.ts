@@ -1,0 +1,123 @@
+import {
+  closeSync,
+  constants,
+  fchmodSync,
+  ftruncateSync,
+  futimesSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  rmSync,
+  symlinkSync,
+  writeSync,
+} from "node:fs";
+import { open } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { errorCode, MalformedError, SECOND } from "../../base/mod.ts";
+import type { Change } from "./change.ts";
+
+const { O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
+/** A later change has to be able to open the file. */
+const OWNER_READS_AND_WRITES = 0o600;
+
+/** Applies changes to a folder that no program is using. It follows no link, so no change reaches a file outside of the folder. */
+export class FolderWriter implements Disposable {
+  readonly #unsynced = new Set<string>();
+  /** The times of the files of this batch. Each write changes a file's time, so it is set when the file is closed. */
+  readonly #modifiedMs = new Map<string, number>();
+  #open: { readonly path: string; readonly fd: number } | undefined;
+
+  constructor(private readonly folder: string) {}
+
+  /** Throws the errors of the file system, and MalformedError for a write without its "file". */
+  apply(change: Change): void {
+    const { path } = change;
+    if (change.kind === "write") {
+      if (!this.#modifiedMs.has(path)) {
+        throw new MalformedError(`a write to ${JSON.stringify(path)} comes before its file`);
+      }
+      const [fd, { bytes, offset }] = [this.#file(path), change];
+      for (let at = 0; at < bytes.length;) at += writeSync(fd, bytes, at, bytes.length - at, offset + at);
+    } else if (change.kind === "file") {
+      const fd = this.#file(path);
+      ftruncateSync(fd, change.size);
+      fchmodSync(fd, change.mode | OWNER_READS_AND_WRITES);
+      this.#modifiedMs.set(path, change.modifiedMs);
+    } else {
+      this.#close();
+      if (change.kind === "folder") return this.#makeFolder(path);
+      if (change.kind === "link") this.#makeFolder(dirname(path));
+      if (this.#isFolder(dirname(path))) this.#remove(path);
+      if (change.kind === "link") symlinkSync(change.target, join(this.folder, path));
+    }
+  }
+
+  /** To be called after each batch. */
+  endBatch(): void {
+    this.#close();
+    this.#modifiedMs.clear();
+  }
+
+  /** Makes all changes so far durable. */
+  async sync(): Promise<void> {
+    this.#close();
+    for (const path of this.#unsynced) {
+      await using file = await open(join(this.folder, path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK).catch(
+        (error: unknown) => {
+          // A later change has removed or replaced it.
+          if (["ENOENT", "ENOTDIR", "ELOOP"].includes(String(errorCode(error)))) return undefined;
+          throw error;
+        },
+      );
+      await file?.sync();
+      this.#unsynced.delete(path);
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.endBatch();
+  }
+
+  #file(path: string): number {
+    if (this.#open?.path === path) return this.#open.fd;
+    this.#close();
+    this.#makeFolder(dirname(path));
+    if (!lstatSync(join(this.folder, path), { throwIfNoEntry: false })?.isFile()) this.#remove(path);
+    this.#open = {
+      path,
+      fd: openSync(join(this.folder, path), O_WRONLY | O_CREAT | O_NOFOLLOW, OWNER_READS_AND_WRITES),
+    };
+    this.#unsynced.add(path);
+    return this.#open.fd;
+  }
+
+  #close(): void {
+    if (this.#open === undefined) return;
+    const { fd, path } = this.#open;
+    this.#open = undefined;
+    const seconds = (this.#modifiedMs.get(path) ?? Date.now()) / SECOND;
+    try {
+      futimesSync(fd, seconds, seconds);
+    } finally {
+      closeSync(fd);
+    }
+  }
+
+  #isFolder(path: string): boolean {
+    if (path === ".") return true;
+    return this.#isFolder(dirname(path)) &&
+      lstatSync(join(this.folder, path), { throwIfNoEntry: false })?.isDirectory() === true;
+  }
+
+  #makeFolder(path: string): void {
+    if (this.#isFolder(path)) return;
+    this.#makeFolder(dirname(path));
+    this.#remove(path);
+    mkdirSync(join(this.folder, path), 0o700);
+  }
+
+  #remove(path: string): void {
+    rmSync(join(this.folder, path), { recursive: true, force: true });
+    this.#unsynced.add(dirname(path));
+  }
+}

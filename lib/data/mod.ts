@@ -1,0 +1,13 @@
+/**
+ * Copies of a service's data folder on other nodes, and its backup. `docs/data.md` is the manual.
+ *
+ *     changes/      changes of files as values: their encoding, their checksums, and how they are applied to a folder
+ *     capture/      finds the changes that a running program makes to its databases and files
+ *     replication/  who owns the data, and when a write counts; it has no I/O of its own
+ *     copy/         a node's copy on its disk, with its journal
+ *
+ * **Copies follow the state, not a log.** Each copy has its own reader of the owner's folder. A read gives the blocks in which that
+ * copy differs from the folder as it is now. So one mechanism serves a write, a new copy, a copy that was away, and the backup,
+ * and the owner stores nothing for a slow copy.
+ */
+export {};

@@ -1,0 +1,27 @@
+import { type KeyReader, type Values, valuesOrDefaults } from "../../../host/toml/mod.ts";
+import { CELL_KEYS } from "./cell_keys.ts";
+import type { WrittenSettings } from "./release_settings.ts";
+
+/** Among the written settings, this entry says that the file has the table, which may be empty. */
+const DATA_TABLE = "cell.data";
+
+/** `[cell.data]` */
+export type DataSettings = Values<typeof CELL_KEYS.data>;
+
+/** The settings of a manifest or a configuration; undefined without the table. */
+export function dataSettings({ settings }: { readonly settings?: WrittenSettings }): DataSettings | undefined {
+  return settings?.[DATA_TABLE] === undefined ? undefined : valuesOrDefaults(CELL_KEYS.data, settings);
+}
+
+/** These settings as a `cell.toml` has them. Throws for keys that contradict each other. */
+export function writtenDataSettings(reader: KeyReader): WrittenSettings {
+  if (reader.table("cell", "data") === undefined) return {};
+  const { copies, minCopies = 1 } = reader.read(CELL_KEYS.data);
+  if (minCopies > copies) {
+    throw reader.refused(
+      ["cell", "data", "min_copies"],
+      `expected at most copies, which is ${copies}, found ${minCopies}`,
+    );
+  }
+  return { [DATA_TABLE]: {}, ...reader.written(CELL_KEYS.data) };
+}
