@@ -6,11 +6,19 @@ import { type Labels, unmetCondition } from "./node_labels.ts";
 
 const PROGRAMS = "_programs";
 const PLATFORM = "_platform";
+const DATA = "_data";
 const LACKS = "_lacks/";
 /** Every node meets it. */
 const ONE_PER_NODE = "_replicas!=many";
 /** The names that fit into a condition and a label. */
 const PROGRAM_PATTERN = /^[\w./+@-]{1,100}$/;
+
+/** The condition of a package with `[cell.data]`. */
+export const COPIES_CONDITION: string = `${DATA}=1`;
+
+/** Why a service with `[cell.data]` cannot be deployed in another way. */
+export const COPIES_TEXT: string =
+  "a service with [cell.data] has one instance, which the cluster keeps as exactly-one";
 
 /** Why a service has no second instance on a node, and what to do. */
 export const ONE_PER_NODE_TEXT: string =
@@ -38,7 +46,12 @@ export function machineConditions({ platform, program = "", isOnePerNode }: Mach
 
 /** The labels of a machine that lacks these programs, the most important first. */
 export function machineLabels(platform: string, lacking: readonly string[]): Labels {
-  return { [PROGRAMS]: "1", [PLATFORM]: platform, ...Object.fromEntries(lacking.map((name) => [LACKS + name, "1"])) };
+  return {
+    [PROGRAMS]: "1",
+    [PLATFORM]: platform,
+    ...platform.startsWith("linux-") && { [DATA]: "1" },
+    ...Object.fromEntries(lacking.map((name) => [LACKS + name, "1"])),
+  };
 }
 
 /** Whether a condition or a label's key is one of these, and not a user's. */
@@ -56,11 +69,22 @@ export function isOnePerNode(conditions: readonly string[]): boolean {
   return conditions.includes(ONE_PER_NODE);
 }
 
+/** Whether conditions are those of a service whose data is copied. */
+export function hasCopies(conditions: readonly string[]): boolean {
+  return conditions.includes(COPIES_CONDITION);
+}
+
 /** Why a node does not meet conditions, in words that follow its name; undefined if it does. */
 export function unmetText(conditions: readonly string[], labels: Labels): string | undefined {
   const unmet = unmetCondition(conditions, labels);
   if (unmet === undefined) return undefined;
   if (unmet.startsWith(PROGRAMS)) return "runs a cell that is too old for programs, HTTP and TCP";
+  if (unmet === COPIES_CONDITION) {
+    const isLinux = labels[PLATFORM]?.startsWith("linux-") ?? true;
+    return isLinux
+      ? "runs a cell that is too old for [cell.data]"
+      : `is ${labels[PLATFORM]}, and [cell.data] needs Linux`;
+  }
   if (unmet.startsWith(PLATFORM)) return `is ${labels[PLATFORM]}, and the program is for ${unmet.split("=")[1]}`;
   if (unmet.startsWith("arch=") && labels["arch"]) return `does not meet ${unmet}: it has arch=${labels["arch"]}`;
   return unmet.startsWith(LACKS) ? `lacks the program ${programsIn([unmet])[0]}` : `does not meet ${unmet}`;

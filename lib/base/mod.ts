@@ -37,6 +37,9 @@ export {
   withBuiltInLabels,
 } from "./node_labels.ts";
 export {
+  COPIES_CONDITION,
+  COPIES_TEXT,
+  hasCopies,
   isMachineTerm,
   isOnePerNode,
   machineConditions,

@@ -1,7 +1,8 @@
 import type { DeployChange, KeepRequest } from "../../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
-import { orElse } from "../../../lib/base/mod.ts";
+import { COPIES_TEXT, orElse } from "../../../lib/base/mod.ts";
 import {
+  dataSettings,
   packageManifest,
   programSettings,
   type ServiceConfig,
@@ -36,6 +37,12 @@ export async function isForCluster(release: Release, options: KeepOptions & Rele
   const entry = entryOf(release);
   if (entry === undefined) return false;
   const { name, config: { cluster } } = entry;
+  if (dataSettings(entry.config) !== undefined) {
+    if (options.on === undefined) return true;
+    throw new UsageError(
+      `--on: ${COPIES_TEXT}. --where chooses the nodes of its copies, and cell move the one that runs it`,
+    );
+  }
   if (await isKeptAlready(name, options.on)) return true;
   if (cluster === undefined) return false;
   if (cluster.keep !== undefined && options.on === undefined) return true;

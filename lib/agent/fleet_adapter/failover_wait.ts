@@ -41,8 +41,9 @@ export class FailoverWait {
   }
 
   #isFailingOver(service: string): boolean {
-    const waitsForFiles = () => this.options.fleet.plan(service)?.dataNode?.isLive === false;
-    return this.isAway(service) && !this.options.isElsewhere(service) && !waitsForFiles();
+    if (!this.isAway(service) || this.options.isElsewhere(service)) return false;
+    const { dataNode, copies } = this.options.fleet.plan(service)!;
+    return dataNode?.isLive !== false && copies?.candidates.length !== 0;
   }
 
   async #wait(service: string): Promise<void> {

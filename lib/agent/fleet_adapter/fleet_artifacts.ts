@@ -1,4 +1,4 @@
-import { type Labels, machineConditions, toCellError, unmetCondition } from "../../base/mod.ts";
+import { COPIES_CONDITION, type Labels, machineConditions, toCellError, unmetCondition } from "../../base/mod.ts";
 import {
   ArtifactManager,
   type ClusterPort,
@@ -96,7 +96,9 @@ export class FleetArtifacts implements ArtifactsPort {
       this.options.log(`warn: ${service}: ${node} holds no copy: ${reason}`);
     }
     // A node that is too old for the package's format can hold no copy, and the deploy names it.
-    const ofFormat = machineConditions({}).filter((condition) => release.where.includes(condition));
+    const ofFormat = [...machineConditions({}), COPIES_CONDITION].filter((condition) =>
+      release.where.includes(condition)
+    );
     const able = this.options.nodes().filter(({ labels }) => unmetCondition(ofFormat, labels) === undefined);
     return { settings, warnings: shortageOf(service, spread, able) };
   }

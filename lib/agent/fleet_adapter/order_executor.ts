@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, MINUTE, orElse, toCellError } from "../../base/mod.ts";
+import { CellError, hasCopies, MINUTE, orElse, toCellError } from "../../base/mod.ts";
 import {
   type ArtifactsPort,
   type Ending,
@@ -153,7 +153,7 @@ export class OrderExecutor implements SupervisorPort {
     }
     await artifacts.obtain({ service, package: release.package, settings: release.settings, where });
     const request = { service, package: release.package, mode: "deploy" } as const;
-    const code = await codeOf(request);
+    const code = await codeOf(request, order.isLeased && hasCopies(where) ? "copied" : "here");
     await local.roles.assertFits(request, this.#stored(service));
     const kept = { number: release.number, id: release.id };
     const marks = { kept, sealed: release.settings, isLeased: order.isLeased || undefined };

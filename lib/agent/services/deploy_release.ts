@@ -1,12 +1,13 @@
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import type { DeployAnswer, DeployPreview, DeployRequest } from "../../service/agent_api/mod.ts";
-import { CellError, orElse } from "../../base/mod.ts";
+import { CellError, COPIES_TEXT, orElse } from "../../base/mod.ts";
 import { home, nameOwners } from "../../host/home/mod.ts";
 import {
   assertHasProgram,
   assertRunsHere,
   assertStaysWritable,
+  dataSettings,
   openPackage,
   packageManifest,
   packageSchema,
@@ -25,16 +26,23 @@ import type { StateStore, StoredRelease, StoredService } from "../state/mod.ts";
 /**
  * The package of a request, whole. Throws INVALID_ARGUMENT when it is of another service, FAILED_PRECONDITION when no code
  * can be loaded from this home, and what `assertRunsHere` throws. A foreign program that is "kept" may be for other nodes.
+ * A package with `[cell.data]` runs here only if its data is "copied".
  */
 export async function codeOf(
   { service, package: sha256 }: DeployRequest,
-  use: "here" | "kept" = "here",
+  use: "here" | "copied" | "kept" = "here",
 ): Promise<Code> {
   const { schema, manifest } = await openPackage(sha256);
   if (manifest.service !== service) {
     throw new CellError("INVALID_ARGUMENT", `deploying ${service}: the package was built as ${manifest.service}`);
   }
-  if (use === "here" || programSettings(manifest).command === undefined) assertRunsHere(manifest);
+  if (use === "here" && dataSettings(manifest) !== undefined) {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `deploying ${service} to one node: ${COPIES_TEXT}. Deploy its source with cell deploy FOLDER`,
+    );
+  }
+  if (use !== "kept" || programSettings(manifest).command === undefined) assertRunsHere(manifest);
   // The code of a role is in the binary.
   const why = roleOf(sha256) === undefined ? whyUnloadable(home()) ?? whyUnloadable(realpathSync(home())) : undefined;
   if (why !== undefined) {

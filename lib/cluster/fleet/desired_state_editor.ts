@@ -1,9 +1,9 @@
 import type { KeepAnswer, KeepRequest, ScalingChange } from "../../service/agent_api/mod.ts";
-import { CellError, isMachineTerm, KeyedMutex, SECOND } from "../../base/mod.ts";
+import { CellError, hasCopies, isMachineTerm, KeyedMutex, SECOND } from "../../base/mod.ts";
 import type { Change, Release, SecretChange, Sizing } from "./core/mod.ts";
 import type { Fleet } from "./fleet.ts";
 import type { FleetSession } from "./core_io_session.ts";
-import { assertReplicas, sizingOf, withinBounds } from "./sizing_validation.ts";
+import { asExactlyOne, assertReplicas, sizingOf, withinBounds } from "./sizing_validation.ts";
 import { type RuleCheck, withFixedNumber, withFreeNumber, withRules } from "./deploy_scaling_rules.ts";
 import { readRepair } from "./read_repair.ts";
 import type { ArtifactsPort, DeployPort, LeasePort, PreparedSettings, ReleaseArtifacts } from "./agent_interfaces.ts";
@@ -91,15 +91,26 @@ export class DesiredStateEditor {
       if (earlier.id === current?.id && trial === undefined) return answerOf(service, earlier, "unchanged", []);
       const asked = (before?.size ?? size).where;
       const where = withConditions(asked, await this.options.deploys.conditionsOf({ ...earlier, service }));
+      // Such a rollback brings back the settings from before the trial.
+      if (before !== undefined && earlier.id !== trial?.id && hasCopies(where) !== hasCopies(asked)) {
+        const why =
+          `release ${earlier.number} differs in [cell.data], and a roll-out is under way. Roll that back first`;
+        throw new CellError("FAILED_PRECONDITION", `rolling ${service} back: ${why}`, { data: { started: false } });
+      }
       const release = { service, package: earlier.package, settings: earlier.settings, where };
       const { settings, warnings } = await this.options.artifacts.prepare(release, { env: undefined, current });
       await this.options.deploys.assertHostsFree(service, earlier.package);
       this.#assertStill(session, service, current);
       const code = changes.rollback(service, earlier, settings);
-      const sizing = { ...changes.require(service).size, where };
+      const sizing = {
+        ...changes.require(service).size,
+        where,
+        ...hasCopies(where) && { keep: "exactly-one" as const },
+      };
       if (where.join() !== asked.join()) {
         changes.assertPlaceable(service, sizing);
         changes.assertDataStays(service, sizing);
+        changes.assertOneSetOfFiles(service, sizing);
       }
       changes.assertOnePerNode(service, sizing);
       await session.commit(service, changes.publish(service, sizing, code));
@@ -178,7 +189,10 @@ export class DesiredStateEditor {
         return withinBounds(service, { ...withFixedNumber(before, count), isStopped: false }, true);
       }
       if (count === 1) return { isStopped: false };
-      const advice = `cell stop ${service} ends it; cell deploy FILE --keep COUNT gives the promise up`;
+      const other = hasCopies(before.where)
+        ? "[cell.data] allows one instance"
+        : "cell deploy FILE --keep COUNT gives the promise up";
+      const advice = `cell stop ${service} ends it; ${other}`;
       throw new CellError("FAILED_PRECONDITION", `scaling ${service}: it is kept as exactly-one. ${advice}`);
     });
   }
@@ -219,13 +233,14 @@ export class DesiredStateEditor {
       request.env ?? (tried === undefined ? deploys.environmentOf(service) : undefined),
     );
     const before = changes.current(service);
-    const given = sizingOf(request, before?.size.keep);
+    const given = sizingOf(hasCopies(conditions) ? asExactlyOne(request) : request, before?.size.keep);
     const asked = { ...given, where: withConditions(given.where ?? before?.size.where ?? [], conditions) };
     const sizingNow = () =>
       withRules(withinBounds(service, changes.sizing(service, asked), asked.keep !== undefined), request, check);
     const sizing = sizingNow();
     changes.assertPlaceable(service, sizing);
     changes.assertOnePerNode(service, sizing);
+    changes.assertOneSetOfFiles(service, sizing);
     if (!request.leaveData) changes.assertDataStays(service, sizing);
     if (sizing.keep === "exactly-one" && before?.size.keep !== sizing.keep) await leases.assertPossible(service);
     const [current] = before?.releases ?? [];

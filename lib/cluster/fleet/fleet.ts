@@ -4,6 +4,7 @@ import type { Cluster } from "../lifecycle/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import {
   absenceOf,
+  copyNodesOf,
   type DesiredState,
   desiredStateOf,
   LISTEN_MS_MAX,
@@ -178,6 +179,18 @@ export class Fleet {
   plan(service: string): Plan | undefined {
     const plan = this.#session?.changes.current(service);
     return plan?.releases.length === 0 ? undefined : plan;
+  }
+
+  /**
+   * For the owner of a service's data: the ids of the `count` nodes that should have a copy, this node first. They are as far apart
+   * as `spread` asks, and otherwise those of `current`. A missing one stays for `replace_after`, and a drained one until another
+   * can replace it. A node that the service is to move to comes on top. Without a plan nothing changes.
+   */
+  copyNodes(service: string, count: number, current: readonly string[]): string[] {
+    const [core, plan] = [this.#session?.core, this.plan(service)];
+    if (core === undefined) return [...current];
+    if (plan === undefined) return [...new Set([core.self.id, ...current])];
+    return copyNodesOf(plan, core.self, count, current, core.context);
   }
 
   /** The records of a kept service, without the cost of placing it; undefined for any other name. */

@@ -17,6 +17,8 @@
  * **Files** (`core/data_placement.ts`). A node's status says whether it has files of a name, also of one that is not kept. A
  * service with one replica runs on the node with its files, or waits for that node.
  *
+ * **Copies** (`core/copy_placement.ts`). A service with `[cell.data]` runs on a node whose status says that its copy may take over.
+ *
  * **Secrets** (`core/secret_changes.ts`). Each change of a secret has a record of its own. A release that lacks one is
  * written again with it, so secrets merge apart from code.
  *
@@ -44,7 +46,9 @@ export {
   type Absence,
   absenceOf,
   type Candidate,
+  type CopyHint,
   type Ending,
+  type FleetLeases,
   type ListedName,
   type LocalState,
   NO_VERSION,
@@ -68,6 +72,6 @@ export { DesiredStateEditor } from "./desired_state_editor.ts";
 export { FleetService } from "./fleet_service.ts";
 export { SecretMerger } from "./secret_merger.ts";
 export type { RuleCheck } from "./deploy_scaling_rules.ts";
-export type { ArtifactsPort, DeployPort, PreparedSettings, ReleaseArtifacts } from "./agent_interfaces.ts";
+export type { ArtifactsPort, DeployPort, LeasePort, PreparedSettings, ReleaseArtifacts } from "./agent_interfaces.ts";
 export { ownMachineLabels } from "./local_node_spec.ts";
 export { sha256OfText } from "./sha256_of_text.ts";

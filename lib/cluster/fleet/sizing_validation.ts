@@ -1,5 +1,5 @@
 import type { Keep, KeepRequest } from "../../service/agent_api/mod.ts";
-import { CellError, parseConditions, SECOND, TIMER_MS_MAX } from "../../base/mod.ts";
+import { CellError, COPIES_TEXT, parseConditions, SECOND, TIMER_MS_MAX } from "../../base/mod.ts";
 import { REPLICAS_MAX, type Sizing } from "./core/mod.ts";
 
 /** A shorter time would replace a node that only restarts its agent. */
@@ -33,6 +33,15 @@ export function sizingOf(request: KeepRequest, keptAs?: Keep): Partial<Sizing> {
     isStopped: false,
   };
   return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
+}
+
+/** The request for a package with `[cell.data]`. Throws INVALID_ARGUMENT if it asks for anything but one instance. */
+export function asExactlyOne(request: KeepRequest): KeepRequest {
+  const { service, keep = "exactly-one", replicas = 1, minReplicas = 1, maxReplicas = 1 } = request;
+  if (keep !== "exactly-one") throw invalid(service, `${COPIES_TEXT}. Leave out keep, which is ${keep}`);
+  const count = Math.max(replicas, minReplicas, maxReplicas);
+  if (count > 1) throw invalid(service, `${COPIES_TEXT}. It cannot have ${count}`);
+  return { ...request, keep };
 }
 
 /** A number of instances counts as `keep`. It never ends `exactly-one`, because an old deploy script may give one. */

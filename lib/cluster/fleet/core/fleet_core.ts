@@ -243,17 +243,23 @@ export class FleetCore {
     // Half of a service's records have come: the node goes on saying what it has said.
     if (this.records.table.subjects.has(service) || !isRecordSubject(service)) return;
     const before = this.records.table.get("holding", service, this.options.keys.self)?.body;
-    const status = unheldStatus(service, local, before ?? EMPTY_STATUS, this.options);
-    if (before !== undefined || status.hasData || status.isByHand) this.#publishStatus(service, status);
+    const copy = this.options.leases.copyOf?.(service);
+    const status = { ...unheldStatus(service, local, before ?? EMPTY_STATUS, this.options), copy };
+    if (before !== undefined || status.hasData || status.isByHand || copy) this.#publishStatus(service, status);
   }
 
-  /** The first file is urgent: if this node fails before the others know of it, they start the service without it. */
+  /** The first file is urgent: if this node fails before the others know of it, they start the service without it. So is a hint. */
   #publishStatus(service: string, status: NodeStatus): void {
     const said = () => this.records.table.get("holding", service, this.options.keys.self);
-    const { hasData = false, isByHand = false } = said()?.body ?? {};
-    const refreshMs = status.isHeld ? REFRESH_MS : status.hasData || status.isByHand ? UNHELD_REFRESH_MS : undefined;
+    const { hasData = false, isByHand = false, copy } = said()?.body ?? {};
+    const refreshMs = status.isHeld
+      ? REFRESH_MS
+      : status.hasData || status.isByHand || status.copy
+      ? UNHELD_REFRESH_MS
+      : undefined;
     this.#writeOwnRecord(service, status, refreshMs);
-    if ((status.hasData && !hasData) || (status.isByHand && !isByHand)) this.spreader.push([said()!]);
+    const isCopyChanged = status.copy?.state !== copy?.state || status.copy?.epoch !== copy?.epoch;
+    if (isCopyChanged || (status.hasData && !hasData) || (status.isByHand && !isByHand)) this.spreader.push([said()!]);
   }
 
   /** Other nodes may have brought back an old spec of this node, and may have stopped renewing their own. */

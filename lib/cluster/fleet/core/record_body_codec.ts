@@ -45,6 +45,7 @@ const PHASES = ["rolling", "undone", "done", "removed"] as const;
 const SECRET_PHASES = ["rolling", "undone", "done"] as const;
 const SPREADS: readonly Spread[] = ["node", "zone", "region"];
 const MODES = ["number", "every-node", "exactly-one"] as const;
+const COPY_STATES = ["owner", "ready", "behind", "detached"] as const;
 const ATTEMPTS = ["none", "starting", "standby", "skipped", "failed"] as const;
 
 /**
@@ -237,16 +238,20 @@ function readNodeSpec(reader: ByteReader): NodeSpec {
 }
 
 const STATUS_FLAGS = ["isHeld", "isSettled", "isLeaving", "hasLease", "hasData", "isTakenOver", "isBack"] as const;
+const COPY_BYTES = 17;
 const APPENDED_FLAGS = ["isDataWanted", "isByHand"] as const;
 
 function writeNodeStatus(writer: ByteWriter, status: NodeStatus): void {
-  const { attempt } = status;
+  const { attempt, copy } = status;
   writer.uint8(bitsOf(STATUS_FLAGS.map((flag) => status[flag]))).hex(status.release).uint32(status.number);
   writer.hex(status.size).uint32(status.restarts).uint16(status.share).uint16(status.replicas).uint16(status.up);
   writer.uint48(status.sinceMs).ascii(status.emptyAfter).uint8(ATTEMPTS.indexOf(attempt?.state ?? "none"));
   if (attempt !== undefined) writeText(writer.hex(attempt.release), attempt.reason, REASON_BYTES_MAX);
   writer.uint8(bitsOf(APPENDED_FLAGS.map((flag) => status[flag])));
-  if (status.movesId !== NO_VERSION) writer.hex(status.movesId);
+  if (status.movesId !== NO_VERSION || copy !== undefined) writer.hex(status.movesId);
+  if (copy === undefined) return;
+  writer.uint8(COPY_STATES.indexOf(copy.state)).hex(copy.epoch.toString(16).padStart(16, "0"));
+  writer.hex(status.arrivedBy ?? NO_VERSION);
 }
 
 function readNodeStatus(reader: ByteReader): NodeStatus {
@@ -265,7 +270,14 @@ function readNodeStatus(reader: ByteReader): NodeStatus {
     attempt: readAttempt(reader),
     ...(reader.left === 0 ? { isDataWanted: false, isByHand: false } : readFlags(reader, APPENDED_FLAGS)),
     movesId: readAppendedId(reader),
+    ...(reader.left >= COPY_BYTES && readCopy(reader)),
   };
+}
+
+function readCopy(reader: ByteReader): Pick<NodeStatus, "copy" | "arrivedBy"> {
+  // A state of a later release makes no candidate.
+  const state = COPY_STATES[reader.uint8("the state of the copy")] ?? "behind";
+  return { copy: { state, epoch: parseInt(reader.hex(8, "the epoch"), 16) }, arrivedBy: readAppendedId(reader) };
 }
 
 /** An id at the end of a body, which records of earlier releases lack. */

@@ -185,7 +185,7 @@ export class RecordStore {
 
   #hasExpired({ body, clock }: Signed): boolean {
     const isLasting = body.kind === "size" || (body.kind === "code" && body.phase !== "removed");
-    const isEmpty = body.kind === "holding" && !body.isHeld && !body.hasData && !body.isByHand;
+    const isEmpty = body.kind === "holding" && !body.isHeld && !body.hasData && !body.isByHand && !body.copy;
     const keptMs = isEmpty ? GIVEN_UP_KEPT_MS : DELETION_KEPT_MS;
     return !isLasting && this.options.wallMs() - clock > keptMs;
   }

@@ -125,6 +125,19 @@ export interface Attempt {
   readonly reason: string;
 }
 
+/** What a node believes of its copy of a service's data. It guides placement; the store decides. */
+export interface CopyHint {
+  /** A whole number up to 2^53. */
+  readonly epoch: number;
+  /**
+   * - "owner": the node owns the data, or owned it last and may go on.
+   * - "ready": its copy may take over.
+   * - "behind": it may not.
+   * - "detached": the last owner has since run the service without `[cell.data]`.
+   */
+  readonly state: "owner" | "ready" | "behind" | "detached";
+}
+
 /** A node's signed report of what it has of a service. The subject is the service; the record's kind is named `holding`. */
 export interface NodeStatus {
   readonly kind: "holding";
@@ -163,6 +176,9 @@ export interface NodeStatus {
   readonly emptyAfter: string;
   /** Since when the node has the service, or since when its files are not in use, by its own clock. */
   readonly sinceMs: number;
+  readonly copy?: CopyHint | undefined;
+  /** Of a node with a copy: `movesId` of the last move that has brought the service here. That move is over. */
+  readonly arrivedBy?: VersionId | undefined;
 }
 
 /** The status of a node that has nothing. */

@@ -3,11 +3,13 @@ import {
   CellError,
   counted,
   didYouMean,
+  hasCopies,
   isMachineTerm,
   isOnePerNode,
   ONE_PER_NODE_TEXT,
   unmetCondition,
 } from "../../../base/mod.ts";
+import { areMutualManagers, copyWaitText, hasUsableCopy, isPlacedByCopies } from "./copy_placement.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import {
   dataReportsOf,
@@ -116,7 +118,7 @@ export class ServiceChanges {
       (status.isHeld || hasWantedData(status)) && unfitness(node, sizing.where, [self]) === undefined;
     const plan = this.current(service);
     if (plan?.reports.values().some(isAwaited)) return;
-    if (plan?.dataNode !== undefined && plan.size.where.join() === sizing.where.join()) return;
+    if ((plan?.dataNode ?? plan?.copies) !== undefined && plan!.size.where.join() === sizing.where.join()) return;
     const unfit = unfitOf({ size: nextSize(undefined, sizing, this.newId()), authors: [self] }, context);
     if (unfit.length === context.membership.size) throw unfitError(`keeping ${service}: no node fits`, unfit);
   }
@@ -130,6 +132,7 @@ export class ServiceChanges {
     if (plan !== undefined && isWaitingForFiles(plan) && !isSingle(sizing)) {
       throw refusal(`keeping more than one replica of ${service}: ${waitText(plan, this.core.context)}`);
     }
+    if (plan?.copies !== undefined && !hasCopies(sizing.where)) assertOwnerStays(plan);
     const left = this.#nodesLeft(service, sizing);
     if (left.length === 0) return;
     const asked = sizing.where.filter((condition) => !isMachineTerm(condition));
@@ -138,6 +141,22 @@ export class ServiceChanges {
       ? `--where takes it off ${names.sort().join(", ")}`
       : left.map((node) => `${node.name} ${unfitness(node, sizing.where, [this.core.self])}`).sort().join(", ");
     throw refusal(`keeping ${service}: ${why}: ${this.#dataStaysText([service], left)}`);
+  }
+
+  /** Throws FAILED_PRECONDITION if `[cell.data]` comes to a service with files on several nodes: one set would replace the others. */
+  assertOneSetOfFiles(service: string, sizing: Sizing): void {
+    const reports = reportsOf(service, this.core.context);
+    if (!hasCopies(sizing.where) || isPlacedByCopies(sizing.where, reports)) return;
+    const names = dataReportsOf(nextSize(undefined, sizing, this.newId()), reports.values()).map(({ node }) =>
+      node.name
+    );
+    if (names.length <= 1) return;
+    throw refusal(
+      `adding [cell.data] to ${service}: each of ${
+        names.sort().join(", ")
+      } has files of its own, and only one set can be ` +
+        `copied. Run it on one node first, and take data/${service} away on the others`,
+    );
   }
 
   /** Throws FAILED_PRECONDITION if a service with one instance on a node would need a second one there. */
@@ -242,6 +261,7 @@ export class ServiceChanges {
     };
     if (plan.size.keep === "every-node") refuse("it runs on every node. cell drain takes it off one");
     if (from === to) refuse("these are the same node");
+    if (plan.copies?.candidates.length === 0) refuse(copyWaitText(plan)!);
     if (!plan.ownShares.has(from)) {
       const names = [...plan.ownShares.keys()].map((id) => context.membership.get(id)!.name).sort();
       refuse(`it has no replica there. ${names.length === 0 ? "It runs nowhere" : `It runs on ${names.join(", ")}`}`);
@@ -249,7 +269,12 @@ export class ServiceChanges {
     const where = [...plan.size.where, ...plan.before?.size.where ?? []];
     const reason = target?.isLive ? unfitness(target, where, [...plan.authors, self]) : "is off";
     if (reason !== undefined) refuse(`${target?.name ?? to} ${reason}`);
-    if (!leavesData && plan.reports.get(from)?.status.hasData) {
+    if (plan.copies !== undefined) {
+      if (!areMutualManagers(source!, target!)) {
+        refuse("its data is copied only between nodes that are managers of each other");
+      }
+      if (plan.size.isStopped && !hasUsableCopy(plan.reports.get(to))) refuse(stoppedText(service));
+    } else if (!leavesData && plan.reports.get(from)?.status.hasData) {
       refuse(`${DATA_STAYS}. --leave-data starts it ${filesAtTargetText(plan, to)}`);
     }
     const movesId = this.newId();
@@ -258,8 +283,10 @@ export class ServiceChanges {
     // One replica would go to any other files before it goes to the target.
     const others = isSingle(plan.size) ? dataReportsOf(plan.size, plan.reports.values()) : [];
     const left = others.map(({ node }) => node.id).filter((id) => id !== from && id !== to);
-    const moves = movesAfter(plan, from, to, leavesData ? left : [], sharesWith) ??
-      refuse(`its record has room for the places of ${MOVES_MAX} nodes. Choose nodes with --where instead`);
+    const moves = plan.copies !== undefined
+      ? [{ node: to, replicas: 1 }, { node: from, replicas: 0 }]
+      : movesAfter(plan, from, to, leavesData ? left : [], sharesWith) ??
+        refuse(`its record has room for the places of ${MOVES_MAX} nodes. Choose nodes with --where instead`);
     const made = moves.filter((move) => !plan.size.moves.includes(move));
     const trial = plan.size.trial && trialAfterMove(plan.size.trial, from, to, made, movesId);
     return this.resize(service, { ...plan.size, moves, movesId, trial });
@@ -273,7 +300,9 @@ export class ServiceChanges {
     const { self } = this.core;
     const held = this.held();
     this.#assertDrainable(held);
-    const withData = leavesData ? [] : held.filter(hasData);
+    const withData = leavesData
+      ? []
+      : held.filter((service) => this.core.plan(service)?.copies === undefined && hasData(service));
     if (withData.length > 0) {
       throw refusal(`draining ${self.name}: ${withData.join(", ")}: ${this.#dataStaysText(withData, [self])}`);
     }
@@ -317,6 +346,14 @@ export class ServiceChanges {
       if (unfit.length === others.size) {
         throw unfitError(`draining ${self.name}: no other node has room for ${service}`, unfit);
       }
+      const { copies, size, authors } = this.core.plan(service)!;
+      const mayTakeOver = (node: MemberNode): boolean =>
+        node !== self && node.isLive && areMutualManagers(node, self) &&
+        unfitness(node, size.where, authors) === undefined;
+      if (copies !== undefined && !(size.isStopped ? copies.candidates : [...others.values()]).some(mayTakeOver)) {
+        const why = size.isStopped ? stoppedText(service) : "no node that fits is a manager of this one, and obeys it";
+        throw refusal(`draining ${self.name}: ${service}: ${why}`);
+      }
     }
   }
 
@@ -324,7 +361,9 @@ export class ServiceChanges {
   #nodesLeft(service: string, { where }: Sizing): MemberNode[] {
     const { context, records, self } = this.core;
     const plan = this.current(service);
-    const reports = reportsOf(service, context).values();
+    const byNode = reportsOf(service, context);
+    if (isPlacedByCopies(where, byNode)) return [];
+    const reports = byNode.values();
     if (plan !== undefined && plan.releases.length > 0) {
       if (plan.size.where.join() === where.join()) return [];
       return dataReportsOf(plan.size, reports).map(({ node }) => node)
@@ -391,6 +430,20 @@ export class ServiceChanges {
 }
 
 const DATA_STAYS = "it has files in data/, and data stays on its node";
+
+function stoppedText(service: string): string {
+  return `it is stopped, and its data is copied only while it runs. cell scale ${service} 1 starts it`;
+}
+
+/** Without `[cell.data]` only the owner's files count, so the table may go only while the service rests on that node. */
+function assertOwnerStays({ service, copies, reports }: Plan): void {
+  const { node, status } = reports.get(copies!.candidates[0]?.id ?? "") ?? {};
+  if (status?.copy?.state === "owner" && !node!.spec?.isDrained && !copies!.isMoving) return;
+  throw refusal(
+    `taking [cell.data] from ${service}: the owner of its data is away, drained or changing, so it could start without ` +
+      `its files. Try again when it runs where it is to stay. See cell data ${service}`,
+  );
+}
 
 /** The settings that go with `code`, which replaces or is the code record of `plan`. */
 function tiedTo({ id, phase, releases: [release, fallback] }: CodeRecord, sizing: Sizing, plan: Plan): Sizing {

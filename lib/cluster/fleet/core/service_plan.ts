@@ -9,6 +9,7 @@ import {
   isMoveSource,
   isTakenOff,
 } from "./data_placement.ts";
+import { type CopyPlan, copyPlanOf, highestEpoch } from "./copy_placement.ts";
 import { place, type Sha256 } from "./placement.ts";
 import { formerLeaseOwnerOf, isStranded, substitutesOf } from "./substitute_nodes.ts";
 import type { RecordStore } from "./record_store.ts";
@@ -64,6 +65,8 @@ export interface Plan extends DesiredState {
   readonly pins: readonly Move[];
   /** The node with the files of a service that has one replica. The service runs there, or waits for it. */
   readonly dataNode: MemberNode | undefined;
+  /** Set in place of `dataNode` while the copies of its data place the service. */
+  readonly copies: CopyPlan | undefined;
   /** The release on trial, unless it has failed. */
   readonly trial: Release | undefined;
   /** The plan that comes back if the release on trial fails; undefined unless other settings came with that release. */
@@ -108,8 +111,12 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   const size = failure === undefined ? recorded.size : undone;
   const desired = { ...recorded, size };
   const before = size.trial && planOf({ ...desired, size: undone, extras: undefined }, context);
-  const dataNode = releases.length === 0 ? undefined : dataNodeOf(size, reports.values(), context.nowMs);
-  const pins = [...dataNode === undefined ? [] : [{ node: dataNode.id, replicas: 1 }], ...pinsOf(size, reports)];
+  const copies = releases.length === 0 ? undefined : copyPlanOf(desired, reports, context);
+  const dataNode = releases.length === 0 || copies !== undefined
+    ? undefined
+    : dataNodeOf(size, reports.values(), context.nowMs);
+  const pins = copies?.candidates.map(({ id }) => ({ node: id, replicas: 1 })) ??
+    [...dataNode === undefined ? [] : [{ node: dataNode.id, replicas: 1 }], ...pinsOf(size, reports)];
   const among = (nodes: readonly MemberNode[]) => sharesOf(desired, pins, nodes, context.sha256);
   const isLive = (id: string): boolean => context.membership.get(id)!.isLive;
   // Where no instance would be left, waiting for a missing node would be an outage.
@@ -123,10 +130,16 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   };
 
   const [candidates, ownShares] = usable(
-    releases.length === 0 ? [] : candidatesOf(desired, reports, dataNode, context),
+    releases.length === 0 ? [] : copies?.candidates ?? candidatesOf(desired, reports, dataNode, context),
   );
   const shares = new Map(ownShares);
-  const unable = [...reports.values()].filter((report) => isStranded(report.status, attemptOf(report, releases[0])))
+  // The data of a new owner on which the code fails is no reason to wait, while the former owner can take it back.
+  const canGoBack = copies !== undefined &&
+    copies.candidates.filter(({ id }) => reports.get(id)!.status.isHeld).length > 1;
+  const unable = [...reports.values()]
+    .filter((report) =>
+      isStranded(canGoBack ? { ...report.status, hasData: false } : report.status, attemptOf(report, releases[0]))
+    )
     .map(({ node }) => node.id);
   for (const id of desired.silent ?? []) {
     const report = reports.get(id);
@@ -134,7 +147,9 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   }
   const withCopy = reports.values().filter(({ status }) => !isUndoneRelease({ code, releases }, status.release));
   const substitutes = substitutesOf(ownShares, unable, candidates, (nodes) => usable(nodes)[1]) ??
-    (size.keep === "exactly-one" ? formerLeaseOwnerOf(withCopy, unable, desired.authors) : undefined);
+    (size.keep === "exactly-one" && copies === undefined
+      ? formerLeaseOwnerOf(withCopy, unable, desired.authors)
+      : undefined);
   for (const [node, count] of substitutes ?? []) shares.set(node, Math.max(shares.get(node) ?? 0, count));
   const stranded = substitutes === undefined ? [] : unable.filter((id) => shares.has(id));
   let wanted = [...ownShares.values()].reduce((sum, count) => sum + count, 0);
@@ -146,7 +161,7 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   const missing = candidates.filter((node) => !node.isLive);
   const nextAtMs = Math.min(...missing.map((node) => replacedAtMs({ size, dataNode }, node)));
   const live = [...shares.keys()].filter(isLive);
-  const placed = { shares, ownShares, wanted, stranded, live, candidates, pins, dataNode };
+  const placed = { shares, ownShares, wanted, stranded, live, candidates, pins, dataNode, copies };
   return { ...desired, ...placed, reports, trial, before, failure, releases, nextAtMs };
 }
 
@@ -234,6 +249,12 @@ export function reportsOf(service: string, { records, membership }: PlanContext)
     const node = membership.get(writer);
     if (node === undefined) continue;
     reports.set(writer, { node, status: body, isFresh: node.isLive && clock >= node.startedAtMs });
+  }
+  // The files of an earlier epoch are an outdated copy, and no second set.
+  const epoch = highestEpoch(reports.values());
+  for (const [id, report] of reports) {
+    if ((report.status.copy?.epoch ?? epoch) === epoch) continue;
+    reports.set(id, { ...report, status: { ...report.status, hasData: false } });
   }
   return reports;
 }

@@ -1,4 +1,5 @@
 import { isOnePerNode, MS, SECOND, unmetCondition } from "../../../base/mod.ts";
+import { moveTargetOf } from "./copy_placement.ts";
 import { isMoveSource, isSingle, isTakenOff, isWaitingForFiles } from "./data_placement.ts";
 import { PendingAction } from "./pending_action_retry.ts";
 import { ExactlyOneFailureBackoff } from "./exactly_one_failure_backoff.ts";
@@ -77,7 +78,7 @@ export class ServiceReconciler {
     const input = { plan, self, local, before: own ?? EMPTY_STATUS };
     this.tracker.follow(plan, nowMs);
     this.nextAtMs = Math.min(plan.nextAtMs, this.tracker.nextAtMs);
-    const status = this.#act(input, nowMs);
+    const status = this.#withCopy(input, this.#act(input, nowMs));
     // The failure of an undone release is still told while the release before it comes back.
     const attempt = status.attempt?.release === plan.releases[0]?.id ? status.attempt : undefined;
     const isBusy = attempt === undefined ? local?.isSettled === false : attempt.state === "starting";
@@ -85,9 +86,16 @@ export class ServiceReconciler {
     else if (status.hasData) this.#wakeAt(nowMs + IDLE_POLL_MS);
     if (!this.#action.isRunning) this.#wakeAt(this.#action.retryAtMs);
     this.#withData = nodesWithData(plan);
-    return own === undefined && !status.isHeld && !status.isTakenOver && !status.hasData && !status.isByHand
+    return own === undefined && !status.isHeld && !status.isTakenOver && !status.hasData && !status.isByHand &&
+        !status.copy
       ? undefined
       : status;
+  }
+
+  #withCopy({ plan: { size }, self, before }: StepInput, status: NodeStatus): NodeStatus {
+    const copy = this.options.leases.copyOf?.(this.service);
+    const hasArrived = status.hasLease && status.up > 0 && moveTargetOf(size) === self.id;
+    return { ...status, copy, arrivedBy: hasArrived ? size.movesId : before.arrivedBy };
   }
 
   #act(input: StepInput, nowMs: number): NodeStatus {
@@ -139,6 +147,10 @@ export class ServiceReconciler {
   /** The release to run now; undefined while the node waits for its wave, and leaves all as it is. */
   #releaseFor({ plan, self, local, before }: StepInput, nowMs: number): Release | undefined {
     const { trial, releases: [newest, fallback] } = plan;
+    // The release is tried on the node that the data goes to. This one may be unable to run it.
+    const isLeft = plan.copies !== undefined && plan.before !== undefined &&
+      unmetCondition(plan.size.where, self.labels) !== undefined && (plan.copies.isMoving || !plan.shares.has(self.id));
+    if (isLeft) return fallback;
     const hasBegun = [local?.active, local?.candidate, before.attempt?.release].includes(trial?.id);
     if (trial === undefined || hasBegun || plan.size.isStopped || this.tracker.release.hasBegun(self.id)) {
       this.#waitsSinceMs = Infinity;
@@ -197,7 +209,10 @@ export class ServiceReconciler {
     const hadPassed = before.isHeld && before.release === release.id && before.attempt?.release !== release.id;
     const isRunning = local?.active === release.id && !local.isHeldBack && (hadPassed || (isDone && local.isUp));
     const isStandby = order.isStopped && !size.isStopped && isDone;
-    const progress: Omit<Attempt, "release"> | undefined = isStandby
+    const isPreparing = order.isStopped && !size.isStopped && this.options.leases.isPreparing?.(this.service);
+    const progress: Omit<Attempt, "release"> | undefined = isPreparing
+      ? { state: "starting", reason: "it verifies its copy of the data" }
+      : isStandby
       ? { state: "standby", reason: this.options.leases.problem(this.service) ?? "" }
       : isRunning
       ? undefined
@@ -299,7 +314,7 @@ export class ServiceReconciler {
 
   /** The node whose data a new replica node starts without. */
   #dataLeftOn({ plan, self, local }: StepInput): string {
-    if (local !== undefined || this.options.host.hasData(this.service)) return "";
+    if (local !== undefined || plan.copies !== undefined || this.options.host.hasData(this.service)) return "";
     return [...nodesWithData(plan), ...this.#withData].find(({ id }) => id !== self.id && !plan.shares.has(id))?.name ??
       "";
   }

@@ -7,6 +7,7 @@ import type {
   UnfitNode,
 } from "../../../service/agent_api/mod.ts";
 import { isMachineTerm, SECOND, sum } from "../../../base/mod.ts";
+import { copyWaitText } from "./copy_placement.ts";
 import { filesWaitMs, forkedNodesOf } from "./data_placement.ts";
 import { place } from "./placement.ts";
 import { failsToRestart, type RolloutTracker } from "./rollout_tracker.ts";
@@ -63,16 +64,18 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
   // A service that gives `exactly-one` up grows once the code record has the outcome.
   const isGrowing = !isRollingOut && size.trial !== undefined && size.trial.keep !== size.keep &&
     context.nowMs < tracker.silenceEndsAtMs;
+  const isCopying = plan.copies?.isMoving === true && plan.live.some((id) => reports.get(id)!.status.hasLease);
+  const copying = isCopying ? [`its data is being copied to ${plan.copies!.target?.name ?? "a node that fits"}`] : [];
   const forks = forkProblemsOf(plan);
   const wait = size.isStopped ? undefined : waitText(plan, context);
   const service = {
     ...facts,
     ...(plan.dataNode !== undefined && filesWaitMs(size) === Infinity && { waitsFor: plan.dataNode.name }),
     fileProblems: [...wait === undefined ? [] : [wait], ...forks],
-    problems: [...problemsOf(facts, plan), ...forks],
+    problems: [...problemsOf(facts, plan), ...copying, ...forks],
     notes: [...notesOf(facts, plan, context), ...misfitNotesOf(plan), ...orphanNotesOf(plan, context)],
   };
-  return { service, isSettled: !isComing && !isGoing && !isGrowing };
+  return { service, isSettled: !isComing && !isGoing && !isGrowing && !isCopying };
 }
 
 /** The nodes that get no replica of a service, and why. */
@@ -86,7 +89,7 @@ export function unfitOf({ size, authors }: Pick<Plan, "size" | "authors">, { mem
 /** Why a service waits for the node with its files, and how to start it without them. Undefined unless it does. */
 export function waitText(plan: Plan, context: PlanContext): string | undefined {
   const { service, size, dataNode, candidates } = plan;
-  if (dataNode === undefined || dataNode.isLive) return undefined;
+  if (dataNode === undefined || dataNode.isLive) return copyWaitText(plan);
   const leftMs = replacedAtMs(plan, dataNode) - context.nowMs;
   const wait = `it waits${leftMs === Infinity ? "" : ` ${Math.ceil(leftMs / SECOND)} s more`}`;
   const live = candidates.filter(({ isLive }) => isLive);
@@ -116,9 +119,10 @@ function forkProblemsOf(plan: Plan): string[] {
 }
 
 /** A service stays with its files when their node's labels or capacity change. */
-function misfitNotesOf({ dataNode, size, authors }: Plan): string[] {
-  const reason = dataNode?.isLive ? unfitness(dataNode, size.where, authors) : undefined;
-  return reason === undefined ? [] : [`it stays with its files on ${dataNode!.name}, which ${reason}`];
+function misfitNotesOf({ dataNode, copies, size, authors }: Plan): string[] {
+  const node = copies?.isMoving === false ? copies.candidates[0] : dataNode;
+  const reason = node?.isLive ? unfitness(node, size.where, authors) : undefined;
+  return reason === undefined ? [] : [`it stays with its files on ${node!.name}, which ${reason}`];
 }
 
 function holderOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, context: PlanContext): KeptHolder {
@@ -146,8 +150,8 @@ function stateOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, nowMs: n
   const nonManager = authors.find((author) => !obeys(node, author));
   if (nonManager !== undefined) return ["skipped", `it does not have ${nonManager.name} among its managers`];
   const share = plan.shares.get(node.id);
-  if (share === undefined) return ["leaving"];
   const report = plan.reports.get(node.id);
+  if (share === undefined || (plan.copies?.isMoving && plan.before && report!.status.up > 0)) return ["leaving"];
   const isLate = nowMs >= tracker.silenceEndsAtMs;
   const attempt = attemptOf(report, release);
   // A failure under an earlier size is being tried again.
@@ -191,14 +195,16 @@ type Facts = Omit<KeptService, "problems" | "notes">;
 
 function problemsOf(
   { keep, holders, unfit, release, isRollingOut, undone, byHand }: Facts,
-  { shares }: Plan,
+  plan: Plan,
 ): string[] {
   if (release === null) {
     return undone === null || byHand.length > 0
       ? []
       : [`no release runs: release ${undone.release} failed on ${undone.node}`];
   }
-  if (shares.size === 0) return [`no node fits: ${unfit.map(({ node, reason }) => `${node} ${reason}`).join(", ")}`];
+  if (plan.shares.size === 0) {
+    return [copyWaitText(plan) ?? `no node fits: ${unfit.map(({ node, reason }) => `${node} ${reason}`).join(", ")}`];
+  }
   const lines = holders.flatMap(({ node, state, reason, replacedInMs, up, release: runs }) => {
     const because = reason === null ? "" : `: ${reason.split("\n")[0]}`;
     const old = runs === null || runs === release || up === 0 ? "" : ` and runs release ${runs}`;
@@ -221,6 +227,7 @@ function notesOf(
   const all = [...plan.reports.values()].sort((one, other) => (one.node.name < other.node.name ? -1 : 1));
   const forked = forkedNodesOf(plan);
   const unused = all.filter(({ status }) => !status.isHeld && status.hasData && !status.isByHand && release !== null)
+    .filter(({ status }) => plan.copies === undefined || status.copy === undefined)
     .filter(({ node }) => !plan.shares.has(node.id) && !forked.includes(node)).map(({ node }) => node.name);
   const byHandText = release === null ? "not kept, but still deployed by hand" : "taken over from a deployment by hand";
   // A user has deleted the files if their node lives and reports none. The files of a removed node stay worth a note.

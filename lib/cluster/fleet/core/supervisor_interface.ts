@@ -1,4 +1,4 @@
-import type { Release, VersionId } from "./record_types.ts";
+import type { CopyHint, Release, VersionId } from "./record_types.ts";
 
 /** A service as this node has it. */
 export interface LocalState {
@@ -81,4 +81,8 @@ export interface FleetLeases {
   holds(service: string): boolean;
   /** Why the lease cannot be had, for `cell health --all`. */
   problem(service: string): string | undefined;
+  /** This node's copy of a service's data, from the agent's start on. A change needs `Fleet.requestReconcile`. */
+  copyOf?(service: string): CopyHint | undefined;
+  /** Whether this node still verifies its copy, so that the owner has to keep the lease. A change needs the same. */
+  isPreparing?(service: string): boolean;
 }

@@ -1,9 +1,7 @@
 import { type KeyReader, type Values, valuesOrDefaults } from "../../../host/toml/mod.ts";
+import { DATA_TABLE } from "../format/manifest.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import type { WrittenSettings } from "./release_settings.ts";
-
-/** Among the written settings, this entry says that the file has the table, which may be empty. */
-const DATA_TABLE = "cell.data";
 
 /** `[cell.data]` */
 export type DataSettings = Values<typeof CELL_KEYS.data>;

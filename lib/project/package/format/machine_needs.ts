@@ -1,5 +1,6 @@
 import { isAbsolute, join } from "node:path";
-import { CellError, machineConditions } from "../../../base/mod.ts";
+import { CellError, COPIES_CONDITION, machineConditions } from "../../../base/mod.ts";
+import { dataSettings } from "../config/data_settings.ts";
 import { programSettings } from "../config/program_settings.ts";
 import { type PackageManifest, PROGRAM_FORMAT } from "./manifest.ts";
 
@@ -11,6 +12,10 @@ type Variables = { readonly [name: string]: string } | undefined;
  * may find a program that the agent does not, so there the start decides.
  */
 export function conditionsOfPackage(manifest: PackageManifest, env?: Variables): string[] {
+  return [...conditionsOfProgram(manifest, env), ...dataSettings(manifest) === undefined ? [] : [COPIES_CONDITION]];
+}
+
+function conditionsOfProgram(manifest: PackageManifest, env: Variables): string[] {
   if (manifest.format !== PROGRAM_FORMAT) return [];
   const { tree, entry, isSingle } = manifest;
   const [platform, ...others] = tree?.entry === undefined ? tree?.native[entry] ?? [] : [];

@@ -16,6 +16,13 @@ export const TREE_FORMAT = 2;
  * keys refuses it by this number.
  */
 export const PROGRAM_FORMAT = 3;
+/**
+ * The file of a package with `[cell.data]` has this number as `format`, and one of the others as `layout`. A version of cell that
+ * would run the service without copies refuses it by this number.
+ */
+const DATA_FORMAT = 4;
+/** Among the written settings, this entry says that the file has `[cell.data]`, which may be empty. */
+export const DATA_TABLE = "cell.data";
 /** The bundled code. */
 export const CODE_FILE = "service.js";
 /** What the code offers. */
@@ -87,7 +94,8 @@ export function manifestText(manifest: PackageManifest): string {
       : { tree: { ...tree, links: sorted(tree.links), native: sorted(tree.native), shown: sorted(tree.shown) } }),
     files: sorted(files),
   };
-  return `${JSON.stringify(ordered, null, 2)}\n`;
+  const ofData = manifest.settings?.[DATA_TABLE] !== undefined && { format: DATA_FORMAT, layout: manifest.format };
+  return `${JSON.stringify({ ...ordered, ...ofData }, null, 2)}\n`;
 }
 
 /** Reads a manifest whose hash was checked. Throws FAILED_PRECONDITION for one of another version or of another shape. */
@@ -109,12 +117,12 @@ export function isFileName(name: string): boolean {
 
 function checked(value: unknown, path: string): PackageManifest {
   const fields = record(value, "manifest");
-  const format = fields["format"];
+  const format = fields["format"] === DATA_FORMAT ? fields["layout"] : fields["format"];
   if (format !== PACKAGE_FORMAT && format !== TREE_FORMAT && format !== PROGRAM_FORMAT) {
     throw new CellError(
       "FAILED_PRECONDITION",
       `reading ${path}: its format is ${JSON.stringify(format)}, and this version of cell reads ` +
-        `${PACKAGE_FORMAT} to ${PROGRAM_FORMAT}. Use the cell that built it, or deploy it again.`,
+        `${PACKAGE_FORMAT} to ${DATA_FORMAT}. Use the cell that built it, or deploy it again.`,
     );
   }
   const isTree = format === TREE_FORMAT || (format === PROGRAM_FORMAT && fields["tree"] !== undefined);

@@ -5,6 +5,7 @@ import type { SimulatedNode } from "../../../gossip/membership/testing/simulated
 import { sha256OfText } from "../../sha256_of_text.ts";
 import {
   type Change,
+  type CopyHint,
   FleetCore,
   type FleetMember,
   type ListedName,
@@ -51,6 +52,9 @@ export class SimulatedAgent {
   stepsUntilCrash = Infinity;
   /** It gossips, and its fleet neither hears nor says anything. */
   isMute = false;
+  /** The hints of its copies, by service, and whether it verifies them. */
+  readonly copies = new Map<string, CopyHint>();
+  isPreparing = false;
   /** When each run began, by the first incarnation of that run. */
   readonly #runs: { readonly incarnation: number; readonly startedAtMs: number }[] = [];
   readonly #disk: StoredEntry[] = [];

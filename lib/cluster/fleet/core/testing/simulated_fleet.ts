@@ -188,6 +188,8 @@ export class SimulatedFleet {
         this.gossip.timeline.after(10 * MS, () => renew(service));
       },
       holds: (service) => wanted.has(service) && isOwn(service),
+      copyOf: (service) => node.copies.get(service),
+      isPreparing: () => node.isPreparing,
       problem: () => undefined,
     };
   }

@@ -1,0 +1,138 @@
+/**
+ * Placement of a service with `[cell.data]`, and of its copies. The store decides which copy may take over. The hints in the
+ * nodes' statuses only choose the node that asks, so a stale hint costs time and never data.
+ */
+import { hasCopies, programsIn, unmetCondition } from "../../../base/mod.ts";
+import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
+import { scoreOf } from "./placement.ts";
+import type { SizeRecord } from "./record_types.ts";
+import type { DesiredState, Plan, PlanContext, Report } from "./service_plan.ts";
+
+/** What the hints say of a service whose data is copied. */
+export interface CopyPlan {
+  /** The live nodes whose copies may run the service, the best first. Without one, the service waits. */
+  readonly candidates: readonly MemberNode[];
+  /** The live target of a move, until the service has run there. */
+  readonly target: MemberNode | undefined;
+  /** Whether the service leaves its node as soon as another copy is ready. */
+  readonly isMoving: boolean;
+}
+
+/** The highest epoch of any hint; -Infinity without hints. */
+export function highestEpoch(reports: Iterable<Report>): number {
+  return Math.max(...[...reports].flatMap(({ status }) => status.copy?.epoch ?? []));
+}
+
+/** Whether hints place a service with these conditions. Otherwise its files do. */
+export function isPlacedByCopies(where: readonly string[], reports: Plan["reports"]): boolean {
+  if (!hasCopies(where)) return false;
+  const epoch = highestEpoch(reports.values());
+  return epoch !== -Infinity &&
+    !reports.values().some(({ status: { copy } }) => copy?.epoch === epoch && copy.state === "detached");
+}
+
+/** Whether a node says that its copy may run the service. */
+export function hasUsableCopy(report: Report | undefined): boolean {
+  return report?.status.copy?.state === "owner" || report?.status.copy?.state === "ready";
+}
+
+/** Whether each of two nodes is a manager of the other. Either may come to own the data, and then writes to the other's disk. */
+export function areMutualManagers(one: MemberNode, other: MemberNode): boolean {
+  return obeys(one, other) && obeys(other, one);
+}
+
+/** The id of the node that the last move has named. */
+export function moveTargetOf({ moves }: SizeRecord): string | undefined {
+  return moves.find(({ replicas }) => replicas > 0)?.node;
+}
+
+/** Undefined unless hints place the service. */
+export function copyPlanOf(
+  { service, size, authors }: DesiredState,
+  reports: Plan["reports"],
+  { membership, sha256 }: PlanContext,
+): CopyPlan | undefined {
+  if (!isPlacedByCopies(size.where, reports)) return undefined;
+  const fits = (node: MemberNode): boolean => node.isLive && unfitness(node, size.where, authors) === undefined;
+  const named = membership.get(moveTargetOf(size) ?? "");
+  const target = named && fits(named) && reports.get(named.id)?.status.arrivedBy !== size.movesId ? named : undefined;
+  const ownersEpoch = highestEpoch(reports.values().filter(({ status }) => status.copy?.state === "owner"));
+  const usable = [...reports.values()].filter((report) =>
+    report.node.isLive && hasUsableCopy(report) && (report.status.hasLease || obeysAll(report.node, authors))
+  );
+  const candidates = bestFirst(usable, ({ node, status: { copy, hasLease }, isFresh }) => {
+    const [isOwner, isCurrent] = [copy!.state === "owner", copy!.epoch >= ownersEpoch];
+    // A copy of an earlier epoch may not know yet that it is out, so it never displaces the owner.
+    return [
+      isCurrent,
+      node === target,
+      fits(node),
+      isCurrent && hasLease && isFresh,
+      isCurrent === isOwner,
+      copy!.epoch,
+      scoreOf(service, { ...node, capacity: node.capacity || 1 }, sha256),
+    ];
+  }).map(({ node }) => node);
+  const [chosen] = candidates;
+  const destinations = target !== undefined ? [target] : chosen && !fits(chosen) ? [...membership.values()] : [];
+  const isMoving = chosen !== undefined && !size.isStopped &&
+    destinations.some((node) => node !== chosen && fits(node) && areMutualManagers(node, chosen));
+  return { candidates, target, isMoving };
+}
+
+/** See `Fleet.copyNodes`. */
+export function copyNodesOf(
+  { service, size, authors, copies }: Plan,
+  owner: MemberNode,
+  count: number,
+  current: readonly string[],
+  { membership, nowMs, sha256 }: PlanContext,
+): string[] {
+  const fits = (node: MemberNode): boolean => unfitness(node, size.where, authors) === undefined;
+  // A copy needs no program, and one may be missing for a moment.
+  const where = size.where.filter((condition) => programsIn([condition]).length === 0);
+  const mayStay = ({ id, isLive, goneSinceMs, labels }: MemberNode): boolean =>
+    current.includes(id) && (isLive || nowMs < goneSinceMs + size.replaceAfterMs) &&
+    unmetCondition(where, labels) === undefined;
+  const mayRun = (node: MemberNode): boolean => node.isLive && fits(node);
+  const able = [...membership.values()].filter((node) =>
+    areMutualManagers(node, owner) && (mayRun(node) || mayStay(node))
+  );
+  const chosen = [owner];
+  const addBest = (nodes: readonly MemberNode[]): void => {
+    const ranked = bestFirst(nodes.filter((node) => !chosen.includes(node)), (node) => {
+      const inRegion = chosen.filter(({ region }) => region === node.region);
+      return [
+        fits(node),
+        size.spread === "region" ? -inRegion.length : 0,
+        size.spread === "node" ? 0 : -inRegion.filter(({ zone }) => zone === node.zone).length,
+        current.includes(node.id),
+        node.isLive,
+        scoreOf(service, node, sha256),
+      ];
+    });
+    chosen.push(...ranked.slice(0, 1));
+  };
+  for (let index = 1; index < count; index++) addBest(able);
+  addBest(able.filter((node) => node === copies?.target));
+  if (!chosen.some(mayRun)) addBest(able.filter(mayRun));
+  return chosen.map(({ id }) => id);
+}
+
+/** Why no copy can run a service, and what to do. Undefined if one can. */
+export function copyWaitText({ service, copies, reports }: Plan): string | undefined {
+  if (copies === undefined || copies.candidates.length > 0) return undefined;
+  const nodes = [...reports.values()].filter(({ status }) => status.copy !== undefined).map((report) => {
+    const { name, isLive } = report.node;
+    return `${name} ${!isLive ? "is away" : hasUsableCopy(report) ? "does not obey its deploy" : "may lack writes"}`;
+  });
+  return `it waits for a node with a current copy of its data: ${nodes.sort().join(", ")}. ` +
+    `To go on with the furthest copy that is left: cell data takeover ${service}`;
+}
+
+/** Sorts by the first merit in which two items differ, the higher one first. */
+function bestFirst<Item>(items: readonly Item[], meritsOf: (item: Item) => (number | boolean)[]): Item[] {
+  return items.map((item) => ({ item, merits: meritsOf(item).map(Number) }))
+    .sort((one, other) => other.merits.map((merit, index) => merit - one.merits[index]!).find(Boolean) ?? 0)
+    .map(({ item }) => item);
+}
