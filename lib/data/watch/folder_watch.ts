@@ -1,0 +1,133 @@
+import { closeSync, lstatSync } from "node:fs";
+import { CellError, errorCode, orElse, toCellError } from "../../base/mod.ts";
+import { folderEntries, IN, Inotify } from "../../host/sys/file_events/mod.ts";
+import { CACHE_TAG, databaseOf, type PathFilter } from "./path_filter.ts";
+
+/** In the place of an event's bits: the path was found in the listing of a folder. */
+export const FOUND = 0x1_0000;
+
+/** A folder's descriptor, and a path that leads to it. */
+export interface OpenFolder {
+  readonly fd: number;
+  readonly location: string;
+}
+
+/** Whether an error says that a path is missing, or has become something else. */
+export function isGone(error: unknown): boolean {
+  const code = error instanceof CellError ? (error.data as { errno?: string } | undefined)?.errno : errorCode(error);
+  return code === "ENOENT" || code === "ENOTDIR" || code === "ELOOP";
+}
+
+/** Events of a folder and all below it. Paths are relative, and the top is "". A new folder is watched first and then listed. */
+export class FolderWatch implements Disposable {
+  /** The folders whose events are missed, each with the reason. */
+  readonly unwatched = new Map<string, string>();
+  readonly #inotify = new Inotify();
+  readonly #folders = new Map<number, string>();
+  readonly #unlisted = new Set([""]);
+  #listing: Generator<void, void, void> | undefined;
+
+  constructor(
+    private readonly root: string,
+    public filter: PathFilter,
+    private readonly open: (path: string) => OpenFolder,
+    private readonly onEvent: (path: string, mask: number, cookie: number) => void,
+  ) {}
+
+  /** Reports the waiting events. Those in new folders are complete only once `listNext` returns false. */
+  drain(): void {
+    this.#inotify.drain(this.#dispatch);
+  }
+
+  /** Takes one short step in listing the new folders. False if none is left. */
+  listNext(): boolean {
+    if (this.#listing === undefined && this.#unlisted.size === 0) return false;
+    if ((this.#listing ??= this.#listAll()).next().done) this.#listing = undefined;
+    return true;
+  }
+
+  /** Treats a folder as new. */
+  listAgain(path: string): void {
+    this.#unlisted.add(path);
+  }
+
+  [Symbol.dispose](): void {
+    this.#listing?.return();
+    this.#unlisted.clear();
+    this.#inotify[Symbol.dispose]();
+  }
+
+  readonly #dispatch = (watch: number, mask: number, name: string, cookie: number): void => {
+    if (mask & IN.OVERFLOW) {
+      this.#folders.clear();
+      this.#unlisted.add("");
+      return this.onEvent("", mask, 0);
+    }
+    const folder = this.#folders.get(watch);
+    if (mask & IN.IGNORED) this.#folders.delete(watch);
+    if (folder === undefined || name === "") return;
+    if (name === CACHE_TAG) {
+      this.#unlisted.add(folder);
+      if (folder !== "") this.onEvent(folder, IN.ATTRIB | IN.ISDIR, 0);
+    }
+    this.#report(folder, name, mask, cookie);
+  };
+
+  #report(folder: string, name: string, mask: number, cookie: number): void {
+    const path = folder === "" ? name : `${folder}/${name}`;
+    const isFolder = (mask & IN.ISDIR) !== 0;
+    if (isFolder ? this.filter.ignores(path, true) : this.#ignoresFile(path)) return;
+    if (isFolder && mask & IN.MOVED_FROM) this.#forget(path);
+    if (isFolder && (mask & (IN.CREATE | IN.MOVED_TO | FOUND) || this.unwatched.has(path))) this.#unlisted.add(path);
+    this.onEvent(path, mask, cookie);
+  }
+
+  /** A log counts if its database does, whatever the patterns say of its own name. */
+  #ignoresFile(path: string): boolean {
+    const database = databaseOf(path);
+    if (!this.filter.ignores(database ?? path, false)) return false;
+    return database === undefined || this.filter.ignores(path, false) ||
+      orElse(() => lstatSync(`${this.root}/${database}`).isFile(), false);
+  }
+
+  #forget(top: string): void {
+    for (const [watch, path] of this.#folders) {
+      if (path !== top && !path.startsWith(`${top}/`)) continue;
+      this.#inotify.remove(watch);
+      this.#folders.delete(watch);
+    }
+  }
+
+  *#listAll(): Generator<void, void, void> {
+    for (const path of this.#unlisted) {
+      this.#unlisted.delete(path);
+      this.unwatched.delete(path);
+      try {
+        yield* this.#list(path);
+      } catch (error) {
+        if (path === "" || !isGone(error)) this.unwatched.set(path, toCellError(error).message);
+      }
+      yield;
+    }
+  }
+
+  *#list(path: string): Generator<void, void, void> {
+    const { fd, location } = this.open(path);
+    try {
+      try {
+        this.#folders.set(this.#inotify.add(location), path);
+      } catch (error) {
+        if (isGone(error)) throw error;
+        this.unwatched.set(path, toCellError(error).message);
+      }
+      this.filter.readTag(path, location);
+      for (const entry of folderEntries(fd)) {
+        const isFolder = entry.isFolder ?? orElse(() => lstatSync(`${location}/${entry.name}`).isDirectory(), false);
+        this.#report(path, entry.name, isFolder ? FOUND | IN.ISDIR : FOUND, 0);
+        yield;
+      }
+    } finally {
+      closeSync(fd);
+    }
+  }
+}

@@ -1,0 +1,58 @@
+import type { Ignore } from "ignore";
+import { closeSync, constants, openSync, readSync } from "node:fs";
+import { orElse } from "../../base/mod.ts";
+
+/** SQLite keeps these files beside a database. */
+export const SIDE_SUFFIXES = ["-wal", "-journal", "-shm"] as const;
+/** See https://bford.info/cachedir/. */
+export const CACHE_TAG = "CACHEDIR.TAG";
+const CACHE_SIGNATURE = "Signature: 8a477f597d28d172789f06886806bc55";
+const CELL_FILE_OR_CACHE =
+  /(?:^|\/)(?:(?:(?:\.[^/]*)?\.here|\.draft-\d+|__pycache__)(?:\/|$)|\.cache\/)|^\.bun\/install\/cache\//;
+/** The matcher remembers each path, so it is made anew after so many. */
+const MATCHES_MAX = 10_000;
+
+/** The database that a file would belong to, by its name. */
+export function databaseOf(path: string): string | undefined {
+  return /^(.*[^/])-(?:wal|journal|shm)$/s.exec(path)?.[1];
+}
+
+/** The paths that are not copied: Cell's own files, caches, and those that the user has excluded. */
+export class PathFilter {
+  readonly #taggedFolders = new Set<string>();
+  #matcher: Ignore | undefined;
+  #matches = 0;
+
+  constructor(readonly exclude: readonly string[]) {}
+
+  ignores(path: string, isFolder: boolean): boolean {
+    const text = isFolder ? `${path}/` : path;
+    if (CELL_FILE_OR_CACHE.test(text)) return true;
+    for (let end = 0; this.#taggedFolders.size > 0 && (end = path.indexOf("/", end + 1)) > 0;) {
+      if (this.#taggedFolders.has(path.slice(0, end))) return true;
+    }
+    if (this.exclude.length === 0) return false;
+    if (this.#matches++ % MATCHES_MAX === 0) {
+      const ignore = require("ignore") as typeof import("ignore");
+      this.#matcher = ignore({ ignorecase: false, allowRelativePaths: true }).add(this.exclude);
+    }
+    return this.#matcher!.ignores(text);
+  }
+
+  /** Notes whether the folder `path`, which can be opened as `location`, is tagged as a cache. */
+  readTag(path: string, location: string): void {
+    if (orElse(() => isCacheTag(`${location}/${CACHE_TAG}`), false)) this.#taggedFolders.add(path);
+    else this.#taggedFolders.delete(path);
+  }
+}
+
+function isCacheTag(path: string): boolean {
+  const head = Buffer.alloc(CACHE_SIGNATURE.length);
+  const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
+  try {
+    readSync(fd, head, 0, head.length, 0);
+  } finally {
+    closeSync(fd);
+  }
+  return head.toString("latin1") === CACHE_SIGNATURE;
+}

@@ -1,0 +1,78 @@
+import { constants, lstatSync, openSync, type Stats } from "node:fs";
+import { orElse, SECOND, setBounded } from "../../base/mod.ts";
+import { IN } from "../../host/sys/file_events/mod.ts";
+import { FolderWatch, type OpenFolder } from "./folder_watch.ts";
+import { databaseOf, PathFilter } from "./path_filter.ts";
+
+const CLOSED_FILES_MAX = 4096;
+const RETRY_MS = 10 * SECOND;
+
+/** Whether a program has written to its folder. */
+export class WriteWatch implements Disposable {
+  /** Undefined at the system's limit of inotify instances. */
+  readonly #watch: FolderWatch | undefined;
+  /** The change time of files at their last close, if no write has followed. */
+  readonly #closed = new Map<string, number>();
+  #hasChanged = false;
+  #retryAtMs = 0;
+
+  /** `exclude` has patterns as in .gitignore. */
+  constructor(private readonly folder: string, exclude: readonly string[]) {
+    const onEvent = (path: string, mask: number): void => {
+      if (this.#counts(path, mask)) this.#hasChanged = true;
+    };
+    this.#watch = orElse(
+      () => new FolderWatch(folder, new PathFilter(exclude), (path) => this.#open(path), onEvent),
+      undefined,
+    );
+    while (this.#watch?.listNext());
+    this.#hasChanged = false;
+  }
+
+  /** Whether anything was written, closed, renamed or removed since the last call. Always true while a folder cannot be watched. */
+  hasChanged(): boolean {
+    const watch = this.#watch;
+    if (watch === undefined) return true;
+    const wasBlind = watch.unwatched.size > 0;
+    if (wasBlind && performance.now() > this.#retryAtMs) {
+      this.#retryAtMs = performance.now() + RETRY_MS;
+      for (const path of watch.unwatched.keys()) watch.listAgain(path);
+    }
+    watch.drain();
+    while (watch.listNext());
+    const hasChanged = this.#hasChanged || wasBlind;
+    this.#hasChanged = false;
+    return hasChanged;
+  }
+
+  [Symbol.dispose](): void {
+    this.#watch?.[Symbol.dispose]();
+  }
+
+  #counts(path: string, mask: number): boolean {
+    const database = mask & IN.ISDIR || path.endsWith("-journal") ? undefined : databaseOf(path);
+    if (database !== undefined) {
+      // A connection that only reads also makes, closes and removes these two files.
+      if (mask & (IN.MODIFY | IN.MOVED_TO) && path.endsWith("-wal")) return true;
+      if (this.#stat(database)?.isFile()) return false;
+    }
+    if (!(mask & IN.CLOSE_WRITE)) {
+      this.#closed.delete(path);
+      return true;
+    }
+    // SQLite opens a database for writing even to read it. A write through a mapping has no event, but changes the time.
+    const changedMs = this.#stat(path)?.ctimeMs ?? NaN;
+    if (this.#closed.get(path) === changedMs) return false;
+    setBounded(this.#closed, path, changedMs, CLOSED_FILES_MAX);
+    return true;
+  }
+
+  #stat(path: string): Stats | undefined {
+    return orElse(() => lstatSync(`${this.folder}/${path}`), undefined);
+  }
+
+  #open(path: string): OpenFolder {
+    const location = `${this.folder}/${path || "."}`;
+    return { location, fd: openSync(location, constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW) };
+  }
+}

@@ -1,0 +1,29 @@
+import { KIB } from "../../../base/mod.ts";
+import { lastError } from "../ffi/errno.ts";
+import { fileFunctions } from "./libc_bindings.ts";
+
+const GETDENTS64 = process.arch === "arm64" ? 61 : 217;
+/** struct linux_dirent64 */
+const [LENGTH_AT, TYPE_AT, NAME_AT] = [16, 18, 19];
+const [DT_UNKNOWN, DT_DIR] = [0, 4];
+
+/** A name in a folder. */
+export interface FolderEntry {
+  readonly name: string;
+  /** Undefined if the file system does not tell. */
+  readonly isFolder: boolean | undefined;
+}
+
+/** Lists an open folder piece by piece. The runtime reads all names at once, which blocks for long in a large folder. */
+export function* folderEntries(fd: number): Generator<FolderEntry, void, void> {
+  const { syscall, errno } = fileFunctions();
+  const bytes = Buffer.allocUnsafe(8 * KIB);
+  for (let count; (count = syscall(GETDENTS64, fd, bytes, bytes.length)) !== 0;) {
+    if (count < 0) throw lastError("listing a folder", errno());
+    for (let at = 0; at < count; at += bytes.readUInt16LE(at + LENGTH_AT)) {
+      const name = bytes.toString("utf8", at + NAME_AT, bytes.indexOf(0, at + NAME_AT));
+      const type = bytes[at + TYPE_AT];
+      if (name !== "." && name !== "..") yield { name, isFolder: type === DT_UNKNOWN ? undefined : type === DT_DIR };
+    }
+  }
+}

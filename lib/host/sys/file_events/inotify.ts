@@ -1,0 +1,70 @@
+import { closeSync, constants } from "node:fs";
+import { KIB } from "../../../base/mod.ts";
+import { lastError } from "../ffi/errno.ts";
+import { fileFunctions } from "./libc_bindings.ts";
+
+/** The bits of an event, as in inotify(7). */
+export const IN = {
+  MODIFY: 0x2,
+  ATTRIB: 0x4,
+  CLOSE_WRITE: 0x8,
+  MOVED_FROM: 0x40,
+  MOVED_TO: 0x80,
+  CREATE: 0x100,
+  DELETE: 0x200,
+  OVERFLOW: 0x4000,
+  IGNORED: 0x8000,
+  ISDIR: 0x4000_0000,
+} as const;
+
+const CHANGES = IN.MODIFY | IN.ATTRIB | IN.CLOSE_WRITE | IN.MOVED_FROM | IN.MOVED_TO | IN.CREATE | IN.DELETE;
+const IN_ONLYDIR = 0x100_0000;
+const IN_CLOEXEC = 0o2000000;
+/** struct inotify_event */
+const [MASK_AT, COOKIE_AT, LENGTH_AT, NAME_AT] = [4, 8, 12, 16];
+const EVENT_BYTES_MAX = NAME_AT + 256;
+/** More than the kernel's queue holds. It ends a drain beside a writer that is faster than the listener. */
+const READS_MAX = 512;
+
+/** Changes in folders. Unlike with `fs.watch`, an event can be read as soon as the system call that caused it has returned. */
+export class Inotify implements Disposable {
+  readonly #libc = fileFunctions();
+  readonly #events = Buffer.allocUnsafeSlow(16 * KIB);
+  #fd = this.#libc.inotify_init1(constants.O_NONBLOCK | IN_CLOEXEC);
+
+  /** Throws RESOURCE_EXHAUSTED at the system's limit. */
+  constructor() {
+    if (this.#fd < 0) throw lastError("watching files (see fs.inotify.max_user_instances)", this.#libc.errno());
+  }
+
+  /** The number of the folder's watch. Throws RESOURCE_EXHAUSTED at the system's limit. */
+  add(folder: string): number {
+    const watch = this.#libc.inotify_add_watch(this.#fd, Buffer.from(`${folder}\0`), CHANGES | IN_ONLYDIR);
+    if (watch < 0) throw lastError("watching a folder (see fs.inotify.max_user_watches)", this.#libc.errno());
+    return watch;
+  }
+
+  remove(watch: number): void {
+    this.#libc.inotify_rm_watch(this.#fd, watch);
+  }
+
+  /** Passes on all waiting events. The two events of a rename have the same cookie. */
+  drain(onEvent: (watch: number, mask: number, name: string, cookie: number) => void): void {
+    const events = this.#events;
+    for (let reads = 0; reads < READS_MAX; reads++) {
+      const count = this.#libc.read(this.#fd, events, events.length);
+      for (let at = 0, length; at < count; at += NAME_AT + length) {
+        length = events.readUInt32LE(at + LENGTH_AT);
+        const name = length === 0 ? "" : events.toString("utf8", at + NAME_AT, events.indexOf(0, at + NAME_AT));
+        onEvent(events.readInt32LE(at), events.readUInt32LE(at + MASK_AT), name, events.readUInt32LE(at + COOKIE_AT));
+      }
+      if (count <= events.length - EVENT_BYTES_MAX) return;
+    }
+    onEvent(-1, IN.OVERFLOW, "", 0);
+  }
+
+  [Symbol.dispose](): void {
+    if (this.#fd >= 0) closeSync(this.#fd);
+    this.#fd = -1;
+  }
+}

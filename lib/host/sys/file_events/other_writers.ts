@@ -1,0 +1,49 @@
+import { lastError } from "../ffi/errno.ts";
+import { libc } from "../ffi/libc.ts";
+import { fileFunctions } from "./libc_bindings.ts";
+
+const [F_SETSIG, F_OFD_GETLK, F_OFD_SETLK, F_SETLEASE] = [10, 36, 37, 1024];
+const [F_RDLCK, F_WRLCK, F_UNLCK] = [0, 1, 2];
+const EAGAIN = 11;
+const SIGURG = 23;
+const SEEK_DATA = 3;
+
+/** The bytes that a lock covers. */
+export type ByteRange = readonly [start: number, length: number];
+
+/** The lock that somebody else has within the range. It takes none itself. */
+export function lockOn(fd: number, range: ByteRange): "shared" | "exclusive" | undefined {
+  const { fcntl, errno } = fileFunctions();
+  const lock = flock(F_WRLCK, range);
+  if (fcntl(fd, F_OFD_GETLK, lock) < 0) throw lastError("asking for the locks of a file", errno());
+  return lock[0] === F_UNLCK ? undefined : lock[0] === F_RDLCK ? "shared" : "exclusive";
+}
+
+/** Takes a read lock without waiting. It lasts until `fd` is closed, whatever happens to other descriptors of the file. */
+export function tryLockShared(fd: number, range: ByteRange): boolean {
+  return fileFunctions().fcntl(fd, F_OFD_SETLK, flock(F_RDLCK, range)) === 0;
+}
+
+/**
+ * Whether any process has the file open or mapped for writing; undefined if the kernel does not tell, as for another user's file.
+ * If none has, this call holds a lease for a microsecond, in which an open for writing with O_NONBLOCK fails. So do not ask about
+ * a file that is being opened again and again.
+ */
+export function isOpenForWriting(fd: number): boolean | undefined {
+  const { fcntl, errno } = fileFunctions();
+  // A broken lease sends SIGIO, which would end this process. SIGURG is ignored.
+  fcntl(fd, F_SETSIG, SIGURG);
+  if (fcntl(fd, F_SETLEASE, F_RDLCK) < 0) return errno() === EAGAIN ? true : undefined;
+  fcntl(fd, F_SETLEASE, F_UNLCK);
+  return false;
+}
+
+/** Waits for the inode's lock. A truncation shows in the size at once, but queues its event only just before it unlocks. */
+export function awaitRunningWrite(fd: number): void {
+  libc().lseek(fd, 0, SEEK_DATA);
+}
+
+/** struct flock */
+function flock(type: number, [start, length]: ByteRange): Uint8Array {
+  return new Uint8Array(Uint32Array.of(type, 0, start, 0, length, 0, 0, 0).buffer);
+}
