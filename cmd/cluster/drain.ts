@@ -7,6 +7,7 @@ import { ProgressLine } from "../terminal/progress_line.ts";
 import { say } from "../terminal/stderr.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
+import { neededCopyWarnings } from "../deploy/kept/copy_warnings.ts";
 import { connectFleet } from "../deploy/kept/fleet_queries.ts";
 
 const OFF_ADVICE = "\nA node that is off needs no drain: other nodes take its replicas after their replace_after. " +
@@ -34,12 +35,15 @@ export function command(): AnyCommand {
         if (!undo && error instanceof CellError && error.code === "UNAVAILABLE") error.message += OFF_ADVICE;
         throw error;
       });
-      const { node: name } = await agent.cluster();
+      const { node: name, nodeId } = await agent.cluster();
       if (undo) {
         await agent.undrain();
         return say(`${name} takes kept services again`);
       }
       const { remaining, byHand } = await drain(agent, name, leaveData === true, detach === true);
+      const copied = remaining.length > 0 ? [] : (await agent.fleet()).services.filter(({ copies }) => copies);
+      if (copied.length > 0) await (await import("../deploy/kept/data_store.ts")).settleStoreMembers(agent, name);
+      warn(neededCopyWarnings(copied, nodeId));
       say(remaining.length === 0 ? `${name} is drained` : `${name} is being drained; see cell status --all`);
       if (byHand.length > 0) warn([`deployed by hand, and still on ${name}: ${nameList(byHand)}`]);
     });

@@ -1,8 +1,12 @@
+import { CellError } from "../../lib/base/mod.ts";
 import { shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { decommissionRole } from "../deploy/decommission_role.ts";
+import { neededCopyWarnings } from "../deploy/kept/copy_warnings.ts";
+import { keptAtOnce } from "../deploy/kept/fleet_queries.ts";
 import { say } from "../terminal/stderr.ts";
+import { warn } from "../terminal/warn.ts";
 
 /** `cell leave` */
 export function command(program: Program): AnyCommand {
@@ -18,12 +22,24 @@ export function command(program: Program): AnyCommand {
   })
     .action(async () => {
       await using agent = await connectToAgent();
-      const { cluster, node, network, state, problem } = await agent.cluster();
+      const { cluster, node, nodeId, network, state, problem } = await agent.cluster();
       if (!network && state !== "failed") {
         return say(problem ?? `node ${node} is in no cluster with others: its network is off`);
+      }
+      const kept = await keptAtOnce(agent);
+      const owned = kept.find(({ copies, holders }) =>
+        copies && holders.some((one) => one.nodeId === nodeId && one.up > 0)
+      );
+      if (owned !== undefined) {
+        throw new CellError(
+          "FAILED_PRECONDITION",
+          `leaving the cluster: ${node} owns the data of ${owned.name}, which cannot run outside the cluster. ` +
+            `First: cell drain ${node}, or cell stop ${owned.name}`,
+        );
       }
       for (const { name } of program.roles) await decommissionRole(program, agent, name, undefined);
       await agent.leave();
       say(`node ${node} has left cluster ${shortNodeId(cluster)}; \`cell join\` brings it back`);
+      warn(neededCopyWarnings(kept, nodeId));
     });
 }

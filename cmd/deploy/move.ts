@@ -1,3 +1,4 @@
+import { CellError } from "../../lib/base/mod.ts";
 import { findMember, isIdOf } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
@@ -17,8 +18,8 @@ export function command(): AnyCommand {
       ["cell move hello pi vps", "from pi to vps"],
       ["cell move notes pi vps --leave-data", "its files stay on pi"],
     ],
-    notes: "Files in data/ never travel: the service uses those that the target has, if any.\n" +
-      "To empty a whole node: `cell drain`.",
+    notes: "Files in data/ travel only with [cell.data]. Otherwise the service uses those\n" +
+      "that the target has, if any. To empty a whole node: `cell drain`.",
   })
     .argument("<service>", "a kept service", parseDeployedName)
     .argument("<from>", "the node that runs it: its name or id")
@@ -27,7 +28,7 @@ export function command(): AnyCommand {
     .option("-d, --detach", "do not wait until it is done")
     .action(async (service, fromNode, toNode, { leaveData, detach }) => {
       await using agent = await connectToAgent();
-      const { holders } = await requireKept(agent, service);
+      const { holders, copies } = await requireKept(agent, service);
       const members = await agent.members();
       // The members may lack a node that has long been away, or have a new node of its name.
       const missing = holders.find(({ node, nodeId, state }) =>
@@ -42,7 +43,15 @@ export function command(): AnyCommand {
       // The move has asked the source, so its word on data is fresh now.
       const nodeStatuses = (await agent.kept(service))?.holders ?? [];
       if (detach) return say(`${service}: moving from ${from.name} to ${to.name}`);
-      say(`${service} has moved from ${from.name} to ${to.name}: ${upText(await settleKept(agent, service))}`);
+      const moved = await settleKept(agent, service);
+      if (copies !== undefined && !moved.holders.some(({ nodeId, wanted }) => nodeId === to.id && wanted > 0)) {
+        throw new CellError(
+          "UNAVAILABLE",
+          `moving ${service}: ${to.name} has not taken it over yet. See cell data ${service}`,
+        );
+      }
+      say(`${service} has moved from ${from.name} to ${to.name}: ${upText(moved)}`);
+      if (copies !== undefined) return await (await import("./kept/data_store.ts")).settleStoreMembers(agent);
       if ([...holders, ...nodeStatuses].some(({ nodeId, hasData }) => nodeId === from.id && hasData)) {
         say(`its files stay on ${from.name}, in data/${service}`);
       }

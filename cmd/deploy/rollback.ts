@@ -12,6 +12,7 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { lossWarnings } from "./change_summary.ts";
+import { droppedTableWarning } from "./kept/copy_warnings.ts";
 import { meansCluster, requireKept } from "./kept/fleet_queries.ts";
 import { settleRelease } from "./kept/follow_rollout.ts";
 import { upText } from "./kept/status_text.ts";
@@ -67,6 +68,12 @@ export function command({ roles }: Program): AnyCommand {
       const earlier = before.releases.find(({ number }) => number === answer.again);
       if (earlier !== undefined && answer.action !== "unchanged") {
         answer.warnings.push(...await rollbackWarnings(agent, service, earlier.package, parties));
+      }
+      if ("copies" in before && before.copies !== undefined && answer.action !== "unchanged") {
+        say(
+          `${service}: the data is not rewound. To bring it back from a backup: cell data restore ${service} --at TIME`,
+        );
+        if ((await agent.kept(service))?.copies === undefined) answer.warnings.push(droppedTableWarning(service));
       }
       const up = isKept
         ? await settleRelease(agent, answer, options).then((kept) => kept && upText(kept))

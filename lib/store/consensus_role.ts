@@ -5,7 +5,7 @@ import type { Schema } from "../schema/mod.ts";
 import { AdminAndPeerService, StoreService } from "./service/mod.ts";
 import document from "./role_schema.json" with { type: "json" };
 import { type ExitKind, StoreMember } from "./member/mod.ts";
-import { GroupMembership } from "./membership/mod.ts";
+import { AUTOMATIC, AutomaticMembers, GroupMembership, type SendPackage } from "./membership/mod.ts";
 import { nodeOfMember, wantedInstances } from "./identity/mod.ts";
 
 /** A member that cannot leave in this time ends without: its process would be killed. */
@@ -28,7 +28,10 @@ export class ConsensusRole implements Role {
   #begun: Begun | undefined;
   #exitKind: ExitKind = "stays";
   #timer: ReturnType<typeof setInterval> | undefined;
+  #automatic: AutomaticMembers | undefined;
   #lastWarning = "";
+
+  constructor(private readonly sendPackage: SendPackage) {}
 
   async start(host: RoleHost): Promise<readonly object[]> {
     const { claim: { name, instance }, log } = host;
@@ -41,13 +44,21 @@ export class ConsensusRole implements Role {
       membership.leaveWithNode().catch((error) => this.#warnOnce("leaving the store with this node", error));
       membership.handOverIfDiskFull().catch((error) => this.#warnOnce("handing over leadership", error));
     }, LEADER_CHECK_MS);
-    return [new StoreService(member), new AdminAndPeerService(name, member, membership)];
+    const isAutomatic = host.env[AUTOMATIC] === "true";
+    if (isAutomatic) {
+      const { UV_THREADPOOL_SIZE } = host.env;
+      const env = { [AUTOMATIC]: "true", ...UV_THREADPOOL_SIZE && { UV_THREADPOOL_SIZE } };
+      this.#automatic = new AutomaticMembers(member, membership, env, this.sendPackage, log);
+      this.#automatic.start((error) => this.#warnOnce("changing the members", error));
+    }
+    return [new StoreService(member), new AdminAndPeerService(name, member, membership, isAutomatic)];
   }
 
   /** A member that is stopped stays one. One that its node shall not have any more leaves the group first. */
   async stop(): Promise<void> {
     const { host: { claim }, member, membership } = this.#begun!;
     clearInterval(this.#timer);
+    this.#automatic?.stop();
     member.endStreams();
     const wanted = claim.number === undefined ? undefined : await wantedInstances(claim.name);
     // Once this member has left or its service drains, the leader no longer tells it the results of its commands.

@@ -15,4 +15,12 @@
  * has the group agree on the command, writes it to `storage/` and applies it to `kv/`.
  */
 export { ConsensusRole } from "./consensus_role.ts";
-export { admitStore, bootstrapFromSnapshot, recoverStore, settleStore, type StrandedStore } from "./membership/mod.ts";
+export {
+  admitStore,
+  bootstrapFromSnapshot,
+  foundAutomaticStore,
+  recoverStore,
+  settledMembers,
+  settleStore,
+  type StrandedStore,
+} from "./membership/mod.ts";

@@ -1,6 +1,6 @@
 import type { DeployChange, KeepRequest } from "../../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
-import { COPIES_TEXT, orElse } from "../../../lib/base/mod.ts";
+import { CellError, COPIES_TEXT, orElse, toCellError } from "../../../lib/base/mod.ts";
 import {
   dataSettings,
   packageManifest,
@@ -21,6 +21,7 @@ import { sayIfUnvisited } from "../unvisited_trial.ts";
 import { say } from "../../terminal/stderr.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 import { warn } from "../../terminal/warn.ts";
+import { droppedTableWarning, fewNodesWarnings } from "./copy_warnings.ts";
 import { connectFleet, findKept, meansCluster } from "./fleet_queries.ts";
 import { warnOfFiles, warnOfSeparateFiles } from "./file_warnings.ts";
 import { settleRelease } from "./follow_rollout.ts";
@@ -77,7 +78,12 @@ export function clusterTarget(release: Release, options: ClusterOptions): Source
       const request = requestOf(prepared);
       await ableMembers((await agent.members()).filter(({ state }) => state === "alive"), request);
       const preview = await namingBreaks(request.service, () => unlessTooOld(agent.previewKeep(request)), ADVICE);
-      if (await findKept(agent, request.service) === null) {
+      const before = await findKept(agent, request.service);
+      if (before?.copies !== undefined && dataSettings(prepared.built.config) === undefined) {
+        if (!prepared.built.hasConfig) throw noConfigError(request.service);
+        warn([droppedTableWarning(request.service)]);
+      }
+      if (before === null) {
         if (options.dryRun && preview?.isNew === false) {
           say(`${request.service} would be taken over from a deployment by hand`);
         }
@@ -98,6 +104,13 @@ async function keep(
 ): Promise<boolean> {
   const { service } = request;
   const before = await findKept(agent, service);
+  const data = dataSettings(packageManifest(request.package));
+  const store = data && await import("./data_store.ts");
+  await store?.provideStore(agent, service).catch((error: unknown) => {
+    // After a takeover the service runs without a store, and may need a new release.
+    if (before?.copies === undefined) throw error;
+    warn([toCellError(error).message]);
+  });
   const record = () => namingBreaks(service, () => agent.keep(request), ADVICE);
   const answer = { ...await withScalingWarnings(agent, request, undefined, record), changes };
   const { action, release } = answer;
@@ -108,7 +121,10 @@ async function keep(
     say(`${service}: keep goes from ${before.keep} to ${request.keep}, as cell.toml says`);
   }
   await warnOfFiles(agent, service, before);
+  const recorded = data && await findKept(agent, service);
+  if (recorded) warn(fewNodesWarnings(recorded, (await agent.fleet()).nodes, data));
   const kept = await settleRelease(agent, answer, options, before);
+  if (!options.detach) await store?.settleStoreMembers(agent);
   const holders = options.detach ? [] : (kept ?? await findKept(agent, service))?.holders ?? [];
   await warnOfNodes(agent, service, holders.filter(({ state }) => state === "up"));
   if (kept === undefined) return false;
@@ -120,6 +136,14 @@ async function keep(
   const style = stderrStyle();
   say(`${style.bold(style.green(service))} is kept: release ${release}, ${upText(kept)}`);
   return action === "created";
+}
+
+function noConfigError(service: string): CellError {
+  return new CellError(
+    "FAILED_PRECONDITION",
+    `deploying ${service}: it has [cell.data], and this source has no cell.toml, so its data would no longer be copied. ` +
+      "Put a cell.toml beside the source, with that table or without it",
+  );
 }
 
 /** False without an agent: the deploy tells its wrong usage first, and then that none runs. Throws like `meansCluster`. */

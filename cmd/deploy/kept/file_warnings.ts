@@ -3,12 +3,13 @@ import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
 import { nameList } from "../../terminal/name_list.ts";
 import { warn } from "../../terminal/warn.ts";
+import { neededCopyWarnings } from "./copy_warnings.ts";
 import { whereaboutsOf } from "./fleet_queries.ts";
 
 /** After a change of a kept service: warns of files that it leaves behind, and of replicas that start without its files. */
 export async function warnOfFiles(agent: AgentClient, service: string, before: KeptService | null): Promise<void> {
   const after = before && await agent.kept(service);
-  if (before === null || after === null) return;
+  if (before === null || after === null || (before.copies && after.copies)) return;
   warnOfFilesLeft(before, after);
   warnOfSeparateFiles(before, after);
 }
@@ -49,11 +50,11 @@ export async function warnOfFilesElsewhere(agent: AgentClient, service: string):
   ]);
 }
 
-/** After the removal of a node: names the services that had their only files there. */
+/** After the removal of a node: names the services that had their only files there, or a copy that they need. */
 export function lostFilesWarnings(kept: readonly KeptService[], removed: string): string[] {
   return kept.flatMap(({ name, waitsFor, holders }) =>
     holders.some(({ node, nodeId }) => nodeId === removed && node === waitsFor)
       ? [`${name} has its files on ${waitsFor}, and starts on another node without them`]
       : []
-  );
+  ).concat(neededCopyWarnings(kept, removed));
 }

@@ -26,6 +26,7 @@ export function stepText(kept: KeptService): string {
   if (kept.isStopped) return ", stopping";
   const parts = [
     ...(kept.isRollingOut ? [`${nodesIn(kept, "up").length} of ${chosen.length} nodes done`] : []),
+    ...kept.problems.filter((problem) => problem.startsWith("its data is being copied")),
     ...where("starting"),
     ...where("leaving"),
   ];

@@ -2,6 +2,7 @@
 import { type DeployChange, type DeployPreview, UNKNOWN_VALUE } from "../../service/agent_api/mod.ts";
 import { orElse, parseBoolean } from "../../base/mod.ts";
 import {
+  dataSettings,
   packageManifest,
   programSettings,
   releaseSettings,
@@ -95,6 +96,7 @@ function textsOf(description: ServiceDescription): Map<string, string> {
   const { package: sha256, marks, settings, cluster, manifest = comparedManifest(sha256) } = description;
   const { replicas, minReplicas, maxReplicas, idleMs, rules, swap } = settings;
   const { http, isTcp, ...program } = programSettings(manifest ?? {});
+  const data = dataSettings(manifest ?? {});
   const texts = settingTexts({
     service: {
       swap: swap === "auto" ? undefined : swap,
@@ -105,6 +107,7 @@ function textsOf(description: ServiceDescription): Map<string, string> {
     },
     settings: releaseSettings(manifest ?? {}),
     program,
+    data,
     http: marks.origin === undefined ? http : { ...http, hosts: marks.origin.hosts },
     scaling: rules,
     access: { allow: manifest === undefined ? UNKNOWN_VALUE : manifest.allow },
@@ -120,6 +123,7 @@ function textsOf(description: ServiceDescription): Map<string, string> {
     ["sandbox", sandboxText(manifest, marks)],
     ...http === undefined ? [] : [["http", "on"] as const],
     ...isTcp ? [["tcp", "on"] as const] : [],
+    ...data === undefined ? [] : [["data", "copied"] as const],
     ...texts,
   ]);
 }

@@ -41,6 +41,8 @@ export class DesiredStateEditor {
       await this.#mergeIfPossible(session, service);
       const warnings = await waitForSecretsRollout(fleet, artifacts, service, untilMs);
       const { current, sizing, sizingNow } = await this.#checked(session, request, check);
+      const wasCopied = hasCopies(fleet.plan(service)?.size.where ?? []);
+      if (hasCopies(sizing.where) && !wasCopied) await this.options.leases.assertPossible(service);
       const env = request.env ?? (current === undefined ? deploys.environmentOf(service) : undefined);
       const continued = current === undefined
         ? inheritedSettings(session, deploys, request)
@@ -91,6 +93,7 @@ export class DesiredStateEditor {
       if (earlier.id === current?.id && trial === undefined) return answerOf(service, earlier, "unchanged", []);
       const asked = (before?.size ?? size).where;
       const where = withConditions(asked, await this.options.deploys.conditionsOf({ ...earlier, service }));
+      if (hasCopies(where) && size.keep !== "exactly-one") await this.options.leases.assertPossible(service);
       // Such a rollback brings back the settings from before the trial.
       if (before !== undefined && earlier.id !== trial?.id && hasCopies(where) !== hasCopies(asked)) {
         const why =
@@ -242,7 +245,10 @@ export class DesiredStateEditor {
     changes.assertOnePerNode(service, sizing);
     changes.assertOneSetOfFiles(service, sizing);
     if (!request.leaveData) changes.assertDataStays(service, sizing);
-    if (sizing.keep === "exactly-one" && before?.size.keep !== sizing.keep) await leases.assertPossible(service);
+    // The command founds the store for `[cell.data]` after its preview.
+    if (sizing.keep === "exactly-one" && before?.size.keep !== sizing.keep && !hasCopies(sizing.where)) {
+      await leases.assertPossible(service);
+    }
     const [current] = before?.releases ?? [];
     // A release that runs nowhere and fails has no callers that another one could break.
     const holders = before && core.report(before).service.holders;

@@ -13,7 +13,7 @@ import {
 } from "../../service/agent_api/mod.ts";
 import { CellError, isMachineTerm, MS } from "../../base/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
-import { type FleetCore, isRecordSubject, type MemberNode, whereaboutsOf } from "./core/mod.ts";
+import { type FleetCore, isCopyBeingReplaced, isRecordSubject, type MemberNode, whereaboutsOf } from "./core/mod.ts";
 import { readRepair } from "./read_repair.ts";
 import type { SecretMerger } from "./secret_merger.ts";
 import type { Fleet } from "./fleet.ts";
@@ -119,11 +119,20 @@ export class FleetService implements Omit<FleetApi, "releases"> {
     const signal = currentCall()?.signal;
     const { fleet, deploys } = this.options;
     const session = await fleet.opened("draining this node");
+    const copied = session.core.names().flatMap((service) => {
+      const nodes = fleet.plan(service)?.copies?.candidates ?? [];
+      const count = nodes.filter((node) => !node.spec?.isDrained).length;
+      return nodes.includes(session.core.self) ? [{ service, count }] : [];
+    });
     await session.commit("", [session.changes.drain((service) => deploys.hasData(service), leaveData)]);
     yield* this.#steps("draining this node", signal, ({ core, changes }) => {
       if (!core.self.spec!.isDrained) throw new CellError("ABORTED", `draining ${core.self.name}: it was undone`);
       const remaining = changes.held();
       changes.assertMoving(remaining);
+      for (const { service, count } of copied) {
+        const plan = remaining.includes(service) ? undefined : fleet.plan(service);
+        if (plan !== undefined && isCopyBeingReplaced(plan, core.self, count, core.context)) remaining.push(service);
+      }
       const byHand = deploys.names().filter((name) => fleet.plan(name) === undefined);
       return { step: { remaining, byHand }, isLast: remaining.length === 0 };
     });

@@ -132,6 +132,8 @@ export interface KeptService {
   conflicts: LostChange[];
   /** Of one replica with files: the node that has them, if the service waits for that node however long it is away. */
   waitsFor?: string;
+  /** Of a service with `[cell.data]`: the nodes that report a copy, and whether they take it for a current one. */
+  copies?: { node: string; nodeId: string; isLive: boolean; isCurrent: boolean }[];
   /** Those of `problems` that are about its files: it waits for their node, or two sets have taken writes. */
   fileProblems?: string[];
   /** Everything that is not as it was asked for, one line each without the service's name: "cid is missing, replaced in 12 s". */

@@ -1,8 +1,11 @@
-import { CellError, MS } from "../../base/mod.ts";
+import { CellError, COMMAND_SERVICE, MS } from "../../base/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import { isAlone, nodeId, nodes } from "../identity/mod.ts";
 import { callerName, type StoreMember } from "../member/mod.ts";
 import { bootstrapNode } from "./choose_bootstrap_node.ts";
+
+/** The variable of members that Cell has deployed for `[cell.data]`. */
+export const AUTOMATIC = "CONSENSUS_AUTOMATIC";
 
 /** How often a member checks whether the store is there. */
 const POLL_MS = 100 * MS;
@@ -10,9 +13,11 @@ const POLL_MS = 100 * MS;
 /**
  * Founds a store for a cluster, if there is none. Of several members that wait for one, always the same does it, whichever is
  * asked, unless this one has a backup. Throws FAILED_PRECONDITION unless the call comes from a node that holds the authority's key.
+ * A member that `isAutomatic` and runs on that node takes the command of any node: a manager has deployed it for this.
  */
-export async function bootstrapStore(member: StoreMember): Promise<void> {
-  if (callerName() !== member.service) await assertAuthority();
+export async function bootstrapStore(member: StoreMember, isAutomatic: boolean): Promise<void> {
+  const isDelegated = isAutomatic && callerName() === COMMAND_SERVICE && bootstrapNode(await nodes() ?? [])?.isSelf;
+  if (callerName() !== member.service && !isDelegated) await assertAuthority();
   await member.links.refresh();
   if (member.hasReplica) return;
   const own = await nodeId() ?? "";

@@ -12,6 +12,7 @@ export class AdminAndPeerService {
     private readonly service: string,
     private readonly member: StoreMember,
     private readonly membership: GroupMembership,
+    private readonly isAutomatic: boolean,
   ) {}
 
   status(): ReturnType<typeof Api.status> {
@@ -56,7 +57,7 @@ export class AdminAndPeerService {
   }
 
   async found(): Promise<void> {
-    if (!this.member.hasReplica) await bootstrapStore(this.member);
+    if (!this.member.hasReplica) await bootstrapStore(this.member, this.isAutomatic);
   }
 
   identify(): ReturnType<typeof Api.identify> {

@@ -33,7 +33,7 @@ export class TestMembers implements AsyncDisposable {
     const schema = { ...document as unknown as Schema, name: SERVICE };
     const claim = await claimInstance(SERVICE, number, { species: schema.species, release: 1 });
     const log = (line: string): void => void this.log.push(`${number}: ${line}`);
-    this.#running.set(number, await hostRole(new ConsensusRole(), { schema, claim, log }));
+    this.#running.set(number, await hostRole(new ConsensusRole(() => Promise.resolve()), { schema, claim, log }));
   }
 
   async stop(number: number): Promise<void> {

@@ -119,6 +119,24 @@ export function copyNodesOf(
   return chosen.map(({ id }) => id);
 }
 
+/** Whether a drained node's copy is about to be replaced: fewer than `count` others are current, and the owner can make another. */
+export function isCopyBeingReplaced(
+  plan: Plan,
+  drained: MemberNode,
+  count: number,
+  { membership }: PlanContext,
+): boolean {
+  const { copies, reports, size, authors } = plan;
+  const others = copies?.candidates.filter((node) => node !== drained) ?? [];
+  const owner = others.find(({ id }) => reports.get(id)!.status.hasLease);
+  const hasDrainedCopy = hasUsableCopy(reports.get(drained.id));
+  // A node that the owner has begun to fill says "behind".
+  const isNext = (node: MemberNode): boolean =>
+    node.isLive && !others.includes(node) && (hasDrainedCopy || reports.get(node.id)?.status.copy !== undefined) &&
+    unfitness(node, size.where, authors) === undefined && areMutualManagers(node, owner!);
+  return owner !== undefined && others.length < count && membership.values().some(isNext);
+}
+
 /** Why no copy can run a service, and what to do. Undefined if one can. */
 export function copyWaitText({ service, copies, reports }: Plan): string | undefined {
   if (copies === undefined || copies.candidates.length > 0) return undefined;

@@ -6,8 +6,8 @@ import type {
   UndoneRelease,
   UnfitNode,
 } from "../../../service/agent_api/mod.ts";
-import { isMachineTerm, SECOND, sum } from "../../../base/mod.ts";
-import { copyWaitText } from "./copy_placement.ts";
+import { hasCopies, isMachineTerm, SECOND, sum } from "../../../base/mod.ts";
+import { copyWaitText, hasUsableCopy } from "./copy_placement.ts";
 import { filesWaitMs, forkedNodesOf } from "./data_placement.ts";
 import { place } from "./placement.ts";
 import { failsToRestart, type RolloutTracker } from "./rollout_tracker.ts";
@@ -71,6 +71,7 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
   const service = {
     ...facts,
     ...(plan.dataNode !== undefined && filesWaitMs(size) === Infinity && { waitsFor: plan.dataNode.name }),
+    ...(hasCopies(size.where) && releases.length > 0 && { copies: copiesOf(plan) }),
     fileProblems: [...wait === undefined ? [] : [wait], ...forks],
     problems: [...problemsOf(facts, plan), ...copying, ...forks],
     notes: [...notesOf(facts, plan, context), ...misfitNotesOf(plan), ...orphanNotesOf(plan, context)],
@@ -105,6 +106,13 @@ export function waitText(plan: Plan, context: PlanContext): string | undefined {
 export function filesAtTargetText({ reports }: Plan, target: string | undefined): string {
   const report = target === undefined ? undefined : reports.get(target);
   return report?.status.hasData ? `with the other files that ${report.node.name} has` : "without them";
+}
+
+function copiesOf({ reports }: Plan): NonNullable<KeptService["copies"]> {
+  return [...reports.values()].filter(({ status }) => status.copy !== undefined).map((report) => {
+    const { name, id, isLive } = report.node;
+    return { node: name, nodeId: id, isLive, isCurrent: hasUsableCopy(report) };
+  }).sort(byNode);
 }
 
 function forkProblemsOf(plan: Plan): string[] {

@@ -1,0 +1,50 @@
+/** The store that a service with `[cell.data]` needs. */
+import { counted, toCellError } from "../../../lib/base/mod.ts";
+import { type AgentClient, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
+import { findRole } from "../../../lib/service/role/mod.ts";
+import { foundAutomaticStore, settledMembers } from "../../../lib/store/mod.ts";
+import { ROLES } from "../../roles.ts";
+import { STORE, withStore } from "../../store/kv/open_store.ts";
+import { say } from "../../terminal/stderr.ts";
+import { warn } from "../../terminal/warn.ts";
+import { buildRelease, deployPackage, requestOf, sendPackage } from "../build_and_upload.ts";
+
+/** Founds the store if the cluster has none, and says so. */
+export async function provideStore(agent: AgentClient, service: string): Promise<void> {
+  const node = await foundAutomaticStore(agent, STORE, async ({ id, name, isSelf }, env) => {
+    say(`${service} needs the store, which decides who owns its data: founding it on ${name}`);
+    const built = await buildRelease({ source: findRole(ROLES, STORE) });
+    await using first = await connectToAgent({ node: isSelf ? undefined : id });
+    await sendPackage(first, built);
+    await deployPackage(first, requestOf("deploy", built, env, {}), {});
+  });
+  if (node !== undefined) say("the store is founded. It has three members whenever the cluster has three nodes");
+}
+
+/**
+ * Waits until the store's members have followed a change. Warns if the store cannot do without the node `leaving`, or, in a cluster
+ * of three or more, without any one node.
+ */
+export async function settleStoreMembers(agent: AgentClient, leaving?: string): Promise<void> {
+  try {
+    const members = await withStore(
+      { roles: ROLES },
+      (store) => settledMembers(agent, STORE, () => store.ask("members")),
+    );
+    const voters = members.filter(({ role }) => role !== "learner");
+    const nodes = (await agent.members()).filter(({ state }) => state === "alive").map(({ name }) => name);
+    const needed = (leaving !== undefined ? [leaving] : nodes.length >= 3 ? nodes : []).filter((name) =>
+      2 * voters.filter(({ node, is_reachable }) => is_reachable && node !== name).length <= voters.length
+    );
+    if (needed.length === 0) return;
+    const advice = voters.length < 3 && nodes.length >= 3
+      ? `Give it three: cell deploy ${STORE} --instances 3`
+      : `See cell ${STORE} members`;
+    warn([
+      `the store has ${counted(voters.length, "member")}, and no majority without ${needed.join(" or ")}: ` +
+      `services with [cell.data] stop while that node is off. ${advice}`,
+    ]);
+  } catch (error) {
+    warn([`the store does not list its members: ${toCellError(error).message}`]);
+  }
+}

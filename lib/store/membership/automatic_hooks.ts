@@ -1,0 +1,72 @@
+/** The steps of commands for a service with `[cell.data]`, which needs a store without anybody deploying one. */
+import { CellError, MS, SECOND } from "../../base/mod.ts";
+import type { Member as Node } from "../../service/agent_api/mod.ts";
+import type { AgentClient } from "../../service/agent_client/mod.ts";
+import { isAlone } from "../identity/mod.ts";
+import type { MemberStatus } from "../role_api.ts";
+import { isAutomaticOn } from "./automatic_members.ts";
+import { nextChange, nodeOf, storeNodesOf } from "./automatic_plan.ts";
+import { assertAuthority, AUTOMATIC } from "./bootstrap_store.ts";
+import { bootstrapNode } from "./choose_bootstrap_node.ts";
+import { settleStore } from "./deploy_hooks.ts";
+import { isBlank, MemberSurvey } from "./member_survey.ts";
+
+const POLL_MS = 200 * MS;
+/** How long a command waits for a member to start, and for the members to change. */
+const WAIT_MS_MAX = 30 * SECOND;
+
+/**
+ * Founds a store that looks after its own members, unless the cluster has a store. `deploy` starts the first member. Returns the
+ * name of its node. Throws FAILED_PRECONDITION where an empty store could hide an earlier one.
+ */
+export async function foundAutomaticStore(
+  agent: AgentClient,
+  service: string,
+  deploy: (node: Node, env: Record<string, string>) => Promise<void>,
+): Promise<string | undefined> {
+  await using survey = new MemberSurvey(service);
+  const { absence, deployedOn, filesOn, hasFilesHere } = await agent.whereabouts(service);
+  if (absence !== null) return undefined;
+  const reports = await survey.ask();
+  if (survey.silent > 0 || !reports.every(isBlank)) return undefined;
+  const nodes = await agent.members();
+  const self = nodes.find(({ isSelf }) => isSelf)!;
+  const first = await isAlone() ? self : bootstrapNode(nodes);
+  // Blank members are those of a deploy that was interrupted.
+  if (reports.length === 0) {
+    if (deployedOn.length > 0 || (await agent.status()).services.some(({ name }) => name === service)) return undefined;
+    const earlier = hasFilesHere ? self.name : filesOn[0];
+    if (earlier !== undefined) {
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `founding the cluster's store: ${earlier} has the files of an earlier one. Start that there: cell deploy ${service}`,
+      );
+    }
+    if (first?.state !== "alive") await assertAuthority();
+    await deploy(first ?? self, { [AUTOMATIC]: "true" });
+    for await (const started of survey.askFor(WAIT_MS_MAX)) if (started.length > 0) break;
+  }
+  await settleStore(service, 1);
+  return (first ?? self).name;
+}
+
+/** The members of a store, once it has made the changes that it makes by itself, or after `WAIT_MS_MAX`. */
+export async function settledMembers(
+  agent: AgentClient,
+  service: string,
+  list: () => Promise<MemberStatus[]>,
+): Promise<MemberStatus[]> {
+  for (const untilMs = performance.now() + WAIT_MS_MAX;; await Bun.sleep(POLL_MS)) {
+    const members = await list();
+    const leader = members.find(({ role }) => role === "leader") ?? members[0]!;
+    const nodes = storeNodesOf(await agent.fleet(), await agent.members(), leader.member);
+    const isLearning = members.some(({ role }) => role === "learner");
+    if ((!isLearning && nextChange(members, nodes, () => 0) === undefined) || performance.now() > untilMs) {
+      return members;
+    }
+    const hosts = members.flatMap(({ member, is_reachable }) => is_reachable ? nodeOf(member, nodes)?.id ?? [] : []);
+    // A node that takes no commands from this one cannot be asked.
+    const answers = await Promise.all(hosts.map((node) => isAutomaticOn(node, service).catch(() => false)));
+    if (answers.includes(false)) return members;
+  }
+}

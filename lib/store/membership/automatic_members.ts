@@ -1,0 +1,137 @@
+import { CellError, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
+import type { DeployRequest } from "../../service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
+import { nodeOfMember } from "../identity/mod.ts";
+import type { StoreMember } from "../member/mod.ts";
+import type { MemberStatus } from "../role_api.ts";
+import { MEMBERS_WANTED, nextChange, nodeOf, storeNodesOf } from "./automatic_plan.ts";
+import { AUTOMATIC } from "./bootstrap_store.ts";
+import type { GroupMembership } from "./group_membership.ts";
+
+const CHECK_MS = 2 * SECOND;
+const ASK_MS_MAX = 10 * SECOND;
+const JOIN_MS_MAX = 30 * SECOND;
+const POLL_MS = 100 * MS;
+/** A node that has not taken a member is left out for this long. A store with a user's member is not looked at either. */
+const PAUSE_MS = 1 * MINUTE;
+
+/** Sends a package of this node to another node's agent. */
+export type SendPackage = (agent: AgentClient, sha256: string) => Promise<void>;
+
+/** Whether Cell has deployed the member on a node. A user's deploy replaces the variable that says so. */
+export async function isAutomaticOn(node: string, service: string): Promise<boolean> {
+  await using agent = await connectToAgent({ node, timeoutMs: ASK_MS_MAX });
+  const request = await deploymentOn(agent, service);
+  // A member whose deployment was removed is nobody's.
+  return request === undefined ||
+    (await agent.previewDeploy({ ...request, env: {} })).turnsOff?.includes(AUTOMATIC) === true;
+}
+
+/** While this member leads, it deploys and removes members as an operator on its node would. See automatic_plan.ts. */
+export class AutomaticMembers {
+  readonly #refusedUntilMs = new Map<string, number>();
+  #silentSinceMs = new Map<string, number>();
+  #pausedUntilMs = 0;
+  #timer: Timer | undefined;
+
+  /** `env` are the variables of new members. */
+  constructor(
+    private readonly member: StoreMember,
+    private readonly membership: GroupMembership,
+    private readonly env: Readonly<Record<string, string>>,
+    private readonly sendPackage: SendPackage,
+    private readonly log: (line: string) => void,
+  ) {}
+
+  start(onError: (error: unknown) => void): void {
+    const check = () => void this.#check().catch(onError).then(() => this.#timer?.refresh());
+    this.#timer = setTimeout(check, CHECK_MS);
+  }
+
+  stop(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+  }
+
+  get #isLeading(): boolean {
+    const { member } = this;
+    return this.#timer !== undefined && member.hasReplica && member.replica.isLeader && !member.conflicts.isReplaced;
+  }
+
+  async #check(): Promise<void> {
+    const nowMs = performance.now();
+    if (!this.#isLeading || nowMs < this.#pausedUntilMs) return this.#silentSinceMs.clear();
+    const members = await this.membership.members();
+    const silent = members.filter(({ is_reachable }) => !is_reachable);
+    this.#silentSinceMs = new Map(silent.map(({ member }) => [member, this.#silentSinceMs.get(member) ?? nowMs]));
+    if (members.length === MEMBERS_WANTED && silent.length === 0) return;
+    await using agent = await connectToAgent({ timeoutMs: ASK_MS_MAX });
+    const known = await agent.members();
+    if (known.length === 1) return;
+    const nodes = storeNodesOf(await agent.fleet(), known, this.member.id!)
+      .map((node) => ({ ...node, isAble: node.isAble && nowMs >= (this.#refusedUntilMs.get(node.id) ?? 0) }));
+    const change = nextChange(members, nodes, (member) => nowMs - (this.#silentSinceMs.get(member) ?? nowMs));
+    if (change === undefined) return;
+    const { service } = this.member;
+    const live = nodes.filter(({ isLive }) => isLive);
+    const hosts = members.flatMap(({ member, is_reachable }) => is_reachable ? nodeOf(member, live)?.id ?? [] : []);
+    // Only `cell scale` gives a node two members.
+    const isScaled = new Set(hosts).size < hosts.length;
+    if (isScaled || (await Promise.all(hosts.map((node) => isAutomaticOn(node, service)))).includes(false)) {
+      this.#pausedUntilMs = nowMs + PAUSE_MS;
+      return;
+    }
+    const request = await deploymentOn(agent, service);
+    if (request === undefined || !this.#isLeading) return;
+    if ("add" in change) await this.#add(change.add, { ...request, env: this.env });
+    else await this.#remove(change.remove, nodeOf(change.remove, live)?.id, members);
+  }
+
+  /** All nodes are asked before the first gets a member: a store of two is worse than one of one. */
+  async #add(nodes: readonly string[], request: DeployRequest): Promise<void> {
+    await this.#onEach(nodes, async (agent) => {
+      if (await deploymentOn(agent, request.service)) {
+        throw new CellError("ALREADY_EXISTS", "it has one that has not joined");
+      }
+      await this.sendPackage(agent, request.package);
+      await agent.previewDeploy(request);
+    });
+    await this.#onEach(nodes, async (agent, node) => {
+      await agent.deploy(request);
+      this.log(`${(await agent.cluster()).node} gets a member`);
+      const hasVote = () =>
+        this.member.replica.status().configuration.voters.some((id) => node.startsWith(nodeOfMember(id)));
+      const untilMs = performance.now() + JOIN_MS_MAX;
+      while (this.#isLeading && !hasVote() && performance.now() < untilMs) await Bun.sleep(POLL_MS);
+    });
+  }
+
+  async #onEach(nodes: readonly string[], work: (agent: AgentClient, node: string) => Promise<void>): Promise<void> {
+    for (const node of nodes) {
+      try {
+        await using agent = await connectToAgent({ node, timeoutMs: ASK_MS_MAX });
+        await work(agent, node);
+      } catch (cause) {
+        this.#refusedUntilMs.set(node, performance.now() + PAUSE_MS);
+        throw new CellError("UNAVAILABLE", `node ${node} gets no member: ${toCellError(cause).message}`, { cause });
+      }
+    }
+  }
+
+  /** If the deployment outlives this step, its member joins again and is removed again. */
+  async #remove(id: string, node: string | undefined, members: readonly MemberStatus[]): Promise<void> {
+    // The next leader removes this member.
+    if (id === this.member.id) return await this.membership.handOver();
+    await this.membership.remove(id);
+    this.log(`member ${id} is removed: ${members.length - 1} remain`);
+    if (node === undefined) return;
+    await using agent = await connectToAgent({ node, timeoutMs: ASK_MS_MAX });
+    await agent.remove(this.member.service);
+  }
+}
+
+/** The request that deploys a node's package of the store again; undefined if the node has none. */
+async function deploymentOn(agent: AgentClient, service: string): Promise<DeployRequest | undefined> {
+  const release = (await agent.status()).services.find(({ name }) => name === service)?.releases.at(-1);
+  return release && { service, package: release.package, mode: "deploy" };
+}

@@ -1,0 +1,38 @@
+import { expect, test } from "bun:test";
+import type { MemberStatus } from "../role_api.ts";
+import { GONE_MS, type MemberChange, nextChange } from "./automatic_plan.ts";
+
+/** Members: the first leads, "?" is silent, "!" long silent, "+" learns. Nodes: "*" owns, "!" is away, "'" is in another zone. */
+const CASES: [what: string, members: string, nodes: string, change: MemberChange | undefined][] = [
+  ["one member rests with the owner of two nodes", "a", "a* b", undefined],
+  ["a new owner gets a member", "a", "a b*", { add: ["b"] }],
+  ["the old member stays while the new one learns", "a b+", "a b*", undefined],
+  ["the old member goes when the new one votes", "a b", "a b*", { remove: "a.1" }],
+  ["a store grows to three at once, into other zones first", "a", "a* b c d'", { add: ["d", "b"] }],
+  ["a store does not grow while the third node is away", "a", "a* b c!", undefined],
+  ["a learner that is gone is removed", "a b+!", "a* b!", { remove: "b.1" }],
+  ["a node that restarts keeps its member", "a b c?", "a* b c! d", undefined],
+  ["a member that was stopped on a live node stays", "a b c!", "a* b c d", undefined],
+  ["a node that is long gone is replaced", "a b c!", "a* b c! d", { add: ["d"] }],
+  ["a removed node is replaced at once", "a b c?", "a* b d", { add: ["d"] }],
+  ["the lost member goes after its replacement has come", "a b c! d", "a* b c! d", { remove: "c.1" }],
+  ["a learner gets time to connect", "a b c! d+?", "a* b c! d", undefined],
+  ["a lost member stays while nothing can replace it", "a b c!", "a* b c!", undefined],
+  ["the store shrinks when no node follows a removed one", "a b c!", "a* b", { remove: "c.1" }],
+  ["a replaced member that returns is one too many", "a b d c", "a* b c d", { remove: "c.1" }],
+  ["nothing changes without a service with [cell.data]", "a b", "", undefined],
+];
+
+test.each(CASES)("%s", (_, members, nodes, change) => {
+  const statuses = members.split(" ").map((word, index): MemberStatus => ({
+    member: `${word[0]}.1`,
+    role: index === 0 ? "leader" : word.includes("+") ? "learner" : "voter",
+    is_reachable: !/[?!]/.test(word),
+  }));
+  const known = nodes.split(" ").filter(Boolean).map((word) => {
+    const isLive = !word.includes("!");
+    return { id: word[0]!, isLive, isAble: isLive, isOwner: word.includes("*"), place: String(word.includes("'")) };
+  });
+  const silentMsOf = (member: string) => new RegExp(`${member[0]}\\+?!`).test(members) ? GONE_MS : 0;
+  expect(nextChange(statuses, known, silentMsOf)).toEqual(change);
+});

@@ -1,0 +1,90 @@
+/** The members that a store should have if Cell has founded it: three on three nodes, or else one beside the owner of the data. */
+import { SECOND } from "../../base/mod.ts";
+import type { FleetNode, FleetStatus, Member as Node } from "../../service/agent_api/mod.ts";
+import { nodeOfMember } from "../identity/mod.ts";
+import type { MemberStatus } from "../role_api.ts";
+
+/** The fewest members that survive the loss of one. */
+export const MEMBERS_WANTED = 3;
+/** A member is replaced when it has not answered for this long, and its node is away. Until then a second loss stops the store. */
+export const GONE_MS: number = 30 * SECOND;
+
+/** A node, as far as the store's members depend on it. */
+export interface StoreNode {
+  readonly id: string;
+  readonly isLive: boolean;
+  /** Whether it may get a member. */
+  readonly isAble: boolean;
+  /** Whether it runs a service with `[cell.data]`. */
+  readonly isOwner: boolean;
+  /** Its region and zone. */
+  readonly place: string;
+}
+
+/** One change of the members: the ids of nodes that get one, or the member that goes. */
+export type MemberChange = { readonly add: readonly string[] } | { readonly remove: string };
+
+/** The node of a member; undefined if that was removed from the cluster. */
+export function nodeOf<One extends { readonly id: string }>(member: string, nodes: readonly One[]): One | undefined {
+  return nodes.find(({ id }) => id.startsWith(nodeOfMember(member)));
+}
+
+/** The nodes as the store's `leader` sees them, the best for a member first. Empty while no service has `[cell.data]`. */
+export function storeNodesOf({ nodes, services }: FleetStatus, known: readonly Node[], leader: string): StoreNode[] {
+  const copied = services.filter(({ copies }) => copies !== undefined);
+  const own = nodeOf(leader, nodes);
+  if (own === undefined || copied.length === 0) return [];
+  const owners = copied.flatMap(({ holders }) => holders.filter(({ up }) => up > 0).map(({ nodeId }) => nodeId));
+  const obeys = ({ managers }: FleetNode, { id, name }: FleetNode) =>
+    ["*", id, name].some((one) => managers.includes(one));
+  const misfitsOf = ({ name }: FleetNode) =>
+    copied.filter(({ unfit }) => unfit.some(({ node }) => node === name)).length;
+  return nodes.toSorted((one, other) => misfitsOf(one) - misfitsOf(other)).map((node) => {
+    const { state, region, zone } = known.find(({ id }) => id === node.id) ?? {};
+    const isAble = state === "alive" && !node.isDrained && obeys(node, own) && obeys(own, node);
+    return { id: node.id, isLive: node.isLive, isAble, isOwner: owners.includes(node.id), place: `${region}/${zone}` };
+  });
+}
+
+/** The next change; undefined if the members are right, or a new one still learns. A member is added before another one goes. */
+export function nextChange(
+  members: readonly MemberStatus[],
+  nodes: readonly StoreNode[],
+  silentMsOf: (member: string) => number,
+): MemberChange | undefined {
+  if (nodes.length === 0 || members.some(({ role, member }) => role === "learner" && silentMsOf(member) < GONE_MS)) {
+    return undefined;
+  }
+  const all = members.map((one) => ({
+    ...one,
+    node: nodeOf(one.member, nodes),
+    isGone: silentMsOf(one.member) >= GONE_MS,
+  }));
+  const lost = all.filter(({ is_reachable, node, isGone }) =>
+    !is_reachable && (node === undefined || (!node.isLive && isGone))
+  );
+  const kept = all.filter((one) => !lost.includes(one));
+  const spare = nodes.filter((node) => node.isAble && !all.some((one) => one.node === node));
+  if (kept.length >= MEMBERS_WANTED) {
+    if (all.length === MEMBERS_WANTED) return undefined;
+    const surplus = lost[0] ?? kept.find(({ is_reachable }) => !is_reachable) ??
+      kept.findLast(({ role }) => role !== "leader")!;
+    return { remove: surplus.member };
+  }
+  if (kept.length + spare.length >= MEMBERS_WANTED) {
+    const chosen = kept.map(({ node }) => node);
+    while (chosen.length < MEMBERS_WANTED) {
+      const left = spare.filter((node) => !chosen.includes(node));
+      chosen.push(left.find(({ place }) => !chosen.some((node) => node?.place === place)) ?? left[0]);
+    }
+    return { add: chosen.slice(kept.length).map((node) => node!.id) };
+  }
+  // A third node may return. After a removal, a fresh one often joins at once.
+  const useless = lost.find(({ node, role, isGone }) => isGone && (node === undefined || role === "learner"));
+  if (lost.length > 0) return useless && { remove: useless.member };
+  const owner = spare.find(({ isOwner }) => isOwner);
+  const staying = kept.find(({ node, role }) => node?.isOwner && role !== "learner");
+  if (staying === undefined) return owner && { add: [owner.id] };
+  const other = kept.find((one) => one !== staying);
+  return other && { remove: other.member };
+}
