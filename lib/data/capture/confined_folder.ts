@@ -1,0 +1,89 @@
+import { closeSync, constants, fstatSync, lstatSync, openSync, readSync, type Stats, statSync } from "node:fs";
+import { CellError, errorCode } from "../../base/mod.ts";
+import { isGone, type OpenFolder } from "../watch/mod.ts";
+
+const { O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK, O_RDONLY } = constants;
+
+/** A folder in which a sandboxed program may replace anything at any moment. Paths are resolved name by name, and never by a link. */
+export class ConfinedFolder implements Disposable {
+  #fd: number;
+  readonly #identity: Stats;
+
+  constructor(readonly path: string) {
+    this.#fd = openSync(path, O_RDONLY | O_DIRECTORY);
+    this.#identity = fstatSync(this.#fd);
+  }
+
+  /** Throws if the folder has been deleted, replaced or closed. */
+  assertPresent(): void {
+    this.#assertOpen();
+    const found = statSync(this.path, { throwIfNoEntry: false });
+    if (found?.ino === this.#identity.ino && found.dev === this.#identity.dev) return;
+    throw new CellError("UNAVAILABLE", `reading ${this.path}: the folder was deleted or replaced`);
+  }
+
+  /** The top is "". Throws like `openSync`. */
+  openFolder(path: string): OpenFolder {
+    const fd = this.#resolve(path || ".", (location) => openSync(location, O_RDONLY | O_DIRECTORY | O_NOFOLLOW));
+    return { fd, location: `/proc/self/fd/${fd}` };
+  }
+
+  /** Calls `use` with a location of `path` in which only the last name can be a link. Undefined if the path is gone. */
+  at<T>(path: string, use: (location: string) => T): T | undefined {
+    try {
+      return this.#resolve(path, use);
+    } catch (error) {
+      if (isGone(error) || errorCode(error) === "ENAMETOOLONG") return undefined;
+      throw error;
+    }
+  }
+
+  stat(path: string): Stats | undefined {
+    return this.at(path, (location) => lstatSync(location, { throwIfNoEntry: false }));
+  }
+
+  /** Undefined unless it is a regular file. */
+  openFile(path: string, access: number = O_RDONLY): number | undefined {
+    return this.at(path, (location) => {
+      if (!lstatSync(location, { throwIfNoEntry: false })?.isFile()) return undefined;
+      const fd = openSync(location, access | O_NOFOLLOW | O_NONBLOCK);
+      return fstatSync(fd).isFile() ? fd : void closeSync(fd);
+    });
+  }
+
+  [Symbol.dispose](): void {
+    if (this.#fd >= 0) closeSync(this.#fd);
+    this.#fd = -1;
+  }
+
+  #assertOpen(): void {
+    if (this.#fd < 0) throw new CellError("UNAVAILABLE", `reading ${this.path}: its capture has ended`);
+  }
+
+  #resolve<T>(path: string, use: (location: string) => T): T {
+    this.#assertOpen();
+    const names = path.split("/");
+    const last = names.pop();
+    let fd = this.#fd;
+    try {
+      for (const name of names) {
+        const parent = fd;
+        fd = openSync(`/proc/self/fd/${parent}/${name}`, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
+        if (parent !== this.#fd) closeSync(parent);
+      }
+      return use(`/proc/self/fd/${fd}/${last}`);
+    } finally {
+      if (fd !== this.#fd) closeSync(fd);
+    }
+  }
+}
+
+/** The bytes that the file has of this range; none without a file. */
+export function readAt(
+  fd: number | undefined,
+  offset: number,
+  length: number,
+  into: Buffer = Buffer.allocUnsafe(length),
+): Buffer {
+  return into.subarray(0, fd === undefined ? 0 : readSync(fd, into, 0, length, offset));
+}

@@ -1,0 +1,149 @@
+import { fstatSync } from "node:fs";
+import { GIB } from "../../base/mod.ts";
+import { type ByteRange, lockOn } from "../../host/sys/file_events/mod.ts";
+import { blockBytesOf, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
+import { readAt } from "./confined_folder.ts";
+import type { FileAccess } from "./file_access.ts";
+import { type Contents, FileImage, UNKNOWN } from "./file_image.ts";
+import { JournalReader } from "./journal_reader.ts";
+import type { Steps } from "./steps.ts";
+import { WalReader } from "./wal_reader.ts";
+
+/** https://sqlite.org/fileformat.html#the_database_header */
+export const HEADER = { versions: 18, changeCounter: 24, pageCount: 28, validFor: 92, length: 100 } as const;
+/** The bytes of SQLite's SHARED and EXCLUSIVE locks. */
+export const DATABASE_LOCK: ByteRange = [GIB + 2, 510];
+
+/** Whether a file begins like a database. */
+export function isDatabase(fd: number | undefined): boolean {
+  return blockBytesOf(readAt(fd, 0, HEADER.length)) !== PLAIN_BLOCK_BYTES;
+}
+
+/** The committed pages of a database, from one gap to the next. */
+export class DatabaseImage extends FileImage {
+  #wal: WalReader | undefined;
+  #journal: JournalReader | undefined;
+  /** So many writes to the main file have brought nothing that the image lacks. */
+  #explainedWrites = 0;
+  /** So many writes to the log have been read. */
+  #readWalWrites = -1;
+  /** No hash before this one is unknown. */
+  #knownBlocks = 0;
+
+  /** The image of a main file whose contents were known before its first event. */
+  static ofKnown(file: FileAccess, { blockBytes, size, hashes }: Contents): DatabaseImage {
+    const image = Object.assign(new DatabaseImage(file, blockBytes), { size, hashes });
+    image.#knownBlocks = image.blockCount;
+    return image;
+  }
+
+  /** An image without hashes. "plain" if the file is no database, or only the first part of one, as during an upload. */
+  static begin(file: FileAccess): DatabaseImage | "locked" | "plain" {
+    const { writes } = file;
+    const header = readAt(file.fd(), 0, HEADER.length);
+    const pageBytes = blockBytesOf(header);
+    if (pageBytes === PLAIN_BLOCK_BYTES || header.length < HEADER.length) return "plain";
+    file.forgetWal();
+    const { size } = fstatSync(file.fd());
+    const journal = JournalReader.open(() => file.logFd("-journal"));
+    const image = new DatabaseImage(file, journal?.pageBytes ?? pageBytes);
+    image.#journal = journal;
+    image.#explainedWrites = writes;
+    image.resize(journal?.size ?? size);
+    if (journal !== undefined || image.#openWal() !== undefined) return image;
+    if (image.#mayBeInTransaction()) return "locked";
+    const hasPageCount = header.readUInt32BE(HEADER.changeCounter) === header.readUInt32BE(HEADER.validFor);
+    if (!hasPageCount || size >= header.readUInt32BE(HEADER.pageCount) * pageBytes) return image;
+    file.drain();
+    return file.writes === writes ? "plain" : "locked";
+  }
+
+  override resize(size: number): void {
+    super.resize(size);
+    this.#knownBlocks = Math.min(this.#knownBlocks, this.blockCount);
+  }
+
+  /** Takes in all commits from before this call. False after a gap, which ends the image. */
+  *update(): Steps<boolean> {
+    // A page that is overwritten while it is hashed here is in the log, which then corrects the hash.
+    while (yield* this.#followLogs()) {
+      const { hashes, blockCount } = this;
+      let first = this.#knownBlocks;
+      while (first < blockCount && hashes[first] !== UNKNOWN) first++;
+      let end = first;
+      while (end < Math.min(blockCount, first + this.runBlocks) && hashes[end] === UNKNOWN) end++;
+      this.#knownBlocks = end;
+      if (first === end) return true;
+      this.hashRun(first, end - first);
+      // A write shows in the file a moment before its event.
+      if ((this.#wal ?? this.#journal) === undefined && this.#mayBeInTransaction()) return false;
+      yield;
+    }
+    return false;
+  }
+
+  protected override read(first: number, count: number, into: Buffer): Buffer {
+    const { blockBytes } = this;
+    const log = this.#journal ?? this.#wal;
+    const bytes = count === 1 && log?.offsets.has(first)
+      ? into.subarray(0, blockBytes)
+      : super.read(first, count, into);
+    for (let at = 0, index = first; log !== undefined && at < bytes.length; at += blockBytes, index++) {
+      const offset = log.offsets.get(index);
+      if (offset !== undefined) readAt(log.fd(), offset, blockBytes, bytes.subarray(at).fill(0, 0, blockBytes));
+    }
+    return bytes;
+  }
+
+  *#followLogs(): Steps<boolean> {
+    for (const { file } = this;; yield) {
+      file.drain();
+      if (this.#journal !== undefined) return yield* this.#journal.follow(this);
+      if (file.atWalRemoval !== undefined) {
+        if (yield* this.#finishRemovedWal(file.atWalRemoval)) continue;
+        return false;
+      }
+      const [{ writes, walWrites }, wal] = [file, this.#wal];
+      if (wal !== undefined && (walWrites === this.#readWalWrites || (yield* wal.follow(this)))) {
+        [this.#explainedWrites, this.#readWalWrites] = [writes, walWrites];
+        return true;
+      }
+      const next = this.#openWal();
+      const restarts = wal && next?.restartsSince(wal);
+      const isFinished = restarts === 1 && (yield* wal!.finish(this));
+      file.drain();
+      if (file.atWalRemoval !== undefined) continue;
+      // A commit can leave the log unseen only by a checkpoint, which writes to the main file.
+      if (restarts === 0 || (!isFinished && file.writes !== this.#explainedWrites)) return false;
+      [this.#wal, this.#readWalWrites] = [next, -1];
+      if (next === undefined) return true;
+    }
+  }
+
+  /** The last connection has closed. Only the log's pages are hashed again, in case it was deleted without a checkpoint. */
+  *#finishRemovedWal({ writes, walWrites }: NonNullable<FileAccess["atWalRemoval"]>): Steps<boolean> {
+    const wal = this.#wal;
+    if (wal !== undefined) {
+      if (walWrites !== this.#readWalWrites && !(yield* wal.follow(this))) return false;
+      [this.#wal, this.#explainedWrites, this.#knownBlocks] = [undefined, writes, 0];
+      this.resize(fstatSync(this.file.fd()).size);
+      for (const index of wal.offsets.keys()) this.setHash(index, UNKNOWN);
+    }
+    this.file.forgetWal();
+    return true;
+  }
+
+  #openWal(): WalReader | undefined {
+    const wal = WalReader.open(() => this.file.logFd("-wal"));
+    return wal?.pageBytes === this.blockBytes ? wal : undefined;
+  }
+
+  /** With `locking_mode=EXCLUSIVE` the lock stays between transactions, and so does the log or an emptied journal. */
+  #mayBeInTransaction(): boolean {
+    const { file } = this;
+    if (lockOn(file.fd(), DATABASE_LOCK) !== "exclusive") return false;
+    file.drain();
+    if (file.logFd("-journal") === undefined) return file.logFd("-wal") === undefined;
+    return JournalReader.open(() => file.logFd("-journal")) !== undefined;
+  }
+}

@@ -1,0 +1,145 @@
+import { describe, expect, test } from "bun:test";
+import * as fs from "node:fs";
+import { MIB } from "../../base/mod.ts";
+import { scanFolder } from "../changes/mod.ts";
+import { foldLogs } from "./mod.ts";
+import { CapturedFolder } from "./testing/captured_folder.ts";
+import { SqlProcess } from "./testing/sql_process.ts";
+
+const CREATE = "CREATE TABLE t(a)";
+const ROW = "INSERT INTO t(a) VALUES (1)";
+const COUNT = "SELECT count(*) FROM t";
+const WAL = "PRAGMA synchronous=OFF; PRAGMA journal_mode=WAL";
+const rows = (count: number): string =>
+  `WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT ${count}) INSERT INTO t(a) SELECT randomblob(3000) FROM n`;
+const bytesRead = (): number => Number(/rchar: (\d+)/.exec(fs.readFileSync("/proc/thread-self/io", "utf8"))![1]);
+
+describe.skipIf(process.platform !== "linux")("capturing databases", () => {
+  test.each([
+    "journal_mode=DELETE",
+    "journal_mode=PERSIST; PRAGMA synchronous=OFF",
+    "journal_mode=TRUNCATE; PRAGMA synchronous=OFF",
+    "locking_mode=EXCLUSIVE; PRAGMA synchronous=OFF",
+    "journal_mode=WAL; PRAGMA journal_size_limit=8272; PRAGMA wal_autocheckpoint=5",
+    `locking_mode=EXCLUSIVE; ${WAL}`,
+  ])("a copy has exactly the commits, also after a crash, with %s", async (pragma) => {
+    using folder = new CapturedFolder();
+    const copy = folder.newCopy();
+    {
+      await using program = new SqlProcess(folder.at("a.db"));
+      for (
+        const [sql, count] of [
+          [`PRAGMA ${pragma}; PRAGMA cache_size=5; ${CREATE}`, 0],
+          [rows(40), 40],
+          [`BEGIN; UPDATE t SET a = randomblob(3000); ${rows(300)}`, 40],
+          [`ROLLBACK; ${ROW}`, 41],
+          [`${ROW}; PRAGMA wal_checkpoint(TRUNCATE); ${rows(1)}`, 43],
+          ["DELETE FROM t WHERE rowid > 30; PRAGMA page_size=1024; VACUUM", 30],
+          [`ALTER TABLE t ADD b; CREATE INDEX i ON t(b); VACUUM INTO '${folder.at("b.db")}'`, 30],
+          [`BEGIN; UPDATE t SET a = randomblob(3000); ${rows(20)}`, 30],
+        ] as const
+      ) {
+        await program.run(sql);
+        await copy.pull();
+        expect([sql, copy.query(COUNT)]).toEqual([sql, [count]]);
+      }
+    }
+    expect([copy.paths, folder.capture.unprotected]).toEqual([["a.db", "b.db"], []]);
+    using crashed = new CapturedFolder();
+    fs.cpSync(folder.path, crashed.path, { recursive: true });
+    const late = crashed.newCopy();
+    await crashed.expectEqual(late);
+    await folder.expectEqual(copy);
+    expect(late.reader.table.checksum).toBe(copy.reader.table.checksum);
+  });
+
+  test("a known database is not read: not at commits, restarts of the log, its close, or for a new reader", async () => {
+    using folder = new CapturedFolder();
+    await using program = new SqlProcess(folder.at("a.db"));
+    await program.run(WAL, CREATE, rows(1000), "close");
+    folder.known = await scanFolder(folder.path);
+    const [copy, before] = [folder.newCopy(folder.known), bytesRead()];
+    for (const texts of [[ROW], ["PRAGMA wal_checkpoint"], [ROW], [ROW, "close"]]) {
+      await program.run(...texts);
+      expect(await copy.pull()).toBe(texts[0] === ROW ? 4096 : 0);
+    }
+    expect(await folder.newCopy(copy.reader.table.clone()).pull()).toBe(0);
+    expect(bytesRead() - before).toBeLessThan(MIB);
+    expect(copy.reader.table.checksum).toBe((await scanFolder(folder.path)).checksum);
+  });
+
+  test.each([-1, 32 + 2 * 4120])(
+    "commits just before a restart of the log are found, with a size limit of %d",
+    async (limit) => {
+      using folder = new CapturedFolder();
+      await using program = new SqlProcess(folder.at("a.db"));
+      const copy = folder.newCopy();
+      await program.run(
+        WAL,
+        `PRAGMA journal_size_limit=${limit}`,
+        CREATE,
+        "CREATE TABLE u(a)",
+        rows(20),
+        "PRAGMA wal_checkpoint",
+        ROW,
+        ROW,
+      );
+      await copy.pull();
+      await program.run("INSERT INTO u VALUES (1)", "PRAGMA wal_checkpoint", ROW);
+      await copy.pull();
+      expect(copy.query(`SELECT count(*), (${COUNT}) FROM u`)).toEqual([1, 23]);
+      await expect(foldLogs(folder.path)).rejects.toThrow("still uses");
+    },
+  );
+
+  test("a large database is switched to WAL, and after a close its main file can be renamed, replaced and deleted", async () => {
+    using folder = new CapturedFolder();
+    await using program = new SqlProcess(folder.at("a.db"));
+    await using idle = new SqlProcess(folder.at("a.db"));
+    const copy = folder.newCopy();
+    await program.run("PRAGMA synchronous=OFF", CREATE, rows(1100));
+    for (let count = 0; count < 8; count++) {
+      if (fs.readFileSync(folder.at("a.db"))[18] === 1) await idle.run(COUNT);
+      await program.run(ROW);
+      await copy.pull();
+    }
+    expect(fs.existsSync(folder.at("a.db-wal"))).toBe(true);
+    await program.run("close");
+    await idle.run(ROW, "close");
+    expect(fs.readdirSync(folder.path)).toEqual(["a.db"]);
+    fs.renameSync(folder.at("a.db"), folder.at("b.db"));
+    await program.run(WAL, CREATE, ROW, "close");
+    await copy.pull();
+    expect([copy.query(COUNT), copy.query(COUNT, "b.db")]).toEqual([[1], [1109]]);
+    fs.copyFileSync(folder.at("b.db"), folder.at("a.db"));
+    fs.rmSync(folder.at("b.db"));
+    await folder.expectEqual(copy);
+  });
+
+  test("a reader that is slower than the program ends with a committed state", async () => {
+    using folder = new CapturedFolder();
+    await using program = new SqlProcess(folder.at("a.db"));
+    await program.run(WAL, CREATE, rows(600));
+    const copy = folder.newCopy();
+    let groups = 0;
+    await copy.pull(() => ++groups % 3 === 0 && program.run(`UPDATE t SET a = printf('%3000d', ${groups})`));
+    expect(copy.query("SELECT count(DISTINCT a) FROM t")).toEqual([1]);
+  });
+
+  test("a database that is being uploaded is not copied", async () => {
+    using folder = new CapturedFolder();
+    await using program = new SqlProcess(folder.at("a.db"));
+    await program.run(WAL, CREATE, rows(9), "close");
+    const [copy, bytes, fd] = [
+      folder.newCopy(),
+      fs.readFileSync(folder.at("a.db")),
+      fs.openSync(folder.at("b.db"), "w"),
+    ];
+    fs.writeSync(fd, bytes.subarray(0, 8192));
+    await copy.pull();
+    expect(copy.paths).toEqual(["a.db"]);
+    fs.writeSync(fd, bytes.subarray(8192));
+    fs.closeSync(fd);
+    await folder.expectEqual(copy);
+  });
+});

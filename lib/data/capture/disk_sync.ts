@@ -1,0 +1,74 @@
+import { closeSync, fsync } from "node:fs";
+import { dirname } from "node:path";
+import { promisify } from "node:util";
+import { tolerating } from "../../base/mod.ts";
+import type { ConfinedFolder } from "./confined_folder.ts";
+import { runSteps } from "./steps.ts";
+import type { PathListener, TrackedFolder } from "./tracked_folder.ts";
+
+/** A file that is renamed before its turn is synced in the next round. */
+const ROUNDS_MAX = 4;
+
+/** Syncs a file or folder off the event loop. One that is gone or unreadable is skipped. */
+export async function syncWithin(folder: ConfinedFolder, path: string): Promise<void> {
+  const fd = tolerating(
+    ["EACCES", "ENOENT", "ENOTDIR", "ELOOP"],
+    () => folder.stat(path)?.isDirectory() ? folder.openFolder(path).fd : folder.openFile(path),
+  );
+  if (fd !== undefined) await promisify(fsync)(fd).finally(() => closeSync(fd));
+}
+
+/** Makes a folder's changes durable, whether the program syncs or not. */
+export class DiskSync implements PathListener {
+  #unsynced = new Set<string>();
+  #running = new Set<string>();
+  #hasRenamed = false;
+  #overflows = -1;
+  #last: Promise<unknown> = Promise.resolve();
+  #next: Promise<void> | undefined;
+
+  constructor(private readonly tracked: TrackedFolder) {
+    tracked.listeners.add(this);
+  }
+
+  /** The calls that arrive during one sync share the next. */
+  sync(): Promise<void> {
+    if (this.#next !== undefined) return this.#next;
+    this.#next = this.#last.then(() => this.#syncAll());
+    this.#last = this.#next.catch(() => this.#overflows = -1);
+    return this.#next;
+  }
+
+  onChange(path: string): void {
+    if (this.tracked.files.has(path)) this.#unsynced.add(path);
+    else this.#unsynced.delete(path);
+  }
+
+  onNameChange(path: string): void {
+    this.#unsynced.add(dirname(path));
+  }
+
+  onRename(from: string, _to: string, isFolder: boolean): void {
+    if (isFolder || this.#running.has(from)) this.#hasRenamed = true;
+  }
+
+  async #syncAll(): Promise<void> {
+    const { tracked } = this;
+    this.#next = undefined;
+    for (let round = 0; round === 0 || (this.#hasRenamed && round < ROUNDS_MAX); round++) {
+      await runSteps(tracked.catchUp());
+      this.#running = this.#overflows === tracked.overflows ? this.#unsynced : new Set(tracked.files.keys()).add(".");
+      [this.#unsynced, this.#overflows, this.#hasRenamed] = [new Set(), tracked.overflows, false];
+      for (const path of this.#running) {
+        // The log comes first, because a checkpoint moves commits from there to the main file.
+        if (tracked.files.get(path)?.isDatabase) {
+          for (const suffix of ["-wal", "-journal"]) await syncWithin(tracked.folder, path + suffix);
+        }
+        await syncWithin(tracked.folder, path);
+        tracked.drain();
+        this.#running.delete(path);
+      }
+    }
+    tracked.folder.assertPresent();
+  }
+}

@@ -1,0 +1,102 @@
+import { close, closeSync, fstatSync } from "node:fs";
+import { MIB } from "../../base/mod.ts";
+import { IN } from "../../host/sys/file_events/mod.ts";
+import type { ConfinedFolder } from "./confined_folder.ts";
+
+/** The events after which a name stands for another file, or for none. */
+export const NAME_EVENTS: number = IN.CREATE | IN.DELETE | IN.MOVED_FROM | IN.MOVED_TO;
+/** Each has up to three descriptors. */
+const OPEN_FILES_MAX = 64;
+
+type Suffix = "" | "-wal" | "-journal";
+
+/** What the files of a capture share. */
+export interface FileContext {
+  readonly folder: ConfinedFolder;
+  /** The files that have descriptors, the oldest first. */
+  readonly opened: Set<FileAccess>;
+  readonly hasProgramEnded: boolean;
+  /** Delivers the waiting events. */
+  drain(): void;
+  /** Makes the readers and the next poll look at a path. */
+  announce(path: string): void;
+}
+
+/** The path no longer leads to the file that was being read. */
+export class FileReplaced extends Error {}
+
+/** The descriptors of a file and of its logs, and counts of their events. A descriptor is valid only within one step. */
+export class FileAccess {
+  /** Its events no longer arrive here. */
+  isReplaced = false;
+  /** SQLite in WebAssembly locks by making NAME.lock, and cannot open a database with WAL. */
+  locksByFolder = false;
+  writes = 0;
+  walWrites = 0;
+  walRemovals = 0;
+  /** The counts when the log was first removed. The descriptor of that log stays until `forgetWal`. */
+  atWalRemoval: { readonly writes: number; readonly walWrites: number } | undefined;
+  #fds: { [suffix in Suffix]?: number | undefined } = {};
+
+  constructor(readonly context: FileContext, readonly path: string) {}
+
+  /** Throws FileReplaced. */
+  fd(): number {
+    if (this.#fds[""] !== undefined) return this.#fds[""];
+    const fd = this.#open("");
+    this.context.drain();
+    if (fd !== undefined && !this.isReplaced) return fd;
+    this.close();
+    throw new FileReplaced();
+  }
+
+  logFd(suffix: Exclude<Suffix, "">): number | undefined {
+    return this.#fds[suffix] ?? this.#open(suffix);
+  }
+
+  /** Brings the counts up to date. Throws FileReplaced. */
+  drain(): void {
+    this.context.drain();
+    if (this.isReplaced) throw new FileReplaced();
+  }
+
+  /** Takes an event of a file beside this one. Returns whether it can be part of a commit. */
+  onSideEvent(suffix: string, mask: number): boolean {
+    if (suffix === "-journal" && mask & NAME_EVENTS) this.#close(suffix);
+    if (suffix !== "-wal") return suffix === "-journal";
+    if (mask & (IN.DELETE | IN.MOVED_FROM | IN.MOVED_TO)) {
+      this.atWalRemoval ??= { writes: this.writes, walWrites: this.walWrites };
+      this.walRemovals++;
+    }
+    if (!(mask & (IN.MODIFY | IN.MOVED_TO))) return false;
+    this.walWrites++;
+    return true;
+  }
+
+  forgetWal(): void {
+    this.atWalRemoval = undefined;
+    this.#close("-wal");
+  }
+
+  close(): void {
+    for (const suffix of ["", "-wal", "-journal"] as const) this.#close(suffix);
+    this.context.opened.delete(this);
+  }
+
+  #open(suffix: Suffix): number | undefined {
+    const { opened, folder } = this.context;
+    opened.delete(this);
+    if (opened.add(this).size > OPEN_FILES_MAX) opened.values().next().value!.close();
+    return this.#fds[suffix] = folder.openFile(this.path + suffix);
+  }
+
+  #close(suffix: Suffix): void {
+    const fd = this.#fds[suffix];
+    if (fd === undefined) return;
+    this.#fds[suffix] = undefined;
+    // The last close of a deleted file frees its blocks, which takes long.
+    const { nlink, size } = fstatSync(fd);
+    if (nlink === 0 && size > MIB) close(fd, () => {});
+    else closeSync(fd);
+  }
+}

@@ -1,0 +1,105 @@
+import { type FileEntry, hashBlock, type TableEntry, WRITE_BYTES_MAX } from "../changes/mod.ts";
+import { readAt } from "./confined_folder.ts";
+import type { FileAccess } from "./file_access.ts";
+
+/** As many as a table takes. */
+const BLOCKS_MAX = 2 ** 26;
+/** A reader that is further behind compares all hashes. */
+const RECENT_MAX = 4096;
+const scratch = Buffer.allocUnsafeSlow(WRITE_BYTES_MAX);
+
+/** The hash of a block that has not been read yet. */
+export const UNKNOWN = 0n;
+
+/** The hashes of a file's blocks. */
+export type Contents = Pick<FileEntry, "size" | "blockBytes" | "hashes">;
+
+/** A file has more blocks than a table takes. */
+export class FileTooLarge extends Error {}
+
+/** One state of a file, as hashes. The bytes stay in the file, where the program may overwrite them. */
+export class FileImage implements Contents {
+  size = 0;
+  hashes: BigUint64Array = new BigUint64Array(0);
+  /** Counts the changes of hashes. */
+  version = 0;
+  /** The blocks of the latest versions. */
+  #recent: number[] = [];
+
+  constructor(protected readonly file: FileAccess, readonly blockBytes: number) {}
+
+  get blockCount(): number {
+    return Math.ceil(this.size / this.blockBytes);
+  }
+
+  /** The number of blocks that are read at once. */
+  get runBlocks(): number {
+    return WRITE_BYTES_MAX / this.blockBytes;
+  }
+
+  /** New blocks are `UNKNOWN`. Throws FileTooLarge. */
+  resize(size: number): void {
+    const count = Math.ceil(size / this.blockBytes);
+    if (count > BLOCKS_MAX) throw new FileTooLarge();
+    const before = this.hashes.fill(UNKNOWN, count, this.blockCount);
+    if (count > before.length) (this.hashes = new BigUint64Array(Math.floor(count * 1.125))).set(before);
+    this.size = size;
+  }
+
+  setHash(index: number, hash: bigint): void {
+    if (index >= this.blockCount || this.hashes[index] === hash) return;
+    this.hashes[index] = hash;
+    this.version++;
+    if (this.#recent.push(index) > Math.min(RECENT_MAX, this.blockCount)) {
+      this.#recent = this.#recent.slice(this.#recent.length >> 1);
+    }
+  }
+
+  /** Hashes a run of blocks as the file has them now. */
+  hashRun(first: number, count: number): void {
+    const bytes = this.read(first, count, scratch);
+    for (let at = 0, index = first; at < bytes.length; at += this.blockBytes, index++) {
+      this.setHash(index, hashBlock(bytes.subarray(at, at + this.blockBytes), index));
+    }
+  }
+
+  /** The bytes of a run of blocks; undefined if the program has overwritten one. */
+  readVerified(first: number, count: number): Buffer | undefined {
+    const bytes = this.read(first, count, Buffer.allocUnsafe(this.#runBytes(first, count)));
+    for (let at = 0, index = first; at < bytes.length; at += this.blockBytes, index++) {
+      if (this.hashes[index] !== hashBlock(bytes.subarray(at, at + this.blockBytes), index)) return undefined;
+    }
+    return bytes;
+  }
+
+  /** The blocks in which a copy differs, in order. It is faster with the `version` at which the copy was equal. */
+  differences(entry: TableEntry | undefined, equalAt = -Infinity): number[] {
+    const theirs = entry?.kind === "file" && entry.blockBytes === this.blockBytes
+      ? entry.hashes
+      : new BigUint64Array(0);
+    const [count, from] = [this.blockCount, this.#recent.length - (this.version - equalAt)];
+    if (from >= 0) {
+      const changed = [...new Set(this.#recent.slice(from))];
+      return changed.filter((index) => index < count && theirs[index] !== this.hashes[index]).sort((a, b) => a - b);
+    }
+    // Reading a bigint allocates.
+    const [a, b, blocks] = [halves(this.hashes), halves(theirs), [] as number[]];
+    for (let at = 0; at < 2 * count; at += 2) {
+      if (at >= b.length || a[at] !== b[at] || a[at + 1] !== b[at + 1]) blocks.push(at >> 1);
+    }
+    return blocks;
+  }
+
+  protected read(first: number, count: number, into: Buffer): Buffer {
+    const length = this.#runBytes(first, count);
+    return into.subarray(0, length).fill(0, readAt(this.file.fd(), first * this.blockBytes, length, into).length);
+  }
+
+  #runBytes(first: number, count: number): number {
+    return Math.min(count * this.blockBytes, this.size - first * this.blockBytes);
+  }
+}
+
+function halves({ buffer, byteOffset, length }: BigUint64Array): Int32Array {
+  return new Int32Array(buffer, byteOffset, 2 * length);
+}

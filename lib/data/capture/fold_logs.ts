@@ -1,0 +1,86 @@
+import { closeSync, constants, fsync, ftruncateSync, unlinkSync, writeSync } from "node:fs";
+import { dirname } from "node:path";
+import { promisify } from "node:util";
+import { CellError, tolerating } from "../../base/mod.ts";
+import { folderEntries, lockOn } from "../../host/sys/file_events/mod.ts";
+import { blockBytesOf } from "../changes/mod.ts";
+import { databaseOf, SIDE_SUFFIXES } from "../watch/mod.ts";
+import { ConfinedFolder, readAt } from "./confined_folder.ts";
+import { DATABASE_LOCK, HEADER, isDatabase } from "./database_image.ts";
+import { syncWithin } from "./disk_sync.ts";
+import { JournalReader } from "./journal_reader.ts";
+import { runSteps, type Steps } from "./steps.ts";
+import { WalReader } from "./wal_reader.ts";
+
+/**
+ * Gives each database of a folder the form that it has in a copy: one synced file with its committed pages. After a crash, SQLite or
+ * another call does the same work again. Throws UNAVAILABLE if a process has one of these databases in use.
+ */
+export async function foldLogs(path: string): Promise<void> {
+  using folder = new ConfinedFolder(path);
+  const databases = new Set<string>();
+  await runSteps(findDatabases(folder, databases));
+  for (const database of databases) await fold(folder, database);
+}
+
+function* findDatabases(folder: ConfinedFolder, databases: Set<string>): Steps {
+  for (const parents = ["."]; parents.length > 0;) {
+    const parent = parents.pop()!;
+    const fd = tolerating(["ENOENT", "EACCES"], () => folder.openFolder(parent).fd);
+    if (fd === undefined) continue;
+    try {
+      for (const { name, isFolder } of folderEntries(fd)) {
+        const path = `${parent}/${name}`;
+        const database = databaseOf(path);
+        if (isFolder ?? folder.stat(path)?.isDirectory()) parents.push(path);
+        else if (database !== undefined) databases.add(database);
+        yield;
+      }
+    } finally {
+      closeSync(fd);
+    }
+  }
+}
+
+async function fold(folder: ConfinedFolder, path: string): Promise<void> {
+  using descriptors = new DisposableStack();
+  const open = (suffix: string, access?: number): number | undefined => {
+    const fd = folder.openFile(path + suffix, access);
+    return fd === undefined ? undefined : descriptors.adopt(fd, closeSync);
+  };
+  const main = tolerating(["EACCES"], () => open(""));
+  if (main === undefined || !isDatabase(main)) return;
+  if (lockOn(main, DATABASE_LOCK) !== undefined) {
+    throw new CellError(
+      "UNAVAILABLE",
+      `folding the log of ${path} in ${folder.path}: a process still uses the database`,
+    );
+  }
+  const [journalFd, walFd] = [open("-journal"), open("-wal")];
+  const wal = WalReader.open(() => walFd);
+  const log = JournalReader.open(() => journalFd) ??
+    (wal?.pageBytes === blockBytesOf(readAt(main, 0, HEADER.length)) ? wal : undefined);
+  if (log !== undefined) {
+    // A main file that is folded in part is whole only together with all of the log.
+    await promisify(fsync)(log.fd()!);
+    await syncWithin(folder, dirname(path));
+    await runSteps(writePages(log, open("", constants.O_RDWR)!));
+  }
+  await promisify(fsync)(main);
+  for (const suffix of SIDE_SUFFIXES) if (folder.stat(path + suffix)?.isFile()) folder.at(path + suffix, unlinkSync);
+  await syncWithin(folder, dirname(path));
+}
+
+function* writePages(log: JournalReader | WalReader, fd: number): Steps {
+  yield* log.follow();
+  const { size, pageBytes } = log;
+  if (size === undefined) return;
+  const buffer = Buffer.allocUnsafe(pageBytes);
+  for (const [index, offset] of log.offsets) {
+    if (index * pageBytes >= size) continue;
+    const page = readAt(log.fd(), offset, pageBytes, buffer);
+    for (let at = 0; at < pageBytes;) at += writeSync(fd, page, at, pageBytes - at, index * pageBytes + at);
+    yield;
+  }
+  ftruncateSync(fd, size);
+}

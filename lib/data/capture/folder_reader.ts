@@ -1,0 +1,130 @@
+import { CellError } from "../../base/mod.ts";
+import type { Change, FileTable } from "../changes/mod.ts";
+import type { ChangeReader } from "./capture_interface.ts";
+import { ChangeQueue } from "./change_queue.ts";
+import { PathCopier } from "./path_copier.ts";
+import { type Steps, TimeSlice } from "./steps.ts";
+import type { PathListener, TrackedFolder } from "./tracked_folder.ts";
+
+/** So often a batch takes all changed paths, in the hope of a moment at which the copy equals the whole folder. */
+const FULL_ROUNDS = 3;
+const ROUNDS_MAX = 1000;
+
+/**
+ * Reads in rounds, until nothing has changed during one. Beside a program that never pauses, one more round takes only the plain
+ * files, so that they are no older than the rows that name them. The last rounds follow the files that were renamed meanwhile.
+ */
+export class FolderReader implements ChangeReader, PathListener {
+  readonly #queue: ChangeQueue;
+  readonly #copier: PathCopier;
+  #changed = new Set<string>();
+  /** The paths of the running round. */
+  #round = new Set<string>();
+  /** Their new names. */
+  readonly #renamed = new Set<string>();
+  #overflows = -1;
+  #state: "idle" | "reading" | "closed" = "idle";
+
+  constructor(private readonly tracked: TrackedFolder, readonly table: FileTable) {
+    this.#queue = new ChangeQueue(table, tracked.folder);
+    this.#copier = new PathCopier(tracked, this.#queue);
+    tracked.listeners.add(this);
+  }
+
+  async *read(): AsyncGenerator<readonly Change[], void, void> {
+    this.#expect("idle");
+    this.#state = "reading";
+    using queue = this.#queue;
+    const slice = new TimeSlice();
+    for (const step of this.#batch()) {
+      for (let group, pause = step;; pause = undefined) {
+        const turn = slice.after(pause);
+        if (turn !== undefined) await turn;
+        this.#expect("reading");
+        if ((group = queue.take()) === undefined) break;
+        yield group;
+      }
+    }
+    this.#state = "idle";
+  }
+
+  onChange(path: string): void {
+    // The names of temporary files must not pile up for a stalled reader.
+    if (this.tracked.files.has(path) || this.table.entries.has(path) || this.#round.has(path)) this.#changed.add(path);
+    else this.#changed.delete(path);
+  }
+
+  onRename(from: string, to: string, isFolder: boolean): void {
+    const prefix = `${from}/`;
+    const hasPathsBelow = isFolder &&
+      [this.#round, this.#renamed].some((paths) => paths.values().some((path) => path.startsWith(prefix)));
+    if (hasPathsBelow || this.#round.has(from) || this.#isRenamed(from)) this.#renamed.add(to);
+  }
+
+  [Symbol.dispose](): void {
+    this.#state = "closed";
+    this.tracked.listeners.delete(this);
+    this.#queue[Symbol.dispose]();
+  }
+
+  *#batch(): Steps {
+    const { tracked } = this;
+    for (let round = 0;; round++) {
+      if (round === ROUNDS_MAX) {
+        throw new CellError(
+          "UNAVAILABLE",
+          `reading ${tracked.folder.path}: files are renamed faster than they can be read`,
+        );
+      }
+      yield* tracked.catchUp();
+      const hasOverflowed = this.#overflows !== tracked.overflows;
+      if (hasOverflowed) yield* this.#suspectAll();
+      this.#round = this.#takeRound(hasOverflowed ? 0 : round);
+      this.#renamed.clear();
+      if (this.#round.size === 0 && this.#overflows === tracked.overflows) break;
+      for (const path of this.#round) {
+        yield* this.#copier.copy(path);
+        yield;
+      }
+    }
+    tracked.folder.assertPresent();
+    this.#queue.endGroup();
+    yield;
+  }
+
+  *#suspectAll(): Steps {
+    this.#overflows = this.tracked.overflows;
+    for (const paths of [this.tracked.files.keys(), this.table.entries.keys()]) {
+      for (const path of paths) yield void this.#changed.add(path);
+    }
+  }
+
+  #takeRound(round: number): Set<string> {
+    const changed = this.#changed;
+    // If one file alone changes, each of its states is a state of the folder.
+    const isCut = round > 0 && this.#round.size === 1 && this.#renamed.size === 0 && changed.isSubsetOf(this.#round);
+    if (changed.size === 0 || isCut) return new Set();
+    if (round < FULL_ROUNDS) {
+      this.#changed = new Set();
+      return changed;
+    }
+    const isDue = (path: string): boolean =>
+      this.#isRenamed(path) || (round === FULL_ROUNDS && !this.tracked.files.get(path)?.isDatabase);
+    return new Set(changed.values().filter((path) => isDue(path) && changed.delete(path)));
+  }
+
+  #isRenamed(path: string): boolean {
+    for (let end = path.length; end > 0; end = path.lastIndexOf("/", end - 1)) {
+      if (this.#renamed.has(path.slice(0, end))) return true;
+    }
+    return false;
+  }
+
+  #expect(state: "idle" | "reading"): void {
+    if (this.#state === state) return;
+    throw new CellError(
+      "UNAVAILABLE",
+      `reading ${this.tracked.folder.path}: the reader is closed, or its last batch is unfinished`,
+    );
+  }
+}

@@ -1,0 +1,144 @@
+import { fstatSync } from "node:fs";
+import { orElse, SECOND } from "../../base/mod.ts";
+import type { FileTable } from "../changes/mod.ts";
+import type { Capture, CaptureOptions, ChangeReader, UnprotectedFile } from "./capture_interface.ts";
+import { ConfinedFolder } from "./confined_folder.ts";
+import { isDatabase } from "./database_image.ts";
+import { DiskSync } from "./disk_sync.ts";
+import { FolderReader } from "./folder_reader.ts";
+import { runSteps, type Steps } from "./steps.ts";
+import { CHANGED_IN_PLACE, type TrackedFile } from "./tracked_file.ts";
+import { type PathListener, TrackedFolder } from "./tracked_folder.ts";
+
+/** The runtime cannot wait for an inotify descriptor. A fast writer fills its log in about 20 ms. */
+const POLL_MS_MIN = 5;
+const POLL_MS_MAX = 500;
+const NOTIFY_MS = 100;
+const REVIEW_MS = SECOND;
+const REWATCH_MS = 60 * SECOND;
+
+/** Begins to follow a folder. Throws if it is missing, or at the system's limit of inotify instances. */
+export function openCapture(folder: string, options: CaptureOptions): Capture {
+  const confined = new ConfinedFolder(folder);
+  try {
+    return new FolderCapture(new TrackedFolder(confined, () => options.exclude(), options.known), options);
+  } catch (error) {
+    confined[Symbol.dispose]();
+    throw error;
+  }
+}
+
+/** Does the work between reads: it empties the queue of events, follows logs, and notices files that stay open. */
+class FolderCapture implements Capture, PathListener {
+  readonly #diskSync: DiskSync;
+  /** The databases that have been written, or on which locks are held. */
+  readonly #active = new Set<TrackedFile>();
+  #timer: Timer | undefined;
+  #pollMs = POLL_MS_MIN;
+  #events = 0;
+  #overflows = 0;
+  #hasChanged = false;
+  #isClosed = false;
+  readonly #dueMs = { notify: 0, review: 0, rewatch: performance.now() + REWATCH_MS };
+
+  constructor(private readonly tracked: TrackedFolder, private readonly options: CaptureOptions) {
+    this.#diskSync = new DiskSync(tracked);
+    tracked.listeners.add(this);
+    this.#schedule(POLL_MS_MIN);
+  }
+
+  get unprotected(): readonly UnprotectedFile[] {
+    const { unsettled, watch } = this.tracked;
+    const files = [...unsettled].flatMap(({ path, problem }) =>
+      problem === undefined || watch.filter.ignores(path, false) ? [] : [{ path, reason: problem }]
+    );
+    const folders = [...watch.unwatched].map(([path, reason]) => ({ path: path || ".", reason }));
+    return [...files, ...folders.filter(({ path }) => !watch.filter.ignores(path, true))];
+  }
+
+  reader(table: FileTable): ChangeReader {
+    return new FolderReader(this.tracked, table);
+  }
+
+  syncToDisk(): Promise<void> {
+    return this.#diskSync.sync();
+  }
+
+  async onProgramEnd(): Promise<void> {
+    const { tracked } = this;
+    tracked.hasProgramEnded = true;
+    if (tracked.watch.unwatched.size > 0) tracked.startOver();
+    await runSteps(tracked.catchUp());
+    for (const file of tracked.files.values()) file.gapControl?.release();
+    for (const file of tracked.unsettled) {
+      if (file.isDatabase || file.problem === CHANGED_IN_PLACE) file.problem = undefined;
+      tracked.announce(file.path);
+    }
+  }
+
+  onChange(path: string): void {
+    this.#hasChanged = true;
+    const file = this.tracked.files.get(path);
+    if (file?.isDatabase) this.#active.add(file);
+    if (this.#timer !== undefined && this.#pollMs > NOTIFY_MS) this.#schedule(POLL_MS_MIN);
+  }
+
+  [Symbol.dispose](): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    this.tracked[Symbol.dispose]();
+  }
+
+  #schedule(pollMs: number): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => void this.#poll(), this.#pollMs = Math.min(pollMs, POLL_MS_MAX)).unref();
+  }
+
+  async #poll(): Promise<void> {
+    const { tracked } = this;
+    this.#timer = undefined;
+    // The next read meets the same error, and has a caller to tell.
+    await runSteps(this.#keepUp()).catch(() => this.#hasChanged = true);
+    if (this.#isClosed) return;
+    this.#schedule(this.#events === tracked.events ? 1.5 * this.#pollMs : POLL_MS_MIN);
+    this.#events = tracked.events;
+    if ((!this.#hasChanged && this.#overflows === tracked.overflows) || !this.#isDue("notify", NOTIFY_MS)) return;
+    [this.#hasChanged, this.#overflows] = [false, tracked.overflows];
+    this.options.onChange();
+  }
+
+  *#keepUp(): Steps {
+    const { tracked } = this;
+    if (this.#isDue("rewatch", REWATCH_MS)) {
+      for (const path of tracked.watch.unwatched.keys()) tracked.watch.listAgain(path);
+    }
+    yield* tracked.catchUp();
+    for (const file of [...this.#active]) {
+      this.#active.delete(file);
+      if (file.isReplaced) continue;
+      yield* file.followLog();
+      if (file.gapControl?.tick() || file.isUpdating) this.#active.add(file);
+      yield;
+    }
+    if (!this.#isDue("review", REVIEW_MS)) return;
+    for (const file of [...tracked.unsettled]) yield orElse(() => void this.#review(file), undefined);
+    // A deleted file takes up space for as long as it is open.
+    for (const file of tracked.opened) if (file.isReplaced || file.atWalRemoval !== undefined) file.close();
+  }
+
+  /** The end of a lock has no event, and a close may have one under another name. */
+  #review(file: TrackedFile): void {
+    if (file.isDatabase) return this.tracked.announce(file.path);
+    if (file.writer.isKnownClosed || this.tracked.hasProgramEnded) return;
+    if (isDatabase(file.fd()) || file.writer.check(file.fd()) === "closed") return this.tracked.announce(file.path);
+    if (file.problem !== undefined || !file.writer.isOpenForLong || fstatSync(file.fd()).size === 0) return;
+    file.problem = CHANGED_IN_PLACE;
+    this.#hasChanged = true;
+  }
+
+  #isDue(task: "notify" | "review" | "rewatch", intervalMs: number): boolean {
+    if (performance.now() < this.#dueMs[task]) return false;
+    this.#dueMs[task] = performance.now() + intervalMs;
+    return true;
+  }
+}

@@ -1,0 +1,212 @@
+import { closeSync, fstatSync, readlinkSync } from "node:fs";
+import { CellError, errorCode, MIB, SECOND, tolerating } from "../../base/mod.ts";
+import { type Change, isCellFile, isInnerPath, PLAIN_BLOCK_BYTES, type TableEntry } from "../changes/mod.ts";
+import { databaseOf, SIDE_SUFFIXES } from "../watch/mod.ts";
+import type { ChangeQueue } from "./change_queue.ts";
+import { isDatabase } from "./database_image.ts";
+import { FileReplaced } from "./file_access.ts";
+import { type FileImage, FileTooLarge } from "./file_image.ts";
+import { PAUSE, type Steps } from "./steps.ts";
+import { CHANGED_IN_PLACE, type TrackedFile } from "./tracked_file.ts";
+import type { TrackedFolder } from "./tracked_folder.ts";
+
+/** So much is read in one step. It grows with each pass that the program has outrun. */
+const STEP_BYTES = MIB;
+const STEP_BYTES_MAX = 8 * MIB;
+const PASSES_MAX = 1000;
+/** `rm -r` of the whole folder begins with its files, so a database is removed from a copy only once deletions have paused. */
+const DELETION_PAUSE_MS = 50;
+
+/** Brings single paths of one copy up to date. */
+export class PathCopier {
+  /** The image that an entry of the table is equal to. Each change of a file makes a new entry. */
+  readonly #versions = new WeakMap<FileImage, { readonly entry: TableEntry | undefined; readonly version: number }>();
+  /** The copy has a part of the present file's changes. */
+  #isTorn = false;
+
+  constructor(private readonly tracked: TrackedFolder, private readonly queue: ChangeQueue) {}
+
+  /** Throws if a file became unreadable after a part of the copy's version was replaced. */
+  *copy(path: string): Steps {
+    const hadFile = this.#entry(path) !== undefined;
+    while (isInnerPath(path) && !(yield* this.#attempt(path))) {
+      yield;
+      yield* this.tracked.catchUp();
+    }
+    this.queue.isHeld = false;
+    if (!this.#isTorn) return;
+    if (hadFile) {
+      throw new CellError("UNAVAILABLE", `copying ${JSON.stringify(path)}: the program began to overwrite it`);
+    }
+    this.#replace({ kind: "remove", path });
+  }
+
+  /** False if the file was replaced meanwhile. */
+  *#attempt(path: string): Steps<boolean> {
+    const { tracked } = this;
+    if (tracked.watch.unwatched.size > 0 && !tracked.hasProgramEnded) {
+      if (tracked.watch.unwatched.keys().some((folder) => path.startsWith(`${folder}/`))) return true;
+    }
+    const file = tracked.files.get(path);
+    try {
+      yield* file?.isDatabase ? this.#copyFile(file) : this.#copyAnyKind(path);
+    } catch (error) {
+      if (error instanceof FileReplaced) {
+        if (file !== undefined) tracked.forget(file);
+        return false;
+      }
+      if (error instanceof FileTooLarge) tracked.report(tracked.track(path), "it is too large");
+      else if (errorCode(error) === "EACCES") {
+        tracked.report(tracked.track(path), "the agent has no permission to read it");
+      } else throw error;
+    }
+    return true;
+  }
+
+  *#copyAnyKind(path: string): Steps {
+    const { tracked } = this;
+    const [found, entry, file] = [tracked.folder.stat(path), this.#entry(path), tracked.files.get(path)];
+    if (tracked.watch.filter.ignores(path, found?.isDirectory() ?? entry?.kind === "folder")) return;
+    if (found?.isFile() && !this.#isSideFile(path)) {
+      // Its folder may be new, and not watched yet.
+      if (file === undefined) yield* tracked.catchUp();
+      tracked.noteInode(tracked.track(path), found.ino);
+      yield* this.#copyFile(tracked.track(path));
+    } else if (found?.isDirectory()) {
+      if (entry?.kind !== "folder") this.#replace({ kind: "folder", path });
+    } else if (found?.isSymbolicLink() && !tracked.folder.at(path, (location) => isCellFile(location, true))) {
+      const bytes = tracked.folder.at(
+        path,
+        (location) => tolerating(["EINVAL"], () => readlinkSync(location, "buffer")),
+      );
+      if (bytes === undefined) throw new FileReplaced();
+      const target = bytes.toString();
+      if (!bytes.equals(Buffer.from(target))) tracked.report(tracked.track(path), "its target is not UTF-8");
+      else if (entry?.kind !== "link" || entry.target !== target) this.#replace({ kind: "link", path, target });
+    } else {
+      if (file !== undefined && found === undefined && path.includes("\ufffd")) {
+        tracked.report(file, "its name is not UTF-8");
+      } else if (file !== undefined) tracked.forget(file);
+      if (entry !== undefined) yield* this.#remove(entry);
+    }
+  }
+
+  *#remove(entry: TableEntry): Steps {
+    const { tracked } = this;
+    if (entry.kind === "file" && entry.blockBytes !== PLAIN_BLOCK_BYTES) {
+      for (const endMs = performance.now() + SECOND;; yield PAUSE) {
+        tracked.drain();
+        if (performance.now() > Math.min(endMs, tracked.deletedAtMs + DELETION_PAUSE_MS)) break;
+      }
+    }
+    tracked.folder.assertPresent();
+    this.#replace({ kind: "remove", path: entry.path });
+  }
+
+  *#copyFile(file: TrackedFile): Steps {
+    for (let pass = 1; pass <= PASSES_MAX; pass++) {
+      const image = yield* this.#imageOf(file);
+      if (image === undefined) return;
+      const [before, equal] = [this.#entry(file.path), this.#versions.get(image)];
+      const blocks = image.differences(before, equal?.entry === before ? equal?.version : undefined);
+      const [{ version }, activity] = [image, file.writes + file.walWrites];
+      const stepBlocks = Math.min(pass * STEP_BYTES, STEP_BYTES_MAX) / image.blockBytes;
+      this.queue.isHeld = pass > 2;
+      let isIntact = this.#copyBlocks(file, image, blocks.slice(0, stepBlocks));
+      let latest: FileImage | undefined = image;
+      for (let at = stepBlocks; at < blocks.length && (isIntact || file.isDatabase); at += stepBlocks) {
+        yield;
+        if (file.isDatabase) latest = yield* file.current();
+        if (latest?.blockBytes !== image.blockBytes) break;
+        isIntact = this.#copyBlocks(file, latest, blocks.slice(at, at + stepBlocks)) && isIntact;
+      }
+      if (isIntact && latest === image && image.version === version) {
+        return this.#complete(file, image);
+      }
+      yield isIntact || pass === 1 ? undefined : PAUSE;
+      file.drain();
+      if (!isIntact && pass > 1 && activity === file.writes + file.walWrites) file.distrust(image);
+    }
+    throw new CellError(
+      "UNAVAILABLE",
+      `copying ${JSON.stringify(file.path)}: the program changes it faster than it can be read`,
+    );
+  }
+
+  /** If the program is overwriting a version that the copy should get, this waits for the next one. */
+  *#imageOf(file: TrackedFile): Steps<FileImage | undefined> {
+    for (;; yield PAUSE) {
+      const image = yield* file.current();
+      if (image !== undefined) return image;
+      if (file.isReplaced) throw new FileReplaced();
+      this.tracked.unsettled.add(file);
+      // A database without tables is an empty file that stays open.
+      if (file.writes === 0 && !this.#isTorn && fstatSync(file.fd()).size === 0) return undefined;
+      if (file.writer.isOpenForLong) file.problem ??= CHANGED_IN_PLACE;
+      if (file.problem !== undefined || !file.hasClosedVersionBeyond(this.#entry(file.path))) return undefined;
+    }
+  }
+
+  /** Copies all of these blocks, or none if the program has overwritten one. */
+  #copyBlocks(file: TrackedFile, image: FileImage, blocks: readonly number[]): boolean {
+    const [{ path }, { size, blockBytes, blockCount, runBlocks }] = [file, image];
+    const writes: Change[] = [];
+    for (let at = 0, count; at < blocks.length && blocks[at]! < blockCount; at += count) {
+      const first = blocks[at]!;
+      for (count = 1; count < Math.min(runBlocks, blockCount - first) && blocks[at + count] === first + count;) count++;
+      const bytes = image.readVerified(first, count);
+      if (bytes === undefined) return false;
+      writes.push({ kind: "write", path, offset: first * blockBytes, bytes });
+    }
+    const [found, entry] = [fstatSync(file.fd()), this.#entry(path)];
+    const change = {
+      kind: "file",
+      path,
+      size,
+      blockBytes,
+      mode: found.mode & 0o777,
+      modifiedMs: found.mtimeMs,
+    } as const;
+    if (entry?.kind === "file") {
+      if (writes.length === 0 && entry.size === size && entry.mode === change.mode) return true;
+      // The table would keep the hash of a block that is cut short, although a later step may never write it.
+      if (size < entry.size && size % blockBytes !== 0) this.queue.push({ ...change, size: size - size % blockBytes });
+    }
+    this.#isTorn = true;
+    for (const each of [change, ...writes]) this.queue.push(each);
+    return true;
+  }
+
+  #complete(file: TrackedFile, image: FileImage): void {
+    this.#isTorn = false;
+    file.problem = undefined;
+    // Other readers may have skipped it.
+    if (this.tracked.unsettled.delete(file)) this.tracked.announce(file.path);
+    if (!file.isDatabase) return;
+    this.#versions.set(image, { entry: this.#entry(file.path), version: image.version });
+    for (const suffix of SIDE_SUFFIXES) {
+      if (this.#entry(file.path + suffix)?.kind === "file") {
+        this.queue.push({ kind: "remove", path: file.path + suffix });
+      }
+    }
+  }
+
+  #isSideFile(path: string): boolean {
+    const database = databaseOf(path);
+    const fd = database === undefined ? undefined : this.tracked.folder.openFile(database);
+    try {
+      return fd !== undefined && isDatabase(fd);
+    } finally {
+      if (fd !== undefined) closeSync(fd);
+    }
+  }
+
+  #replace(change: Change): void {
+    this.queue.push(change);
+    this.#isTorn = false;
+  }
+
+  #entry(path: string): TableEntry | undefined {
+    return this.queue.table.entries.get(path);
+  }
+}

@@ -1,0 +1,28 @@
+/** Work in short synchronous steps. A step yields `PAUSE` if it waits for the program. Unlike an `await`, a step costs no turn. */
+export type Steps<Result = void> = Generator<typeof PAUSE | undefined, Result, void>;
+
+/** See `Steps`. */
+export const PAUSE = "pause";
+const SLICE_MS = 2;
+
+/** Gives the event loop a turn between steps. */
+export class TimeSlice {
+  #endMs = performance.now() + SLICE_MS;
+
+  /** What to wait for after a step, if anything. */
+  after(step: typeof PAUSE | undefined | void): Promise<unknown> | undefined {
+    if (step !== PAUSE && performance.now() < this.#endMs) return undefined;
+    return (step === PAUSE ? Bun.sleep(1) : new Promise(setImmediate)).then(() =>
+      this.#endMs = performance.now() + SLICE_MS
+    );
+  }
+}
+
+/** Runs all steps. */
+export async function runSteps(steps: Steps<unknown>): Promise<void> {
+  const slice = new TimeSlice();
+  for (const step of steps) {
+    const turn = slice.after(step);
+    if (turn !== undefined) await turn;
+  }
+}

@@ -1,0 +1,94 @@
+import { Database } from "bun:sqlite";
+import { expect } from "bun:test";
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { KIB } from "../../../base/mod.ts";
+import { encodeChanges, FileTable, FolderWriter, scanFolder } from "../../changes/mod.ts";
+import { type Capture, type ChangeReader, foldLogs, openCapture } from "../mod.ts";
+
+/** A folder that one reader keeps up to date. */
+export class TestCopy {
+  constructor(readonly path: string, readonly reader: ChangeReader) {}
+
+  /** Applies one batch, and returns the number of bytes in its writes. */
+  async pull(afterGroup?: () => unknown): Promise<number> {
+    using writer = new FolderWriter(this.path);
+    let bytes = 0;
+    for await (const group of this.reader.read()) {
+      expect(encodeChanges(group).length).toBeLessThan(512 * KIB);
+      for (const change of group) {
+        writer.apply(change);
+        if (change.kind === "write") bytes += change.bytes.length;
+      }
+      await afterGroup?.();
+    }
+    return bytes;
+  }
+
+  get paths(): string[] {
+    return [...this.reader.table.entries.keys()].sort();
+  }
+
+  text(path: string): string {
+    return readFileSync(join(this.path, path), "utf8");
+  }
+
+  /** The first row of a query, after `integrity_check` has passed. */
+  query(sql: string, path = "a.db"): unknown[] {
+    rmSync(`${this.path}.db`, { force: true });
+    copyFileSync(join(this.path, path), `${this.path}.db`);
+    using database = new Database(`${this.path}.db`);
+    expect(database.query("PRAGMA integrity_check").values()).toEqual([["ok"]]);
+    return database.query(sql).values()[0]!;
+  }
+}
+
+/** A temporary data folder. Its capture begins at first use. */
+export class CapturedFolder implements Disposable {
+  readonly top: string = mkdtempSync(join(tmpdir(), "cell-capture-"));
+  readonly path: string = mkdtempSync(join(this.top, "data-"));
+  exclude: string[] = [];
+  known: FileTable | undefined;
+  onChange: () => void = () => {};
+  #capture: Capture | undefined;
+
+  get capture(): Capture {
+    return this.#capture ??= openCapture(this.path, {
+      exclude: () => this.exclude,
+      known: this.known,
+      onChange: () => this.onChange(),
+    });
+  }
+
+  at(path: string): string {
+    return join(this.path, path);
+  }
+
+  write(path: string, content: string | Uint8Array = path): void {
+    mkdirSync(dirname(this.at(path)), { recursive: true });
+    writeFileSync(this.at(path), content);
+  }
+
+  newCopy(table: FileTable = new FileTable()): TestCopy {
+    return new TestCopy(mkdtempSync(join(this.top, "copy-")), this.capture.reader(table));
+  }
+
+  /** After the program's end: the copies, their tables and the folded folder are equal. */
+  async expectEqual(...copies: TestCopy[]): Promise<void> {
+    await this.capture.onProgramEnd();
+    for (const copy of copies) await copy.pull();
+    await this.capture.syncToDisk();
+    await foldLogs(this.path);
+    const { checksum, entries } = await scanFolder(this.path);
+    for (const copy of copies) {
+      expect(copy.paths).toEqual([...entries.keys()].sort());
+      expect([copy.reader.table.checksum, (await scanFolder(copy.path)).checksum]).toEqual([checksum, checksum]);
+    }
+  }
+
+  [Symbol.dispose](): void {
+    this.#capture?.[Symbol.dispose]();
+    rmSync(this.top, { recursive: true });
+  }
+}

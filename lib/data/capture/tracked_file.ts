@@ -1,0 +1,194 @@
+import { fstatSync } from "node:fs";
+import { SECOND } from "../../base/mod.ts";
+import { awaitRunningWrite, IN } from "../../host/sys/file_events/mod.ts";
+import { blockBytesOf, PLAIN_BLOCK_BYTES, type TableEntry } from "../changes/mod.ts";
+import { readAt } from "./confined_folder.ts";
+import { DatabaseImage, HEADER } from "./database_image.ts";
+import { FileAccess } from "./file_access.ts";
+import { type Contents, FileImage } from "./file_image.ts";
+import { GapControl } from "./gap_control.ts";
+import { PAUSE, type Steps } from "./steps.ts";
+import { WriterState } from "./writer_state.ts";
+
+/** The wait for a state that can be read. The gate waits twice as long. */
+const PATIENCE_MS = 5 * SECOND;
+/** The end of a file that is hashed in one step, in runs. */
+const TAIL_RUNS = 4;
+
+/** The reason for a plain file. */
+export const CHANGED_IN_PLACE = "the program keeps it open and changes it in place";
+const LOCKED = "the program keeps the database locked, and has no journal on disk";
+
+/** A path from its creation to its removal. If it is a regular file, this keeps its image for all readers. */
+export class TrackedFile extends FileAccess {
+  writer = new WriterState();
+  /** Why it is unprotected. */
+  problem: string | undefined;
+  isDatabase = false;
+  inode: number | undefined;
+  gapControl: GapControl | undefined;
+  #image: FileImage | undefined;
+  /** When a plain file was hashed. */
+  #hashed = { writes: 0, closes: 0, atMs: 0 };
+  /** The result of the last update; undefined after a gap or an error. */
+  #outcome: "image" | "unreadable" | undefined;
+  /** Every caller advances the one running update, so none depends on another's pace. */
+  #job: Steps | undefined;
+
+  /** The hashes of an unchanged plain file, and the time at which they were right. */
+  get plainContents(): (Contents & { readonly atMs: number }) | undefined {
+    if (!this.#hasPlainImage()) return undefined;
+    const { size, blockBytes, hashes } = this.#image!;
+    return { size, blockBytes, hashes, atMs: this.#hashed.atMs };
+  }
+
+  get isUpdating(): boolean {
+    return this.#job !== undefined;
+  }
+
+  /** Takes the contents that the file had before its first event. */
+  adopt(known: Contents): void {
+    const { size, hashes, blockBytes } = known;
+    this.isDatabase = blockBytes !== PLAIN_BLOCK_BYTES;
+    this.#image = this.isDatabase
+      ? DatabaseImage.ofKnown(this, known)
+      : Object.assign(new FileImage(this, blockBytes), { size, hashes });
+    this.#hashed.atMs = Date.now();
+  }
+
+  onEvent(mask: number): void {
+    if (mask & IN.MODIFY) this.writes++;
+    this.writer.onEvent(mask);
+  }
+
+  /** The image with all changes from before this call, valid until the next step. Undefined while the file cannot be read. */
+  *current(): Steps<FileImage | undefined> {
+    yield* this.#finishJob();
+    do {
+      this.#job = this.#update();
+      yield* this.#finishJob();
+    } while (this.#outcome === undefined);
+    return this.#outcome === "image" ? this.#image : undefined;
+  }
+
+  /** Reads a database's log before SQLite restarts it. After a gap nothing is hashed until a reader asks. */
+  *followLog(): Steps {
+    // A job whose reader has stalled or gone must still end, because it may hold a lock.
+    if (this.#job !== undefined) return void this.#advanceJob();
+    if (this.#image instanceof DatabaseImage) this.#job = this.#updateDatabase(this.#image, 0);
+    for (const job = this.#job; job !== undefined && this.#job === job;) yield this.#advanceJob();
+  }
+
+  /** Whether a copy lacks a version that the program had completed before it opened the file again. */
+  hasClosedVersionBeyond(entry: TableEntry | undefined): boolean {
+    if (this.writer.closes > this.#hashed.closes) return true;
+    if (this.#image === undefined) return !this.writer.isNew && entry !== undefined;
+    return entry?.kind !== "file" || entry.size !== this.#image.size || this.#image.differences(entry).length > 0;
+  }
+
+  /** The file has changed without an event. */
+  distrust(image: FileImage): void {
+    if (this.#image !== image || this.#job !== undefined) return;
+    this.#image = this.#outcome = undefined;
+  }
+
+  *#finishJob(): Steps {
+    while (this.#job !== undefined) {
+      const step = this.#advanceJob();
+      if (this.#job !== undefined) yield step;
+    }
+  }
+
+  #advanceJob(): typeof PAUSE | undefined {
+    try {
+      const step = this.#job!.next();
+      return step.done ? this.#job = undefined : step.value;
+    } catch (error) {
+      this.#job = this.#image = this.#outcome = undefined;
+      this.gapControl?.release();
+      throw error;
+    }
+  }
+
+  *#update(): Steps {
+    this.#outcome = (yield* this.#makeImage()) ? "image" : "unreadable";
+    this.gapControl?.onHashed();
+  }
+
+  *#makeImage(): Steps<boolean> {
+    let endMs = performance.now() + (this.problem === undefined ? PATIENCE_MS : 0);
+    let draft: FileImage | undefined;
+    for (let attempts = 0, gaps = 0;; attempts++) {
+      this.drain();
+      if (this.#hasPlainImage()) return true;
+      const { writes } = this;
+      const found = this.#image instanceof DatabaseImage ? this.#image : DatabaseImage.begin(this);
+      this.isDatabase = found !== "plain";
+      if (found instanceof DatabaseImage) {
+        yield* this.#updateDatabase(found, gaps++);
+        if (this.#image !== undefined) return true;
+        endMs = performance.now() + PATIENCE_MS;
+      } else if (found === "locked") {
+        this.#image = undefined;
+        if (this.writes !== this.#hashed.writes) yield* this.#onGap(0, gaps++);
+        this.#hashed.writes = this.writes;
+      } else {
+        const state = this.context.hasProgramEnded ? "closed" : this.writer.check(this.fd());
+        if (state === "open") return false;
+        const blockBytes = blockBytesOf(readAt(this.fd(), 0, HEADER.length));
+        if (draft?.blockBytes !== blockBytes) draft = new FileImage(this, blockBytes);
+        if (state === "closed" && (yield* this.#hashPlain(draft, writes))) return true;
+      }
+      if (typeof found === "string" && performance.now() >= endMs) {
+        this.problem = found === "locked" ? LOCKED : CHANGED_IN_PLACE;
+        return false;
+      }
+      yield attempts < 2 ? undefined : PAUSE;
+    }
+  }
+
+  *#updateDatabase(image: DatabaseImage, failures: number): Steps {
+    this.#image = (yield* image.update()) ? image : undefined;
+    if (this.#image !== undefined) return;
+    this.#outcome = undefined;
+    yield* this.#onGap(image.size, failures);
+  }
+
+  #onGap(size: number, failures: number): Steps {
+    return (this.gapControl ??= new GapControl(this)).onGap(size, failures);
+  }
+
+  /**
+   * One pass over a file that was closed after so many writes, from its end. A file that is appended to all the time never rests for a
+   * whole pass. It is enough that it rests for the first step, if the other blocks are the same before and after that step.
+   */
+  *#hashPlain(draft: FileImage, writes: number): Steps<boolean> {
+    const hashed = { writes, closes: this.writer.closes, atMs: Date.now() };
+    const before = fstatSync(this.fd());
+    const isUnchanged = (): boolean => {
+      awaitRunningWrite(this.fd());
+      const { size, mtimeMs } = fstatSync(this.fd());
+      this.context.drain();
+      return this.writes === writes && size === before.size && mtimeMs === before.mtimeMs;
+    };
+    const earlierBlocks = Math.floor(draft.size / draft.blockBytes);
+    draft.resize(before.size);
+    const { blockCount, runBlocks } = draft;
+    const tail = Math.max(0, blockCount - TAIL_RUNS * runBlocks, Math.min(earlierBlocks, blockCount - 1));
+    for (let first = tail; first < blockCount; first += runBlocks) draft.hashRun(first, runBlocks);
+    if (!isUnchanged()) return false;
+    const { version } = draft;
+    for (let first = 0; first < tail; first += runBlocks) {
+      yield;
+      draft.hashRun(first, Math.min(runBlocks, tail - first));
+    }
+    if (draft.version !== version && !isUnchanged()) return false;
+    [this.#image, this.#hashed] = [draft, hashed];
+    return true;
+  }
+
+  #hasPlainImage(): boolean {
+    return this.#image !== undefined && !this.isDatabase && this.#hashed.writes === this.writes &&
+      this.#hashed.closes === this.writer.closes;
+  }
+}

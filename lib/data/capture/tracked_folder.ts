@@ -1,0 +1,217 @@
+import { CellError, orElse, setBounded } from "../../base/mod.ts";
+import { IN } from "../../host/sys/file_events/mod.ts";
+import { type FileTable, isInnerPath } from "../changes/mod.ts";
+import { databaseOf, FolderWatch, FOUND, PathFilter, SIDE_SUFFIXES } from "../watch/mod.ts";
+import type { ConfinedFolder } from "./confined_folder.ts";
+import { type FileAccess, type FileContext, NAME_EVENTS } from "./file_access.ts";
+import type { Contents } from "./file_image.ts";
+import type { Steps } from "./steps.ts";
+import { TrackedFile } from "./tracked_file.ts";
+import type { WriterState } from "./writer_state.ts";
+
+/** The times of files lag behind the clock by up to one tick of the kernel. */
+const CLOCK_TICK_MS = 10;
+/** So much is listed before the program can start. */
+const FIRST_LISTING_STEPS = 200;
+const CONCURRENT_RENAMES_MAX = 64;
+
+/** Hears of the paths that may have changed. */
+export interface PathListener {
+  onChange(path: string): void;
+  /** The path was added to its folder, or taken from it. */
+  onNameChange?(path: string): void;
+  onRename?(from: string, to: string, isFolder: boolean): void;
+}
+
+/** The paths of a folder, kept up to date by its events. */
+export class TrackedFolder implements FileContext, Disposable {
+  readonly files = new Map<string, TrackedFile>();
+  readonly opened = new Set<FileAccess>();
+  readonly listeners = new Set<PathListener>();
+  /** The files that are open for writing, or unprotected. */
+  readonly unsettled = new Set<TrackedFile>();
+  readonly watch: FolderWatch;
+  hasProgramEnded = false;
+  events = 0;
+  /** Counts the calls of `startOver`. Paths that vanished before one are not announced. */
+  overflows = 0;
+  deletedAtMs = -Infinity;
+  /** Contents that a listing may adopt for a file that has not changed since `atMs`. */
+  readonly #known = new Map<string, Contents & { readonly atMs: number; readonly inode?: number | undefined }>();
+  readonly #byInode = new Map<number, TrackedFile[]>();
+  /** The first halves of renames, by cookie. */
+  readonly #renamed = new Map<number, { readonly path: string; readonly writer: WriterState | undefined }>();
+  #isStarting = true;
+
+  constructor(
+    readonly folder: ConfinedFolder,
+    private readonly exclude: () => readonly string[],
+    known: FileTable | undefined,
+  ) {
+    const atMs = Date.now();
+    for (const entry of known?.entries.values() ?? []) {
+      if (entry.kind === "file") {
+        this.#known.set(entry.path, {
+          size: entry.size,
+          blockBytes: entry.blockBytes,
+          hashes: entry.hashes.slice(),
+          atMs,
+        });
+      }
+    }
+    this.watch = new FolderWatch(
+      folder.path,
+      new PathFilter([...exclude()]),
+      (path) => folder.openFolder(path),
+      this.#onEvent.bind(this),
+    );
+    for (let steps = 0; steps < FIRST_LISTING_STEPS && this.watch.listNext(); steps++);
+    this.#isStarting = false;
+  }
+
+  drain(): void {
+    this.watch.drain();
+  }
+
+  /** Tells the listeners of all changes from before this call. Throws if the folder cannot be watched. */
+  *catchUp(): Steps {
+    const exclude = this.exclude();
+    if (!Bun.deepEquals(exclude, this.watch.filter.exclude)) {
+      this.watch.filter = new PathFilter([...exclude]);
+      this.startOver();
+    }
+    for (this.drain(); this.watch.listNext(); this.drain()) yield;
+    if (this.#known.size > 0) this.#known.clear();
+    const reason = this.watch.unwatched.get("");
+    if (reason !== undefined && !this.hasProgramEnded) {
+      throw new CellError("UNAVAILABLE", `reading ${this.folder.path}: ${reason}`);
+    }
+  }
+
+  /** Forgets everything that relies on events, after some were missed. */
+  startOver(): void {
+    this.overflows++;
+    for (const file of this.files.values()) {
+      const contents = file.plainContents;
+      if (contents !== undefined) this.#known.set(file.path, { ...contents, inode: file.inode });
+      this.forget(file);
+    }
+    this.watch.listAgain("");
+  }
+
+  track(path: string): TrackedFile {
+    let file = this.files.get(path);
+    if (file !== undefined) return file;
+    this.files.set(path, file = new TrackedFile(this, path));
+    if (!isInnerPath(path)) this.report(file, "its path is too long");
+    return file;
+  }
+
+  /** Notes why a file is unprotected. */
+  report(file: TrackedFile, problem: string): void {
+    file.problem = problem;
+    if (!file.isReplaced) this.unsettled.add(file);
+  }
+
+  /** A write has an event for only one of a file's hard links. This passes it on to the others. */
+  noteInode(file: TrackedFile, inode: number): void {
+    if (file.inode !== undefined || file.isReplaced) return;
+    const links = this.#byInode.get(file.inode = inode) ?? [];
+    if (file.writes > 0) { for (const link of links) this.#deliver(link, IN.MODIFY); }
+    links.push(file);
+    this.#byInode.set(inode, links);
+  }
+
+  forget(file: TrackedFile): void {
+    if (file.isReplaced) return;
+    file.isReplaced = true;
+    file.gapControl?.release();
+    this.files.delete(file.path);
+    this.unsettled.delete(file);
+    const links = this.#byInode.get(file.inode ?? -1);
+    links?.splice(links.indexOf(file), 1);
+    if (links?.length === 0) this.#byInode.delete(file.inode!);
+  }
+
+  announce(path: string): void {
+    for (const listener of this.listeners) listener.onChange(path);
+  }
+
+  [Symbol.dispose](): void {
+    for (const file of this.files.values()) {
+      file.isReplaced = true;
+      file.gapControl?.release();
+    }
+    for (const file of this.opened) file.close();
+    this.watch[Symbol.dispose]();
+    this.folder[Symbol.dispose]();
+  }
+
+  #onEvent(path: string, mask: number, cookie: number): void {
+    this.events++;
+    if (mask & IN.OVERFLOW) return this.startOver();
+    if (mask & NAME_EVENTS) { for (const listener of this.listeners) listener.onNameChange?.(path); }
+    if (mask & IN.ISDIR) {
+      const locked = path.endsWith(".lock") ? this.files.get(path.slice(0, -".lock".length)) : undefined;
+      if (locked !== undefined) locked.locksByFolder = true;
+    } else {
+      const database = this.files.get(databaseOf(path) ?? "");
+      if (database?.onSideEvent(path.slice(database.path.length), mask)) this.announce(database.path);
+      if (database?.isDatabase && !this.files.has(path)) return;
+    }
+    if (mask & FOUND) return this.#onFound(path);
+    if (mask & NAME_EVENTS) return this.#onNameEvent(path, mask, cookie);
+    const file = this.track(path);
+    for (const link of this.#byInode.get(file.inode ?? -1) ?? [file]) this.#deliver(link, mask);
+    if (!(mask & IN.CLOSE_WRITE) || file.isDatabase) return;
+    for (const other of this.unsettled) if (other.writer.isOpenElsewhere) this.announce(other.path);
+  }
+
+  #deliver(file: TrackedFile, mask: number): void {
+    file.onEvent(mask);
+    if (!file.isDatabase || !(mask & IN.CLOSE_WRITE) || file.problem !== undefined) this.announce(file.path);
+  }
+
+  #onFound(path: string): void {
+    const before = this.files.get(path);
+    // It may have missed events.
+    if (before !== undefined) this.forget(before);
+    const known = before === undefined ? this.#known.get(path) : undefined;
+    const file = this.track(path);
+    const found = known && orElse(() => this.folder.stat(path), undefined);
+    if (known && found?.isFile() && found.size === known.size && found.ino === (known.inode ?? found.ino)) {
+      if (this.#isStarting || found.ctimeMs < known.atMs - CLOCK_TICK_MS) file.adopt(known);
+      this.noteInode(file, found.ino);
+    }
+    this.#known.delete(path);
+    this.announce(path);
+  }
+
+  #onNameEvent(path: string, mask: number, cookie: number): void {
+    const before = this.files.get(path);
+    const gone = before === undefined ? [] : [before];
+    if (mask & IN.ISDIR && mask & (IN.MOVED_FROM | IN.MOVED_TO)) {
+      // The files of a renamed folder keep their times.
+      this.#known.clear();
+      const prefix = `${path}/`;
+      for (const file of this.files.values()) if (file.path.startsWith(prefix)) gone.push(file);
+    }
+    for (const file of gone) {
+      this.forget(file);
+      this.announce(file.path);
+    }
+    if (mask & IN.DELETE) this.deletedAtMs = performance.now();
+    if (mask & IN.MOVED_FROM) {
+      setBounded(this.#renamed, cookie, { path, writer: before?.writer }, CONCURRENT_RENAMES_MAX);
+    }
+    if (mask & (IN.CREATE | IN.MOVED_TO)) this.track(path).onEvent(mask);
+    const source = mask & IN.MOVED_TO ? this.#renamed.get(cookie) : undefined;
+    if (source?.writer !== undefined) this.track(path).writer = source.writer;
+    if (source !== undefined) {
+      for (const listener of this.listeners) listener.onRename?.(source.path, path, (mask & IN.ISDIR) !== 0);
+    }
+    this.announce(path);
+    // Without their database these are plain files.
+    if (before?.isDatabase) { for (const suffix of SIDE_SUFFIXES) this.announce(this.track(path + suffix).path); }
+  }
+}

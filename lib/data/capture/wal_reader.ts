@@ -1,0 +1,138 @@
+import { fstatSync } from "node:fs";
+import { KIB } from "../../base/mod.ts";
+import { hashBlock } from "../changes/mod.ts";
+import { readAt } from "./confined_folder.ts";
+import type { Steps } from "./steps.ts";
+
+/** https://sqlite.org/fileformat.html#the_write_ahead_log */
+const MAGIC = 0x377f0682;
+const HEADER = { pageBytes: 8, salts: 16, sum: 24, length: 32 };
+const FRAME = { pageCount: 4, salts: 8, sum: 16, page: 24 };
+/** A longer transaction is read only once its commit is there. */
+const UNCOMMITTED_FRAMES_MAX = 256;
+const scratch = Buffer.allocUnsafeSlow(256 * KIB);
+const scratchView = new DataView(scratch.buffer, scratch.byteOffset, scratch.length);
+
+type Checksum = readonly [number, number];
+
+/** Hears of the committed state that a log or journal describes. Pages count from 0. */
+export interface PageListener {
+  resize(size: number): void;
+  setHash(index: number, hash: bigint): void;
+}
+
+/** Whether SQLite allows this size of pages. */
+export function isPageSize(bytes: number): boolean {
+  return bytes >= 512 && 64 * KIB % bytes === 0;
+}
+
+/** Follows one generation of a write-ahead log, that is, until SQLite restarts it with new salts. */
+export class WalReader {
+  /** The position in the log of each page's last committed version. */
+  readonly offsets = new Map<number, number>();
+  readonly pageBytes: number;
+  /** The database's size after the last commit. */
+  size: number | undefined;
+  readonly #frameBytes: number;
+  #end = HEADER.length;
+  #sum: Checksum;
+
+  private constructor(readonly fd: () => number | undefined, private readonly header: Buffer) {
+    this.pageBytes = header.readUInt32BE(HEADER.pageBytes);
+    this.#frameBytes = FRAME.page + this.pageBytes;
+    this.#sum = [header.readInt32BE(HEADER.sum), header.readInt32BE(HEADER.sum + 4)];
+  }
+
+  /** Undefined if SQLite would take the log as empty. */
+  static open(fd: () => number | undefined): WalReader | undefined {
+    const header = readAt(fd(), 0, HEADER.length, scratch);
+    if (header.length < HEADER.length || header.readUInt32BE(0) >>> 1 !== MAGIC >>> 1) return undefined;
+    const log = new WalReader(fd, Buffer.from(header));
+    return isPageSize(log.pageBytes) && hasSum(HEADER.sum, log.#add([0, 0], 0, HEADER.sum)) ? log : undefined;
+  }
+
+  /** Reads the commits from before this call. False if the generation has ended, or a commit that was read has been overwritten. */
+  *follow(listener?: PageListener): Steps<boolean> {
+    yield* this.#readCommits(listener);
+    return (this.size === undefined || this.#hasLastCommit()) &&
+      readAt(this.fd(), 0, HEADER.length, scratch).equals(this.header);
+  }
+
+  /** Reads the rest of an ended generation, which the next one overwrites from the front. False if some of it may be lost. */
+  *finish(listener: PageListener): Steps<boolean> {
+    return (yield* this.#readCommits(listener)) && this.size !== undefined && this.#hasLastCommit();
+  }
+
+  /** Each restart adds one to the first salt. */
+  restartsSince(earlier: WalReader): number {
+    return this.header.readUInt32BE(HEADER.salts) - earlier.header.readUInt32BE(HEADER.salts) >>> 0;
+  }
+
+  /** True if it has ended at an invalid frame. The end of the file proves less, because `journal_size_limit` cuts logs off. */
+  *#readCommits(listener: PageListener | undefined): Steps<boolean> {
+    const frameBytes = this.#frameBytes;
+    let pending: { index: number; hash: bigint }[] = [];
+    let [offset, sum, limit] = [this.#end, this.#sum, Infinity];
+    for (let frames = 3; offset < limit; frames *= 4) {
+      frames = Math.min(frames, Math.floor(scratch.length / frameBytes));
+      const { length } = readAt(this.fd(), offset, frames * frameBytes, scratch);
+      const wasShort = pending.length < UNCOMMITTED_FRAMES_MAX;
+      for (let at = 0; at + frameBytes <= length; at += frameBytes) {
+        const index = scratchView.getUint32(at) - 1;
+        if (index < 0 || !this.#hasSalts(at)) return true;
+        sum = this.#add(this.#add(sum, at, FRAME.salts), at + FRAME.page, this.pageBytes);
+        if (!hasSum(at + FRAME.sum, sum)) return true;
+        pending.push({ index, hash: hashBlock(scratch.subarray(at + FRAME.page, at + frameBytes), index) });
+        offset += frameBytes;
+        const pageCount = scratchView.getUint32(at + FRAME.pageCount);
+        if (pageCount === 0) continue;
+        this.#sum = sum;
+        this.size = pageCount * this.pageBytes;
+        listener?.resize(this.size);
+        for (const { index, hash } of pending) {
+          this.offsets.set(index, this.#end + FRAME.page);
+          listener?.setHash(index, hash);
+          this.#end += frameBytes;
+        }
+        pending = [];
+      }
+      if (length < frames * frameBytes) break;
+      // A writer that never pauses must not keep this loop going.
+      if (limit === Infinity) limit = fstatSync(this.fd()!).size;
+      yield;
+      if (wasShort && pending.length >= UNCOMMITTED_FRAMES_MAX && !(yield* this.#findsCommit(offset, limit))) break;
+    }
+    return false;
+  }
+
+  *#findsCommit(offset: number, limit: number): Steps<boolean> {
+    for (; offset < limit; offset += this.#frameBytes) {
+      if (readAt(this.fd(), offset, FRAME.page, scratch).length < FRAME.page || !this.#hasSalts(0)) break;
+      if (scratchView.getUint32(FRAME.pageCount) !== 0) return true;
+      yield;
+    }
+    return false;
+  }
+
+  #hasLastCommit(): boolean {
+    return readAt(this.fd(), this.#end - this.#frameBytes, FRAME.page, scratch).length === FRAME.page &&
+      hasSum(FRAME.sum, this.#sum);
+  }
+
+  #hasSalts(frameAt: number): boolean {
+    return this.header.compare(scratch, frameAt + FRAME.salts, frameAt + FRAME.sum, HEADER.salts, HEADER.sum) === 0;
+  }
+
+  #add([first, second]: Checksum, from: number, length: number): Checksum {
+    const isLittleEndian = (this.header[3]! & 1) === 0;
+    for (let at = from; at < from + length; at += 8) {
+      first = first + scratchView.getInt32(at, isLittleEndian) + second | 0;
+      second = second + scratchView.getInt32(at + 4, isLittleEndian) + first | 0;
+    }
+    return [first, second];
+  }
+}
+
+function hasSum(at: number, [first, second]: Checksum): boolean {
+  return scratchView.getInt32(at) === first && scratchView.getInt32(at + 4) === second;
+}

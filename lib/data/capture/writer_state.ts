@@ -1,0 +1,57 @@
+import { SECOND } from "../../base/mod.ts";
+import { IN, isOpenForWriting } from "../../host/sys/file_events/mod.ts";
+
+/** A file that is written again so soon after a close is probably closed again, and asking the kernel could disturb the next open. */
+const REOPEN_MS = 50;
+/** A new file, such as an upload, may be open for so long before it counts as unprotected. */
+const NEW_FILE_OPEN_MS_MAX = 10 * SECOND;
+const OPEN_MS_MAX = 2 * SECOND;
+
+/** Whether a plain file is being written. Events mostly tell, but no close follows `truncate` and `link`: then the kernel is asked. */
+export class WriterState {
+  closes = 0;
+  /** The file was created under this name or an earlier one, and has not been complete since. */
+  isNew = false;
+  #state: "closed" | "unsure" | "open" = "unsure";
+  #hasUnclosedWrite = false;
+  #closedAtMs = -Infinity;
+  #openedAtMs = performance.now();
+
+  get isKnownClosed(): boolean {
+    return this.#state === "closed";
+  }
+
+  /** Its last writer may close it under another name. */
+  get isOpenElsewhere(): boolean {
+    return this.#state === "open" && !this.#hasUnclosedWrite;
+  }
+
+  get isOpenForLong(): boolean {
+    return this.#state === "open" &&
+      performance.now() - this.#openedAtMs > (this.isNew ? NEW_FILE_OPEN_MS_MAX : OPEN_MS_MAX);
+  }
+
+  onEvent(mask: number): void {
+    if (mask & IN.CREATE) this.isNew = true;
+    if (mask & IN.MODIFY) {
+      this.#hasUnclosedWrite = true;
+      if (this.#state === "closed") [this.#state, this.#openedAtMs] = ["unsure", performance.now()];
+    } else if (mask & IN.CLOSE_WRITE) {
+      const nowMs = performance.now();
+      // A file that has been open for long may have several writers.
+      if (!this.isOpenForLong) this.#state = "closed";
+      [this.isNew, this.#hasUnclosedWrite, this.#closedAtMs] = [false, false, nowMs];
+      this.closes++;
+    }
+  }
+
+  /** "soon" if it is better to ask again in a moment. */
+  check(fd: number): "closed" | "open" | "soon" {
+    if (this.#state === "closed") return "closed";
+    const isJustClosed = performance.now() - this.#closedAtMs < REOPEN_MS;
+    if (this.#state === "unsure" && isJustClosed) return "soon";
+    this.#state = isOpenForWriting(fd) ?? this.#hasUnclosedWrite ? "open" : "closed";
+    if (this.#state === "closed") this.isNew = false;
+    return this.#state;
+  }
+}
