@@ -1,0 +1,88 @@
+/** The ways in which a copy changes the store's record while no owner runs on its node. All throw like the store and the disk. */
+import { CellError } from "../../base/mod.ts";
+import { type CopyState, firstRecord, type OwnerRecord, type StoredRecord, takenOver } from "./owner_record.ts";
+import type { ReplicaPorts } from "./ports.ts";
+
+const SKIPPED_EPOCHS = 1000;
+
+/** The record that makes this node the owner. `revision` is undefined if the record is not in the store. */
+export interface Claim {
+  readonly record: OwnerRecord;
+  readonly revision: number | undefined;
+}
+
+/** Raises the epoch, or founds the data with this node's files. `whyNoOwner` has to allow it. */
+export async function claim(ports: ReplicaPorts, stored: StoredRecord): Promise<Claim> {
+  const { disk, nodeId } = ports;
+  if (stored.record !== undefined && stored.record.phase !== "detached") {
+    const { id } = disk.state!;
+    const record = takenOver(stored.record, id);
+    // A machine that has joined again has another id.
+    return await swap(ports, stored, {
+      ...record,
+      inSync: record.inSync.map((copy) => copy.id === id ? { id, node: nodeId() } : copy),
+    });
+  }
+  const dataId = stored.record?.dataId ?? disk.state?.dataId ?? ports.randomId();
+  // An earlier swap with this id may still be under way.
+  const id = disk.isIntact() ? disk.state!.id : ports.randomId();
+  const state = {
+    id,
+    dataId,
+    history: 0,
+    epoch: disk.state?.epoch ?? 0,
+    fence: 0,
+    role: "detached",
+    isForced: false,
+  } as const;
+  await disk.save(state);
+  const epoch = firstEpoch(ports, stored.record?.epoch ?? 0);
+  return await swap(ports, stored, firstRecord(stored.store, { ...state, history: epoch, epoch }, nodeId()));
+}
+
+/** The claim of a copy that a user has made the owner, while no store answers. */
+export function forcedClaim({ disk: { state }, nodeId }: ReplicaPorts): Claim {
+  return { record: firstRecord("", { ...state!, epoch: state!.epoch + 1 }, nodeId()), revision: undefined };
+}
+
+/** Makes this node's files the beginning of a new history, whatever they are. `known` has the highest values of all copies. */
+export async function force(ports: ReplicaPorts, known: Pick<CopyState, "epoch" | "fence">): Promise<void> {
+  const { disk, randomId } = ports;
+  const epoch = firstEpoch(ports, known.epoch);
+  const fence = Math.max(known.fence, disk.state?.fence ?? 0) + 1;
+  // Other files must not be taken for the data that the backup has.
+  const dataId = disk.isIntact() ? disk.state!.dataId : randomId();
+  await disk.save({ id: randomId(), dataId, history: epoch, epoch, fence, role: "released", isForced: true });
+}
+
+/** Writes a takeover by hand into the store, unless the store has a later one. */
+export async function recordTakeover(ports: ReplicaPorts, stored: StoredRecord): Promise<void> {
+  const state = ports.disk.state!;
+  if ((stored.record?.epoch ?? 0) < state.epoch) {
+    await swap(ports, stored, firstRecord(stored.store, state, ports.nodeId()));
+  }
+  await ports.disk.save({ ...state, isForced: false });
+}
+
+/** Tells the store that the service has run here without copies, so that the other copies are outdated. */
+export async function recordDetachment(ports: ReplicaPorts, stored: StoredRecord): Promise<void> {
+  const { record } = stored;
+  if (record === undefined || record.owner !== ports.disk.state!.id || record.phase === "detached") return;
+  await swap(ports, stored, {
+    ...record,
+    inSync: record.inSync.filter(({ id }) => id === record.owner),
+    isComplete: true,
+    phase: "detached",
+  });
+}
+
+/** Copies that are away may have counted on. So a new history skips many epochs, and begins at the time if that is more. */
+function firstEpoch({ disk, clock }: ReplicaPorts, known: number): number {
+  return Math.max(Math.max(known, disk.state?.epoch ?? 0) + SKIPPED_EPOCHS, Math.floor(clock.wallMs()));
+}
+
+async function swap({ store }: ReplicaPorts, stored: StoredRecord, record: OwnerRecord): Promise<Claim> {
+  const revision = await store.swap(stored.revision, record);
+  if (revision === undefined) throw new CellError("ABORTED", "the store's record has changed meanwhile");
+  return { record, revision };
+}

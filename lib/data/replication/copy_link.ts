@@ -1,0 +1,164 @@
+import { backoffMs, CellError, KIB, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import type { Capture, ChangeReader } from "../capture/mod.ts";
+import { encodeChanges, type FileTable } from "../changes/mod.ts";
+import type { CopyPeer, ReplicaPorts, SessionHeader } from "./ports.ts";
+
+/** A follower that takes longer for a batch, or does not answer for so long, is taken out of the in-sync set. */
+export const SLOW_MS = 2 * SECOND;
+/** An idle link is tested this often. */
+export const HEARTBEAT_MS = 4 * SECOND;
+const PIECE_BYTES = 256 * KIB;
+const REMOVAL_DELAY_MS = 20 * MS;
+const RETRY_MS_MIN = 100 * MS;
+const RETRY_MS_MAX = 2 * SECOND;
+
+/** The owner, as its links need it. */
+export interface LinkOwner {
+  readonly ports: ReplicaPorts;
+  readonly capture: Capture;
+  readonly header: Omit<SessionHeader, "session">;
+  /** The last ticket that was given out. */
+  readonly ticket: number;
+  isInSync(id: string): boolean;
+  /** The copy has every write from before this ticket. */
+  onSynced(id: string, ticket: number): void;
+  onLaterEpoch(): void;
+}
+
+/** Keeps one follower equal to the owner's folder, one batch at a time. After any failure it begins a new session. */
+export class CopyLink {
+  /** The id of the follower's copy, once it has answered. */
+  id: string | undefined;
+  /** Why the last session has ended; undefined again after a batch. */
+  error: string | undefined;
+  answeredAtMs = -Infinity;
+  /** The last ticket that the follower has in this session; 0 before its first batch. */
+  #synced = 0;
+  /** Since when the follower owes an answer to the current batch. */
+  #owesSinceMs: number | undefined;
+  #lastBatchMs = Infinity;
+  #failures = 0;
+  #toldInSync = false;
+  #reader: ChangeReader | undefined;
+  #isClosed = false;
+  readonly #woken = new Notifier();
+  readonly #closed = new Notifier();
+
+  constructor(readonly node: string, private readonly owner: LinkOwner) {
+    void this.#run();
+  }
+
+  /** How long the follower has kept the owner waiting. */
+  get lagMs(): number {
+    return this.#owesSinceMs === undefined ? 0 : this.#nowMs() - this.#owesSinceMs;
+  }
+
+  /** Whether the follower fails, or does not answer. One that receives a long batch only lags. */
+  get isSilent(): boolean {
+    return this.lagMs >= SLOW_MS && this.#nowMs() - this.answeredAtMs >= SLOW_MS;
+  }
+
+  /** Whether the follower is so near that writes can wait for it. */
+  get hasCaughtUp(): boolean {
+    const isQuick = this.#synced === this.owner.ticket || this.#lastBatchMs < SLOW_MS / 2;
+    return this.#synced > 0 && isQuick && this.lagMs < SLOW_MS / 2;
+  }
+
+  /** The follower's contents, if it has the last ticket. */
+  get table(): FileTable | undefined {
+    return this.#synced === this.owner.ticket ? this.#reader?.table : undefined;
+  }
+
+  /** To be called for each ticket, and now and then for heartbeats. */
+  wake(): void {
+    this.#woken.notify();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#woken.notify();
+    this.#closed.notify();
+  }
+
+  async #run(): Promise<void> {
+    while (!this.#isClosed) {
+      try {
+        await this.#runSession();
+      } catch (error) {
+        [this.error, this.#synced] = [toCellError(error).message, 0];
+        await this.owner.ports.clock.wait(backoffMs(++this.#failures, RETRY_MS_MIN, RETRY_MS_MAX), this.#closed, 0);
+      }
+    }
+    this.#reader?.[Symbol.dispose]();
+  }
+
+  async #runSession(): Promise<void> {
+    const { owner } = this;
+    const session = owner.ports.randomId();
+    const owedSinceMs = this.#owesSinceMs;
+    this.#owesSinceMs ??= this.#nowMs();
+    const peer = owner.ports.peer(this.node);
+    const { id, table } = await peer.open({ ...owner.header, session }).catch((error: unknown) => {
+      if (toCellError(error).code === "ABORTED") owner.onLaterEpoch();
+      throw error;
+    });
+    if (this.#isClosed) return;
+    // A follower with a full disk opens every session, and finishes no batch. Its lag has to go on growing.
+    [this.id, this.#owesSinceMs] = [id, owedSinceMs];
+    const before = this.#reader;
+    const reader = this.#reader = owner.capture.reader(table);
+    before?.[Symbol.dispose]();
+    while (!this.#isClosed) {
+      const isHeartbeatDue = this.#toldInSync !== owner.isInSync(id) ||
+        this.#nowMs() - this.answeredAtMs >= HEARTBEAT_MS;
+      if (this.#synced < owner.ticket || isHeartbeatDue) await this.#sendBatch(peer, session, reader, isHeartbeatDue);
+      else await this.#woken.after(this.#woken.count);
+    }
+  }
+
+  async #sendBatch(peer: CopyPeer, session: string, reader: ChangeReader, isHeartbeatDue: boolean): Promise<void> {
+    const { owner } = this;
+    const [counter, beganAtMs] = [owner.ticket, this.#nowMs()];
+    const pieces: Uint8Array[] = [];
+    let [bytes, hasChanges, hasRemovals, isSending] = [0, this.#synced === 0, false, false];
+    const send = async (checksum: string): Promise<void> => {
+      if (this.#isClosed) throw new CellError("CANCELLED", "the link is closed");
+      this.#owesSinceMs ??= this.#nowMs();
+      [bytes, isSending, this.#toldInSync] = [0, true, owner.isInSync(this.id!)];
+      await peer.send({
+        session,
+        changes: Buffer.concat(pieces.splice(0)),
+        counter,
+        checksum,
+        isInSync: this.#toldInSync,
+      });
+      [isSending, this.answeredAtMs] = [false, this.#nowMs()];
+    };
+    try {
+      for await (const changes of reader.read()) {
+        pieces.push(encodeChanges(changes));
+        hasChanges = true;
+        hasRemovals ||= changes.some(({ kind }) => kind === "remove");
+        if ((bytes += pieces.at(-1)!.length) >= PIECE_BYTES) await send("");
+      }
+      if (hasRemovals) await this.#assertFolderStays();
+      if (hasChanges || isHeartbeatDue) await send(hasChanges ? reader.table.checksum : "");
+    } finally {
+      // An error in reading the owner's folder is not the follower's.
+      if (!isSending) this.#owesSinceMs = undefined;
+    }
+    [this.#synced, this.#lastBatchMs, this.#failures, this.error] = [counter, this.#nowMs() - beganAtMs, 0, undefined];
+    owner.onSynced(this.id!, counter);
+  }
+
+  /** `rm -r` of the owner's folder or home must not reach the copies. It removes the copy's id a moment before or after the files. */
+  async #assertFolderStays(): Promise<void> {
+    const { clock, disk } = this.owner.ports;
+    await clock.wait(REMOVAL_DELAY_MS, this.#closed, 0);
+    if (!disk.isIntact()) throw new CellError("DATA_LOSS", "the owner's folder is gone");
+  }
+
+  #nowMs(): number {
+    return this.owner.ports.clock.steadyMs();
+  }
+}

@@ -1,0 +1,68 @@
+import { CellError, KeyedMutex } from "../../base/mod.ts";
+import type { FileTable } from "../changes/mod.ts";
+import { HEARTBEAT_MS } from "./copy_link.ts";
+import type { CopyMessage, CopyPeer, ReplicaPorts, SessionHeader } from "./ports.ts";
+
+/** Answers the owner. */
+export class Follower implements CopyPeer {
+  /** Whether the owner has said in this session that the copy is in sync. */
+  isInSync = false;
+  #header: SessionHeader | undefined;
+  #heardAtMs = -Infinity;
+  #isPaused = false;
+  readonly #mutex = new KeyedMutex();
+
+  /** `onOwner` hears of each owner of the same or a later epoch, and `onStatus` of each change of `isInSync`. */
+  constructor(
+    private readonly ports: ReplicaPorts,
+    private readonly onOwner: () => void,
+    private readonly onStatus: () => void,
+  ) {}
+
+  /** Whether an owner has called lately. */
+  get hasOwner(): boolean {
+    return this.ports.clock.steadyMs() - this.#heardAtMs < 3 * HEARTBEAT_MS;
+  }
+
+  open(header: SessionHeader): Promise<{ id: string; table: FileTable }> {
+    return this.#mutex.run("", async () => {
+      const { disk, clock, randomId } = this.ports;
+      const { dataId, history, epoch, fence, startChecksum } = header;
+      if (epoch < (disk.state?.epoch ?? 0)) throw new CellError("ABORTED", "its copy has a later owner");
+      this.onOwner();
+      if (this.#isPaused || this.ports.isRunning()) throw new CellError("UNAVAILABLE", "the service still runs there");
+      const before = disk.isIntact() ? disk.state : undefined;
+      const mayDiverge = before?.role !== "follower" || before.history !== history;
+      // Files that may lack confirmed writes must not pass for the copy that was in sync.
+      const id = before?.role === "follower" || before?.role === "released" ? before.id : randomId();
+      [this.#header, this.isInSync] = [undefined, false];
+      const table = await disk.follow(
+        { id, dataId, history, epoch, fence, role: "follower", isForced: false },
+        mayDiverge ? startChecksum : undefined,
+      );
+      [this.#header, this.#heardAtMs] = [header, clock.steadyMs()];
+      this.onStatus();
+      return { id: disk.state!.id, table };
+    });
+  }
+
+  send({ session, changes, counter, checksum, isInSync }: CopyMessage): Promise<void> {
+    return this.#mutex.run("", async () => {
+      const header = this.#header;
+      if (header?.session !== session) throw new CellError("FAILED_PRECONDITION", "the session is over");
+      this.#heardAtMs = this.ports.clock.steadyMs();
+      await this.ports.disk.receive(changes, checksum === "" ? undefined : { epoch: header.epoch, counter, checksum });
+      if (isInSync === this.isInSync) return;
+      this.isInSync = isInSync;
+      this.onStatus();
+    });
+  }
+
+  /** Ends the session, and refuses new ones until the result is disposed of. The old owner can then confirm no write. */
+  pause(): Promise<Disposable> {
+    return this.#mutex.run("", () => {
+      [this.#header, this.#heardAtMs, this.#isPaused, this.isInSync] = [undefined, -Infinity, true, false];
+      return Promise.resolve({ [Symbol.dispose]: () => void (this.#isPaused = false) });
+    });
+  }
+}

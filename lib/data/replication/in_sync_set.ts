@@ -1,0 +1,31 @@
+import { type CopyLink, SLOW_MS } from "./copy_link.ts";
+import type { CopyName, OwnerRecord } from "./owner_record.ts";
+
+type Link = Pick<CopyLink, "id" | "node" | "lagMs" | "hasCaughtUp" | "answeredAtMs">;
+
+/**
+ * The copies that should be in sync. Those that have caught up join. A slow or lost one leaves, unless fewer than `minCopies` would
+ * be left: no write counts then anyway, and the copy may still take over. One that is not wanted leaves when all wanted ones are in.
+ */
+export function nextInSync(
+  record: OwnerRecord,
+  links: readonly Link[],
+  wanted: readonly string[],
+  minCopies: number,
+): CopyName[] {
+  const linkOf = ({ id, node }: CopyName): Link | undefined =>
+    links.find((link) => link.node === node && (link.id ?? id) === id);
+  const isHealthy = (copy: CopyName): boolean =>
+    copy.id === record.owner || (linkOf(copy)?.lagMs ?? Infinity) < SLOW_MS;
+  const joining = links.filter(({ id, hasCaughtUp }) => hasCaughtUp && !record.inSync.some((copy) => copy.id === id));
+  const healthy = [...record.inSync.filter(isHealthy), ...joining.map(({ id, node }) => ({ id: id!, node }))];
+  const isComplete = wanted.every((node) => healthy.some((copy) => copy.node === node));
+  const chosen = healthy.filter(({ id, node }) => !isComplete || id === record.owner || wanted.includes(node));
+  const answeredAtMs = (copy: CopyName): number => Math.max(0, linkOf(copy)?.answeredAtMs ?? 0);
+  const others = record.inSync.filter((copy) => !chosen.includes(copy)).sort((one, other) =>
+    answeredAtMs(other) - answeredAtMs(one)
+  );
+  return [...chosen, ...others.slice(0, Math.max(0, minCopies - chosen.length))].sort((one, other) =>
+    one.id < other.id ? -1 : 1
+  );
+}

@@ -1,0 +1,244 @@
+import { CellError, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import type { Capture } from "../capture/mod.ts";
+import type { FileTable } from "../changes/mod.ts";
+import { CopyLink, type LinkOwner, SLOW_MS } from "./copy_link.ts";
+import { nextInSync } from "./in_sync_set.ts";
+import { minCopiesOf, needsOwnSync, type OwnerRecord } from "./owner_record.ts";
+import type { RecordStore, ReplicaPorts } from "./ports.ts";
+
+/** A write waits so long for its copies. */
+export const SYNC_MS_MAX = 10 * SECOND;
+const REVIEW_MS = 500 * MS;
+/** A capture needs some time to find that a file stays open. Until then the finding of the owner before counts. */
+const UNPROTECTED_KEPT_MS = 2 * MINUTE;
+
+interface Waiter {
+  readonly ticket: number;
+  readonly untilMs: number;
+  resolve(): void;
+  reject(error: CellError): void;
+}
+
+/** The owner of a service's data for one epoch. It confirms writes, and keeps the in-sync set. */
+export class Owner implements LinkOwner {
+  /** The folder may have writes that no copy has, so the first ticket is given out at the start. */
+  ticket = 1;
+  /** Whether another node owns the data by now. */
+  isSuperseded = false;
+  readonly links = new Map<string, CopyLink>();
+  /** `record`, and every later one that may be in the store. A ticket has to satisfy them all. */
+  #possible: OwnerRecord[];
+  /** The last ticket that is durable, by copy. */
+  readonly #synced = new Map<string, number>();
+  #confirmed = 0;
+  #waiters: Waiter[] = [];
+  #isSyncingOwn = false;
+  #ownError: string | undefined;
+  #isClosed = false;
+  #reviewing: Promise<void> | undefined;
+  readonly #progressed = new Notifier();
+  readonly #woken = new Notifier();
+  readonly #beganAtMs: number;
+
+  /** `store` is undefined after a takeover without the store. */
+  constructor(
+    readonly ports: ReplicaPorts,
+    readonly capture: Capture,
+    readonly header: LinkOwner["header"],
+    private readonly store: RecordStore | undefined,
+    public record: OwnerRecord,
+    private revision: number,
+  ) {
+    this.#possible = [record];
+    this.#beganAtMs = ports.clock.steadyMs();
+    void this.#run();
+  }
+
+  /** Resolves when every write from before this call counts. Throws FAILED_PRECONDITION after `timeoutMs`. */
+  sync(timeoutMs: number = SYNC_MS_MAX): Promise<void> {
+    return new Promise((resolve, reject) => {
+      if (this.#isClosed) return reject(notOwner());
+      this.#waiters.push({
+        ticket: this.nextTicket(),
+        untilMs: this.ports.clock.steadyMs() + timeoutMs,
+        resolve,
+        reject,
+      });
+    });
+  }
+
+  /** Has the copies fetch the folder's changes. */
+  nextTicket(): number {
+    this.ticket++;
+    for (const link of this.links.values()) link.wake();
+    void this.#syncOwn();
+    return this.ticket;
+  }
+
+  isInSync(id: string): boolean {
+    return this.record.inSync.some((copy) => copy.id === id);
+  }
+
+  onSynced(id: string, ticket: number): void {
+    if (!this.#synced.has(id)) this.#woken.notify();
+    this.#synced.set(id, ticket);
+    this.#progressed.notify();
+    this.#confirm();
+  }
+
+  onLaterEpoch(): void {
+    this.isSuperseded = true;
+  }
+
+  /** Confirms nothing more. Returns the folder's table if a follower has the last ticket. */
+  close(): FileTable | undefined {
+    this.#isClosed = true;
+    this.#woken.notify();
+    for (const waiter of this.#waiters.splice(0)) waiter.reject(notOwner());
+    const table = this.links.values().find((link) => link.table)?.table?.clone();
+    for (const link of this.links.values()) link.close();
+    return table;
+  }
+
+  /** Tells the store, after `close`, that all copies have everything. Throws like the store. */
+  async markReleased(): Promise<void> {
+    await this.#reviewing;
+    await this.store?.swap(this.revision, { ...this.record, phase: "released" });
+  }
+
+  async #run(): Promise<void> {
+    const { clock } = this.ports;
+    while (!this.#isClosed) {
+      const seen = this.#woken.count;
+      // A store that does not answer is asked again at the next review. The lease reports its absence.
+      this.#reviewing ??= this.#review().catch(() => {}).finally(() => this.#reviewing = undefined);
+      void this.#syncOwn();
+      this.#confirm();
+      this.#failOverdue();
+      await clock.wait(REVIEW_MS, this.#woken, seen);
+    }
+  }
+
+  #confirm(): void {
+    if (this.#waiters.length === 0 || this.isSuperseded) return;
+    const settings = this.ports.settings()!;
+    if (this.#possible.some((record) => record.inSync.length < minCopiesOf(record, settings))) return;
+    const confirmed = Math.min(...this.#possible.map((record) => this.#syncedOn(record)));
+    this.#confirmed = Math.max(this.#confirmed, confirmed);
+    while (this.#waiters.length > 0 && this.#waiters[0]!.ticket <= confirmed) this.#waiters.shift()!.resolve();
+  }
+
+  /** The last ticket that all copies of a record have. */
+  #syncedOn(record: OwnerRecord): number {
+    const needed = record.inSync.filter(({ id }) => id !== record.owner || needsOwnSync(record));
+    return Math.min(...needed.map(({ id }) => this.#synced.get(id) ?? 0));
+  }
+
+  #failOverdue(): void {
+    const { overdue = [], waiting = [] } = Object.groupBy(
+      this.#waiters,
+      ({ untilMs }) => untilMs <= this.ports.clock.steadyMs() ? "overdue" : "waiting",
+    );
+    this.#waiters = waiting;
+    for (const { ticket, reject } of overdue) {
+      const behind = [...this.links.values()].filter(({ id = "" }) => (this.#synced.get(id) ?? 0) < ticket);
+      const why = this.#ownError ??
+        (behind.length === 0
+          ? "too few copies are in sync"
+          : `it has not reached ${behind.map(({ node }) => this.ports.nodeName(node)).join(", ")}`);
+      reject(new CellError("FAILED_PRECONDITION", why));
+    }
+  }
+
+  async #syncOwn(): Promise<void> {
+    if (this.#isSyncingOwn) return;
+    this.#isSyncingOwn = true;
+    try {
+      const { owner } = this.record;
+      while (!this.#isClosed && this.#possible.some(needsOwnSync) && (this.#synced.get(owner) ?? 0) < this.ticket) {
+        const { ticket } = this;
+        await this.capture.syncToDisk();
+        this.#ownError = undefined;
+        this.onSynced(owner, ticket);
+      }
+    } catch (error) {
+      this.#ownError = toCellError(error).message;
+    } finally {
+      this.#isSyncingOwn = false;
+    }
+  }
+
+  async #review(): Promise<void> {
+    const { ports, record } = this;
+    const settings = ports.settings()!;
+    const inSyncNodes = record.inSync.flatMap(({ id, node }) => id === record.owner ? [] : [node]);
+    const wanted = ports.wantedNodes(settings.copies, [
+      ...new Set([ports.nodeId(), ...inSyncNodes, ...this.links.keys()]),
+    ]);
+    this.#linkTo([...wanted, ...inSyncNodes].filter((node) => node !== ports.nodeId()));
+    const inSync = nextInSync(record, [...this.links.values()], wanted, minCopiesOf(record, settings));
+    const isYoung = ports.clock.steadyMs() - this.#beganAtMs < UNPROTECTED_KEPT_MS;
+    const next: OwnerRecord = {
+      ...record,
+      inSync,
+      waiver: settings.copies === 1
+        ? "new"
+        : inSync.length >= Math.max(2, settings.minCopies ?? 0)
+        ? null
+        : record.waiver,
+      isComplete: inSync.length >= settings.copies,
+      hasUnprotected: this.capture.unprotected.length > 0 || (record.hasUnprotected && isYoung),
+    };
+    if (!this.isSuperseded && (this.#possible.length > 1 || !isSame(next, record))) await this.#change(next);
+  }
+
+  #linkTo(nodes: readonly string[]): void {
+    for (const [node, link] of this.links) {
+      if (nodes.includes(node)) link.wake();
+      else (link.close(), this.links.delete(node));
+    }
+    for (const node of nodes) if (!this.links.has(node)) this.links.set(node, new CopyLink(node, this));
+  }
+
+  /** From here on writes wait for the copies of `next`, too. When these have all earlier writes, the store may name them. */
+  async #change(next: OwnerRecord): Promise<void> {
+    const { clock, disk, log, nodeName } = this.ports;
+    const before = this.#possible;
+    this.#possible = before.some((record) => isSame(record, next)) ? before : [...before, next];
+    void this.#syncOwn();
+    for (const untilMs = clock.steadyMs() + SLOW_MS; !this.#hasAllWrites(next) && clock.steadyMs() < untilMs;) {
+      await clock.wait(untilMs - clock.steadyMs(), this.#progressed, this.#progressed.count);
+    }
+    if (!this.#hasAllWrites(next) || this.#isClosed || !disk.isIntact()) return void (this.#possible = before);
+    const revision = this.store === undefined ? 0 : await this.store.swap(this.revision, next);
+    if (revision === undefined) return await this.#readRevision();
+    if (!isSame(next.inSync, this.record.inSync)) {
+      log(`the copies in sync are on ${next.inSync.map(({ node }) => nodeName(node)).sort().join(", ")}`);
+    }
+    [this.record, this.revision, this.#possible] = [next, revision, [next]];
+    for (const link of this.links.values()) link.wake();
+    this.#confirm();
+  }
+
+  /** Whether the copies that `next` newly relies on have the confirmed writes, those of earlier epochs included. */
+  #hasAllWrites(next: OwnerRecord): boolean {
+    const added = next.inSync.filter(({ id }) => id === next.owner ? needsOwnSync(next) : !this.isInSync(id));
+    return added.every(({ id }) => (this.#synced.get(id) ?? 0) >= Math.max(1, this.#confirmed));
+  }
+
+  /** A swap fails if another node has taken over, or if an earlier swap without an answer was carried out. */
+  async #readRevision(): Promise<void> {
+    const { record, revision, store } = await this.store!.read();
+    if (store === this.record.store && record?.epoch === this.record.epoch) this.revision = revision;
+    else this.isSuperseded = true;
+  }
+}
+
+function isSame(one: unknown, other: unknown): boolean {
+  return JSON.stringify(one) === JSON.stringify(other);
+}
+
+/** The error for a write on a node that does not own the data. */
+export function notOwner(): CellError {
+  return new CellError("FAILED_PRECONDITION", "this node no longer owns the data");
+}

@@ -1,0 +1,117 @@
+/** The store's record of a service's data, and the rules for who may own it. These functions are pure. */
+import type { DataSettings } from "../../project/package/mod.ts";
+
+/** A copy has a random id. One that is restored or damaged gets another, and so is no longer in sync. */
+export interface CopyName {
+  readonly id: string;
+  readonly node: string;
+}
+
+/** The value in the store. */
+export interface OwnerRecord {
+  /** The store in which it was written. In any other store it has come from a snapshot, and may be outdated. */
+  readonly store: string;
+  /** Names the data for its backup. It is random, and never changes. */
+  readonly dataId: string;
+  /** The epoch in which the data was founded, or was taken over by hand. Copies of another history may have answered writes. */
+  readonly history: number;
+  readonly epoch: number;
+  /** The id of the owner's copy. */
+  readonly owner: string;
+  readonly inSync: readonly CopyName[];
+  /** Why one copy is enough until there have been more. */
+  readonly waiver: "new" | "takeover" | null;
+  /** Whether all wanted copies are in sync, so that any other may be deleted. */
+  readonly isComplete: boolean;
+  /** Whether the owner has files that are copied only when its program has ended. */
+  readonly hasUnprotected: boolean;
+  /** "released": the program has ended, and all copies have everything. "detached": the service has since run without copies. */
+  readonly phase: "owned" | "released" | "detached";
+}
+
+/** The result of reading the store. `revision` is 0 without a record. */
+export interface StoredRecord {
+  readonly store: string;
+  readonly record: OwnerRecord | undefined;
+  readonly revision: number;
+}
+
+/** How far a follower is. `counter` is the owner's last ticket before the batch, and `checksum` that of the whole folder. */
+export interface Position {
+  readonly epoch: number;
+  readonly counter: number;
+  readonly checksum: string;
+}
+
+/** What a node stores about its own copy. */
+export interface CopyState extends Pick<OwnerRecord, "dataId" | "history" | "epoch"> {
+  readonly id: string;
+  /** The highest fence of the lease that it knows. */
+  readonly fence: number;
+  /** "owner" without a running owner means that the node has crashed. A "released" owner has synced its files. */
+  readonly role: "follower" | "owner" | "released" | "detached";
+  /** Whether a user has made it the owner, and the store does not say so yet. */
+  readonly isForced: boolean;
+}
+
+/** The number of in-sync copies that a write needs. */
+export function minCopiesOf(
+  { waiver }: OwnerRecord,
+  { copies, minCopies }: Pick<DataSettings, "copies" | "minCopies">,
+): number {
+  if (waiver === "takeover") return 1;
+  return minCopies ?? (waiver === "new" ? 1 : Math.min(2, copies));
+}
+
+/** Whether the owner syncs its own disk for each write: if it may go on after a crash, or only one other disk has the write. */
+export function needsOwnSync({ inSync, hasUnprotected }: OwnerRecord): boolean {
+  return inSync.length < 3 || hasUnprotected;
+}
+
+/** Why a copy may not become the owner; undefined if it may. `state` is undefined for a folder that is no copy. */
+export function whyNoOwner(
+  { store, record }: StoredRecord,
+  state: CopyState | undefined,
+  hasCrashed: boolean,
+): string | undefined {
+  if (record === undefined || record.phase === "detached") {
+    return state === undefined || state.role === "detached"
+      ? undefined
+      : "the store does not say which copies are in sync";
+  }
+  if (record.store !== store) return "the store was restored, so its list of copies may be outdated";
+  if (state === undefined || !record.inSync.some(({ id }) => id === state.id)) return "its copy is not in sync";
+  if (state.epoch > record.epoch) return "another node has taken the data over by hand";
+  const isLastOwner = record.owner === state.id;
+  if (!isLastOwner && state.role === "detached") return "its files have changed apart from the other copies";
+  if (record.hasUnprotected && record.phase === "owned") {
+    return isLastOwner ? undefined : "the last owner has files that are not copied while the service runs";
+  }
+  return hasCrashed && record.inSync.length > 1 ? "it has crashed, and has to recover from another copy" : undefined;
+}
+
+/** The record with which a copy becomes the owner. An owner that has not released the data is no longer in sync. */
+export function takenOver(record: OwnerRecord, id: string): OwnerRecord {
+  const inSync = record.inSync.filter((copy) =>
+    copy.id === id || copy.id !== record.owner || record.phase === "released"
+  );
+  return { ...record, epoch: record.epoch + 1, owner: id, inSync, isComplete: false, phase: "owned" };
+}
+
+/** The record of a history that begins with one copy. */
+export function firstRecord(store: string, state: CopyState, node: string): OwnerRecord {
+  const { id, dataId, history, epoch, isForced } = state;
+  const waiver = isForced ? "takeover" : "new";
+  return {
+    store,
+    dataId,
+    history,
+    epoch,
+    owner: id,
+    inSync: [{ id, node }],
+    waiver,
+    isComplete: false,
+    hasUnprotected: false,
+    phase: "owned",
+  };
+}

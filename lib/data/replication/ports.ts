@@ -1,0 +1,95 @@
+import type { Notifier } from "../../base/mod.ts";
+import type { DataSettings } from "../../project/package/mod.ts";
+import type { Capture } from "../capture/mod.ts";
+import type { FileTable } from "../changes/mod.ts";
+import type { CopyState, OwnerRecord, Position, StoredRecord } from "./owner_record.ts";
+
+/** The time of a replica. */
+export interface Clock {
+  steadyMs(): number;
+  wallMs(): number;
+  /** Resolves after `ms`, or when the notifier has had more than `seen` notifications. */
+  wait(ms: number, notifier: Notifier, seen: number): Promise<void>;
+}
+
+/** The service's record in the Raft store. Both methods throw if no majority answers. */
+export interface RecordStore {
+  read(): Promise<StoredRecord>;
+  /** Writes if the record still has this revision, and returns the new one. A swap that has failed may have been carried out. */
+  swap(revision: number, record: OwnerRecord): Promise<number | undefined>;
+}
+
+/** The first message of an owner to a follower. */
+export interface SessionHeader extends Pick<CopyState, "dataId" | "history" | "epoch" | "fence"> {
+  /** Random. A new session drops the unfinished batch of the one before. */
+  readonly session: string;
+  /** The checksum of the owner's copy when it took over; empty if it is not known. */
+  readonly startChecksum: string;
+}
+
+/** A piece of a batch. Without changes and a checksum it is a heartbeat. */
+export interface CopyMessage {
+  readonly session: string;
+  readonly changes: Uint8Array;
+  readonly counter: number;
+  /** Empty but in the last piece. */
+  readonly checksum: string;
+  readonly isInSync: boolean;
+}
+
+/** A follower as its owner calls it. `open` throws ABORTED if the follower knows a later epoch. */
+export interface CopyPeer {
+  open(header: SessionHeader): Promise<{ id: string; table: FileTable }>;
+  /** For the last piece of a batch, it resolves when the batch is durable. */
+  send(message: CopyMessage): Promise<void>;
+}
+
+/** This node's copy. Its asynchronous methods run one after the other, and resolve when their change is durable. */
+export interface CopyDisk {
+  readonly state: CopyState | undefined;
+  /** False if the folder is not the one that `state` describes: it was deleted or replaced, or its disk is away. */
+  isIntact(): boolean;
+  /** Makes the folder the copy with this state, and changes no other file. */
+  save(state: CopyState): Promise<void>;
+  /**
+   * Becomes a follower, and drops an unfinished batch. Unless the copy has the checksum `setAsideUnless`, its next batch sets aside
+   * the files that it changes. A damaged copy gets a new id.
+   */
+  follow(state: CopyState, setAsideUnless: string | undefined): Promise<FileTable>;
+  /** `position` ends the batch. */
+  receive(changes: Uint8Array, position: Position | undefined): Promise<void>;
+  /** Compares a follower's files with their checksums, while batches go on. A damaged copy gets a new id. */
+  verify(): Promise<void>;
+  /** Becomes the owner's folder. `checksum` is empty unless it was a follower's. Throws if the copy turns out to be damaged. */
+  own(state: CopyState, onChange: () => void): Promise<{ capture: Capture; checksum: string }>;
+  /** Syncs the folder of an owner whose program has ended. `table` describes it, if that is known. */
+  release(table: FileTable | undefined): Promise<void>;
+  /** Deletes the copy, or sets its files aside. */
+  discard(keepsFiles: boolean): Promise<void>;
+}
+
+/** The dependencies of a `Replica`. */
+export interface ReplicaPorts {
+  readonly clock: Clock;
+  readonly store: RecordStore;
+  readonly disk: CopyDisk;
+  nodeId(): string;
+  nodeName(id: string): string;
+  peer(node: string): CopyPeer;
+  /** Undefined while this node has no release with the table. */
+  settings(): Pick<DataSettings, "copies" | "minCopies"> | undefined;
+  /** The nodes that should have a copy, this one included. */
+  wantedNodes(count: number, current: readonly string[]): readonly string[];
+  /** The fence of the lease, while this node has it. */
+  fence(): number | undefined;
+  /** Whether this node neither has the lease nor is giving it back. */
+  isLeaseIdle(): boolean;
+  /** Whether a process of the service lives on this node. */
+  isRunning(): boolean;
+  /** An owner has begun. The result is called when it ends, after the program's last write, and must not throw. */
+  onOwner(capture: Capture, record: OwnerRecord): () => Promise<void>;
+  /** One of the replica's public fields may have changed. */
+  onChange(): void;
+  randomId(): string;
+  log(line: string): void;
+}

@@ -1,0 +1,80 @@
+import { expect, test } from "bun:test";
+import { SECOND } from "../../base/mod.ts";
+import type { SimulatedNode } from "./testing/simulated_node.ts";
+import { World } from "./testing/world.ts";
+
+async function started(nodeCount: number): Promise<{ world: World; ann: SimulatedNode; bob: SimulatedNode }> {
+  const world = new World(1, nodeCount);
+  await world.run(5 * SECOND);
+  expect([world.owner?.id, world.stored.record!.inSync.length]).toEqual(["ann", Math.min(3, nodeCount)]);
+  return { world, ann: world.node("ann"), bob: world.node("bob") };
+}
+
+/** Whether writes are answered when everything has had its time. */
+async function takesWrites(world: World): Promise<boolean> {
+  await world.run(20 * SECOND);
+  return await world.run(5 * SECOND) > 0;
+}
+
+test("of two nodes the loss of either stops writes, unless min_copies is 1", async () => {
+  const { world, bob } = await started(2);
+  bob.cutPower();
+  expect(await takesWrites(world)).toBe(false);
+  world.settings.minCopies = 1;
+  expect(await takesWrites(world)).toBe(true);
+});
+
+test("a takeover by hand needs no store, and the old owner follows when it returns with the store", async () => {
+  const { world, ann, bob } = await started(2);
+  ann.cutPower();
+  bob.cutFrom.add("store");
+  expect(await takesWrites(world)).toBe(false);
+  void bob.replica!.takeOver(bob.platter.state!);
+  expect(await takesWrites(world)).toBe(true);
+  bob.cutPower();
+  bob.startAgent();
+  expect(await takesWrites(world)).toBe(true);
+  ann.startAgent();
+  bob.cutFrom.clear();
+  expect(await takesWrites(world)).toBe(true);
+  expect(world.stored.record).toMatchObject({ owner: bob.platter.state!.id, waiver: null, inSync: { length: 2 } });
+});
+
+test.each(["restored", "empty"])(
+  "after the store was replaced by a(n) %s one, nothing takes over by itself",
+  async (kind) => {
+    const { world, ann, bob } = await started(3);
+    ann.cutPower();
+    world.stored = { ...kind === "empty" ? { record: undefined, revision: 0 } : world.stored, store: "second" };
+    expect(await takesWrites(world)).toBe(false);
+    void bob.replica!.takeOver(bob.platter.state!);
+    expect(await takesWrites(world)).toBe(true);
+  },
+);
+
+test("a service with unprotected files waits for its owner", async () => {
+  const { world, ann } = await started(3);
+  Object.assign(ann.replica!.owner!.capture, { unprotected: [{ path: "pg", reason: "open" }] });
+  await world.run(2 * SECOND);
+  ann.cutPower();
+  expect(await takesWrites(world)).toBe(false);
+  ann.startAgent();
+  expect([await takesWrites(world), world.owner]).toEqual([true, ann]);
+});
+
+test("a lost copy is made anew on another node, and a surplus one is deleted", async () => {
+  const { world, bob } = await started(4);
+  const nodesWithRows = (): string[] => world.nodes.filter(({ platter }) => platter.rows.size > 0).map(({ id }) => id);
+  bob.cutPower();
+  expect([await takesWrites(world), nodesWithRows()]).toEqual([true, ["ann", "bob", "cid", "dan"]]);
+  bob.startAgent();
+  expect([await takesWrites(world), nodesWithRows()]).toEqual([true, ["ann", "bob", "cid"]]);
+});
+
+test("a restart of the owner's agent leaves the worker running", async () => {
+  const { world, ann } = await started(3);
+  const { worker } = ann;
+  ann.startAgent();
+  expect(await takesWrites(world)).toBe(true);
+  expect(ann.worker).toBe(worker!);
+});

@@ -1,0 +1,329 @@
+import { CellError, DAY, HOUR, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { type Claim, claim, force, forcedClaim, recordDetachment, recordTakeover } from "./claim.ts";
+import { SLOW_MS } from "./copy_link.ts";
+import { Follower } from "./follower.ts";
+import { notOwner, Owner, SYNC_MS_MAX } from "./owner.ts";
+import { type CopyState, type StoredRecord, whyNoOwner } from "./owner_record.ts";
+import type { ReplicaPorts } from "./ports.ts";
+
+/** The pauses between two steps: of a chosen node, of one with an owner or a service, and of one whose service is removed. */
+const CHOSEN_STEP_MS = 250 * MS;
+const STEP_MS = 2 * SECOND;
+const UNUSED_STEP_MS = 60 * SECOND;
+const PROCESS_POLL_MS = 10 * MS;
+/** A follower compares its files with their checksums this often, and whenever it is chosen. */
+const VERIFY_MS = 1 * DAY;
+/** Sending a whole folder may take so long. */
+const TRANSFER_MS_MAX = 1 * HOUR;
+
+/** What placement says of a service on this node. "unused": no release has the table any more. */
+export type Placement = "chosen" | "elsewhere" | "unused";
+
+/**
+ * One service's data on one node. Placement chooses a node by gossip; this class asks the store whether that node may own the data,
+ * and only then asks for the lease. One loop makes all changes of the role.
+ */
+export class Replica {
+  readonly follower: Follower;
+  owner: Owner | undefined;
+  wantsLease: boolean;
+  /** Whether the service may run here. */
+  mayRun: boolean;
+  /** Why this copy may not become the owner, as far as it knows. */
+  problem: string | undefined;
+  #placement: Placement;
+  /** Whether the folder is that of an owner, and may have lost writes that were not synced. */
+  #hasCrashed: boolean;
+  #isVerified = false;
+  #verifiedAtMs: number;
+  /** The epoch in which another copy has told of a later one. The store may not know of that yet. */
+  #supersededEpoch = -1;
+  /** Work on the folder that waits until no owner runs. */
+  #task: (() => Promise<void>) | undefined;
+  #isClosed = false;
+  readonly #woken = new Notifier();
+  readonly #stepped = new Notifier();
+
+  /** `isResumed`: the worker of the agent before this one still runs, so the machine has not crashed. */
+  constructor(private readonly ports: ReplicaPorts, isResumed: boolean) {
+    const wasOwner = ports.disk.state?.role === "owner";
+    this.wantsLease = this.mayRun = wasOwner && isResumed;
+    this.#placement = this.mayRun ? "chosen" : "elsewhere";
+    this.#hasCrashed = wasOwner && !isResumed;
+    this.#verifiedAtMs = ports.clock.steadyMs();
+    this.follower = new Follower(ports, () => this.owner?.onLaterEpoch(), () => this.wake());
+  }
+
+  /** Whether this node is chosen, and has not verified its copy yet. */
+  get isPreparing(): boolean {
+    return this.#placement === "chosen" && !this.#isVerified;
+  }
+
+  /** What gossip tells placement. It may be outdated, so it decides nothing. */
+  get hint(): { epoch: number; state: "owner" | "ready" | "behind" | "detached" } | undefined {
+    const { role, epoch = 0 } = this.ports.disk.state ?? {};
+    if (role === undefined) return undefined;
+    if (role === "detached") return { epoch, state: role };
+    if (role === "follower" && this.follower.hasOwner && this.follower.isInSync) return { epoch, state: "ready" };
+    return { epoch, state: this.problem !== undefined ? "behind" : role === "follower" ? "ready" : "owner" };
+  }
+
+  /** Runs until `close`. Never throws. */
+  async run(): Promise<void> {
+    for (let failure = ""; !this.#isClosed;) {
+      const seen = this.#woken.count;
+      try {
+        await this.#step();
+        failure = "";
+      } catch (error) {
+        const { code, message } = toCellError(error);
+        // A store that does not answer changes nothing, and the lease reports it.
+        if (code === "UNAVAILABLE" || code === "ABORTED") this.wantsLease = this.#placement === "chosen";
+        else {
+          [this.problem, this.wantsLease, this.mayRun] = [message, false, false];
+          if (message !== failure) this.ports.log(`error: its copy: ${failure = message}`);
+        }
+      }
+      this.#publish();
+      const pauseMs = { chosen: CHOSEN_STEP_MS, elsewhere: STEP_MS, unused: UNUSED_STEP_MS }[this.#placement];
+      await this.ports.clock.wait(pauseMs, this.#woken, seen);
+    }
+  }
+
+  place(placement: Placement): void {
+    if (placement === this.#placement) return;
+    [this.#placement, this.#isVerified] = [placement, false];
+    if (placement !== "chosen") this.mayRun = false;
+    this.wake();
+  }
+
+  /** To be called when the lease or the disk's state has changed. */
+  wake(): void {
+    this.#woken.notify();
+  }
+
+  /** See `Owner.sync`. `fence` is the worker's. After a restart of the agent it waits for the new owner. */
+  async sync(fence: number): Promise<void> {
+    if (this.owner === undefined) await this.#until(() => this.owner !== undefined || !this.mayRun, SYNC_MS_MAX);
+    if (this.owner?.header.fence !== fence) throw notOwner();
+    await this.owner.sync();
+  }
+
+  /** Stops the service, runs `work` on the folder, and resolves when all copies have the result. */
+  async replaceFiles(work: () => Promise<void>): Promise<void> {
+    const epoch = this.owner?.header.epoch;
+    await this.#withoutOwner(async () => {
+      const { disk } = this.ports;
+      if (disk.state?.role !== "released" || disk.state.epoch !== epoch) throw notOwner();
+      // If the work is interrupted, the node recovers from the other copies.
+      this.#hasCrashed = true;
+      await disk.save({ ...disk.state, role: "owner" });
+      await work();
+      this.#hasCrashed = false;
+    });
+    await this.#until(() => this.owner !== undefined, SYNC_MS_MAX);
+    if (this.owner?.header.startChecksum !== "") throw notOwner();
+    await this.owner.sync(TRANSFER_MS_MAX);
+  }
+
+  /** Makes this copy the owner on a user's word. See `force`. */
+  takeOver(known: Pick<CopyState, "epoch" | "fence">): Promise<void> {
+    return this.#withoutOwner(async () => {
+      await this.#giveLeaseBack();
+      await force(this.ports, known);
+      [this.#hasCrashed, this.problem] = [false, undefined];
+    });
+  }
+
+  /** Resolves when the data is released, or after `timeoutMs`. */
+  async leave(timeoutMs: number): Promise<void> {
+    this.place("elsewhere");
+    await this.#until(() => this.owner === undefined, timeoutMs);
+  }
+
+  /** Stops at once, as a crash of the agent would. */
+  close(): void {
+    this.#isClosed = true;
+    this.owner?.close();
+    void this.follower.pause();
+    this.wake();
+  }
+
+  async #step(): Promise<void> {
+    const { disk, clock } = this.ports;
+    if (this.#task !== undefined) await this.#runTask(this.#task);
+    if (disk.state?.isForced && disk.isIntact()) return await this.#stepForced();
+    if (this.#placement !== "chosen") {
+      this.wantsLease = false;
+      if (clock.steadyMs() - this.#verifiedAtMs > VERIFY_MS) await this.#verify();
+      return await this.#stepUnchosen();
+    }
+    if (!this.#isVerified) await this.#verify();
+    this.wantsLease = this.#mayOwn(await this.ports.store.read());
+    const fence = this.#fenceToOwn();
+    if (fence === undefined) return;
+    using _paused = await this.follower.pause();
+    // Until the pause, the copy could still change.
+    const stored = await this.ports.store.read();
+    if (this.#mayOwn(stored)) await this.#own(await claim(this.ports, stored), fence);
+  }
+
+  async #stepUnchosen(): Promise<void> {
+    const { disk, store } = this.ports;
+    if (disk.state === undefined) return;
+    if (this.follower.hasOwner && this.follower.isInSync) return void (this.problem = undefined);
+    const stored = await store.read();
+    this.#mayOwn(stored);
+    const { id, role, history, epoch } = disk.state;
+    if (role === "detached") {
+      return this.#placement === "unused" ? await recordDetachment(this.ports, stored) : undefined;
+    }
+    const { record } = stored;
+    const isSurplus = record?.isComplete && record.store === stored.store && record.epoch >= epoch &&
+      !record.inSync.some((copy) => copy.id === id);
+    if (!isSurplus || this.follower.hasOwner || this.ports.isRunning()) return;
+    using _paused = await this.follower.pause();
+    // A session may have begun since the store was read.
+    if ((await store.read()).revision === stored.revision) {
+      await disk.discard(role !== "follower" || history !== record.history);
+    }
+  }
+
+  /** A forced owner needs neither the store nor its lease. It goes back to both as soon as the store answers. */
+  async #stepForced(): Promise<void> {
+    using _paused = await this.follower.pause();
+    if (!this.ports.disk.state?.isForced) return;
+    const stored = this.mayRun ? undefined : await this.ports.store.read().catch(() => undefined);
+    [this.problem, this.#isVerified] = [undefined, true];
+    if (stored !== undefined) {
+      await this.#giveLeaseBack();
+      return await recordTakeover(this.ports, stored);
+    }
+    this.wantsLease = this.#placement === "chosen";
+    const fence = this.#fenceToOwn();
+    if (fence !== undefined) await this.#own(forcedClaim(this.ports), fence);
+  }
+
+  #mayOwn(stored: StoredRecord): boolean {
+    const { state } = this.ports.disk;
+    if (state !== undefined && state.role !== "detached" && !this.ports.disk.isIntact()) {
+      this.problem = "its folder was deleted or replaced, or its disk is away";
+    } else if (state?.epoch === this.#supersededEpoch) this.problem = "another node has taken the data over";
+    else {this.problem = whyNoOwner(
+        stored,
+        this.ports.disk.isIntact() ? state : undefined,
+        this.#hasCrashed && state?.role === "owner",
+      );}
+    return this.problem === undefined && this.#placement === "chosen";
+  }
+
+  /** The fence, if nothing but the claim is missing. A process from before has to end first, unless it was resumed. */
+  #fenceToOwn(): number | undefined {
+    this.#publish();
+    const fence = this.wantsLease ? this.ports.fence() : undefined;
+    this.mayRun &&= fence !== undefined;
+    return this.ports.settings() !== undefined && (this.mayRun || !this.ports.isRunning()) ? fence : undefined;
+  }
+
+  /** Owns the data for as long as this node is chosen and has this fence. */
+  async #own({ record, revision }: Claim, fence: number): Promise<void> {
+    const { ports, ports: { disk, clock } } = this;
+    const { dataId, history, epoch, owner: id } = record;
+    const isForced = revision === undefined;
+    const opened = await disk.own(
+      { id, dataId, history, epoch, fence, role: "owner", isForced },
+      () => this.owner?.nextTicket(),
+    );
+    using capture = opened.capture;
+    const header = { dataId, history, epoch, fence, startChecksum: opened.checksum };
+    const owner = this.owner = new Owner(
+      ports,
+      capture,
+      header,
+      isForced ? undefined : ports.store,
+      record,
+      revision ?? 0,
+    );
+    try {
+      const onEnd = ports.onOwner(capture, record);
+      ports.log(`this node owns its data${isForced ? ", without the store" : ""}`);
+      [this.mayRun, this.#hasCrashed] = [this.#placement === "chosen", false];
+      this.#publish();
+      for (;;) {
+        const seen = this.#woken.count;
+        if (
+          !this.mayRun || this.#isClosed || this.#task || owner.isSuperseded || ports.fence() !== fence ||
+          !disk.isIntact()
+        ) break;
+        if (isForced && await ports.store.read().then(() => true, () => false)) break;
+        await clock.wait(STEP_MS, this.#woken, seen);
+      }
+      await (this.#isClosed ? onEnd() : this.#release(owner, onEnd));
+    } finally {
+      owner.close();
+      if (owner.isSuperseded) this.#supersededEpoch = epoch;
+      [this.owner, this.mayRun] = [undefined, false];
+      this.wake();
+    }
+  }
+
+  async #release(owner: Owner, onEnd: () => Promise<void>): Promise<void> {
+    const { disk } = this.ports;
+    this.mayRun = false;
+    this.#publish();
+    while (this.ports.isRunning()) await this.ports.clock.wait(PROCESS_POLL_MS, this.#woken, this.#woken.count);
+    const mayReachCopies = (): boolean =>
+      disk.isIntact() && !owner.isSuperseded && this.ports.fence() === owner.header.fence;
+    const isTransferring = (): boolean =>
+      owner.links.values().some(({ error, table }) => error === undefined && table === undefined);
+    let isSynced = false;
+    if (mayReachCopies() && await owner.capture.onProgramEnd().then(() => true, () => false)) {
+      do isSynced = await owner.sync(2 * SLOW_MS).then(() => true, () => false); while (
+        !isSynced && owner.record.hasUnprotected && mayReachCopies() && isTransferring()
+      );
+    }
+    await onEnd();
+    const table = owner.close();
+    owner.capture[Symbol.dispose]();
+    if (!disk.isIntact()) return;
+    await disk.release(isSynced ? table : undefined);
+    if (isSynced && this.#task === undefined) await owner.markReleased();
+  }
+
+  async #verify(): Promise<void> {
+    await this.ports.disk.verify();
+    [this.#isVerified, this.#verifiedAtMs] = [true, this.ports.clock.steadyMs()];
+  }
+
+  async #giveLeaseBack(): Promise<void> {
+    this.wantsLease = this.mayRun = false;
+    this.#publish();
+    while (!this.ports.isLeaseIdle()) await this.ports.clock.wait(PROCESS_POLL_MS, this.#woken, this.#woken.count);
+  }
+
+  #withoutOwner(work: () => Promise<void>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      if (this.#task !== undefined) throw new CellError("ABORTED", "another command is changing its data");
+      this.#task = () => work().then(resolve, reject);
+      this.wake();
+    });
+  }
+
+  async #runTask(task: () => Promise<void>): Promise<void> {
+    using _paused = await this.follower.pause();
+    await task();
+    this.#task = undefined;
+  }
+
+  async #until(holds: () => boolean, timeoutMs: number): Promise<void> {
+    const { clock } = this.ports;
+    for (const untilMs = clock.steadyMs() + timeoutMs; !holds() && clock.steadyMs() < untilMs;) {
+      await clock.wait(untilMs - clock.steadyMs(), this.#stepped, this.#stepped.count);
+    }
+  }
+
+  #publish(): void {
+    this.#stepped.notify();
+    this.ports.onChange();
+  }
+}

@@ -1,0 +1,140 @@
+import type { Capture, ChangeReader } from "../../capture/mod.ts";
+import { type Change, decodeChanges, FileTable } from "../../changes/mod.ts";
+import type { CopyState, Position } from "../owner_record.ts";
+import type { CopyDisk } from "../ports.ts";
+import type { World } from "./world.ts";
+
+/** What a machine has on its disk. A row is an empty folder, so that tables and checksums are the real ones. */
+export class Platter {
+  state: CopyState | undefined;
+  /** As a program sees them. */
+  rows = new Set<string>();
+  /** Those that a power cut leaves. */
+  synced = new Set<string>();
+  isDamaged = false;
+  isFull = false;
+
+  sync(): void {
+    this.synced = new Set(this.rows);
+  }
+}
+
+/** One run of an agent on a platter. Every operation takes time before and after its effect, so a crash can come between. */
+export class SimulatedDisk implements CopyDisk {
+  #batch: Change[] | undefined;
+
+  constructor(
+    private readonly platter: Platter,
+    private readonly world: World,
+    private readonly pause: () => Promise<void>,
+  ) {}
+
+  get state(): CopyState | undefined {
+    return this.platter.state;
+  }
+
+  isIntact(): boolean {
+    return this.state !== undefined;
+  }
+
+  save(state: CopyState): Promise<void> {
+    return this.#write(() => void (this.platter.state = state));
+  }
+
+  follow(state: CopyState): Promise<FileTable> {
+    return this.#write(() => {
+      this.platter.state = this.state?.role === "follower" ? { ...state, id: this.state.id } : state;
+      this.platter.sync();
+      this.#findDamage();
+      this.#batch = [];
+      return tableOf(this.platter.rows);
+    });
+  }
+
+  receive(changes: Uint8Array, position: Position | undefined): Promise<void> {
+    const { platter, world } = this;
+    return this.#write(() => {
+      if (this.#batch === undefined) throw new Error("no session");
+      this.#batch.push(...decodeChanges(changes));
+      if (position === undefined) return;
+      for (const { kind, path } of this.#batch.splice(0)) platter.rows[kind === "remove" ? "delete" : "add"](path);
+      if (world.mistake !== "a follower answers before its sync") platter.sync();
+      world.check(
+        platter.isDamaged || tableOf(platter.rows).checksum === position.checksum,
+        "copies differ at one position",
+      );
+    });
+  }
+
+  async verify(): Promise<void> {
+    await this.pause();
+    this.#findDamage();
+  }
+
+  own(state: CopyState): Promise<{ capture: Capture; checksum: string }> {
+    return this.#write(() => {
+      if (this.state?.id !== state.id) throw new Error("its copy is damaged");
+      this.platter.state = state;
+      const capture: Capture = {
+        unprotected: [],
+        reader: (table) => this.#reader(table),
+        syncToDisk: () => this.#write(() => this.platter.sync()),
+        onProgramEnd: this.pause,
+        [Symbol.dispose]() {},
+      };
+      return { capture, checksum: "" };
+    });
+  }
+
+  release(): Promise<void> {
+    return this.#write(() => {
+      this.platter.sync();
+      this.platter.state = { ...this.state!, role: "released" };
+    });
+  }
+
+  discard(): Promise<void> {
+    return this.#write(() => void Object.assign(this.platter, new Platter()));
+  }
+
+  #findDamage(): void {
+    if (!this.platter.isDamaged) return;
+    [this.platter.isDamaged, this.#batch] = [false, undefined];
+    if (this.world.mistake !== "a damaged copy keeps its id") {
+      this.platter.state = { ...this.state!, id: this.world.newId() };
+    }
+  }
+
+  #reader(table: FileTable): ChangeReader {
+    const { platter, world, pause } = this;
+    async function* read(): AsyncGenerator<Change[], void, void> {
+      const isSeen = (path: string): boolean => world.mistake !== "a checkpoint is missed" || !path.endsWith("7");
+      const changes: Change[] = [
+        ...platter.rows.values().filter((path) => !table.entries.has(path) && isSeen(path)).map((
+          path,
+        ) => ({ kind: "folder", path } as const)),
+        ...table.entries.keys().filter((path) => !platter.rows.has(path)).map((
+          path,
+        ) => ({ kind: "remove", path } as const)),
+      ];
+      await pause();
+      for (const change of changes) table.apply(change);
+      if (changes.length > 0) yield changes;
+    }
+    return { table, read, [Symbol.dispose]() {} };
+  }
+
+  async #write<T>(effect: () => T): Promise<T> {
+    await this.pause();
+    if (this.platter.isFull) throw new Error("the disk is full");
+    const result = effect();
+    await this.pause();
+    return result;
+  }
+}
+
+function tableOf(rows: ReadonlySet<string>): FileTable {
+  const table = new FileTable();
+  for (const path of rows) table.apply({ kind: "folder", path });
+  return table;
+}
