@@ -1,0 +1,139 @@
+import { afterEach, beforeEach, expect, test } from "bun:test";
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Random } from "../../base/sim/mod.ts";
+import { type Change, encodeChanges, FileTable, PLAIN_BLOCK_BYTES, scanFolder } from "../changes/mod.ts";
+import type { CopyState } from "../replication/mod.ts";
+import { FolderCopy } from "./folder_copy.ts";
+
+const FOLLOWER: CopyState = {
+  id: "one",
+  dataId: "data",
+  history: 1,
+  epoch: 1,
+  fence: 1,
+  role: "follower",
+  isForced: false,
+};
+let root: string;
+let folder: string;
+/** The owner's view of the copy. */
+let table: FileTable;
+let counter: number;
+
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), "cell-test-"));
+  [folder, counter] = [join(root, "data"), 0];
+});
+afterEach(() => rmSync(root, { recursive: true }));
+
+/** The copy as an agent finds it at its start. */
+function opened(): FolderCopy {
+  const prepareFolder = (): void => void mkdirSync(folder, { recursive: true });
+  return new FolderCopy({ folder, metaFolder: join(root, "meta"), prepareFolder, exclude: () => [], log() {} });
+}
+
+async function following(setAsideUnless?: string): Promise<FolderCopy> {
+  const copy = opened();
+  table = FileTable.decode((await copy.follow(FOLLOWER, setAsideUnless)).encode());
+  return copy;
+}
+
+function file(path: string, text: string): Change[] {
+  return [{ kind: "file", path, size: text.length, mode: 0o644, blockBytes: PLAIN_BLOCK_BYTES, modifiedMs: 0 }, {
+    kind: "write",
+    path,
+    offset: 0,
+    bytes: Buffer.from(text),
+  }];
+}
+
+function commit(copy: FolderCopy, changes: Change[]): Promise<void> {
+  for (const change of changes) table.apply(change);
+  return copy.receive(encodeChanges(changes), { epoch: 1, counter: ++counter, checksum: table.checksum });
+}
+
+const read = (...names: string[]): string => readFileSync(join(...names), "utf8");
+
+test.each([1, 2, 3])("after a power cut the journal repairs files of any earlier state (seed %d)", async (seed) => {
+  const random = new Random(seed);
+  const copy = await following();
+  const kept = random.integer(0, 19);
+  for (let batch = 0; batch < 20; batch++) {
+    const path = random.pick(["a", "b", "a/c", "b/d"]);
+    const parent: Change[] = path.length > 1 ? [{ kind: "folder", path: path[0]! }] : [];
+    await commit(copy, [
+      ...parent,
+      ...random.pick<Change[]>([file(path, `${batch}`.repeat(random.integer(1, 99_999))), [{ kind: "remove", path }], [{
+        kind: "link",
+        path,
+        target: "..",
+      }]]),
+    ]);
+    if (batch === kept) cpSync(folder, join(root, "synced"), { recursive: true, verbatimSymlinks: true });
+  }
+  await copy.receive(encodeChanges(file("unfinished", "x")), undefined);
+  rmSync(folder, { recursive: true });
+  cpSync(join(root, "synced"), folder, { recursive: true, verbatimSymlinks: true });
+  const again = opened();
+  expect([await again.position(), again.state!.id]).toEqual([
+    { epoch: 1, counter: 20, checksum: table.checksum },
+    "one",
+  ]);
+  expect((await scanFolder(folder)).checksum).toBe(table.checksum);
+  expect(readdirSync(root).sort()).toEqual(["data", "meta", "synced"]);
+});
+
+test("a new session drops the unfinished batch of the one before", async () => {
+  const copy = await following();
+  await commit(copy, file("a", "1"));
+  await copy.receive(encodeChanges(file("a", "half")), undefined);
+  await copy.follow(FOLLOWER, undefined);
+  await commit(copy, file("b", "2"));
+  expect([(await opened().position())!.counter, read(folder, "a")]).toEqual([2, "1"]);
+});
+
+test.each([
+  ["a changed byte", () => writeFileSync(join(folder, "a"), "9")],
+  ["a deleted file", () => rmSync(join(folder, "a"))],
+])("a copy with %s gets a new id, takes no batch, and does not become the owner", async (_, damage) => {
+  const copy = await following();
+  await commit(copy, file("a", "1"));
+  damage();
+  await copy.verify();
+  expect(copy.state!.id).not.toBe("one");
+  await expect(commit(copy, file("b", "2"))).rejects.toThrow("damaged");
+  await expect(copy.own({ ...FOLLOWER, role: "owner" }, () => {})).rejects.toThrow("damaged");
+});
+
+test("a copy that has lost its journal is out of sync", async () => {
+  const copy = await following();
+  for (const text of ["1", "2"]) await commit(copy, file("a", text));
+  rmSync(join(root, "meta/journal"));
+  const again = opened();
+  expect([await again.position(), again.state!.id === "one"]).toEqual([undefined, false]);
+});
+
+test("files that were there before are set aside, also across a restart", async () => {
+  mkdirSync(join(folder, "uploads"), { recursive: true });
+  for (const name of ["changed", "same", "uploads/removed"]) writeFileSync(join(folder, name), "old");
+  await following("");
+  const copy = await following();
+  await commit(copy, [...file("changed", "new"), { kind: "remove", path: "uploads" }]);
+  await commit(copy, file("same", "later"));
+  expect(readdirSync(copy.setAside[0]!, { recursive: true }).sort()).toEqual(["changed", "uploads", "uploads/removed"]);
+  expect([read(copy.setAside[0]!, "changed"), read(folder, "changed")]).toEqual(["old", "new"]);
+});
+
+test.each(["../outside", "/outside", "a/../../outside", ""])("the path %j is refused", async (path) => {
+  await expect(commit(await following(), file(path, "x"))).rejects.toThrow("wrong kind or path");
+  expect(readdirSync(root).sort()).toEqual(["data", "meta"]);
+});
+
+test("a discarded follower leaves nothing", async () => {
+  const copy = await following();
+  await commit(copy, file("a", "1"));
+  await copy.discard(false);
+  expect([readdirSync(folder), readdirSync(join(root, "meta")), opened().state]).toEqual([[], [], undefined]);
+});

@@ -1,0 +1,323 @@
+import { existsSync, readdirSync, rmSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { CellError, KeyedMutex, MalformedError, SECOND } from "../../base/mod.ts";
+import { type Capture, foldLogs, openCapture } from "../capture/mod.ts";
+import { decodeChanges, type FileTable, findDamage, FolderWriter, scanFolder } from "../changes/mod.ts";
+import type { CopyDisk, CopyState, Position } from "../replication/mod.ts";
+import { Journal } from "./journal.ts";
+import { newSetAsideName, setAside, setAsideFolders } from "./set_aside.ts";
+import { ID_FILE, idIn, readCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
+
+/** A released owner trusts its last table for so long, which covers a move. Later a user may have changed the files. */
+const RELEASED_TABLE_MS = 10 * SECOND;
+
+/** The places and dependencies of a copy. */
+export interface FolderCopyOptions {
+  readonly folder: string;
+  readonly metaFolder: string;
+  /** Makes the data folder. Throws if its disk is away. */
+  prepareFolder(): void;
+  exclude(): readonly string[];
+  log(line: string): void;
+}
+
+/** A follower's open files. */
+interface Loaded {
+  readonly journal: Journal;
+  readonly writer: FolderWriter;
+  readonly table: FileTable;
+  position: Position | undefined;
+  /** Whether it takes batches: `follow` has told the owner its id and its table. */
+  hasSession: boolean;
+}
+
+/** A copy in a folder of this machine. */
+export class FolderCopy implements CopyDisk {
+  #stored: StoredCopy | undefined;
+  #loaded: Loaded | undefined;
+  #released: { readonly table: FileTable; readonly untilMs: number } | undefined;
+  readonly #mutex = new KeyedMutex();
+
+  constructor(private readonly options: FolderCopyOptions) {
+    this.#stored = readCopyState(options.metaFolder);
+  }
+
+  get state(): CopyState | undefined {
+    return this.#stored;
+  }
+
+  /** The folders with files that were set aside. */
+  get setAside(): string[] {
+    return setAsideFolders(this.options.metaFolder);
+  }
+
+  isIntact(): boolean {
+    return this.#stored !== undefined && idIn(this.options.folder) === this.#stored.id;
+  }
+
+  /** How far a follower is; undefined for any other copy, and for one that is incomplete or damaged. */
+  position(): Promise<Position | undefined> {
+    return this.#exclusively(async () => (await this.#load())?.position);
+  }
+
+  /** The service is about to run on the files of a former owner, without copies. */
+  detach(): void {
+    this.#unload();
+    this.#released = undefined;
+    this.#write({ ...this.#stored!, role: "detached", isForced: false });
+  }
+
+  save(state: CopyState): Promise<void> {
+    return this.#exclusively(async () => {
+      await this.#endFollowing();
+      this.#write(state);
+    });
+  }
+
+  follow(state: CopyState, setAsideUnless: string | undefined): Promise<FileTable> {
+    return this.#exclusively(async () => {
+      const before = this.isIntact() ? this.#stored : undefined;
+      const follower = await this.#load();
+      const table = follower?.table ?? await this.#scanFormerOwner();
+      const isDiverged = setAsideUnless !== undefined && setAsideUnless !== table.checksum && table.entries.size > 0;
+      const kind = before?.role === "owner" && before.history === state.history ? "tail" : "diverged";
+      const setAsideIn = before?.setAsideIn ??
+        (isDiverged ? newSetAsideName(this.options.metaFolder, kind) : undefined);
+      if (follower !== undefined) this.#write({ ...this.#stored, ...state, id: this.#stored!.id, setAsideIn });
+      else {
+        // Files stay a consistent state until the first batch is whole. Only an empty folder is filled without the journal.
+        const hasFiles = table.entries.size > 0 || before?.id === state.id;
+        const position = hasFiles
+          ? { epoch: before?.epoch ?? 0, counter: Number.MAX_SAFE_INTEGER, checksum: table.checksum }
+          : undefined;
+        this.#write({ ...state, position, journalSalt: newSalt(), setAsideIn });
+        this.#loaded = { ...this.#openFiles(), table, position, hasSession: false };
+      }
+      this.#loaded!.journal.dropUnfinished();
+      this.#loaded!.hasSession = true;
+      return table.clone();
+    });
+  }
+
+  receive(changes: Uint8Array, position: Position | undefined): Promise<void> {
+    return this.#exclusively(async () => {
+      const loaded = this.#loaded;
+      if (!loaded?.hasSession || !this.isIntact()) {
+        throw new CellError("FAILED_PRECONDITION", "its copy is damaged, or was deleted");
+      }
+      if (changes.length === 0 && position === undefined) return;
+      const isFirst = loaded.position === undefined;
+      if (this.#stored!.setAsideIn !== undefined) await this.#setAsideFor(changes, loaded.table);
+      if (!isFirst) await loaded.journal.append({ changes, position });
+      for (const frame of isFirst ? [{ changes, position }] : loaded.journal.take()) {
+        for (const change of decodeChanges(frame.changes)) {
+          loaded.table.apply(change);
+          loaded.writer.apply(change);
+        }
+        if (frame.position === undefined) await new Promise(setImmediate);
+      }
+      if (position === undefined) return;
+      loaded.writer.endBatch();
+      if (loaded.table.checksum !== position.checksum) {
+        throw new CellError("DATA_LOSS", "its copy differs from the owner's");
+      }
+      loaded.position = position;
+      if (isFirst || loaded.journal.isFull || this.#stored!.setAsideIn !== undefined) {
+        await this.#checkpoint(loaded, isFirst);
+      }
+    });
+  }
+
+  async verify(): Promise<void> {
+    const wasLoaded = this.#loaded !== undefined;
+    const loaded = await this.#exclusively(() => this.#load());
+    // Loading has compared all files.
+    if (!wasLoaded || loaded?.position === undefined) return;
+    const damaged = await findDamage(this.options.folder, loaded.table, (work) => this.#exclusively(work));
+    if (damaged === undefined) return;
+    await this.#exclusively(async () => {
+      if (this.#loaded === loaded) this.#unload();
+      await this.#load();
+    });
+  }
+
+  own(state: CopyState, onChange: () => void): Promise<{ capture: Capture; checksum: string }> {
+    return this.#exclusively(async () => {
+      const known = await this.#endFollowing();
+      if (!this.isIntact() || this.#stored!.id !== state.id) throw new CellError("DATA_LOSS", "its copy is damaged");
+      this.#write(state);
+      rmSync(join(this.options.metaFolder, "journal"), { force: true });
+      const { folder, exclude } = this.options;
+      return { checksum: known?.checksum ?? "", capture: openCapture(folder, { exclude, known, onChange }) };
+    });
+  }
+
+  release(table: FileTable | undefined): Promise<void> {
+    return this.#exclusively(async () => {
+      await foldLogs(this.options.folder);
+      this.#write({ ...this.#stored!, role: "released" });
+      this.#released = table && { table, untilMs: performance.now() + RELEASED_TABLE_MS };
+    });
+  }
+
+  discard(keepsFiles: boolean): Promise<void> {
+    return this.#exclusively(async () => {
+      const { folder, metaFolder, log } = this.options;
+      const stored = this.#stored!;
+      if (this.isIntact()) {
+        if (keepsFiles || stored.setAsideIn !== undefined) {
+          const table = (await this.#load())?.table ?? await this.#scanFormerOwner();
+          await setAside(
+            folder,
+            table,
+            "",
+            join(metaFolder, stored.setAsideIn ?? newSetAsideName(metaFolder, "diverged")),
+          );
+        }
+        this.#unload();
+        this.#write({
+          ...stored,
+          id: crypto.randomUUID(),
+          role: "follower",
+          position: undefined,
+          setAsideIn: undefined,
+          journalSalt: newSalt(),
+        });
+        for (const name of readdirSync(folder)) {
+          if (name !== ID_FILE) await rm(join(folder, name), { recursive: true, force: true });
+        }
+        log("other nodes have all its copies, so this node has given up its own");
+      }
+      this.#unload();
+      for (const path of [join(metaFolder, "journal"), join(metaFolder, "state.json"), join(folder, ID_FILE)]) {
+        rmSync(path, { force: true });
+      }
+      this.#stored = undefined;
+    });
+  }
+
+  /** After a failure the memory may differ from the disk, so the next call loads the copy again. */
+  #exclusively<T>(work: () => T | Promise<T>): Promise<T> {
+    return this.#mutex.run("", async () => {
+      try {
+        return await work();
+      } catch (error) {
+        this.#unload();
+        this.#stored = readCopyState(this.options.metaFolder);
+        throw error;
+      }
+    });
+  }
+
+  /** Applies a follower's journal, and compares its files with its position. Undefined for any other copy. */
+  async #load(): Promise<Loaded | undefined> {
+    if (this.#stored?.role !== "follower" || !this.isIntact()) return void this.#unload();
+    if (this.#loaded !== undefined) return this.#loaded;
+    using files = new DisposableStack();
+    const { journal, writer } = this.#openFiles();
+    for (const one of [journal, writer]) files.use(one);
+    const position = await replay(journal, writer, this.#stored.position);
+    // Somebody may have opened a database here. Its log would be replayed onto later pages.
+    await foldLogs(this.options.folder);
+    const table = await scanFolder(this.options.folder);
+    const isDamaged = this.#stored.position !== undefined && position?.checksum !== table.checksum;
+    if (isDamaged) {
+      this.options.log(
+        "warn: its copy on this node is damaged or was changed, and is out of sync until the owner has repaired it",
+      );
+      this.#write({ ...this.#stored, id: crypto.randomUUID(), position: undefined, journalSalt: newSalt() });
+      journal.restart(this.#stored.journalSalt!);
+    }
+    files.move();
+    return this.#loaded = { journal, writer, table, position: isDamaged ? undefined : position, hasSession: false };
+  }
+
+  #openFiles(): Pick<Loaded, "journal" | "writer"> {
+    const { folder, metaFolder } = this.options;
+    return {
+      journal: new Journal(join(metaFolder, "journal"), this.#stored!.journalSalt!),
+      writer: new FolderWriter(folder),
+    };
+  }
+
+  #unload(): void {
+    using _journal = this.#loaded?.journal;
+    using _writer = this.#loaded?.writer;
+    this.#loaded = undefined;
+  }
+
+  /** Syncs a follower's files, so that they need no journal, and returns their table. */
+  async #endFollowing(): Promise<FileTable | undefined> {
+    const loaded = await this.#load();
+    await loaded?.writer.sync();
+    this.#unload();
+    this.#released = undefined;
+    return loaded?.table;
+  }
+
+  async #scanFormerOwner(): Promise<FileTable> {
+    const known = this.isIntact() && performance.now() < (this.#released?.untilMs ?? 0)
+      ? this.#released!.table
+      : undefined;
+    this.#released = undefined;
+    this.options.prepareFolder();
+    if (known === undefined) await foldLogs(this.options.folder);
+    return await scanFolder(this.options.folder, known);
+  }
+
+  async #setAsideFor(changes: Uint8Array, table: FileTable): Promise<void> {
+    const { folder, metaFolder } = this.options;
+    for (const { kind, path } of decodeChanges(changes)) {
+      const isHarmless = kind === "write" || (kind === "folder" && table.entries.get(path)?.kind === kind);
+      if (!isHarmless) await setAside(folder, table, path, join(metaFolder, this.#stored!.setAsideIn!));
+    }
+  }
+
+  async #checkpoint({ writer, journal, position }: Loaded, isFirst: boolean): Promise<void> {
+    const { metaFolder, log } = this.options;
+    const { setAsideIn } = this.#stored!;
+    await writer.sync();
+    this.#write({ ...this.#stored!, position, journalSalt: newSalt(), setAsideIn: undefined });
+    journal.restart(this.#stored!.journalSalt!);
+    if (isFirst) log("this node has a copy of its data");
+    if (setAsideIn !== undefined && existsSync(join(metaFolder, setAsideIn))) {
+      log(
+        `warn: its files on this node differed from the owner's, and were set aside in ${join(metaFolder, setAsideIn)}`,
+      );
+    }
+  }
+
+  #write(stored: StoredCopy): void {
+    if (Bun.deepEquals(stored, this.#stored) && this.isIntact()) return;
+    this.options.prepareFolder();
+    writeCopyState(this.options.metaFolder, this.options.folder, stored);
+    this.#stored = stored;
+  }
+}
+
+/** The position after the journal's batches; undefined if one of them is malformed. */
+async function replay(
+  journal: Journal,
+  writer: FolderWriter,
+  position: Position | undefined,
+): Promise<Position | undefined> {
+  await journal.recover();
+  try {
+    for (const frame of journal.take()) {
+      for (const change of decodeChanges(frame.changes)) writer.apply(change);
+      position = frame.position;
+      await new Promise(setImmediate);
+    }
+    return position;
+  } catch (error) {
+    if (error instanceof MalformedError) return undefined;
+    throw error;
+  } finally {
+    writer.endBatch();
+  }
+}
+
+function newSalt(): number {
+  return crypto.getRandomValues(new Uint32Array(1))[0]!;
+}

@@ -1,0 +1,113 @@
+import { closeSync, constants, fdatasync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
+import { dirname } from "node:path";
+import { MIB } from "../../base/mod.ts";
+import { syncPath } from "../../host/sys/mod.ts";
+import type { Position } from "../replication/mod.ts";
+
+/** A journal is emptied when it has reached this size. Its file stays, because overwriting syncs faster than appending. */
+const JOURNAL_BYTES = 16 * MIB;
+/** A frame begins with three u32: its CRC-32, and the lengths of its changes and of its position in JSON. */
+const HEAD_BYTES = 12;
+const FRAME_BYTES_MAX = 4 * MIB;
+
+/** A place between two frames. Each CRC continues the one before, so frames from an earlier use of the file do not count. */
+interface Mark {
+  readonly offset: number;
+  readonly crc: number;
+}
+
+/** A piece of a batch. The last piece has the position. */
+export interface Frame {
+  readonly changes: Uint8Array;
+  readonly position: Position | undefined;
+}
+
+/** The batches that a follower has acknowledged, and has not synced in their files. Its methods throw like the file system. */
+export class Journal implements Disposable {
+  readonly #fd: number;
+  #taken: Mark;
+  #committed: Mark;
+  #end: Mark;
+
+  /** `salt` begins the CRC of the first frame. */
+  constructor(path: string, salt: number) {
+    this.#fd = openSync(path, constants.O_RDWR | constants.O_CREAT, 0o600);
+    syncPath(dirname(path));
+    this.#taken = this.#committed = this.#end = { offset: 0, crc: salt };
+  }
+
+  get isFull(): boolean {
+    return this.#end.offset >= JOURNAL_BYTES;
+  }
+
+  /** Finds the whole batches that the file has. */
+  async recover(): Promise<void> {
+    for (let frame = this.#read(this.#taken); frame !== undefined; frame = this.#read(frame.end)) {
+      if (frame.position === undefined) await new Promise(setImmediate);
+      else this.#committed = this.#end = frame.end;
+    }
+    // The last agent may have died before its sync. A batch must not reach the files before it is durable here.
+    await this.#sync();
+  }
+
+  /** The last piece of a batch is synced. */
+  async append({ changes, position }: Frame): Promise<void> {
+    const frame = Buffer.concat([
+      Buffer.alloc(HEAD_BYTES),
+      changes,
+      Buffer.from(position ? JSON.stringify(position) : ""),
+    ]);
+    frame.writeUInt32LE(changes.length, 4);
+    frame.writeUInt32LE(frame.length - HEAD_BYTES - changes.length, 8);
+    const crc = Bun.hash.crc32(frame.subarray(4), this.#end.crc);
+    frame.writeUInt32LE(crc, 0);
+    for (let at = 0; at < frame.length;) at += writeSync(this.#fd, frame, at, frame.length - at, this.#end.offset + at);
+    this.#end = { offset: this.#end.offset + frame.length, crc };
+    if (position === undefined) return;
+    await this.#sync();
+    this.#committed = this.#end;
+  }
+
+  /** The pieces of the whole batches that no earlier call has given. */
+  *take(): Generator<Frame, void, void> {
+    while (this.#taken.offset < this.#committed.offset) {
+      const frame = this.#read(this.#taken);
+      if (frame === undefined) throw new Error("its journal is damaged");
+      this.#taken = frame.end;
+      yield frame;
+    }
+  }
+
+  dropUnfinished(): void {
+    this.#end = this.#committed;
+  }
+
+  /** Empties it. The caller has stored the new salt. */
+  restart(salt: number): void {
+    if (this.isFull) ftruncateSync(this.#fd, JOURNAL_BYTES);
+    this.#taken = this.#committed = this.#end = { offset: 0, crc: salt };
+  }
+
+  [Symbol.dispose](): void {
+    closeSync(this.#fd);
+  }
+
+  #sync(): Promise<void> {
+    return new Promise((resolve, reject) => fdatasync(this.#fd, (error) => error ? reject(error) : resolve()));
+  }
+
+  #read({ offset, crc: before }: Mark): Frame & { end: Mark } | undefined {
+    const head = Buffer.alloc(HEAD_BYTES);
+    readSync(this.#fd, head, 0, HEAD_BYTES, offset);
+    const changesEnd = HEAD_BYTES + head.readUInt32LE(4);
+    const length = changesEnd + head.readUInt32LE(8);
+    if (length > FRAME_BYTES_MAX) return undefined;
+    const frame = Buffer.allocUnsafe(length);
+    const crc = head.readUInt32LE(0);
+    if (readSync(this.#fd, frame, 0, length, offset) < length || Bun.hash.crc32(frame.subarray(4), before) !== crc) {
+      return undefined;
+    }
+    const position = length > changesEnd ? JSON.parse(frame.toString("utf8", changesEnd)) as Position : undefined;
+    return { changes: frame.subarray(HEAD_BYTES, changesEnd), position, end: { offset: offset + length, crc } };
+  }
+}
