@@ -177,6 +177,14 @@ export const COMMANDS: readonly CommandEntry[] = [
     load: () => import("../forward/forward.ts"),
   },
   {
+    name: "data",
+    group: "Services",
+    usage: "data [ACTION] SERVICE",
+    summary: "show, fetch and restore a service's files",
+    operands: ["action"],
+    load: () => import("../data/data.ts"),
+  },
+  {
     name: "domains",
     group: "Services",
     usage: "domains [cert|renew]",

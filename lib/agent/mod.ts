@@ -33,6 +33,7 @@
  *     health/         the problems of disk, sandbox, store and gateway that `cell health` reports
  *     services/       deploys services on this node, and reports their status
  *     api/            the handlers of the agent's RPC methods
+ *     data_adapter/   ties the copies of services' data to the leases
  *     fleet_adapter/  ties the fleet to the supervisor
  *     daemon/         the agent's own process, which puts the other parts together
  */

@@ -69,8 +69,8 @@ const GONE: ServiceProgress = {
 export interface AgentProcess {
   readonly heartbeatMs: number;
   status(): NodeStatus;
-  /** A sentence for each certificate that is missing or is not renewed. */
-  certificateProblems(): string[];
+  /** The lines of `cell health` about certificates and copies of data. */
+  warnings(): string[];
   /** Ends the agent and all workers; resolves when the workers have ended. */
   shutdown(): Promise<void>;
   /** Executes the binary anew; resolves just before that. */
@@ -123,9 +123,17 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
       programProblems(instances),
     ]);
     const ofPrograms = exposed.map(({ service, warning }) => `${service}: ${warning}`);
-    const ofGateway = [...gatewayLines, ...this.agent.certificateProblems()].map((line) => `gateway: ${line}`);
+    const ofGateway = gatewayLines.map((line) => `gateway: ${line}`);
     // A restart of the machine, which a watchdog may order, helps with none of these.
-    const notes = [...losses, ...lostHosts, ...ofPrograms, ...ofGateway, ...ofStore, ...diskProblems()];
+    const notes = [
+      ...losses,
+      ...lostHosts,
+      ...ofPrograms,
+      ...ofGateway,
+      ...this.agent.warnings(),
+      ...ofStore,
+      ...diskProblems(),
+    ];
     return { healthy: healthy && failing.length === 0, problems: [...problems, ...failing, ...notes] };
   }
 

@@ -8,6 +8,7 @@ import { findWorkers, Supervisor } from "../supervisor/mod.ts";
 import { DomainsAdapter } from "./domains_adapter.ts";
 import { EventHubAdapter } from "./event_hub_adapter.ts";
 import { FleetWiring, heldBackOf } from "../fleet_adapter/mod.ts";
+import { lazyPart } from "./lazy_part.ts";
 import { PeerAgentAdapter } from "./peer_agent_adapter.ts";
 import { assertRestoreFinished, recoverRestore } from "../backup/mod.ts";
 import { AgentService, RegistryInstallService, ServiceTrustService } from "../api/mod.ts";
@@ -97,7 +98,9 @@ export class Agent implements Role {
     for (const worker of workers) supervisor.adopt(worker, sandboxes);
     this.#leaving = leaving;
     if (isResumed(host.claim)) void reapInheritedChildren(supervisor.processes.launcherPids());
-    return this.#parts(heldBack);
+    const parts = this.#parts(heldBack);
+    await this.#kept!.leases.prepare();
+    return parts;
   }
 
   /** What answers calls: about this node, and about the others. */
@@ -125,6 +128,7 @@ export class Agent implements Role {
     parts.push(
       ...this.#kept.parts,
       this.#domains,
+      lazyPart("DataApi", () => this.#kept!.leases.load()),
       events,
       events.methods,
       new ClusterService(this.#cluster),
@@ -170,7 +174,7 @@ export class Agent implements Role {
     try {
       await Promise.all([
         this.#kept!.end(),
-        this.#kept!.leases.end((service) => supervisor.endEarly(service), () => supervisor.end(limitMs)),
+        this.#kept!.leases.end((service) => supervisor.endEarly(service), () => supervisor.end(limitMs), limitMs),
         answerWithin(Promise.all(this.#leaving), limitMs),
       ]);
       if (this.#leaving.length > 0) sweepSandboxes();
@@ -231,8 +235,11 @@ export class Agent implements Role {
     }, EXECUTE_DELAY_MS);
   }
 
-  certificateProblems(): string[] {
-    return this.#domains!.problems();
+  warnings(): string[] {
+    return [
+      ...this.#domains!.problems().map((line) => `gateway: ${line}`),
+      ...this.#kept!.leases.node?.problems() ?? [],
+    ];
   }
 
   status(): NodeStatus {

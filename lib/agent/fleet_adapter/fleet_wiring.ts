@@ -3,7 +3,7 @@ import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { DesiredStateEditor, Fleet, FleetService, SecretMerger } from "../../cluster/fleet/mod.ts";
 import { type NodeSettings, recordsFile } from "../../host/home/mod.ts";
-import { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
+import { DataLeases } from "../data_adapter/mod.ts";
 import { neededReleases, type ReleaseCode, type StoredService } from "../state/mod.ts";
 import { FleetArtifacts } from "./fleet_artifacts.ts";
 import { DeployChecks } from "./deploy_checks.ts";
@@ -42,7 +42,7 @@ export function heldBackOf(services: readonly StoredService[], running: readonly
 export class FleetWiring {
   readonly fleet: Fleet;
   readonly editor: DesiredStateEditor;
-  readonly leases: LeaseManager;
+  readonly leases: DataLeases;
   readonly takeover: TakeoverSettings;
   /** They answer the agent's methods. */
   readonly parts: readonly object[];
@@ -59,12 +59,7 @@ export class FleetWiring {
       obtain: (...args: Parameters<FleetArtifacts["obtain"]>) => this.artifacts.obtain(...args),
       retain: (...args: Parameters<FleetArtifacts["retain"]>) => this.artifacts.retain(...args),
     };
-    const leases = this.leases = new LeaseManager({
-      node: () => cluster.name,
-      absenceOf: (name): string | undefined => this.fleet.absenceOf(name),
-      onChange: (name) => this.fleet.requestReconcile(name),
-      log,
-    });
+    const leases = this.leases = new DataLeases({ local, cluster, fleet: (): Fleet => this.fleet, log });
     const flush = async () => await this.fleet.session?.file.flush();
     const host = new OrderExecutor({
       local,
@@ -81,6 +76,7 @@ export class FleetWiring {
     const onDesiredState = (name?: string): void => {
       scaled.review(name);
       merger.review(name);
+      leases.review(name);
     };
     const fleet = this.fleet = new Fleet({
       path: recordsFile(),
@@ -178,6 +174,7 @@ export class FleetWiring {
 
   /** See `workerVariables`. */
   environmentOf(service: string, release: ReleaseCode): Variables {
+    this.leases.node?.beforeStart(service, release.package);
     return workerVariables(service, release, {
       open: (name, settings) => this.artifacts.manager.settings.open(name, settings),
       fenceOf: (name) => this.leases.fenceOf(name),

@@ -13,7 +13,7 @@ import {
 } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { errorCode, orElse } from "../../base/mod.ts";
-import { HERE_SUFFIX, home, isDataDiskMissing } from "../../host/home/mod.ts";
+import { copiesFolder, HERE_SUFFIX, home, isDataDiskMissing, readJson } from "../../host/home/mod.ts";
 import { isLinkIntoPackage, packageManifest } from "../../project/package/mod.ts";
 
 /** See https://bford.info/cachedir/. */
@@ -33,6 +33,10 @@ export const FOLDERS_MAX = 2000;
  * read, is too large to search, or lies on a disk that is missing. `onFolder` hears of each folder before it is read.
  */
 export function hasData(service: string, onFolder: (path: string) => void = () => {}): boolean {
+  // A copy that follows another node's files has no claim on the service.
+  if (readJson(join(copiesFolder(), service, "state.json"), ({ role }: { role: string }) => role) === "follower") {
+    return false;
+  }
   const root = join(home(), "data", service);
   const folders = [root];
   for (let folder, count = 0; (folder = folders.pop()) !== undefined; count++) {

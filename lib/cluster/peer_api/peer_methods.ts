@@ -30,6 +30,7 @@ export const CERTIFICATE_BATCH_MAX = 16;
 const bytes = (maxLength: number) => ({ kind: "bytes", maxLength } as const);
 const text = (maxLength: number) => ({ kind: "string", maxLength } as const);
 const boolean = { kind: "boolean" } as const;
+const count = { kind: "number", minimum: 0, maximum: Number.MAX_SAFE_INTEGER } as const;
 const name = text(128);
 const piece = bytes(256 * KIB);
 const pipe = { name: "bytes", type: piece, stream: true } as const;
@@ -44,6 +45,28 @@ const certificateRecords = {
   kind: "array",
   items: { kind: "object", properties: { ...recordVersion, json: { type: text(512 * KIB) } } },
   maxItems: CERTIFICATE_BATCH_MAX,
+} as const;
+const sessionHeader = {
+  kind: "object",
+  properties: {
+    session: { type: name },
+    dataId: { type: name },
+    history: { type: count },
+    epoch: { type: count },
+    fence: { type: count },
+    startChecksum: { type: name },
+  },
+} as const;
+const copyMessage = {
+  kind: "object",
+  properties: {
+    session: { type: name },
+    changes: { type: bytes(2 * MIB) },
+    isCompressed: { type: boolean },
+    counter: { type: count },
+    checksum: { type: name },
+    isInSync: { type: boolean },
+  },
 } as const;
 
 /** Every method between agents. An older agent answers NOT_FOUND to a method that it does not have. */
@@ -180,6 +203,21 @@ export const PEER_METHODS = {
     result: certificateRecords,
     idempotent: true,
     timeoutMs: 5 * SECOND,
+  },
+
+  /** Makes this node a follower of the caller's data. Returns the id of its copy, and then its table of files in pieces. */
+  openCopy: {
+    from: "manager",
+    params: [{ name: "service", type: name }, { name: "header", type: sessionHeader }],
+    result: piece,
+    resultStream: true,
+  },
+  /** A piece of a batch. The last piece is answered when the batch is on the disk, which takes long for a whole folder. */
+  sendChanges: {
+    from: "manager",
+    params: [{ name: "service", type: name }, { name: "message", type: copyMessage }],
+    result: { kind: "undefined" },
+    timeoutMs: 10 * MINUTE,
   },
 
   /** A query about events. `lib/events` defines the encoding, and answers queries about dead letters to managers only. */

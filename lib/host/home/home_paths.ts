@@ -87,6 +87,11 @@ export function sealedFolder(): string {
   return join(home(), "sealed");
 }
 
+/** The folder that describes this node's copies of services' data. It need not exist. */
+export function copiesFolder(): string {
+  return join(home(), "copies");
+}
+
 /** The key with which this node signs its values in the DHT. It need not exist. */
 export function dhtKeyFile(): string {
   return join(home(), "keys", "dht.pem");

@@ -56,6 +56,7 @@ export {
 export { sudoCommand } from "./sudo_command.ts";
 export {
   cacheDirectory,
+  copiesFolder,
   dataDirectory,
   dhtKeyFile,
   eventsFolder,

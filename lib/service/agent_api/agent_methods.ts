@@ -2,6 +2,7 @@ import type { AgentApi } from "./supervision_api.ts";
 import type { ClusterApi } from "./cluster_api.ts";
 import type { DomainsApi } from "./domains_api.ts";
 import type { EventsApi } from "./events_api.ts";
+import type { DataApi } from "./data_api.ts";
 import type { FleetApi } from "./fleet_api.ts";
 import type { AuthorityApi } from "./authority_api.ts";
 import type { ReadingsApi } from "./process_counters_api.ts";
@@ -21,6 +22,7 @@ export type AgentMethods =
   & FleetApi
   & PreviewApi
   & SecretsApi
+  & DataApi
   & RegistryApi
   & AuthorityApi
   & ReadingsApi

@@ -24,6 +24,7 @@ export * from "./supervision_api.ts";
 export * from "./cluster_api.ts";
 export type * from "./domains_api.ts";
 export type * from "./events_api.ts";
+export type * from "./data_api.ts";
 export type * from "./fleet_api.ts";
 export * from "./preview_api.ts";
 export type * from "./process_counters_api.ts";

@@ -4,7 +4,7 @@ import { outsideCalls } from "../../../rpc/mod.ts";
 import { isSilence, type StoreClient } from "../../../store/client/mod.ts";
 import { bootMs } from "../../../host/sys/mod.ts";
 import { WorkerPermitFile } from "./worker_permit_file.ts";
-import { askStore, connectStore, KEY_PREFIX, STORE } from "./lease_store_requests.ts";
+import { askStore, connectStore, KEY_PREFIX, replyWithoutStore, STORE } from "./lease_store_requests.ts";
 import { LeaseRenewer, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
 
 /** An agent that ends waits so long for the store to take its leases back. The next agent gives back the rest. */
@@ -17,6 +17,8 @@ export interface LeaseManagerOptions {
   node(): string;
   /** A sentence that names the other nodes that have a service, if all of them are away. */
   absenceOf(service: string): string | undefined;
+  /** The fence of a service that a user has told to run here without the store. @default none is */
+  fenceWithoutStore?(service: string): number | undefined;
   /** `holds` or `problem` has changed for a service. */
   onChange(service: string): void;
   log(line: string): void;
@@ -72,6 +74,11 @@ export class LeaseManager {
 
   holds(service: string): boolean {
     return this.fenceOf(service) !== undefined;
+  }
+
+  /** Whether this node neither wants the lease, nor has it, nor is giving it back. */
+  isIdle(service: string): boolean {
+    return !this.#entries.has(service);
   }
 
   /** The fence for a worker that starts now; undefined if none may. */
@@ -162,9 +169,12 @@ export class LeaseManager {
   }
 
   async #send(service: string, entry: Entry, request: StoreRequest): Promise<void> {
-    const reply = await this.#connected()
-      .then((client) => askStore(client, request, { service, node: this.options.node() }))
-      .catch((error): StoreReply => ({ failure: this.#reasonOf(toCellError(error)) }));
+    const fence = this.options.fenceWithoutStore?.(service);
+    const reply = fence !== undefined
+      ? await replyWithoutStore(request, fence, this.options.node())
+      : await this.#connected()
+        .then((client) => askStore(client, request, { service, node: this.options.node() }))
+        .catch((error): StoreReply => ({ failure: this.#reasonOf(toCellError(error)) }));
     this.#guarded(service, entry, reply);
   }
 

@@ -53,6 +53,11 @@ export async function askStore(
   }
 }
 
+/** The reply of a store in which this node has the key for as long as it wants. No real lease has the number 0. */
+export function replyWithoutStore({ kind }: StoreRequest, fence: number, node: string): Promise<StoreReply> {
+  return Promise.resolve(kind === "revoke" ? { key: undefined } : { key: { lease: 0, fence, owner: node }, lease: 0 });
+}
+
 function ownerKeyOf(item: Item | null | undefined): OwnerKey | undefined {
   return item == null ? undefined : { lease: item.lease ?? 0, fence: item.create_revision, owner: String(item.value) };
 }

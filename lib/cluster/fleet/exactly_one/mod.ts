@@ -20,3 +20,4 @@
  * waiting nodes.
  */
 export { LeaseManager } from "./lease_manager.ts";
+export { connectStore, KEY_PREFIX } from "./lease_store_requests.ts";

@@ -1,0 +1,16 @@
+import { CellError } from "../../lib/base/mod.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { say } from "../terminal/stderr.ts";
+
+/** Says what is about to happen, and asks unless the user has given `--yes`. Throws unless the answer is yes. */
+export async function confirm(consequences: string, isConfirmed: boolean | undefined): Promise<void> {
+  say(consequences);
+  if (isConfirmed) return;
+  if (!process.stdin.isTTY) throw new UsageError("nothing was changed. To go on without a terminal, add --yes");
+  say("Go on? [y/N]");
+  for await (const line of console) {
+    if (/^y(?:es)?$/i.test(line.trim())) return;
+    break;
+  }
+  throw new CellError("CANCELLED", "nothing was changed");
+}

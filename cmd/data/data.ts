@@ -1,0 +1,83 @@
+import { counted } from "../../lib/base/mod.ts";
+import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { formatSize } from "../node/backup.ts";
+import { formatDuration } from "../options/duration.ts";
+import { parseDeployedName } from "../options/service_name.ts";
+import { stdoutStyle } from "../terminal/color.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { type Column, titledTable } from "../terminal/table.ts";
+import { warn } from "../terminal/warn.ts";
+import { type DataSurvey, noOwnerText, surveyData } from "./data_nodes.ts";
+import { takeoverCommand } from "./takeover.ts";
+
+const SHOWN_FILES_MAX = 10;
+const FILE_COLUMNS: readonly Column[] = [{ title: "FILE", align: "left" }, { title: "SIZE", align: "right" }, {
+  title: "NOTE",
+  align: "left",
+}];
+const COPY_COLUMNS: readonly Column[] = ["NODE", "COPY", "LAG", "NOTE"].map((title) => ({ title, align: "left" }));
+
+/** `cell data` */
+export function command(): AnyCommand {
+  return createCommand("data", {
+    description: "Show the files of a service with [cell.data], and their copies.",
+    examples: [["cell data orders", "see docs/data.md"]],
+  }).helpCommand(false)
+    .argument("<service>", "a service with [cell.data]", parseDeployedName)
+    .option("--json", "print { service, owner, files, copies, warnings, ... }")
+    .addCommand(takeoverCommand())
+    .action((service, { json }) => showData(service, json === true));
+}
+
+async function showData(service: string, isJson: boolean): Promise<void> {
+  const survey = await surveyData(service);
+  const owner = survey.nodes.find(({ owned }) => owned !== null);
+  const warnings = [
+    ...owner ? [] : [noOwnerText(service)],
+    ...survey.nodes.flatMap(({ node, warnings }) => warnings.map((line) => `${node}: ${line}`)),
+  ];
+  const copies = (owner?.owned?.copies ?? copiesWithoutOwner(survey))
+    .map((copy) => ({
+      ...copy,
+      position: survey.nodes.find(({ node, role }) => node === copy.node && role === "follower")?.position ?? null,
+    }));
+  if (isJson) {
+    return await printJson({ service, owner: owner?.node ?? null, files: [], ...owner?.owned, copies, warnings });
+  }
+  const rows = copies.map((
+    { node, state, lagMs, error },
+  ) => [node, state, lagMs === 0 ? "-" : formatDuration(lagMs), error ?? ""]);
+  await printLines([
+    ...owner ? [...fileLines(owner.owned!), ""] : [],
+    ...titledTable(COPY_COLUMNS, rows, stdoutStyle()),
+  ]);
+  warn(warnings);
+}
+
+function copiesWithoutOwner(
+  { nodes, silent }: DataSurvey,
+): { node: string; state: string; lagMs: number; error: string | null }[] {
+  return [
+    ...nodes.filter(({ role }) => role !== "none").map(({ node, role, problem }) => ({
+      node,
+      state: role,
+      lagMs: 0,
+      error: problem,
+    })),
+    ...silent.map(({ node, reason }) => ({ node, state: "unreachable", lagMs: 0, error: reason })),
+  ];
+}
+
+function fileLines({ files, fileCount, bytes, unprotected }: OwnedDataStatus): string[] {
+  const rows = files.slice(0, SHOWN_FILES_MAX)
+    .map((
+      file,
+    ) => [
+      file.path,
+      formatSize(file.bytes),
+      unprotected.some(({ path }) => path === file.path) ? "not protected" : "",
+    ]);
+  const total = rows.length === 1 ? [] : [[`${counted(fileCount, "file")} in all`, formatSize(bytes)]];
+  return titledTable(FILE_COLUMNS, [...rows, ...total], stdoutStyle());
+}

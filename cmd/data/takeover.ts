@@ -1,0 +1,92 @@
+import { CellError, MS, SECOND } from "../../lib/base/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { parseDeployedName } from "../options/service_name.ts";
+import { nameList } from "../terminal/name_list.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson } from "../terminal/stdout.ts";
+import { warn } from "../terminal/warn.ts";
+import { confirm } from "./confirm.ts";
+import { type DataSurvey, surveyData } from "./data_nodes.ts";
+
+/** The lease of a lost owner has to end first. */
+const START_MS_MAX = 40 * SECOND;
+const POLL_MS = 200 * MS;
+
+/** `cell data takeover` */
+export function takeoverCommand(): AnyCommand {
+  return createSubcommand("takeover", "go on with the furthest copy that is left", {
+    description:
+      "Make the furthest copy that answers the owner, where no copy may take over by itself or too few are left for writes. It needs no store.",
+    examples: [["cell data takeover orders", "says what may be lost, and asks"]],
+  })
+    .argument("<service>", "a service with [cell.data]", parseDeployedName)
+    .option("--yes", "do not ask")
+    .action(async (service, { yes }, command) => {
+      const survey = await surveyData(service);
+      assertNeeded(service, survey);
+      await confirm(consequencesOf(service, survey), yes);
+      // The user may have taken a while.
+      const now = await surveyData(service);
+      assertNeeded(service, now);
+      const { node, nodeId } = now.nodes[0]!;
+      if (nodeId !== survey.nodes[0]!.nodeId) {
+        throw new CellError("ABORTED", `${node} has the furthest copy by now. Nothing was changed`);
+      }
+      await using agent = await connectToAgent({ node: nodeId });
+      await agent.takeOverData(
+        service,
+        Math.max(...now.nodes.map(({ epoch }) => epoch)),
+        Math.max(...now.nodes.map(({ fence }) => fence)),
+      );
+      await untilOwned(agent, service);
+      if ("json" in command.optsWithGlobals()) await printJson({ service, owner: node });
+      say(`${service}: ${node} owns the data`);
+    });
+}
+
+function assertNeeded(service: string, { nodes: [furthest], silent }: DataSurvey): void {
+  const { copies = [], minCopies = Infinity } = furthest?.owned ?? {};
+  if (copies.filter(({ state }) => state === "owner" || state === "in sync").length >= minCopies) {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `${service} needs no takeover: ${furthest!.node} owns the data, and takes writes`,
+    );
+  }
+  if (furthest === undefined) {
+    throw new CellError("UNAVAILABLE", `no node tells of its copy: ${silent[0]?.reason ?? "all are too old"}`);
+  }
+}
+
+function consequencesOf(service: string, { nodes, silent }: DataSurvey): string {
+  const { node, role } = nodes[0]!;
+  const away = nameList(silent.map((one) => one.node));
+  const source = role === "none"
+    ? `No node that answers has a copy, so ${service} will start on ${node} WITHOUT ITS DATA. cell data restore can then bring a backup back.`
+    : role === "files"
+    ? `No node that answers has a whole copy. ${service} will start with the files on ${node}, which may be old or damaged.`
+    : `${service} will go on with the copy on ${node}, the furthest of those that answer.`;
+  return [
+    source,
+    ...silent.filter(({ isOff }) => !isOff).map(({ node, reason }) =>
+      `${node} seems to run, and does not answer: ${reason}`
+    ),
+    ...silent.length === 0 || role === "owner" ? [] : [
+      `Writes that are only on ${away} will be lost. A node that returns sets them aside.`,
+      `Make sure that ${service} does not run on ${away}: two owners would both answer.`,
+    ],
+    `Until another copy is in sync, new writes will be only on ${node}.`,
+  ].join("\n");
+}
+
+async function untilOwned(agent: AgentClient, service: string): Promise<void> {
+  if ((await agent.kept(service))?.isStopped) return warn([`${service} is stopped. cell restart ${service} starts it`]);
+  for (const endMs = performance.now() + START_MS_MAX; performance.now() < endMs; await Bun.sleep(POLL_MS)) {
+    const { role, warnings } = await agent.dataStatus(service);
+    if (role === "owner") return warn(warnings);
+  }
+  throw new CellError(
+    "DEADLINE_EXCEEDED",
+    `the takeover is recorded, and ${service} has not started yet. cell status --all says why`,
+  );
+}

@@ -1,0 +1,79 @@
+#!/bin/sh
+# A client places orders without a pause. Three times the machine that has the database is destroyed, and a new one joins.
+# In the end the database has every order that was answered. The machines are homes on this Linux computer.
+#
+#     sh examples/lose-a-machine.sh
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+work=$(mktemp -d)
+
+# `on ann cell ...` is what somebody would type at the machine ann.
+on() {
+  home=$work/nodes/$1
+  shift
+  CELL_HOME=$home "$@"
+}
+the_end() {
+  touch "$work/stop"
+  for node in $(ls "$work/nodes"); do on "$node" cell down >/dev/null 2>&1 & done
+  wait
+  rm -rf "$work"
+}
+trap the_end EXIT
+
+# On machines of their own none of the lines below [network] would be needed.
+new_home() {
+  on "$1" cell init --node-id "$1" 2>/dev/null
+  printf 'host = "127.0.0.1"\nport = 0\ngossip_port = 0\nmulticast = false\n' >>"$work/nodes/$1/node.toml"
+}
+add_node() {
+  new_home "$1"
+  on "$1" cell join "$(on vps cell token create 2>/dev/null)"
+}
+await() {
+  tries=120
+  until "$@"; do
+    [ $((tries -= 1)) -gt 0 ] || { echo "gave up waiting for: $*" >&2 && exit 1; }
+    sleep 1
+  done
+}
+can_lose_a_machine() {
+  [ "$(on vps cell data orders 2>/dev/null | grep -c ' in sync ')" = 2 ] &&
+    [ "$(on vps cell consensus members 2>/dev/null | grep -cE ' (leader|follower) ')" = 3 ]
+}
+has_answered() {
+  [ "$(wc -l <"$work/answered")" -ge "$1" ]
+}
+
+# The client runs on vps, and the data lies on the other nodes.
+mkdir "$work/nodes"
+new_home vps
+for node in ann bob cid; do add_node "$node"; done
+on vps cell deploy "$here/orders" --where 'node!=vps'
+
+: >"$work/answered"
+(
+  number=0
+  until [ -e "$work/stop" ] || [ $((number += 1)) -gt 100000 ]; do
+    if on vps cell call orders place "item-$number" 2>/dev/null; then echo "item-$number" >>"$work/answered"; fi
+  done
+) &
+
+for fresh in dan eve fay; do
+  await can_lose_a_machine
+  owner=$(on vps cell data orders | awk '$2 == "owner" { print $1 }')
+  echo "destroying $owner after $(wc -l <"$work/answered") orders"
+  kill -9 $(grep -lxzF "CELL_HOME=$work/nodes/$owner" /proc/[0-9]*/environ 2>/dev/null | cut -d/ -f3) || true
+  chmod -R u+w "$work/nodes/$owner"
+  rm -rf "$work/nodes/$owner"
+  await has_answered $(($(wc -l <"$work/answered") + 20))
+  on vps cell members remove "$owner"
+  add_node "$fresh"
+done
+
+touch "$work/stop"
+wait
+on vps cell call orders list --raw >"$work/stored"
+lost=$(grep -cvxFf "$work/stored" "$work/answered" || true)
+echo "$(wc -l <"$work/answered") orders were answered, and $lost of them are lost"
+[ "$lost" = 0 ]

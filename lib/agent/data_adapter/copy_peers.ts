@@ -1,0 +1,43 @@
+import { zstdDecompressSync } from "node:zlib";
+import { KIB, MIB } from "../../base/mod.ts";
+import type { Cluster } from "../../cluster/mod.ts";
+import { FileTable } from "../../data/changes/mod.ts";
+import type { CopyMessage, CopyPeer, SessionHeader } from "../../data/replication/mod.ts";
+
+/** Compressing a few pages would take longer than sending them. */
+const COMPRESSED_BYTES_MIN = 32 * KIB;
+const CHANGES_BYTES_MAX = 2 * MIB;
+
+/** Both ends of the methods `openCopy` and `sendChanges` between agents. */
+export class CopyPeers {
+  constructor(private readonly cluster: Cluster, private readonly followerOf: (service: string) => CopyPeer) {}
+
+  /** The follower on another node. */
+  of(service: string, node: string): CopyPeer {
+    const agent = () => this.cluster.networkFor("copying data").remoteNodes.agentOf(node);
+    return {
+      async open(header) {
+        const [id, ...pieces] = await Array.fromAsync(agent().openCopy(service, header));
+        return { id: Buffer.from(id!).toString(), table: FileTable.decode(pieces) };
+      },
+      send(message) {
+        const isCompressed = message.changes.length >= COMPRESSED_BYTES_MIN;
+        const changes = isCompressed ? Bun.zstdCompressSync(message.changes, { level: 1 }) : message.changes;
+        return agent().sendChanges(service, { ...message, changes, isCompressed });
+      },
+    };
+  }
+
+  async *open(service: string, header: SessionHeader): AsyncGenerator<Uint8Array, void, void> {
+    const { id, table } = await this.followerOf(service).open(header);
+    yield Buffer.from(id);
+    yield* table.encode();
+  }
+
+  receive(service: string, message: CopyMessage & { isCompressed: boolean }): Promise<void> {
+    const changes = message.isCompressed
+      ? zstdDecompressSync(message.changes, { maxOutputLength: CHANGES_BYTES_MAX })
+      : message.changes;
+    return this.followerOf(service).send({ ...message, changes });
+  }
+}

@@ -1,0 +1,148 @@
+import { existsSync } from "node:fs";
+import { CellError, hasCopies } from "../../base/mod.ts";
+import { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
+import type { CopyHint, Fleet } from "../../cluster/fleet/mod.ts";
+import type { Cluster } from "../../cluster/mod.ts";
+import type { Replica } from "../../data/replication/mod.ts";
+import { copiesFolder } from "../../host/home/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import type { LocalServices } from "../services/mod.ts";
+import type { DataNode } from "./data_node.ts";
+
+/** The parts of the agent that data needs. */
+export interface DataOptions {
+  readonly local: LocalServices;
+  readonly cluster: Cluster;
+  fleet(): Fleet;
+  log(line: string): void;
+}
+
+/**
+ * The leases as the fleet sees them. For a service with `[cell.data]`, its `Replica` decides whether this node asks for the lease,
+ * and the lease counts only once the node owns the data. Other services pass through.
+ */
+export class DataLeases {
+  readonly manager: LeaseManager;
+  /** Undefined until a service needs it. */
+  node: DataNode | undefined;
+  /** What placement has said last. */
+  readonly #chosen = new Map<string, boolean>();
+  #isEnding = false;
+
+  constructor(private readonly options: DataOptions) {
+    const { cluster, fleet, log } = options;
+    this.manager = new LeaseManager({
+      node: () => cluster.name,
+      absenceOf: (service) => fleet().absenceOf(service),
+      fenceWithoutStore: (service) => this.node?.forcedFence(service),
+      onChange: (service) => (this.#replica(service)?.wake(), fleet().requestReconcile(service)),
+      log,
+    });
+    const load = (): Promise<DataNode> => this.load();
+    cluster.answer({
+      async *openCopy(_caller, service, header) {
+        yield* (await load()).peers.open(service, header);
+      },
+      sendChanges: async (_caller, service, message) => await (await load()).peers.receive(service, message),
+    });
+  }
+
+  /** Goes on with the leases and the copies of the agent before this one. To be awaited before the first worker starts. */
+  async prepare(): Promise<void> {
+    if (existsSync(copiesFolder())) await this.load();
+  }
+
+  async load(): Promise<DataNode> {
+    if (this.node !== undefined) return this.node;
+    const { DataNode } = await import("./data_node.ts");
+    return this.node ??= outsideCalls(() =>
+      new DataNode(this.options, this.manager, (service) => this.#apply(service))
+    );
+  }
+
+  begin(): void {
+    this.manager.begin();
+    this.node?.begin();
+  }
+
+  assertPossible(service: string): Promise<void> {
+    return this.manager.assertPossible(service);
+  }
+
+  want(service: string, isWanted: boolean): void {
+    this.#chosen.set(service, isWanted);
+    this.#apply(service);
+  }
+
+  /** The records of a service have changed; without a name, those of any service may have. */
+  review(service?: string): void {
+    for (const name of service === undefined ? this.#chosen.keys() : [service]) this.#apply(name);
+  }
+
+  holds(service: string): boolean {
+    return this.fenceOf(service) !== undefined;
+  }
+
+  /** The fence for a worker that starts now; undefined if none may. */
+  fenceOf(service: string): number | undefined {
+    const replica = this.#replica(service);
+    const mayRun = this.#hasCopies(service) ? replica?.mayRun : replica?.owner === undefined;
+    return mayRun ? this.manager.fenceOf(service) : undefined;
+  }
+
+  problem(service: string): string | undefined {
+    return (this.#hasCopies(service) ? this.#replica(service)?.problem : undefined) ?? this.manager.problem(service);
+  }
+
+  copyOf(service: string): CopyHint | undefined {
+    return this.#replica(service)?.hint;
+  }
+
+  isPreparing(service: string): boolean {
+    return this.#hasCopies(service) && (this.#replica(service)?.isPreparing ?? true);
+  }
+
+  /** See `DataGateApi.syncData`. */
+  sync(service: string, fence: number): Promise<void> {
+    return this.#replica(service)?.sync(fence) ??
+      Promise.reject(new CellError("FAILED_PRECONDITION", "this node has no copy of the data"));
+  }
+
+  /** See `LeaseManager.end`. Each owner first sends its last writes, for at most `timeoutMs`. */
+  async end(drain: (service: string) => void, drainAll: () => Promise<void>, timeoutMs: number): Promise<void> {
+    this.#isEnding = true;
+    if (this.node !== undefined) await this.node.releaseAll(drain, timeoutMs);
+    await this.manager.end(drain, drainAll);
+    this.node?.close();
+  }
+
+  /** See `LeaseManager.close`. */
+  close(): void {
+    this.manager.close();
+    this.node?.close();
+  }
+
+  #replica(service: string): Replica | undefined {
+    return this.node?.replica(service);
+  }
+
+  /** While this node has no records of its own, a replica goes on as it was. */
+  #hasCopies(service: string): boolean {
+    const fleet = this.options.fleet();
+    if (fleet.session === undefined) return this.#replica(service)?.wantsLease === true;
+    return hasCopies(fleet.desiredState(service)?.size.where ?? []);
+  }
+
+  /** Passes placement on to the replica, and the result to the leases. */
+  #apply(service: string): void {
+    const [isChosen, isCopied, replica] = [this.#chosen.get(service), this.#hasCopies(service), this.#replica(service)];
+    if (isCopied && isChosen && replica === undefined) {
+      return void this.load().then((node) => (node.add(service), this.#apply(service)));
+    }
+    if (!this.#isEnding && this.options.fleet().session !== undefined && (isChosen !== undefined || !isCopied)) {
+      replica?.place(!isCopied ? "unused" : isChosen ? "chosen" : "elsewhere");
+    }
+    const wantsLease = isCopied || replica?.owner !== undefined ? replica?.wantsLease ?? isChosen : isChosen;
+    if (wantsLease !== undefined) this.manager.want(service, wantsLease);
+  }
+}

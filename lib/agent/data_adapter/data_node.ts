@@ -1,0 +1,224 @@
+import { join } from "node:path";
+import { CellError, hasCopies, orElse } from "../../base/mod.ts";
+import type { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
+import type { Capture } from "../../data/capture/mod.ts";
+import { FolderCopy } from "../../data/copy/mod.ts";
+import { type OwnerRecord, Replica, type ReplicaPorts } from "../../data/replication/mod.ts";
+import { checkDataDisk, copiesFolder, dataDirectory, home, isServiceName, PermitFile } from "../../host/home/mod.ts";
+import { namesIfReadable } from "../../host/sys/mod.ts";
+import { type DataSettings, dataSettings, packageManifest } from "../../project/package/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import type { DataApi, NodeDataStatus } from "../../service/agent_api/mod.ts";
+import { CopyPeers } from "./copy_peers.ts";
+import type { DataOptions } from "./data_leases.ts";
+import { dataWarnings, type LocalCopy, nodeDataStatus } from "./data_status.ts";
+import { RaftRecords } from "./raft_records.ts";
+
+const CLOCK: ReplicaPorts["clock"] = {
+  steadyMs: () => performance.now(),
+  wallMs: () => Date.now(),
+  wait: (ms, notifier, seen) => notifier.after(seen, undefined, ms),
+};
+
+/** A service's data while this node owns it. */
+export interface OwnedData extends Pick<OwnerRecord, "dataId" | "epoch"> {
+  readonly service: string;
+  readonly folder: string;
+  readonly capture: Capture;
+  readonly ended: AbortSignal;
+  settings(): DataSettings;
+  /** See `Replica.replaceFiles`. It ends this object; the folder has no `-wal` when `work` runs. */
+  replaceFiles(work: () => Promise<void>): Promise<void>;
+}
+
+/** The copies on this node. */
+export class DataNode implements DataApi {
+  readonly peers: CopyPeers;
+  readonly #copies = new Map<string, LocalCopy>();
+  readonly #owned = new Map<string, OwnedData>();
+  readonly #records = new RaftRecords();
+
+  /** `onChange` hears that a replica may want something else of the leases. */
+  constructor(
+    private readonly options: DataOptions,
+    private readonly leases: LeaseManager,
+    private readonly onChange: (service: string) => void,
+  ) {
+    this.peers = new CopyPeers(
+      options.cluster,
+      (service) => (this.#copies.get(service) ?? this.#required(service)).replica.follower,
+    );
+  }
+
+  /** Goes on with the copies that the home has. */
+  begin(): void {
+    for (const service of namesIfReadable(copiesFolder()).filter(isServiceName)) this.add(service);
+  }
+
+  replica(service: string): Replica | undefined {
+    return this.#copies.get(service)?.replica;
+  }
+
+  /** Undefined unless this node owns the service's data now. */
+  owned(service: string): OwnedData | undefined {
+    return this.#owned.get(service);
+  }
+
+  /** The fence of a copy that runs without the store, after a takeover by hand. */
+  forcedFence(service: string): number | undefined {
+    const state = this.#copies.get(service)?.disk.state;
+    return state?.isForced ? state.fence : undefined;
+  }
+
+  /** The copy of a service, which is made if there is none. That changes no file. */
+  add(service: string): LocalCopy {
+    const known = this.#copies.get(service);
+    if (known !== undefined) return known;
+    const folder = join(home(), "data", service);
+    const log = (line: string): void => this.options.log(line.replace(/^(?:warn: |error: )?/, `$&${service}: `));
+    const settings = this.#settingsOf(service);
+    const disk = new FolderCopy({
+      folder,
+      metaFolder: join(copiesFolder(), service),
+      prepareFolder: () => (checkDataDisk(service), dataDirectory(service)),
+      exclude: () => settings()?.exclude ?? [],
+      log,
+    });
+    const replica = new Replica({ ...this.#portsOf(service), disk, settings, log }, hasLeasedWorker(service));
+    const copy = { service, folder, disk, replica, settings, nodeName: (id: string) => this.#nodeName(id) };
+    this.#copies.set(service, copy);
+    this.onChange(service);
+    void outsideCalls(() => this.options.fleet().loaded().then(() => replica.run()));
+    return copy;
+  }
+
+  /** Throws FAILED_PRECONDITION if a worker of this package would write to a copy behind the back of the others. */
+  beforeStart(service: string, sha256: string): void {
+    const { disk, replica, folder } = this.#copies.get(service) ?? {};
+    if (
+      disk?.state === undefined || disk.state.role === "detached" || dataSettings(packageManifest(sha256)) !== undefined
+    ) return;
+    if (replica!.owner !== undefined) throw new CellError("FAILED_PRECONDITION", "its data is still being copied");
+    if (disk.state.role === "follower" && disk.isIntact() && namesIfReadable(folder!).length > 1) {
+      const advice =
+        `Deploy it with [cell.data], or on the node that owned the data. To start without files here, move ${folder} away`;
+      throw new CellError("FAILED_PRECONDITION", `this node has a copy of its data, which may be outdated. ${advice}`);
+    }
+    disk.detach();
+    replica!.wake();
+  }
+
+  async dataStatus(service: string): Promise<NodeDataStatus> {
+    await this.options.fleet().informed();
+    return await nodeDataStatus(this.options.cluster.name, this.#required(service));
+  }
+
+  takeOverData(service: string, epoch: number, fence: number): Promise<void> {
+    if (![epoch, fence].every((number) => Number.isSafeInteger(2 * number) && Number.isInteger(number))) {
+      throw new CellError("INVALID_ARGUMENT", `expected whole numbers, found ${epoch} and ${fence}`);
+    }
+    return this.#required(service).replica.takeOver({ epoch, fence });
+  }
+
+  /** The lines for `cell health`. */
+  problems(): string[] {
+    return [...this.#copies.values()].flatMap((copy) => dataWarnings(copy).map((line) => `${copy.service}: ${line}`));
+  }
+
+  /** Ends the workers of all owners, and sends their last writes. */
+  async releaseAll(drain: (service: string) => void, timeoutMs: number): Promise<void> {
+    await Promise.all([...this.#copies.values()].map(({ service, replica }) => {
+      if (replica.owner !== undefined) drain(service);
+      return replica.leave(timeoutMs);
+    }));
+  }
+
+  close(): void {
+    for (const { replica } of this.#copies.values()) replica.close();
+    this.#records.close();
+  }
+
+  #required(service: string): LocalCopy {
+    if (hasCopies(this.options.fleet().desiredState(service)?.size.where ?? [])) return this.add(service);
+    throw new CellError("NOT_FOUND", `the cluster keeps no service ${service} with [cell.data] in its cell.toml`);
+  }
+
+  #portsOf(service: string): Omit<ReplicaPorts, "disk" | "settings" | "log"> {
+    const { leases, options: { local: { supervisor }, fleet } } = this;
+    let [nodeId, published] = ["", ""];
+    return {
+      clock: CLOCK,
+      store: this.#records.of(service),
+      // The fleet has no session while the agent starts and ends.
+      nodeId: () => nodeId = fleet().session?.core.self.id ?? nodeId,
+      nodeName: (id) => this.#nodeName(id),
+      peer: (node) => this.peers.of(service, node),
+      wantedNodes: (count, current) =>
+        fleet().session?.core.spreader.isListening === false && fleet().desiredState(service)
+          ? fleet().copyNodes(service, count, current)
+          : current,
+      fence: () => leases.fenceOf(service),
+      isLeaseIdle: () => leases.isIdle(service),
+      isRunning: () =>
+        supervisor.core.instances().some(({ id, pid }) => id.service === service && pid !== undefined) ||
+        hasLeasedWorker(service),
+      onOwner: (capture, record) => this.#onOwner(service, capture, record),
+      onChange: () => {
+        const { hint, mayRun, wantsLease, problem, isPreparing, owner } = this.replica(service)!;
+        const state = JSON.stringify([hint, mayRun, wantsLease, problem, isPreparing, owner === undefined]);
+        if (state === published) return;
+        published = state;
+        this.onChange(service);
+        fleet().requestReconcile(service);
+      },
+      randomId: () => crypto.randomUUID(),
+    };
+  }
+
+  #onOwner(service: string, capture: Capture, { dataId, epoch }: OwnerRecord): () => Promise<void> {
+    const { folder, replica, settings } = this.#copies.get(service)!;
+    const ending = new AbortController();
+    const replaceFiles = (work: () => Promise<void>): Promise<void> => replica.replaceFiles(work);
+    this.#owned.set(service, {
+      service,
+      folder,
+      capture,
+      dataId,
+      epoch,
+      ended: ending.signal,
+      settings: () => settings()!,
+      replaceFiles,
+    });
+    return () => {
+      this.#owned.delete(service);
+      ending.abort();
+      return Promise.resolve();
+    };
+  }
+
+  /** The settings of the newest release that this node has had with the table. They are read for every write, so they are cached. */
+  #settingsOf(service: string): () => DataSettings | undefined {
+    let read: { sha256?: string; settings?: DataSettings | undefined } = {};
+    return () => {
+      const sha256 = this.options.local.supervisor.deployed.get(service)?.releases.at(-1)?.package;
+      if (sha256 !== undefined && sha256 !== read.sha256) {
+        read = orElse(() => ({ sha256, settings: dataSettings(packageManifest(sha256)) ?? read.settings }), read);
+      }
+      return read.settings;
+    };
+  }
+
+  #nodeName(id: string): string {
+    return this.options.fleet().nodes().find((node) => node.id === id)?.name ?? id.slice(0, 8);
+  }
+}
+
+/** A worker holds the lock of its permit for as long as it lives, also one that this agent has not started. */
+function hasLeasedWorker(service: string): boolean {
+  const file = PermitFile.open(service);
+  try {
+    return file !== undefined && !file.tryLock();
+  } finally {
+    file?.close();
+  }
+}

@@ -1,0 +1,123 @@
+import { lstatSync, readdirSync } from "node:fs";
+import { join } from "node:path";
+import { counted, orElse } from "../../base/mod.ts";
+import { isCellFile } from "../../data/changes/mod.ts";
+import type { FolderCopy } from "../../data/copy/mod.ts";
+import { minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
+import type { DataSettings } from "../../project/package/mod.ts";
+import type { CopyStatus, DataFile, NodeDataStatus, OwnedDataStatus } from "../../service/agent_api/mod.ts";
+
+const LISTED_FILES_MAX = 1000;
+const NAMED_FILES_MAX = 3;
+/** A listing lets other work run after so many entries. */
+const ENTRIES_PER_TURN = 500;
+
+/** One service's copy on this node. */
+export interface LocalCopy {
+  readonly service: string;
+  readonly folder: string;
+  readonly disk: FolderCopy;
+  readonly replica: Replica;
+  settings(): DataSettings | undefined;
+  nodeName(id: string): string;
+}
+
+/** See `DataApi.dataStatus`. */
+export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<NodeDataStatus> {
+  const { disk, replica } = copy;
+  const followed = await disk.position();
+  const files = followed === undefined ? await listFiles(copy.folder) : [];
+  const { epoch = 0, fence = 0, role } = disk.state ?? {};
+  const wasOwner = role !== "follower" && disk.isIntact();
+  // An owner that has not released the data may have lost writes that the followers of its epoch have.
+  const own = { epoch, counter: role === "owner" && !replica.owner ? 0 : Number.MAX_SAFE_INTEGER, checksum: "" };
+  return {
+    node,
+    role: replica.owner
+      ? "owner"
+      : wasOwner
+      ? "former owner"
+      : followed
+      ? "follower"
+      : files.length > 0
+      ? "files"
+      : "none",
+    epoch,
+    fence,
+    position: wasOwner ? own : followed ?? null,
+    problem: replica.problem ?? null,
+    warnings: dataWarnings(copy),
+    owned: replica.owner === undefined ? null : ownedStatus(copy, replica.owner, files),
+  };
+}
+
+/** What an operator should know of this node's copy, a sentence each. */
+export function dataWarnings(copy: LocalCopy): string[] {
+  const { disk, replica: { owner } } = copy;
+  const warnings = disk.setAside.map((folder) =>
+    `files that differed from the owner's are in ${folder}. Delete that folder when you need nothing from it`
+  );
+  if (owner === undefined) return warnings;
+  const { copies, minCopies, wantedCopies, unprotected } = ownedStatus(copy, owner, []);
+  const lacking = copies.filter(({ state }) => state !== "owner" && state !== "in sync");
+  const count = copies.length - lacking.length;
+  const why = lacking.map(({ node, state, error }) => `${node} is ${state}${error ? ` (${error})` : ""}`).join(", ") ||
+    "no other node can take one";
+  if (count < minCopies) {
+    const advice = `To go on with fewer: cell data takeover ${copy.service}`;
+    warnings.push(
+      `writes fail, because ${count} of the ${minCopies} copies that they need ${
+        count === 1 ? "is" : "are"
+      } in sync: ${why}. ${advice}`,
+    );
+  } else if (count < wantedCopies) warnings.push(`its data has ${count} of ${wantedCopies} copies: ${why}`);
+  if (copy.settings()!.minCopies === 1 && wantedCopies > 1) {
+    warnings.push("with min_copies = 1, it answers writes that only one node has");
+  }
+  if (disk.state?.isForced) {
+    warnings.push("it runs without the store since a takeover, and cannot fail over. See cell consensus status");
+  }
+  if (unprotected.length > 0) {
+    const named = unprotected.slice(0, NAMED_FILES_MAX).map(({ path, reason }) => `${path} (${reason})`).join(", ");
+    const files = counted(owner.capture.unprotected.length, "file is", "files are");
+    warnings.push(
+      `${files} not protected, so it does not fail over by itself: ${named}. List what it can lose in [cell.data] exclude`,
+    );
+  }
+  return warnings;
+}
+
+function ownedStatus({ settings, nodeName }: LocalCopy, owner: Owner, files: readonly DataFile[]): OwnedDataStatus {
+  const others = [...owner.links.values()].map(({ node, id = "", lagMs, isSilent, error = null }): CopyStatus => {
+    const state = isSilent ? "unreachable" : owner.isInSync(id) ? "in sync" : "catching up";
+    return { node: nodeName(node), state, lagMs: Math.round(lagMs), error };
+  });
+  return {
+    wantedCopies: settings()!.copies,
+    minCopies: minCopiesOf(owner.record, settings()!),
+    copies: [
+      { node: nodeName(owner.ports.nodeId()), state: "owner", lagMs: 0, error: null },
+      ...others.sort((one, other) => one.node.localeCompare(other.node)),
+    ],
+    fileCount: files.length,
+    bytes: files.reduce((total, { bytes }) => total + bytes, 0),
+    files: files.toSorted((one, other) => other.bytes - one.bytes).slice(0, LISTED_FILES_MAX),
+    unprotected: owner.capture.unprotected.slice(0, LISTED_FILES_MAX),
+  };
+}
+
+/** The service may change the folder meanwhile. */
+async function listFiles(folder: string): Promise<DataFile[]> {
+  const sizes = new Map<string, number>();
+  for (let paths: string[] = orElse(() => readdirSync(folder), []), count = 1; paths.length > 0; count++) {
+    const path = paths.pop()!;
+    const found = orElse(() => lstatSync(join(folder, path)), undefined);
+    if (found?.isFile() && !isCellFile(path, false)) sizes.set(path, found.size);
+    for (const name of found?.isDirectory() ? orElse(() => readdirSync(join(folder, path)), []) : []) {
+      paths.push(`${path}/${name}`);
+    }
+    if (count % ENTRIES_PER_TURN === 0) await new Promise(setImmediate);
+  }
+  return [...sizes].filter(([path]) => !sizes.has(/^(.*)-(?:wal|shm|journal)$/.exec(path)?.[1] ?? ""))
+    .map(([path, bytes]) => ({ path, bytes: bytes + (sizes.get(`${path}-wal`) ?? 0) }));
+}

@@ -1,0 +1,66 @@
+import { CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { connectStore, KEY_PREFIX } from "../../cluster/fleet/exactly_one/mod.ts";
+import type { OwnerRecord, RecordStore } from "../../data/replication/mod.ts";
+import { isSilence, type StoreClient } from "../../store/client/mod.ts";
+
+const REQUEST_MS_MAX = 2 * SECOND;
+
+/** The records of all services in the Raft store, over one client. They lie below the keys of the leases, so one rule admits both. */
+export class RaftRecords {
+  #client: Promise<StoreClient> | undefined;
+
+  of(service: string): RecordStore {
+    const key = `${KEY_PREFIX}${service}/data`;
+    return {
+      read: () =>
+        this.#ask(async (client) => {
+          const item = await client.ask("read", { key }, REQUEST_MS_MAX);
+          // The name is read second. If the store is replaced in between, the record then counts as one from a snapshot.
+          const { group } = await client.ask("identify", undefined, REQUEST_MS_MAX);
+          if (group === undefined) throw new CellError("UNAVAILABLE", "the store is starting");
+          return {
+            store: group,
+            record: item ? parseRecord(key, item.value) : undefined,
+            revision: item?.mod_revision ?? 0,
+          };
+        }),
+      swap: (revision, record) =>
+        this.#ask(async (client) => {
+          const answer = await client.ask("txn", {
+            if: [revision === 0 ? { key, exists: false } : { key, mod_revision: revision }],
+            then: [{ op: "write", key, value: JSON.stringify(record) }],
+          }, REQUEST_MS_MAX);
+          return answer.succeeded ? answer.revision : undefined;
+        }),
+    };
+  }
+
+  close(): void {
+    void this.#client?.then((client) => client.close()).catch(() => {});
+    this.#client = undefined;
+  }
+
+  /** Throws UNAVAILABLE whenever no store answers. */
+  async #ask<T>(work: (client: StoreClient) => Promise<T>): Promise<T> {
+    const client = await (this.#client ??= connectStore()).catch((cause: unknown) => {
+      this.#client = undefined;
+      throw new CellError("UNAVAILABLE", toCellError(cause).message, { cause });
+    });
+    return await work(client).catch((cause: unknown) => {
+      throw isSilence(cause) ? new CellError("UNAVAILABLE", toCellError(cause).message, { cause }) : cause;
+    });
+  }
+}
+
+function parseRecord(key: string, value: unknown): OwnerRecord {
+  try {
+    const record = JSON.parse(String(value)) as OwnerRecord;
+    const texts = [record.store, record.dataId, record.owner, ...record.inSync.flatMap(({ id, node }) => [id, node])];
+    if (texts.every((text) => typeof text === "string") && [record.epoch, record.history].every(Number.isSafeInteger)) {
+      return record;
+    }
+  } catch {
+    // The error below names the key.
+  }
+  throw new CellError("DATA_LOSS", `the store's key ${key} was overwritten. Delete it, then run cell data takeover`);
+}
