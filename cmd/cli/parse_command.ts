@@ -10,7 +10,7 @@ export async function parse(command: AnyCommand, args: readonly string[]): Promi
   const names = command.commands.map((action) => action.name());
   const [first = ""] = args;
   const action = names.includes(first) ? first : undefined;
-  if (names.length > 0 && action === undefined && isWord(first)) {
+  if (names.length > 0 && command.registeredArguments.length === 0 && action === undefined && isWord(first)) {
     throw new UsageError(`expected ${names.join(", ")}; found "${first}".${didYouMeanWord(first, names)}`);
   }
   const help: string[] = [];

@@ -9,7 +9,7 @@ import type { ReplicaPorts } from "./ports.ts";
 /** The pauses between two steps: of a chosen node, of one with an owner or a service, and of one whose service is removed. */
 const CHOSEN_STEP_MS = 250 * MS;
 const STEP_MS = 2 * SECOND;
-const UNUSED_STEP_MS = 60 * SECOND;
+const UNUSED_STEP_MS = 15 * SECOND;
 const PROCESS_POLL_MS = 10 * MS;
 /** A follower compares its files with their checksums this often, and whenever it is chosen. */
 const VERIFY_MS = 1 * DAY;
