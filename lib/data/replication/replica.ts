@@ -31,6 +31,8 @@ export class Replica {
   mayRun: boolean;
   /** Why this copy may not become the owner, as far as it knows. */
   problem: string | undefined;
+  /** The copy that `problem` is about. A new or damaged one has another id. */
+  #judgedId: string | undefined;
   #placement: Placement;
   /** Whether the folder is that of an owner, and may have lost writes that were not synced. */
   #hasCrashed: boolean;
@@ -49,6 +51,7 @@ export class Replica {
     const wasOwner = ports.disk.state?.role === "owner";
     this.wantsLease = this.mayRun = wasOwner && isResumed;
     this.#placement = this.mayRun ? "chosen" : "elsewhere";
+    this.#judgedId = ports.disk.state?.id;
     this.#hasCrashed = wasOwner && !isResumed;
     this.#verifiedAtMs = ports.clock.steadyMs();
     this.follower = new Follower(ports, () => this.owner?.onLaterEpoch(), () => this.wake());
@@ -61,11 +64,12 @@ export class Replica {
 
   /** What gossip tells placement. It may be outdated, so it decides nothing. */
   get hint(): { epoch: number; state: "owner" | "ready" | "behind" | "detached" } | undefined {
-    const { role, epoch = 0 } = this.ports.disk.state ?? {};
+    const { id, role, epoch = 0 } = this.ports.disk.state ?? {};
     if (role === undefined) return undefined;
     if (role === "detached") return { epoch, state: role };
     if (role === "follower" && this.follower.hasOwner && this.follower.isInSync) return { epoch, state: "ready" };
-    return { epoch, state: this.problem !== undefined ? "behind" : role === "follower" ? "ready" : "owner" };
+    if (this.problem !== undefined || (role === "follower" && id !== this.#judgedId)) return { epoch, state: "behind" };
+    return { epoch, state: role === "follower" ? "ready" : "owner" };
   }
 
   /** Runs until `close`. Never throws. */
@@ -171,7 +175,9 @@ export class Replica {
   async #stepUnchosen(): Promise<void> {
     const { disk, store } = this.ports;
     if (disk.state === undefined) return;
-    if (this.follower.hasOwner && this.follower.isInSync) return void (this.problem = undefined);
+    if (this.follower.hasOwner && this.follower.isInSync) {
+      return void ([this.problem, this.#judgedId] = [undefined, disk.state.id]);
+    }
     const stored = await store.read();
     this.#mayOwn(stored);
     const { id, role, history, epoch } = disk.state;
@@ -206,6 +212,7 @@ export class Replica {
 
   #mayOwn(stored: StoredRecord): boolean {
     const { state } = this.ports.disk;
+    this.#judgedId = state?.id;
     if (state !== undefined && state.role !== "detached" && !this.ports.disk.isIntact()) {
       this.problem = "its folder was deleted or replaced, or its disk is away";
     } else if (state?.epoch === this.#supersededEpoch) this.problem = "another node has taken the data over";
