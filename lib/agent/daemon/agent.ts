@@ -95,11 +95,12 @@ export class Agent implements Role {
       log,
     });
     this.#services = new LocalServices(store, supervisor, roles, log);
+    const parts = this.#parts(heldBack);
+    // This comes first: until `serving`, a tick of the supervisor would drain an adopted worker as unwanted.
+    await this.#kept!.leases.prepare();
     for (const worker of workers) supervisor.adopt(worker, sandboxes);
     this.#leaving = leaving;
     if (isResumed(host.claim)) void reapInheritedChildren(supervisor.processes.launcherPids());
-    const parts = this.#parts(heldBack);
-    await this.#kept!.leases.prepare();
     return parts;
   }
 

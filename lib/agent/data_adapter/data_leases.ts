@@ -47,7 +47,7 @@ export class DataLeases {
     });
   }
 
-  /** Goes on with the leases and the copies of the agent before this one. To be awaited before the first worker starts. */
+  /** Loads the code if the home has copies. To be awaited before `begin`. */
   async prepare(): Promise<void> {
     if (existsSync(copiesFolder())) await this.load();
   }
