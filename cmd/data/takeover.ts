@@ -21,14 +21,13 @@ export function takeoverCommand(): AnyCommand {
     examples: [["cell data takeover orders", "says what may be lost, and asks"]],
   })
     .argument("<service>", "a service with [cell.data]", parseDeployedName)
+    .option("--from <node>", "take the copy of this node")
     .option("--yes", "do not ask")
-    .action(async (service, { yes }, command) => {
-      const survey = await surveyData(service);
-      assertNeeded(service, survey);
+    .action(async (service, { from, yes }, command) => {
+      const survey = await chosenFirst(service, from);
       await confirm(consequencesOf(service, survey), yes);
       // The user may have taken a while.
-      const now = await surveyData(service);
-      assertNeeded(service, now);
+      const now = await chosenFirst(service, from);
       const { node, nodeId } = now.nodes[0]!;
       if (nodeId !== survey.nodes[0]!.nodeId) {
         throw new CellError("ABORTED", `${node} has the furthest copy by now. Nothing was changed`);
@@ -43,6 +42,27 @@ export function takeoverCommand(): AnyCommand {
       if ("json" in command.optsWithGlobals()) await printJson({ service, owner: node });
       say(`${service}: ${node} owns the data`);
     });
+}
+
+/** A survey whose first node is the one to take over. */
+async function chosenFirst(service: string, from: string | undefined): Promise<DataSurvey> {
+  const survey = await surveyData(service);
+  assertNeeded(service, survey);
+  const withCopies = survey.nodes.filter(({ position }) => position !== null);
+  if (from === undefined && new Set(withCopies.map(({ dataId }) => dataId)).size > 1) {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `${nameList(withCopies.map(({ node }) => node))} have different data of ${service}. Choose one: --from NODE`,
+    );
+  }
+  const chosen = survey.nodes.find(({ node }) => node === (from ?? node));
+  if (chosen === undefined) {
+    throw new CellError(
+      "NOT_FOUND",
+      `no node ${from} answers. These do: ${nameList(survey.nodes.map(({ node }) => node))}`,
+    );
+  }
+  return { ...survey, nodes: [...new Set([chosen, ...survey.nodes])] };
 }
 
 function assertNeeded(service: string, { nodes: [furthest], silent }: DataSurvey): void {
@@ -62,12 +82,15 @@ function consequencesOf(service: string, { nodes, silent }: DataSurvey): string 
   const { node, role } = nodes[0]!;
   const away = nameList(silent.map((one) => one.node));
   const source = role === "none"
-    ? `No node that answers has a copy, so ${service} will start on ${node} WITHOUT ITS DATA. cell data restore can then bring a backup back.`
+    ? `${node} has no copy, so ${service} will start there WITHOUT ITS DATA. cell data restore can then bring a backup back.`
     : role === "files"
-    ? `No node that answers has a whole copy. ${service} will start with the files on ${node}, which may be old or damaged.`
-    : `${service} will go on with the copy on ${node}, the furthest of those that answer.`;
+    ? `${node} has no whole copy. ${service} will start with the files there, which may be old or damaged.`
+    : `${service} will go on with the copy on ${node}.`;
   return [
     source,
+    ...nodes.slice(1).filter((other) => other.role !== "none").map((other) =>
+      `${other.node} (${other.role}) will set aside the files in which it differs.`
+    ),
     ...silent.filter(({ isOff }) => !isOff).map(({ node, reason }) =>
       `${node} seems to run, and does not answer: ${reason}`
     ),

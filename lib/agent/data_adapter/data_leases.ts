@@ -91,7 +91,10 @@ export class DataLeases {
   }
 
   problem(service: string): string | undefined {
-    return (this.#hasCopies(service) ? this.#replica(service)?.problem : undefined) ?? this.manager.problem(service);
+    const problem = this.#hasCopies(service) ? this.#replica(service)?.problem : undefined;
+    return problem === undefined
+      ? this.manager.problem(service)
+      : `${problem}. If no other node takes over: cell data takeover ${service}`;
   }
 
   copyOf(service: string): CopyHint | undefined {
@@ -140,7 +143,9 @@ export class DataLeases {
       return void this.load().then((node) => (node.add(service), this.#apply(service)));
     }
     if (!this.#isEnding && this.options.fleet().session !== undefined && (isChosen !== undefined || !isCopied)) {
-      replica?.place(!isCopied ? "unused" : isChosen ? "chosen" : "elsewhere");
+      // The copies stay while a release without the table is on trial.
+      const isOnTrial = replica !== undefined && this.options.fleet().desiredState(service)?.code.phase === "rolling";
+      replica?.place(isCopied && isChosen ? "chosen" : isCopied || isOnTrial ? "elsewhere" : "unused");
     }
     const wantsLease = isCopied || replica?.owner !== undefined ? replica?.wantsLease ?? isChosen : isChosen;
     if (wantsLease !== undefined) this.manager.want(service, wantsLease);

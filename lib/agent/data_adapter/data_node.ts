@@ -99,7 +99,7 @@ export class DataNode implements DataApi {
       disk?.state === undefined || disk.state.role === "detached" || dataSettings(packageManifest(sha256)) !== undefined
     ) return;
     if (replica!.owner !== undefined) throw new CellError("FAILED_PRECONDITION", "its data is still being copied");
-    if (disk.state.role === "follower" && disk.isIntact() && namesIfReadable(folder!).length > 1) {
+    if (disk.state.role !== "released" && disk.isIntact() && namesIfReadable(folder!).length > 1) {
       const advice =
         `Deploy it with [cell.data], or on the node that owned the data. To start without files here, move ${folder} away`;
       throw new CellError("FAILED_PRECONDITION", `this node has a copy of its data, which may be outdated. ${advice}`);
@@ -157,6 +157,10 @@ export class DataNode implements DataApi {
         fleet().session?.core.spreader.isListening === false && fleet().desiredState(service)
           ? fleet().copyNodes(service, count, current)
           : current,
+      hasLiveCopy: (node) => {
+        const report = fleet().plan(service)?.reports.get(node);
+        return report?.isFresh === true && (report.status.copy?.state ?? "behind") !== "behind";
+      },
       fence: () => leases.fenceOf(service),
       isLeaseIdle: () => leases.isIdle(service),
       isRunning: () =>

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { counted, orElse } from "../../base/mod.ts";
 import { isCellFile } from "../../data/changes/mod.ts";
 import type { FolderCopy } from "../../data/copy/mod.ts";
-import { minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
+import { counterOfOwner, minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
 import type { DataSettings } from "../../project/package/mod.ts";
 import type { CopyStatus, DataFile, NodeDataStatus, OwnedDataStatus } from "../../service/agent_api/mod.ts";
 
@@ -29,8 +29,12 @@ export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<Nod
   const files = followed === undefined ? await listFiles(copy.folder) : [];
   const { epoch = 0, fence = 0, role } = disk.state ?? {};
   const wasOwner = role !== "follower" && disk.isIntact();
-  // An owner that has not released the data may have lost writes that the followers of its epoch have.
-  const own = { epoch, counter: role === "owner" && !replica.owner ? 0 : Number.MAX_SAFE_INTEGER, checksum: "" };
+
+  const own = {
+    epoch,
+    counter: disk.state && !replica.owner ? counterOfOwner(disk.state) : Number.MAX_SAFE_INTEGER,
+    checksum: "",
+  };
   return {
     node,
     role: replica.owner
@@ -44,6 +48,7 @@ export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<Nod
       : "none",
     epoch,
     fence,
+    dataId: disk.state?.dataId ?? null,
     position: wasOwner ? own : followed ?? null,
     problem: replica.problem ?? null,
     warnings: dataWarnings(copy),

@@ -3,8 +3,8 @@ import { type Change, decodeChanges, encodeChanges } from "./change.ts";
 
 /** The block of a file that is no database. It is larger than any page, so the size of its blocks tells a database. */
 export const PLAIN_BLOCK_BYTES = 128 * KIB;
-/** A database of 256 GiB with the usual pages. */
-const BLOCKS_MAX = 2 ** 26;
+/** Of one table: 128 GiB of databases with the usual pages, and 256 MiB of memory. */
+const BLOCKS_MAX = 2 ** 25;
 const PIECE_BYTES = 256 * KIB;
 const SQLITE_MAGIC = "SQLite format 3\0";
 
@@ -38,6 +38,7 @@ export function hashBlock(bytes: Uint8Array, index: number): bigint {
 export class FileTable {
   readonly #entries = new Map<string, TableEntry>();
   #checksum = 0n;
+  #blocks = 0;
 
   /** Reads the pieces of `encode`. Throws MalformedError. */
   static decode(pieces: readonly Uint8Array[]): FileTable {
@@ -68,6 +69,9 @@ export class FileTable {
     const before = this.#entries.get(path);
     if (change.kind === "write") return this.#write(before, change);
     if (before !== undefined && before.kind !== change.kind) this.#remove(before);
+    if (this.#blocks - blockCount(this.#entries.get(path)) + blockCount(change) > BLOCKS_MAX) {
+      throw new MalformedError(`with ${JSON.stringify(path)} the folder has more than ${BLOCKS_MAX} pages and blocks`);
+    }
     if (change.kind === "file") this.set(resized(before, change));
     else if (change.kind === "link") this.set(change);
     else if (change.kind === "folder") this.set({ kind: "folder", path });
@@ -77,6 +81,7 @@ export class FileTable {
   set(entry: TableEntry): void {
     const before = this.#entries.get(entry.path);
     this.#checksum ^= (before === undefined ? 0n : hashEntry(before)) ^ hashEntry(entry);
+    this.#blocks += blockCount(entry) - blockCount(before);
     this.#entries.set(entry.path, entry);
   }
 
@@ -125,13 +130,14 @@ export class FileTable {
     const below = top.kind === "folder" ? this.#entries.values().filter(({ path }) => path.startsWith(prefix)) : [];
     for (const entry of [top, ...below]) {
       this.#checksum ^= hashEntry(entry);
+      this.#blocks -= blockCount(entry);
       this.#entries.delete(entry.path);
     }
   }
 }
 
-function blockCount({ size, blockBytes }: Pick<FileEntry, "size" | "blockBytes">): number {
-  return Math.ceil(size / blockBytes);
+function blockCount(entry: Change | undefined): number {
+  return entry?.kind === "file" ? Math.ceil(entry.size / entry.blockBytes) : 0;
 }
 
 function hashEntry(entry: TableEntry): bigint {
@@ -141,7 +147,7 @@ function hashEntry(entry: TableEntry): bigint {
 
 function resized(before: TableEntry | undefined, change: Extract<Change, { kind: "file" }>): FileEntry {
   const count = blockCount(change);
-  if (count > BLOCKS_MAX) throw new MalformedError(`${JSON.stringify(change.path)} has more than ${BLOCKS_MAX} blocks`);
+
   if (before?.kind !== "file" || before.blockBytes !== change.blockBytes) {
     return { ...change, hashes: new BigUint64Array(count), sum: 0n };
   }

@@ -1,4 +1,5 @@
 import {
+  chmodSync,
   closeSync,
   constants,
   fchmodSync,
@@ -7,7 +8,9 @@ import {
   lstatSync,
   mkdirSync,
   openSync,
+  readdirSync,
   rmSync,
+  type Stats,
   symlinkSync,
   writeSync,
 } from "node:fs";
@@ -82,7 +85,7 @@ export class FolderWriter implements Disposable {
     if (this.#open?.path === path) return this.#open.fd;
     this.#close();
     this.#makeFolder(dirname(path));
-    if (!lstatSync(join(this.folder, path), { throwIfNoEntry: false })?.isFile()) this.#remove(path);
+    if (!this.#writable(path)?.isFile()) this.#remove(path);
     this.#open = {
       path,
       fd: openSync(join(this.folder, path), O_WRONLY | O_CREAT | O_NOFOLLOW, OWNER_READS_AND_WRITES),
@@ -106,7 +109,17 @@ export class FolderWriter implements Disposable {
   #isFolder(path: string): boolean {
     if (path === ".") return true;
     return this.#isFolder(dirname(path)) &&
-      lstatSync(join(this.folder, path), { throwIfNoEntry: false })?.isDirectory() === true;
+      this.#writable(path)?.isDirectory() === true;
+  }
+
+  /** The status of a path. The service may have made it read-only while it ran on this node, so that is undone. */
+  #writable(path: string): Stats | undefined {
+    const found = lstatSync(join(this.folder, path), { throwIfNoEntry: false });
+    const needed = found?.isDirectory() ? 0o700 : found?.isFile() ? OWNER_READS_AND_WRITES : 0;
+    if (found !== undefined && (found.mode & needed) !== needed) {
+      chmodSync(join(this.folder, path), found.mode | needed);
+    }
+    return found;
   }
 
   #makeFolder(path: string): void {
@@ -117,6 +130,9 @@ export class FolderWriter implements Disposable {
   }
 
   #remove(path: string): void {
+    for (const name of this.#writable(path)?.isDirectory() ? readdirSync(join(this.folder, path)) : []) {
+      this.#remove(join(path, name));
+    }
     rmSync(join(this.folder, path), { recursive: true, force: true });
     this.#unsynced.add(dirname(path));
   }

@@ -1,6 +1,6 @@
-import { closeSync, constants, lstatSync, openSync, readdirSync, readlinkSync, readSync } from "node:fs";
+import { accessSync, closeSync, constants, lstatSync, openSync, readdirSync, readlinkSync, readSync } from "node:fs";
 import { basename, join } from "node:path";
-import { orElse } from "../../base/mod.ts";
+import { orElse, succeeds } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { isLinkIntoPackage } from "../../project/package/mod.ts";
 import { isInnerPath, WRITE_BYTES_MAX } from "./change.ts";
@@ -23,6 +23,8 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
     // A name that is no UTF-8 is not found under its decoded form.
     const found = isInnerPath(path) ? lstatSync(absolute, { throwIfNoEntry: false }) : undefined;
     if (found === undefined || isCellFile(absolute, found.isSymbolicLink())) continue;
+    // Such as lost+found of a disk that is mounted here.
+    if (!found.isSymbolicLink() && !succeeds(() => accessSync(absolute, constants.R_OK))) continue;
     const entry = known?.entries.get(path);
     if (found.isSymbolicLink()) table.apply({ kind: "link", path, target: readlinkSync(absolute) });
     else if (found.isDirectory()) {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from "bun:test";
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Random } from "../../base/sim/mod.ts";
@@ -136,4 +136,20 @@ test("a discarded follower leaves nothing", async () => {
   await commit(copy, file("a", "1"));
   await copy.discard(false);
   expect([readdirSync(folder), readdirSync(join(root, "meta")), opened().state]).toEqual([[], [], undefined]);
+});
+
+test("a former owner whose folder was replaced does not pass it for its copy", async () => {
+  const copy = opened();
+  await copy.save({ ...FOLLOWER, role: "released" });
+  rmSync(folder, { recursive: true });
+  copy.detach();
+  expect(opened().state).toBeUndefined();
+});
+
+test("read-only files and folders of a former owner can be changed", async () => {
+  mkdirSync(join(folder, "objects/deep"), { recursive: true });
+  for (const name of ["objects/a", "objects/deep/b"]) writeFileSync(join(folder, name), "old", { mode: 0o444 });
+  for (const name of ["objects/deep", "objects"]) chmodSync(join(folder, name), 0o555);
+  await commit(await following(), [...file("objects/a", "new"), { kind: "remove", path: "objects/deep" }]);
+  expect([readdirSync(join(folder, "objects")), read(folder, "objects/a")]).toEqual([["a"], "new"]);
 });

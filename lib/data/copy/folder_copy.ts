@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { CellError, KeyedMutex, MalformedError, SECOND } from "../../base/mod.ts";
 import { type Capture, foldLogs, openCapture } from "../capture/mod.ts";
 import { decodeChanges, type FileTable, findDamage, FolderWriter, scanFolder } from "../changes/mod.ts";
-import type { CopyDisk, CopyState, Position } from "../replication/mod.ts";
+import { type CopyDisk, type CopyState, counterOfOwner, type Position } from "../replication/mod.ts";
 import { Journal } from "./journal.ts";
 import { newSetAsideName, setAside, setAsideFolders } from "./set_aside.ts";
 import { ID_FILE, idIn, readCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
@@ -61,11 +61,12 @@ export class FolderCopy implements CopyDisk {
     return this.#exclusively(async () => (await this.#load())?.position);
   }
 
-  /** The service is about to run on the files of a former owner, without copies. */
+  /** The service is about to run here without copies. Only the files of a released owner remain its data; others are no copy any more. */
   detach(): void {
-    this.#unload();
     this.#released = undefined;
-    this.#write({ ...this.#stored!, role: "detached", isForced: false });
+    if (this.isIntact() && this.#stored!.role === "released") {
+      this.#write({ ...this.#stored!, role: "detached", isForced: false });
+    } else this.#forget();
   }
 
   save(state: CopyState): Promise<void> {
@@ -79,9 +80,13 @@ export class FolderCopy implements CopyDisk {
     return this.#exclusively(async () => {
       const before = this.isIntact() ? this.#stored : undefined;
       const follower = await this.#load();
+      const isSameHistory = before?.history === state.history && before.role !== "detached";
+      // A former owner's checksum also covers excluded files, so it may differ although the new owner has everything.
+      const isHandedOver = isSameHistory && performance.now() < (this.#released?.untilMs ?? 0);
       const table = follower?.table ?? await this.#scanFormerOwner();
-      const isDiverged = setAsideUnless !== undefined && setAsideUnless !== table.checksum && table.entries.size > 0;
-      const kind = before?.role === "owner" && before.history === state.history ? "tail" : "diverged";
+      const isDiverged = !isHandedOver && setAsideUnless !== undefined && setAsideUnless !== table.checksum &&
+        table.entries.size > 0;
+      const kind = isSameHistory ? "tail" : "diverged";
       const setAsideIn = before?.setAsideIn ??
         (isDiverged ? newSetAsideName(this.options.metaFolder, kind) : undefined);
       if (follower !== undefined) this.#write({ ...this.#stored, ...state, id: this.#stored!.id, setAsideIn });
@@ -89,7 +94,7 @@ export class FolderCopy implements CopyDisk {
         // Files stay a consistent state until the first batch is whole. Only an empty folder is filled without the journal.
         const hasFiles = table.entries.size > 0 || before?.id === state.id;
         const position = hasFiles
-          ? { epoch: before?.epoch ?? 0, counter: Number.MAX_SAFE_INTEGER, checksum: table.checksum }
+          ? { epoch: before?.epoch ?? 0, counter: before ? counterOfOwner(before) : 0, checksum: table.checksum }
           : undefined;
         this.#write({ ...state, position, journalSalt: newSalt(), setAsideIn });
         this.#loaded = { ...this.#openFiles(), table, position, hasSession: false };
@@ -189,12 +194,17 @@ export class FolderCopy implements CopyDisk {
         }
         log("other nodes have all its copies, so this node has given up its own");
       }
-      this.#unload();
-      for (const path of [join(metaFolder, "journal"), join(metaFolder, "state.json"), join(folder, ID_FILE)]) {
-        rmSync(path, { force: true });
-      }
-      this.#stored = undefined;
+      this.#forget();
     });
+  }
+
+  #forget(): void {
+    const { folder, metaFolder } = this.options;
+    this.#unload();
+    for (const path of [join(metaFolder, "state.json"), join(metaFolder, "journal"), join(folder, ID_FILE)]) {
+      rmSync(path, { recursive: true, force: true });
+    }
+    this.#stored = undefined;
   }
 
   /** After a failure the memory may differ from the disk, so the next call loads the copy again. */

@@ -1,4 +1,4 @@
-import { closeSync, constants, mkdirSync, openSync, readSync } from "node:fs";
+import { closeSync, constants, mkdirSync, openSync, readSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { orElse } from "../../base/mod.ts";
 import { HERE_SUFFIX, readJson, writeJson } from "../../host/home/mod.ts";
@@ -33,6 +33,7 @@ export function writeCopyState(metaFolder: string, dataFolder: string, state: St
     for (const folder of [dirname(metaFolder), dirname(dirname(metaFolder))]) syncPath(folder);
   }
   if (idIn(dataFolder) !== state.id) {
+    rmSync(join(dataFolder, ID_FILE), { recursive: true, force: true });
     replaceFile(join(dataFolder, ID_FILE), state.id);
     syncPath(dirname(dataFolder));
   }

@@ -8,7 +8,10 @@ export const SLOW_MS = 2 * SECOND;
 /** An idle link is tested this often. */
 export const HEARTBEAT_MS = 4 * SECOND;
 const PIECE_BYTES = 256 * KIB;
+/** A batch with removals waits so long. It goes on waiting while each such time brings many more, up to a limit. */
 const REMOVAL_DELAY_MS = 20 * MS;
+const MASS_REMOVALS = 16;
+const REMOVAL_MS_MAX = 5 * SECOND;
 const RETRY_MS_MIN = 100 * MS;
 const RETRY_MS_MAX = 2 * SECOND;
 
@@ -120,7 +123,7 @@ export class CopyLink {
     const { owner } = this;
     const [counter, beganAtMs] = [owner.ticket, this.#nowMs()];
     const pieces: Uint8Array[] = [];
-    let [bytes, hasChanges, hasRemovals, isSending] = [0, this.#synced === 0, false, false];
+    let [bytes, reads, removals, hasChanges, isSending] = [0, 0, 0, this.#synced === 0, false];
     const send = async (checksum: string): Promise<void> => {
       if (this.#isClosed) throw new CellError("CANCELLED", "the link is closed");
       this.#owesSinceMs ??= this.#nowMs();
@@ -135,13 +138,17 @@ export class CopyLink {
       [isSending, this.answeredAtMs] = [false, this.#nowMs()];
     };
     try {
-      for await (const changes of reader.read()) {
-        pieces.push(encodeChanges(changes));
-        hasChanges = true;
-        hasRemovals ||= changes.some(({ kind }) => kind === "remove");
-        if ((bytes += pieces.at(-1)!.length) >= PIECE_BYTES) await send("");
-      }
-      if (hasRemovals) await this.#assertFolderStays();
+      do {
+        removals = 0;
+        for await (const changes of reader.read()) {
+          pieces.push(encodeChanges(changes));
+          hasChanges = true;
+          removals += changes.filter(({ kind }) => kind === "remove").length;
+          if ((bytes += pieces.at(-1)!.length) >= PIECE_BYTES) await send("");
+        }
+        if (removals > 0) await this.#assertFolderStays();
+        // A second read shows whether the removals go on.
+      } while (removals >= (++reads === 1 ? 1 : MASS_REMOVALS) && this.#nowMs() - beganAtMs < REMOVAL_MS_MAX);
       if (hasChanges || isHeartbeatDue) await send(hasChanges ? reader.table.checksum : "");
     } finally {
       // An error in reading the owner's folder is not the follower's.

@@ -28,7 +28,15 @@ export class Follower implements CopyPeer {
     return this.#mutex.run("", async () => {
       const { disk, clock, randomId } = this.ports;
       const { dataId, history, epoch, fence, startChecksum } = header;
-      if (epoch < (disk.state?.epoch ?? 0)) throw new CellError("ABORTED", "its copy has a later owner");
+      if (disk.state !== undefined && epoch < disk.state.epoch) {
+        if (disk.state.dataId === dataId || disk.state.isForced) {
+          throw new CellError("ABORTED", "its copy has a later owner");
+        }
+        throw new CellError(
+          "FAILED_PRECONDITION",
+          "it has other data of this name: remove the service's folder in copies/ of its home",
+        );
+      }
       this.onOwner();
       if (this.#isPaused || this.ports.isRunning()) throw new CellError("UNAVAILABLE", "the service still runs there");
       const before = disk.isIntact() ? disk.state : undefined;

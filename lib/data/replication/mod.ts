@@ -17,7 +17,14 @@
  * - A copy accepts no batch of an epoch below the highest that it has seen.
  * - Files that may hold writes which the owner lacks are set aside before a batch changes them.
  */
-export { type CopyState, minCopiesOf, type OwnerRecord, type Position, type StoredRecord } from "./owner_record.ts";
+export {
+  type CopyState,
+  counterOfOwner,
+  minCopiesOf,
+  type OwnerRecord,
+  type Position,
+  type StoredRecord,
+} from "./owner_record.ts";
 export type { Owner } from "./owner.ts";
 export type { CopyDisk, CopyMessage, CopyPeer, RecordStore, ReplicaPorts, SessionHeader } from "./ports.ts";
 export { Replica } from "./replica.ts";

@@ -210,6 +210,7 @@ export class Owner implements LinkOwner {
       await clock.wait(untilMs - clock.steadyMs(), this.#progressed, this.#progressed.count);
     }
     if (!this.#hasAllWrites(next) || this.#isClosed || !disk.isIntact()) return void (this.#possible = before);
+    await disk.save({ ...disk.state!, isSynced: needsOwnSync(next) });
     const revision = this.store === undefined ? 0 : await this.store.swap(this.revision, next);
     if (revision === undefined) return await this.#readRevision();
     if (!isSame(next.inSync, this.record.inSync)) {

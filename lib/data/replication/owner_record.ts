@@ -52,6 +52,8 @@ export interface CopyState extends Pick<OwnerRecord, "dataId" | "history" | "epo
   readonly role: "follower" | "owner" | "released" | "detached";
   /** Whether a user has made it the owner, and the store does not say so yet. */
   readonly isForced: boolean;
+  /** Of an owner: whether it syncs its own disk for each write. A takeover by hand then prefers it, also after a crash. */
+  readonly isSynced?: boolean;
 }
 
 /** The number of in-sync copies that a write needs. */
@@ -66,6 +68,11 @@ export function minCopiesOf(
 /** Whether the owner syncs its own disk for each write: if it may go on after a crash, or only one other disk has the write. */
 export function needsOwnSync({ inSync, hasUnprotected }: OwnerRecord): boolean {
   return inSync.length < 3 || hasUnprotected;
+}
+
+/** The rank of a former owner among the followers of its epoch: the first, unless a crash may have cost it writes. */
+export function counterOfOwner({ role, isSynced }: CopyState): number {
+  return role === "owner" && !isSynced ? 0 : Number.MAX_SAFE_INTEGER;
 }
 
 /** Why a copy may not become the owner; undefined if it may. `state` is undefined for a folder that is no copy. */

@@ -62,7 +62,7 @@ export interface CopyDisk {
   verify(): Promise<void>;
   /** Becomes the owner's folder. `checksum` is empty unless it was a follower's. Throws if the copy turns out to be damaged. */
   own(state: CopyState, onChange: () => void): Promise<{ capture: Capture; checksum: string }>;
-  /** Syncs the folder of an owner whose program has ended. `table` describes it, if that is known. */
+  /** Ends an ownership whose files are synced. `table` describes it, if that is known. */
   release(table: FileTable | undefined): Promise<void>;
   /** Deletes the copy, or sets its files aside. */
   discard(keepsFiles: boolean): Promise<void>;
@@ -80,6 +80,8 @@ export interface ReplicaPorts {
   settings(): Pick<DataSettings, "copies" | "minCopies"> | undefined;
   /** The nodes that should have a copy, this one included. */
   wantedNodes(count: number, current: readonly string[]): readonly string[];
+  /** Whether a node lives, and says that its copy is current. */
+  hasLiveCopy(node: string): boolean;
   /** The fence of the lease, while this node has it. */
   fence(): number | undefined;
   /** Whether this node neither has the lease nor is giving it back. */

@@ -78,3 +78,19 @@ test("a restart of the owner's agent leaves the worker running", async () => {
   expect(await takesWrites(world)).toBe(true);
   expect(ann.worker).toBe(worker!);
 });
+
+test("a damaged copy stays while its owner is dead", async () => {
+  const { world, ann, bob } = await started(2);
+  world.settings.copies = 2;
+  await world.run(2 * SECOND);
+  ann.cutPower();
+  bob.platter.isDamaged = true;
+  expect([await takesWrites(world), bob.platter.rows.isSupersetOf(world.answered)]).toEqual([false, true]);
+});
+
+test("a node with later data of the same name does not end the owner", async () => {
+  const { world, bob } = await started(4);
+  world.node("dan").platter.state = { ...bob.platter.state!, id: "other", dataId: "other", epoch: 10 ** 9 };
+  bob.cutPower();
+  expect([await takesWrites(world), world.owner?.id]).toEqual([true, "ann"]);
+});

@@ -3,7 +3,7 @@ import { type Claim, claim, force, forcedClaim, recordDetachment, recordTakeover
 import { SLOW_MS } from "./copy_link.ts";
 import { Follower } from "./follower.ts";
 import { notOwner, Owner, SYNC_MS_MAX } from "./owner.ts";
-import { type CopyState, type StoredRecord, whyNoOwner } from "./owner_record.ts";
+import { type CopyState, needsOwnSync, type StoredRecord, whyNoOwner } from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
 
 /** The pauses between two steps: of a chosen node, of one with an owner or a service, and of one whose service is removed. */
@@ -119,7 +119,7 @@ export class Replica {
     await this.#withoutOwner(async () => {
       const { disk } = this.ports;
       if (disk.state?.role !== "released" || disk.state.epoch !== epoch) throw notOwner();
-      // If the work is interrupted, the node recovers from the other copies.
+      // If the work is interrupted, the node recovers from another copy if there is one.
       this.#hasCrashed = true;
       await disk.save({ ...disk.state, role: "owner" });
       await work();
@@ -185,8 +185,11 @@ export class Replica {
       return this.#placement === "unused" ? await recordDetachment(this.ports, stored) : undefined;
     }
     const { record } = stored;
+    // An outdated or damaged copy may be the last one that is left.
     const isSurplus = record?.isComplete && record.store === stored.store && record.epoch >= epoch &&
-      !record.inSync.some((copy) => copy.id === id);
+      record.inSync.every((copy) =>
+        copy.id !== id && copy.node !== this.ports.nodeId() && this.ports.hasLiveCopy(copy.node)
+      );
     if (!isSurplus || this.follower.hasOwner || this.ports.isRunning()) return;
     using _paused = await this.follower.pause();
     // A session may have begun since the store was read.
@@ -214,7 +217,7 @@ export class Replica {
     const { state } = this.ports.disk;
     this.#judgedId = state?.id;
     if (state !== undefined && state.role !== "detached" && !this.ports.disk.isIntact()) {
-      this.problem = "its folder was deleted or replaced, or its disk is away";
+      this.problem = "its folder or the file .copy.here in it was deleted or replaced, or its disk is away";
     } else if (state?.epoch === this.#supersededEpoch) this.problem = "another node has taken the data over";
     else {this.problem = whyNoOwner(
         stored,
@@ -238,7 +241,7 @@ export class Replica {
     const { dataId, history, epoch, owner: id } = record;
     const isForced = revision === undefined;
     const opened = await disk.own(
-      { id, dataId, history, epoch, fence, role: "owner", isForced },
+      { id, dataId, history, epoch, fence, role: "owner", isForced, isSynced: needsOwnSync(record) },
       () => this.owner?.nextTicket(),
     );
     using capture = opened.capture;
@@ -291,8 +294,10 @@ export class Replica {
     }
     await onEnd();
     const table = owner.close();
-    owner.capture[Symbol.dispose]();
     if (!disk.isIntact()) return;
+    // If this fails, the role stays "owner", and a power cut counts as a crash.
+    await owner.capture.syncToDisk();
+    owner.capture[Symbol.dispose]();
     await disk.release(isSynced ? table : undefined);
     if (isSynced && this.#task === undefined) await owner.markReleased();
   }

@@ -36,6 +36,8 @@ export interface NodeDataStatus {
   /** The highest epoch and fence that the node knows. */
   epoch: number;
   fence: number;
+  /** Copies with different ids are of different data, and their positions cannot be compared. */
+  dataId: string | null;
   /** Of two copies, the one with the greater epoch is further, and then the one with the greater counter. */
   position: { epoch: number; counter: number; checksum: string } | null;
   /** Why its copy does not take over by itself. */

@@ -88,7 +88,6 @@ export class SimulatedDisk implements CopyDisk {
 
   release(): Promise<void> {
     return this.#write(() => {
-      this.platter.sync();
       this.platter.state = { ...this.state!, role: "released" };
     });
   }

@@ -137,6 +137,7 @@ export class SimulatedNode {
       settings: () => world.settings,
       wantedNodes: (count) =>
         [...new Set([this.id, ...world.nodes.filter(({ replica }) => replica).map(({ id }) => id)])].slice(0, count),
+      hasLiveCopy: (id) => (world.node(id).replica?.hint?.state ?? "behind") !== "behind",
       fence: () => this.#fence,
       isLeaseIdle: () => this.#permit === undefined,
       isRunning: () => this.worker !== undefined,
