@@ -3,6 +3,7 @@
  *
  *     changes/      changes of files as values: their encoding, their checksums, and how they are applied to a folder
  *     capture/      finds the changes that a running program makes to its databases and files
+ *     gate/         holds a worker's output back until the copies have its writes
  *     replication/  who owns the data, and when a write counts; it has no I/O of its own
  *     copy/         a node's copy on its disk, with its journal
  *

@@ -78,7 +78,7 @@ export {
   writeError,
   writeTraceparent,
 } from "./call_conventions/mod.ts";
-export { DeadPeerDetector, PushedStream } from "./connection/mod.ts";
+export { DeadPeerDetector, type OutputHold, outputHold, PushedStream, setOutputHold } from "./connection/mod.ts";
 export { LatencyHistogram, serverLatencySummary } from "./stats/mod.ts";
 export {
   createServer,

@@ -11,6 +11,7 @@
  */
 export { CellError } from "../../lib/base/mod.ts";
 export { EventHandler, ResourceRequirements, ShardBy } from "../decorators.ts";
+export { durable } from "../durable.ts";
 export { event, mockEvent } from "./portable_event.ts";
 export { macro } from "../macro.ts";
 export { method } from "../method_options.ts";

@@ -5,6 +5,7 @@ import { home, initHome, type InitResult, keysDirectory, restrictSecretFiles, st
 import { BridgeProcesses, ReachRpcHandler } from "../socket_bridge/mod.ts";
 import type { Role, RoleHost } from "../../service/role/mod.ts";
 import { findWorkers, Supervisor } from "../supervisor/mod.ts";
+import { SyncService } from "../data_adapter/mod.ts";
 import { DomainsAdapter } from "./domains_adapter.ts";
 import { EventHubAdapter } from "./event_hub_adapter.ts";
 import { FleetWiring, heldBackOf } from "../fleet_adapter/mod.ts";
@@ -134,6 +135,7 @@ export class Agent implements Role {
       events.methods,
       new ClusterService(this.#cluster),
       new ServiceTrustService(this.services.supervisor, this.#cluster, this.#home!.id),
+      new SyncService(this.services.supervisor, (service, fence) => this.#kept!.leases.sync(service, fence)),
       new AuthorityService(this.#cluster),
       new ReachRpcHandler(this.#bridges),
     );

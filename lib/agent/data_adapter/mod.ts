@@ -3,3 +3,4 @@
  * service loads. `DataNode` runs a `Replica` for each service of which this node has, or is to have, a copy.
  */
 export { DataLeases } from "./data_leases.ts";
+export { SyncService } from "./sync_service.ts";

@@ -27,10 +27,11 @@ export interface EnforceLeaseOptions {
 /**
  * Resolves when this process is the only worker of the service on this node, and has arranged its own end before that of the
  * permit. It needs no agent for that, and no free event loop. Throws FAILED_PRECONDITION without a permit for this fence.
+ * The result tells by the clock whether the permit still holds.
  */
 export async function enforceLease(
   { service, fence, isEnding, onLastChance, note }: EnforceLeaseOptions,
-): Promise<void> {
+): Promise<() => boolean> {
   const file = PermitFile.open(service);
   if (file === undefined) throw noLease(service);
   let untilMs = 0;
@@ -58,6 +59,7 @@ export async function enforceLease(
     process.on("exit", killGroup);
     process.kill(process.pid, "SIGTERM");
   }, POLL_MS).unref();
+  return () => bootMs() < untilMs || leftMs() > 0;
 }
 
 /** A worker leads its process group. */

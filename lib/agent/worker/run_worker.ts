@@ -6,11 +6,13 @@ import {
   type Origin,
   originIn,
 } from "../../service/agent_api/mod.ts";
-import { answerWithin } from "../../base/mod.ts";
+import { answerWithin, CellError } from "../../base/mod.ts";
+import type { OutputGate } from "../../data/gate/mod.ts";
 import { claimInstance, markDescendants, markSandboxed, ownFolder, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
 import { LogFile } from "../../host/logs/mod.ts";
 import {
   assertRunsHere,
+  type DataSettings,
   linkFiles,
   openPackage,
   type Package,
@@ -76,18 +78,28 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const guard = guardStart(worker.instance, note, "ends the process");
   const fence = process.env[FENCE_VARIABLE];
   const lease = new AbortController();
-  const untilAllowed = async (species: string): Promise<void> => {
+  let gate: OutputGate | undefined;
+  const untilAllowed = async (species: string, data: DataSettings | undefined): Promise<void> => {
+    if (data !== undefined && fence === undefined) {
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `starting ${worker.service}: it has [cell.data], and this node has no lease`,
+      );
+    }
     if (isHeld) await awaitStartPermission(worker, species);
     if (fence === undefined) return;
     const { enforceLease } = await import("./enforce_lease.ts");
     const noteNow = (line: string): void => (note(line), log.flush());
-    await enforceLease({
+    const hasLease = await enforceLease({
       service: worker.service,
       fence: Number(fence),
       isEnding: signals.isDraining,
       note: noteNow,
       onLastChance: () => lease.abort(),
     });
+    if (data === undefined) return;
+    const { installGate } = await import("../../data/gate/mod.ts");
+    gate = await installGate({ service: worker.service, fence: Number(fence), exclude: data.exclude, hasLease });
   };
   const { service, handlers } = await start(
     worker,
@@ -104,6 +116,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   signals.onServing(service);
   const heartbeat = startHeartbeat(service, worker, log, handlers);
   await service.stopped;
+  await gate?.released();
   heartbeat.stop();
   children.unref();
   await endProcess(service.drainTimeoutMs, note);
@@ -112,7 +125,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
 /** When the code of the service may run. */
 interface StartCondition extends Pick<Signals, "onEarlyStart"> {
   readonly isHeld: boolean;
-  untilAllowed(species: string): Promise<void>;
+  untilAllowed(species: string, data: DataSettings | undefined): Promise<void>;
   /** Aborts when the lease that allowed it is nearly over. */
   readonly leaseEnding: AbortSignal;
 }
@@ -164,8 +177,9 @@ async function start(
     aliases: installed?.aliases,
     publishes: manifest.events?.publishes,
   });
-  const settings = manifest.settings && (await import("./lazy_release_settings.ts")).releaseSettings(manifest);
-  await untilAllowed(schema.species);
+  const parser = manifest.settings && await import("./lazy_release_settings.ts");
+  const settings = parser?.releaseSettings(manifest);
+  await untilAllowed(schema.species, parser?.dataSettings(manifest));
   const startedAtMs = isHeld ? performance.now() : 0;
   prepareTree(opened, threadPreload);
   linkFiles(opened, release, note);

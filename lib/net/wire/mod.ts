@@ -28,7 +28,7 @@ export { CANCEL_LATE, CANCEL_OVERTAKEN, Flag, type Frame, HEADER_BYTES, Kind } f
 export { FrameReader, type FrameSink } from "./frame_reader.ts";
 export { type Gene, geneOf } from "./gene_fingerprint_field.ts";
 export { type Goaway, type GoawayReason, readGoaway, writeGoaway } from "./goaway.ts";
-export { beginFrame, endFrame, GOAWAY_BYTES_MAX, UPGRADE_BYTES_MAX } from "./frame_header.ts";
+export { beginFrame, endFrame, GOAWAY_BYTES_MAX, readHeader, UPGRADE_BYTES_MAX } from "./frame_header.ts";
 export { Cursor, readUint, writeUint } from "./message_pack.ts";
 export { PRIORITIES, type Priority } from "./priority.ts";
 export {

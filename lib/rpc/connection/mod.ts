@@ -12,5 +12,6 @@ export { DeadlineSweep, type Swept, SWEPT_FROM_MS, UNFIXED } from "./deadline_sw
 export { IncomingStream, type IncomingStreamOwner, itemCost } from "./incoming_stream.ts";
 export { KeepAlive, type KeepAliveOwner } from "./keep_alive.ts";
 export { isStreamSource, OutgoingStream, type OutgoingStreamOwner, type StreamSource } from "./outgoing_stream.ts";
+export { type OutputHold, outputHold, setOutputHold } from "./output_hold.ts";
 export { PushedStream } from "./pushed_stream.ts";
 export { SendWindow, WINDOW_PING_ID } from "./send_window.ts";

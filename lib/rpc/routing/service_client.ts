@@ -1,4 +1,6 @@
 import { CellError, hashText, toCellError } from "../../base/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
+import { outputHold } from "../connection/mod.ts";
 import { assertServiceName } from "../../host/home/mod.ts";
 import { createClient, type Fallback, type RpcClient } from "../client/mod.ts";
 import type { Hello, ServerStats } from "../call_conventions/mod.ts";
@@ -292,7 +294,9 @@ export class ServiceClient implements RemoteService {
 
   async #connect(endpoint: Endpoint): Promise<RpcClient> {
     const { schema, callerService, timeoutMs } = this.defaults;
-    return createClient(await endpoint.dial(this.#transport), {
+    const link = await endpoint.dial(this.#transport);
+    const hold = this.service === NUCLEUS ? undefined : outputHold();
+    return createClient(hold?.wrap(link, "client") ?? link, {
       service: this.service,
       ...(schema === undefined ? {} : { schema }),
       ...(callerService === undefined ? {} : { callerService }),

@@ -6,7 +6,7 @@ import type { CallTotals } from "../../net/wire/mod.ts";
 import type { ActiveCall } from "./active_call.ts";
 import { callerOf, type ProcessOrigin } from "./caller_identity.ts";
 import { CallerStatsTable } from "../stats/mod.ts";
-import { DeadlineQueue, DeadlineSweep, UNFIXED } from "../connection/mod.ts";
+import { DeadlineQueue, DeadlineSweep, outputHold, UNFIXED } from "../connection/mod.ts";
 import { TimeSlicer } from "../admission/mod.ts";
 import {
   type LoadReport,
@@ -159,7 +159,8 @@ export class Server implements RpcServer, LoadReport {
     return Math.round(performance.now() - this.steadyStartMs);
   }
 
-  accept(link: Link): void {
+  accept(accepted: Link): void {
+    const link = outputHold()?.wrap(accepted, "server") ?? accepted;
     const { connectionsMax } = this.limits;
     const connection = new ServerConnection(this, link);
     const isFull = this.connections.size >= connectionsMax && !this.evictIdleConnection() &&

@@ -1,5 +1,6 @@
 import type { AgentApi } from "./supervision_api.ts";
 import type { ClusterApi } from "./cluster_api.ts";
+import type { DataGateApi } from "./data_gate_api.ts";
 import type { DomainsApi } from "./domains_api.ts";
 import type { EventsApi } from "./events_api.ts";
 import type { DataApi } from "./data_api.ts";
@@ -17,6 +18,7 @@ import type { SitesApi } from "./sites_api.ts";
 export type AgentMethods =
   & AgentApi
   & SandboxApi
+  & DataGateApi
   & ScalingApi
   & ClusterApi
   & FleetApi

@@ -1,0 +1,33 @@
+import { CellError } from "../../base/mod.ts";
+import type { Peer } from "../../net/mod.ts";
+import { currentCall, outsideCalls } from "../../rpc/mod.ts";
+import { originOf } from "../../service/access/mod.ts";
+import type { DataGateApi } from "../../service/agent_api/mod.ts";
+import type { Supervisor } from "../supervisor/mod.ts";
+
+/** Answers the output gates of this node's workers. */
+export class SyncService implements DataGateApi {
+  /** The service of each connection that was checked. */
+  readonly #services = new WeakMap<Peer, string>();
+
+  constructor(private readonly supervisor: Supervisor, private readonly sync: DataGateApi["syncData"]) {}
+
+  syncData(service: string, fence: number): Promise<void> {
+    const call = currentCall()!;
+    if (this.#services.get(call.peer) !== service) {
+      const origin = call.peer.kind === "process" ? originOf(call.peer) : undefined;
+      // A new agent does not adopt a worker that drains, so the supervisor may not know it.
+      if (!this.#isWorker(service, origin?.pid) && origin?.service() !== service) {
+        throw new CellError("PERMISSION_DENIED", `syncing the data of ${service}: the caller is not its worker`);
+      }
+      this.#services.set(call.peer, service);
+    }
+    return outsideCalls(() => this.sync(service, fence));
+  }
+
+  #isWorker(service: string, pid: number | undefined): boolean {
+    const { core, processes } = this.supervisor;
+    return pid !== undefined &&
+      core.instances().some(({ id }) => id.service === service && processes.pidOf(id) === pid);
+  }
+}

@@ -1,0 +1,60 @@
+import { join } from "node:path";
+import { CellError, type Code, MS, toCellError } from "../../base/mod.ts";
+import { localSecret, NUCLEUS, runDirectory } from "../../host/home/mod.ts";
+import { dialUnix } from "../../net/mod.ts";
+import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
+import { PROCESS_SCHEMA } from "../../service/agent_api/mod.ts";
+import { dialLocal } from "../../shm/mod.ts";
+
+const RETRY_MS = 20 * MS;
+/** The agent is gone, going or frozen. */
+const PASSING: ReadonlySet<Code> = new Set(["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"]);
+
+/** The gate's connection to the agent. It waits for an absent agent without a limit: the lease ends the worker in time. */
+export class AgentConnection {
+  #client: RpcClient | undefined;
+  #connecting: Promise<RpcClient> | undefined;
+
+  constructor(private readonly service: string) {}
+
+  /** Repeats an idempotent call until an agent answers. Throws that agent's error. */
+  async call(method: string, args: readonly unknown[]): Promise<unknown> {
+    for (;; await Bun.sleep(RETRY_MS)) {
+      try {
+        return await (this.#client ?? await this.connect()).call(method, args);
+      } catch (error) {
+        if (!PASSING.has(toCellError(error).code)) throw error;
+      }
+    }
+  }
+
+  /** Throws UNAVAILABLE while the agent is away, since connecting takes the event loop. */
+  callSync(method: string, args: readonly unknown[]): void {
+    const client = this.#client;
+    if (client === undefined) throw new CellError("UNAVAILABLE", "callSync cannot wait for the agent to start");
+    outsideCalls(() => client.callSync(method, args));
+  }
+
+  /** Resolves when there is a connection. A lost one is replaced at once, so that `callSync` finds one. */
+  connect(): Promise<RpcClient> {
+    return this.#connecting ??= outsideCalls(async () => {
+      let client: RpcClient | undefined;
+      while ((client = await this.#dial().catch(() => undefined)) === undefined) await Bun.sleep(RETRY_MS);
+      void client.closed.then(() => {
+        this.#client = this.#connecting = undefined;
+        void this.connect();
+      });
+      return this.#client = client;
+    });
+  }
+
+  async #dial(): Promise<RpcClient> {
+    const socket = join(runDirectory(), `${NUCLEUS}.sock`);
+    const link = await dialLocal(socket, { transport: "shm", secret: localSecret }).catch(() => dialUnix(socket));
+    const client = createClient(link, { schema: PROCESS_SCHEMA, service: NUCLEUS, callerService: this.service });
+    // `callSync` needs the method's place in the agent's schema.
+    await client.isStream("syncData").catch(() => link.close());
+    if (client.draining) throw new CellError("UNAVAILABLE", "the agent does not answer");
+    return client;
+  }
+}

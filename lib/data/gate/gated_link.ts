@@ -1,0 +1,178 @@
+import { CellError, GrowableBuffer } from "../../base/mod.ts";
+import { type Link, type LinkReceiver, type LinkTransport, type Peer, QUEUE_HIGH_BYTES } from "../../net/mod.ts";
+import { type Frame, Kind } from "../../net/wire/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import { copyFrames, endingFrames, revealsNoData } from "./held_frames.ts";
+import type { OutputGate, SyncRound } from "./output_gate.ts";
+
+/** Frames in a row that wait for the same sync, or only for the frames before them. */
+interface Batch {
+  readonly round: SyncRound | undefined;
+  frames: Frame[];
+}
+
+/** A link whose frames wait at the gate, in order. It has its own buffer, because a peer can read the buffer of shared memory. */
+export class GatedLink implements Link, LinkReceiver {
+  readonly writer = new GrowableBuffer();
+  readonly peer: Peer;
+  readonly stopping?: Promise<CellError>;
+  readonly readTcpState: Link["readTcpState"];
+  #receiver!: LinkReceiver;
+  #held: Batch[] = [];
+  #heldBytes = 0;
+  /** They count as sent. Otherwise a later request that has arrived could be taken for one that has not. */
+  #droppedBytes = 0;
+  #closing: { readonly error: CellError | undefined } | undefined;
+
+  constructor(
+    private readonly inner: Link,
+    private readonly gate: OutputGate,
+    private readonly side: "server" | "client",
+  ) {
+    this.peer = inner.peer;
+    this.readTcpState = inner.readTcpState;
+    if (inner.stopping !== undefined) this.stopping = inner.stopping;
+  }
+
+  get transport(): LinkTransport {
+    return this.inner.transport;
+  }
+
+  get committedBytes(): number {
+    return this.inner.committedBytes + this.#heldBytes + this.#droppedBytes;
+  }
+
+  get queuedBytes(): number {
+    return this.inner.queuedBytes + this.#heldBytes;
+  }
+
+  get writable(): boolean {
+    return this.inner.writable && this.#heldBytes <= QUEUE_HIGH_BYTES;
+  }
+
+  get midFrame(): boolean {
+    return this.inner.midFrame;
+  }
+
+  start(receiver: LinkReceiver, payloadBytesMax: number): void {
+    this.#receiver = receiver;
+    this.inner.start(this, payloadBytesMax);
+  }
+
+  commit(): void {
+    const { writer, inner } = this;
+    const round = this.gate.check();
+    if (round === undefined && this.#held.length === 0) inner.writer.append(writer.written());
+    else {
+      const frames = copyFrames(writer);
+      let isAnyPassed = false;
+      for (const frame of frames) {
+        if (revealsNoData(frame)) {
+          inner.writer.append(frame.bytes);
+          isAnyPassed = true;
+        } else this.#hold(frame, round);
+      }
+      if (!isAnyPassed) return writer.reset();
+    }
+    writer.reset();
+    inner.commit();
+  }
+
+  /** A synchronous call waits in here, so its request cannot wait for the event loop. */
+  receiveNow(): void {
+    if (this.#held.length > 0) {
+      if (this.#held.some(isWaiting)) this.gate.syncBlocking();
+      this.#release();
+    }
+    this.inner.receiveNow();
+  }
+
+  close(error?: CellError): void {
+    this.#closing ??= { error };
+    if (this.#held.length === 0) this.inner.close(error);
+  }
+
+  readonly flush = (): void => this.inner.flush();
+  readonly afterItem = (): void => this.inner.afterItem?.();
+  readonly pause = (): void => this.inner.pause();
+  readonly resume = (): void => this.inner.resume();
+  readonly ref = (): void => this.inner.ref();
+  readonly unref = (): void => this.inner.unref();
+  readonly destroy = (error?: CellError): void => this.inner.destroy(error);
+
+  onFrame(frame: Frame): void {
+    if (this.#closing === undefined) this.#receiver.onFrame(frame);
+  }
+
+  onOversized(frame: Frame): void {
+    if (this.#closing === undefined) this.#receiver.onOversized(frame);
+  }
+
+  onViolation(error: CellError): void {
+    this.#receiver.onViolation(error);
+  }
+
+  onWritable(): void {
+    if (this.writable && this.#closing === undefined) this.#receiver.onWritable();
+  }
+
+  onClose(error: CellError | undefined): void {
+    this.#closing ??= { error };
+    this.#held = [];
+    this.#receiver.onClose(error);
+  }
+
+  #hold(frame: Frame, round: SyncRound | undefined): void {
+    this.#heldBytes += frame.end;
+    const last = this.#held.at(-1);
+    if (last !== undefined && last.round === round) return void last.frames.push(frame);
+    this.#held.push({ round, frames: [frame] });
+    outsideCalls(() => void round?.ended.then(() => this.#release()));
+  }
+
+  #release(): void {
+    const wasFull = this.#heldBytes > QUEUE_HIGH_BYTES;
+    while (this.#held.length > 0 && !isWaiting(this.#held[0]!)) {
+      const { round, frames } = this.#held[0]!;
+      if (round?.outcome instanceof CellError) this.#fail(frames, round.outcome);
+      else {
+        this.#heldBytes -= byteCount(frames);
+        this.#held.shift();
+        this.#send(frames);
+      }
+    }
+    this.inner.flush();
+    if (this.#closing !== undefined) this.close(this.#closing.error);
+    else if (wasFull) this.onWritable();
+  }
+
+  /** Ends the calls of the first batch on both sides. Their later frames are dropped too, so that no stream has a gap. */
+  #fail(frames: readonly Frame[], error: CellError): void {
+    const calls = new Map(frames.map((frame) => [frame.callId, frame]));
+    const endings = [...calls.values()].flatMap((frame) => endingFrames(frame, error));
+    const sentKind = this.side === "server" ? Kind.error : Kind.cancel;
+    for (const frame of endings) if (frame.kind !== sentKind) this.onFrame(frame);
+    for (const batch of this.#held) {
+      const bytes = byteCount(batch.frames.filter(({ callId }) => calls.has(callId)));
+      batch.frames = batch.frames.filter(({ callId }) => !calls.has(callId));
+      this.#heldBytes -= bytes;
+      this.#droppedBytes += bytes;
+    }
+    this.#held.shift();
+    this.#send(endings.filter(({ kind }) => kind === sentKind));
+  }
+
+  /** One commit for all, since a commit may call back and cause further frames. */
+  #send(frames: readonly Frame[]): void {
+    for (const { bytes } of frames) this.inner.writer.append(bytes);
+    if (frames.length > 0) this.inner.commit();
+  }
+}
+
+function isWaiting({ round }: Batch): boolean {
+  return round !== undefined && round.outcome === undefined;
+}
+
+function byteCount(frames: readonly Frame[]): number {
+  return frames.reduce((sum, { end }) => sum + end, 0);
+}

@@ -1,0 +1,33 @@
+import { type CellError, GrowableBuffer } from "../../base/mod.ts";
+import { beginFrame, endFrame, type Frame, HEADER_BYTES, Kind, readHeader } from "../../net/wire/mod.ts";
+import { readError, REFLECTION_FIRST, writeError } from "../../rpc/call_conventions/mod.ts";
+
+const CONTROL_KINDS: ReadonlySet<number> = new Set([Kind.ping, Kind.pong, Kind.credit, Kind.goaway]);
+
+/** The frames in `writer`. The `bytes` of each are a copy of its header and payload. */
+export function copyFrames({ bytes, length }: GrowableBuffer): Frame[] {
+  const frames: Frame[] = [];
+  for (let offset = 0; offset < length;) {
+    const frame = { kind: 0, flags: 0, method: 0, callId: 0, low: 0, high: 0, bytes, start: HEADER_BYTES, end: 0 };
+    frame.end = HEADER_BYTES + readHeader(bytes, offset, frame);
+    frame.bytes = bytes.slice(offset, offset += frame.end);
+    frames.push(frame);
+  }
+  return frames;
+}
+
+/** Whether a frame may overtake held ones: flow control, reflection, and the refusal of a call that did not start. */
+export function revealsNoData({ kind, method, bytes, start, end }: Frame): boolean {
+  if (CONTROL_KINDS.has(kind) || method >= REFLECTION_FIRST) return true;
+  return kind === Kind.error && (readError(bytes, start, end).data as { started?: unknown } | null)?.started === false;
+}
+
+/** The frames that end the call of a frame: an error for its client, and a cancel for its server. */
+export function endingFrames({ method, callId }: Frame, error: CellError): Frame[] {
+  const writer = new GrowableBuffer();
+  const start = beginFrame(writer, Kind.error, 0, method, callId, 0, 0);
+  writeError(writer, error);
+  endFrame(writer, start);
+  endFrame(writer, beginFrame(writer, Kind.cancel, 0, method, callId, 0, 0));
+  return copyFrames(writer);
+}

@@ -1,0 +1,110 @@
+import { CellError, toCellError } from "../../base/mod.ts";
+import type { Link } from "../../net/mod.ts";
+import { type OutputHold, outsideCalls } from "../../rpc/mod.ts";
+import { GatedLink } from "./gated_link.ts";
+
+/** The dependencies of `OutputGate`. */
+export interface GatePorts {
+  /** Whether the folder was written since the last call. */
+  hasChanged(): boolean;
+  hasLease(): boolean;
+  /** Resolves when the copies have all writes from before this call. */
+  sync(): Promise<void>;
+  /** Like `sync`, without the event loop. */
+  syncBlocking(): void;
+}
+
+/** One sync, which many outputs share. */
+export class SyncRound {
+  outcome: "synced" | CellError | undefined;
+  readonly #ended = Promise.withResolvers<void>();
+  /** Resolves when there is an outcome. */
+  readonly ended: Promise<void> = this.#ended.promise;
+
+  /** The first outcome counts. */
+  end(outcome: "synced" | CellError): void {
+    this.outcome ??= outcome;
+    this.#ended.resolve();
+  }
+}
+
+/** Decides which sync an output has to wait for. One sync runs at a time, and the outputs of later writes share the next one. */
+export class OutputGate implements OutputHold {
+  /** No sync that has begun covers the last write. The folder may have such a write from an earlier process. */
+  #isDirty = true;
+  #running: SyncRound | undefined;
+  #next: SyncRound | undefined;
+
+  constructor(private readonly service: string, private readonly ports: GatePorts) {}
+
+  wrap(link: Link, side: "server" | "client"): Link {
+    return new GatedLink(link, this, side);
+  }
+
+  /** The sync that an output has to wait for; undefined if it may leave now. The output must be encoded already. */
+  check(): SyncRound | undefined {
+    this.#isDirty ||= this.ports.hasChanged() || !this.ports.hasLease();
+    if (!this.#isDirty) return this.#running;
+    if (this.#next === undefined && this.#running === undefined) {
+      outsideCalls(() => queueMicrotask(() => void this.#syncAll()));
+    }
+    return this.#next ??= new SyncRound();
+  }
+
+  async durable(): Promise<void> {
+    const round = this.check();
+    await round?.ended;
+    if (round?.outcome instanceof CellError) throw round.outcome;
+  }
+
+  /** Resolves when the outputs that are held now have left or failed. */
+  async released(): Promise<void> {
+    await (this.#next ?? this.#running)?.ended;
+  }
+
+  /** Syncs for all held outputs without the event loop. If that fails, it throws UNAVAILABLE and they go on waiting. */
+  syncBlocking(): void {
+    this.#beginSync();
+    try {
+      this.ports.syncBlocking();
+      this.#assertLease();
+    } catch (error) {
+      throw this.#onFailure(error);
+    }
+    this.#running?.end("synced");
+    this.#next?.end("synced");
+    this.#next = undefined;
+  }
+
+  async #syncAll(): Promise<void> {
+    while (this.#next !== undefined && this.#running === undefined) {
+      const round = this.#running = this.#next;
+      this.#next = undefined;
+      try {
+        this.#beginSync();
+        await this.ports.sync();
+        this.#assertLease();
+        round.end("synced");
+      } catch (error) {
+        round.end(this.#onFailure(error));
+      }
+      this.#running = undefined;
+    }
+  }
+
+  /** The sync covers the writes so far, so their events are discarded. */
+  #beginSync(): void {
+    this.ports.hasChanged();
+    this.#isDirty = false;
+  }
+
+  #assertLease(): void {
+    if (!this.ports.hasLease()) throw new CellError("FAILED_PRECONDITION", "the lease of its node is over");
+  }
+
+  #onFailure(cause: unknown): CellError {
+    this.#isDirty = true;
+    const message = `the latest writes of ${this.service} may or may not last: ${toCellError(cause).message}`;
+    return new CellError("UNAVAILABLE", message, { cause });
+  }
+}
