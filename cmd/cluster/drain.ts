@@ -9,6 +9,7 @@ import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 import { neededCopyWarnings } from "../deploy/kept/copy_warnings.ts";
 import { connectFleet } from "../deploy/kept/fleet_queries.ts";
+import { STORE } from "../store/kv/open_store.ts";
 
 const OFF_ADVICE = "\nA node that is off needs no drain: other nodes take its replicas after their replace_after. " +
   "cell status --all names the services that wait for its files.";
@@ -45,7 +46,9 @@ export function command(): AnyCommand {
       if (copied.length > 0) await (await import("../deploy/kept/data_store.ts")).settleStoreMembers(agent, name);
       warn(neededCopyWarnings(copied, nodeId));
       say(remaining.length === 0 ? `${name} is drained` : `${name} is being drained; see cell status --all`);
-      if (byHand.length > 0) warn([`deployed by hand, and still on ${name}: ${nameList(byHand)}`]);
+      // The store has been judged above, and its member may have moved.
+      const staying = byHand.filter((service) => copied.length === 0 || service !== STORE);
+      if (staying.length > 0) warn([`deployed by hand, and still on ${name}: ${nameList(staying)}`]);
     });
 }
 

@@ -105,8 +105,10 @@ story("a third node gets a member, and a move and another --where take the data 
 
 story("a fresh node takes the place of the founder", async () => {
   if (await owner() === "ann") await said("move", "hello", "ann", "bob");
-  await ann.ok(["members", "promote", "bob"]);
+  for (const name of ["bob", "cid"]) await ann.ok(["members", "promote", name]);
   await ann.ok(["down"]);
+  // The removal of an authority takes two votes.
+  await cid.cell(["members", "remove", "ann"]);
   await said("members", "remove", "ann");
   await admit(dan, bob);
   await until(async () => await storeNodes() === "bob,cid,dan", "a member on dan");
