@@ -161,6 +161,8 @@ function stateOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, nowMs: n
   const report = plan.reports.get(node.id);
   if (share === undefined || (plan.copies?.isMoving && plan.before && report!.status.up > 0)) return ["leaving"];
   const isLate = nowMs >= tracker.silenceEndsAtMs;
+  // The status that brings a node's hint is from before the hint has made it the chosen one.
+  if (plan.copies !== undefined && report!.status.isLeaving && !isLate) return ["waiting"];
   const attempt = attemptOf(report, release);
   // A failure under an earlier size is being tried again.
   if (attempt !== undefined && report!.status.size === size.id) {
