@@ -1,5 +1,6 @@
 /** Web applications behind the gateway, beside nginx and Caddy in front of the same application (`services/web_app.ts`). */
 import type { Case } from "../../harness/mod.ts";
+import { webFirstCertificate } from "./first_certificate.ts";
 import { webFirstRequest } from "./first_request.ts";
 import { webLostRequests } from "./lost_requests.ts";
 import { webSockets } from "./open_sockets.ts";
@@ -13,4 +14,5 @@ export const WEB_CASES: readonly Case[] = [
   webSockets,
   webLostRequests,
   webFirstRequest,
+  webFirstCertificate,
 ];
