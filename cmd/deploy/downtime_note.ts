@@ -14,6 +14,9 @@ const ADVICE =
 /** The same for people, behind what was done; empty when there was no gap. */
 export async function downtimeNote(agent: AgentClient, service: string, downtimeMs: number | null): Promise<string> {
   if (downtimeMs === null) return "";
+  if (service === "gateway" && await agent.publicNode().catch(() => null)) {
+    return `. Its own listeners, such as the dashboard's, were closed for ${downtimeMs} ms`;
+  }
   const isForPort = await agent.endsForPort(service).catch(() => false);
   const advice = isForPort ? `. ${ADVICE}` : "";
   return `. Nothing answered for ${downtimeMs} ms: the old instance had to end first${advice}`;

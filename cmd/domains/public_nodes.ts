@@ -11,14 +11,15 @@ export const GO_PUBLIC = "On the node that the internet reaches, run: cell deplo
 
 /** A public node, and its last answer. */
 export interface PublicNode {
-  readonly agent: AgentClient;
+  readonly id: string;
+  agent: AgentClient;
   status: PublicNodeStatus;
 }
 
 /** Connections to the public nodes of the cluster. */
 export class PublicNodes implements AsyncDisposable {
   /** Sorted by name. */
-  readonly nodes: PublicNode[] = [];
+  nodes: PublicNode[] = [];
   /** A sentence for each node that runs a gateway and has not answered. */
   readonly silent: string[] = [];
   readonly #connections = new AsyncDisposableStack();
@@ -26,16 +27,14 @@ export class PublicNodes implements AsyncDisposable {
   /** Asks this node, and all others that run a gateway. */
   static async connect(): Promise<PublicNodes> {
     const found = new PublicNodes();
-    const own = found.#connections.use(await connectToAgent({ timeoutMs: ANSWER_MS_MAX }));
+    const own = await found.#connect();
     const [members, gateways] = await Promise.all([own.members(), own.discover("gateway")]);
     const asked = members.filter(({ id, isSelf }) => isSelf || gateways.some(({ nodeId }) => nodeId === id));
     await mapConcurrent(asked, NODES_AT_ONCE, async ({ id, name, isSelf }) => {
       try {
-        const agent = isSelf
-          ? own
-          : found.#connections.use(await connectToAgent({ node: id, timeoutMs: ANSWER_MS_MAX }));
+        const agent = isSelf ? own : await found.#connect(id);
         const status = await unlessTooOld(agent.publicNode());
-        if (status) found.nodes.push({ agent, status });
+        if (status) found.nodes.push({ id, agent, status });
       } catch (error) {
         found.silent.push(`${name} runs a gateway, and does not tell its domains: ${toCellError(error).message}`);
       }
@@ -60,15 +59,13 @@ export class PublicNodes implements AsyncDisposable {
       .sort((one, other) => one.host.localeCompare(other.host));
   }
 
-  /** Asks again until `holds` is true of every node. Returns false if it is not after `timeoutMs`. */
+  /** Asks again until `holds` is true of every node that answers. Returns false if it is not after `timeoutMs`. */
   async until(holds: (status: PublicNodeStatus) => boolean, timeoutMs: number): Promise<boolean> {
+    const all = this.nodes;
     for (const endMs = performance.now() + timeoutMs;; await Bun.sleep(POLL_MS)) {
-      const answers = await Promise.all(this.nodes.map(async (node) => {
-        // A node that restarts may answer again in time.
-        const status = await node.agent.publicNode().catch(() => null);
-        return status !== null && holds(node.status = status);
-      }));
-      if (answers.every(Boolean)) return true;
+      const answering = (await Promise.all(all.map(async (node) => await this.#refresh(node) ? [node] : []))).flat();
+      if (answering.length > 0) this.nodes = answering;
+      if (answering.length > 0 && answering.every(({ status }) => holds(status))) return true;
       if (performance.now() >= endMs) return false;
     }
   }
@@ -83,6 +80,18 @@ export class PublicNodes implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.#connections.disposeAsync();
+  }
+
+  /** Returns whether the node has answered. The connection to another node ends with its agent, so it is made anew. */
+  async #refresh(node: PublicNode): Promise<boolean> {
+    const status = await node.agent.publicNode().catch(() => undefined);
+    if (status) node.status = status;
+    else if (status === undefined) node.agent = await this.#connect(node.id).catch(() => node.agent);
+    return Boolean(status);
+  }
+
+  async #connect(node?: string): Promise<AgentClient> {
+    return this.#connections.use(await connectToAgent({ node, timeoutMs: ANSWER_MS_MAX }));
   }
 }
 

@@ -1,6 +1,8 @@
 import { shortened } from "../../base/mod.ts";
 
 const DETAIL_LENGTH_MAX = 300;
+/** It is long, and tells a user nothing. */
+const CHALLENGE_PATH = /\/\.well-known\/acme-challenge\/[\w-]+/g;
 
 /** The authority has refused a request, or has declared an order invalid (RFC 8555, 6.7). The message is the authority's. */
 export class AcmeError extends Error {
@@ -11,7 +13,7 @@ export class AcmeError extends Error {
   constructor(problem: unknown, readonly status: number | "invalid", readonly retryAfterMs?: number) {
     const { type, detail } = Object(problem) as { type?: unknown; detail?: unknown };
     const text = typeof detail === "string" ? detail : `status ${status}`;
-    super(shortened(text.replace(/[\s\p{Cc}]+/gu, " ").toWellFormed(), DETAIL_LENGTH_MAX));
+    super(shortened(text.replace(CHALLENGE_PATH, "/").replace(/[\s\p{Cc}]+/gu, " ").toWellFormed(), DETAIL_LENGTH_MAX));
     this.type = typeof type === "string" ? type.split(":").at(-1)! : "";
   }
 

@@ -7,13 +7,15 @@ const NO_ADDRESS = /could not resolve|no such host|NXDOMAIN|no valid (?:A|IP)/i;
 /** Why an order has failed and what to do, in a sentence. The words of the authority follow in parentheses. */
 export function failureText(error: unknown, host: string, authorityUrl: string): string {
   if (error instanceof AcmeError) return `${refusalText(error, host, authorityUrl)} (${error.message})`;
+  // The runtime adds advice for programmers.
+  const reason = toCellError(error).message.replace(/\.? For more information.*/s, "");
   const code = String(errorCode(error));
   const advice = /^CERT_(?:HAS_EXPIRED|NOT_YET_VALID)$/.test(code)
     ? `: check the clock of this node, which says ${new Date().toISOString().slice(0, 10)}`
     : /SELF_SIGNED|UNABLE_TO_(?:GET|VERIFY)/.test(code)
     ? ": if it is your own authority, name its root in acme_ca"
     : "";
-  return `the authority at ${authorityUrl} cannot be reached${advice} (${shortened(toCellError(error).message, 200)})`;
+  return `the authority at ${authorityUrl} cannot be reached${advice} (${shortened(reason, 200)})`;
 }
 
 function refusalText(

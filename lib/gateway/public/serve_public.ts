@@ -10,8 +10,10 @@ export async function servePublic(gateway: Gateway, serving: SiteServing): Promi
   await feed.poll();
   const requests = new PublicRequests(gateway, serving, feed);
   await gateway.listeners.open("public_https", async (address) => {
-    const port = await PublicPort.open(address, requests.https, feed.certificates);
+    const first = feed.certificates;
+    const port = await PublicPort.open(address, requests.https, first);
     feed.onChange = (certificates) => port.setCertificates(certificates);
+    if (feed.certificates !== first) await port.setCertificates(feed.certificates);
     return port;
   });
   await gateway.listeners.open("public_http", (address) => PublicPort.open(address, requests.http));
