@@ -28,9 +28,8 @@ export function command(): AnyCommand {
     description: "Show what instances of a service print, and what the agent notes about them.",
     examples: [
       ["cell logs hello", "the last lines of all instances"],
-      ["cell logs hello -f -n 10", "10 lines, then what comes"],
       ["cell logs hello --since 5m --instance 2", "of hello@2"],
-      ["cell logs pi-kitchen/hello -f", "of another node of the cluster"],
+      ["cell logs pi-kitchen/hello -f -n 10", "10 lines of another node, then more"],
     ],
     notes: "What `cell run` starts prints into its own terminal. A terminal is shown control\n" +
       "characters instead of being steered by them; a pipe gets them as they are.",
@@ -40,9 +39,10 @@ export function command(): AnyCommand {
     .option("-n, --lines <count>", `how many (default: ${LINES_DEFAULT}, all with --since)`, parseLines)
     .option("--since <duration>", "only what is not older, such as 5m", durationWithin(0, Infinity))
     .option("--instance <number>", "only one instance", parseNumber)
+    .option("--access", "the requests at the public listeners of all nodes")
     .option("--on <node>", "of another node of the cluster, as NODE/SERVICE")
     .option("--json", "print { instance, time, stream, text } per line")
-    .action(async ({ node: named, service }, { follow, lines, since, instance, on, json }) => {
+    .action(async ({ node: named, service }, { follow, lines, since, instance, access, on, json }) => {
       if (named !== undefined && on !== undefined) throw new UsageError(`--on ${on}: ${named}/ names a node already`);
       const node = named ?? on;
       const wanted = {
@@ -50,6 +50,16 @@ export function command(): AnyCommand {
         ...(since === undefined ? {} : { sinceMs: Date.now() - since }),
         ...(instance === undefined ? {} : { instance }),
       };
+      if (access) {
+        if (instance !== undefined) throw new UsageError("--instance: an access log belongs to the whole service");
+        const { printAccessLog } = await import("./access_log.ts");
+        const from = wanted.sinceMs === undefined ? {} : { since: new Date(wanted.sinceMs) };
+        return await printAccessLog(
+          { service, last: wanted.last, follow: follow === true, ...from },
+          node,
+          json === true,
+        );
+      }
       const style = stdoutStyle();
       const format = json ? jsonLine : (line: LogLine): string => textLine(line, style);
       if (node !== undefined) return await printRemote(node, service, { ...wanted, follow: follow === true }, format);

@@ -3,7 +3,7 @@ import { KIB, MIB, tolerating } from "../../base/mod.ts";
 import { redirect } from "../sys/mod.ts";
 import { truncateLine } from "./truncate_line.ts";
 import { LINE_BYTES_MAX, linePrefix } from "./log_line.ts";
-import { assertInstanceId, type LogPaths, logPaths } from "./log_paths.ts";
+import { assertLogName, type LogPaths, logPaths } from "./log_paths.ts";
 import { copyTruncate, LOG_MODE } from "./copy_truncate.ts";
 
 /** A log that reached this is put aside for a new one; with the old one it takes twice this on the disk. */
@@ -55,7 +55,7 @@ export class LogFile {
 
   /** Throws INVALID_ARGUMENT for what is no instance's id. */
   constructor(private readonly instance: string, options: LogFileOptions = {}) {
-    assertInstanceId(instance);
+    assertLogName(instance);
     this.#takesOutput = options.takesOutput ?? false;
     this.#staysInPlace = options.staysInPlace ?? false;
     this.checkSize();
@@ -72,7 +72,7 @@ export class LogFile {
     const prefix = linePrefix(Date.now(), stream);
     // Most messages. No character has more than three bytes (a pair of surrogates has four).
     if (message.length * 3 <= LINE_BYTES_MAX && !message.includes("\n")) {
-      return this.#write(`${prefix}${message}\n`, 1);
+      return this.writeLines(`${prefix}${message}\n`, 1);
     }
     let batch = "";
     let lines = 0;
@@ -82,13 +82,13 @@ export class LogFile {
       batch += `${prefix}${truncateLine(message, start, end)}\n`;
       lines++;
       if (batch.length >= BATCH_LENGTH_MAX) {
-        this.#write(batch, lines);
+        this.writeLines(batch, lines);
         batch = "";
         lines = 0;
       }
       start = end + 1;
     }
-    if (lines > 0) this.#write(batch, lines);
+    if (lines > 0) this.writeLines(batch, lines);
   }
 
   /** Appends output as it comes, in any pieces: a line is written when its newline has come. */
@@ -143,7 +143,8 @@ export class LogFile {
     if (room > 0) this.#partial[stream] += text.slice(0, room);
   }
 
-  #write(text: string, lines: number): void {
+  /** Appends so many whole lines, each with its `linePrefix`, in one system call. */
+  writeLines(text: string, lines: number): void {
     if (this.#lostLines > 0 || this.#isMidLine) text = this.#excuse() + text;
     const bytes = Buffer.from(text);
     try {

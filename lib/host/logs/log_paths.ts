@@ -1,9 +1,18 @@
-import { readdirSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { assertServiceName, compareInstances, formatInstanceId, logsDirectory, parseInstanceId } from "../home/mod.ts";
+import {
+  assertServiceName,
+  compareInstances,
+  formatInstanceId,
+  isServiceName,
+  logsDirectory,
+  parseInstanceId,
+} from "../home/mod.ts";
 
 const SUFFIX = ".log";
+/** No service has a dot in its name. */
+const ACCESS = ".access";
 /** More instances than this are not listed in an error. */
 const INSTANCES_SHOWN_MAX = 10;
 
@@ -17,14 +26,29 @@ export interface LogPaths {
 
 /** Where the log of "hello@2" lies. Throws INVALID_ARGUMENT for what is no instance's id. */
 export function logPaths(instance: string): LogPaths {
-  assertInstanceId(instance);
+  assertLogName(instance);
   const current = join(logsDirectory(), `${instance}${SUFFIX}`);
   return { current, old: `${current}.1` };
 }
 
-/** Throws INVALID_ARGUMENT for what is no instance's id. */
-export function assertInstanceId(instance: string): void {
-  if (parseInstanceId(instance) === undefined) assertServiceName(instance);
+/** The name of a service's access log. The functions of this module take it in place of a service or an instance. */
+export function accessLogName(service: string): string {
+  return service + ACCESS;
+}
+
+/** Whether a name is from `accessLogName`. */
+export function isAccessLogName(name: string): boolean {
+  return name.endsWith(ACCESS) && isServiceName(name.slice(0, -ACCESS.length));
+}
+
+/** The services that have an access log. */
+export function accessLoggedServices(): string[] {
+  return logNames().filter(isAccessLogName).map((name) => name.slice(0, -ACCESS.length));
+}
+
+/** Throws INVALID_ARGUMENT unless this is an instance's id or the name of an access log. */
+export function assertLogName(instance: string): void {
+  if (parseInstanceId(instance) === undefined && !isAccessLogName(instance)) assertServiceName(instance);
 }
 
 /**
@@ -32,9 +56,9 @@ export function assertInstanceId(instance: string): void {
  * one with that number with one.
  */
 export function loggedInstances(service?: string, number?: number): string[] {
-  const ids = readdirSync(logsDirectory())
-    .filter((name) => name.endsWith(SUFFIX))
-    .map((name) => parseInstanceId(name.slice(0, -SUFFIX.length)))
+  if (service !== undefined && isAccessLogName(service)) return existsSync(logPaths(service).current) ? [service] : [];
+  const ids = logNames()
+    .map(parseInstanceId)
     .filter((id) => id !== undefined && (service === undefined || id.service === service))
     .filter((id) => number === undefined || id!.number === number);
   return ids
@@ -48,13 +72,16 @@ export function loggedServices(): string[] {
   return [...new Set(loggedInstances().map((instance) => parseInstanceId(instance)!.service))];
 }
 
-/** Removes what a service's instances have logged. One that still runs begins a new file. */
+/** Removes the logs of a service's instances, and its access log. A writer that still runs begins a new file. */
 export function removeLogs(service: string): void {
-  for (const instance of loggedInstances(service)) {
-    const { current, old } = logPaths(instance);
-    rmSync(old, { force: true });
-    rmSync(current, { force: true });
-  }
+  [...loggedInstances(service), accessLogName(service)].forEach(removeLog);
+}
+
+/** Removes both files of a log. */
+export function removeLog(name: string): void {
+  const { current, old } = logPaths(name);
+  rmSync(old, { force: true });
+  rmSync(current, { force: true });
 }
 
 /** Throws NOT_FOUND, with the instances that have one, when there is no log of this instance. */
@@ -63,4 +90,10 @@ export function assertInstanceLogged(service: string, number: number): void {
   const logged = loggedInstances(service);
   const shown = logged.slice(0, INSTANCES_SHOWN_MAX).join(", ") + (logged.length > INSTANCES_SHOWN_MAX ? ", ..." : "");
   throw new CellError("NOT_FOUND", `there is no log of ${service}@${number}. There are logs of ${shown}`);
+}
+
+function logNames(): string[] {
+  return readdirSync(logsDirectory()).filter((name) => name.endsWith(SUFFIX)).map((name) =>
+    name.slice(0, -SUFFIX.length)
+  );
 }

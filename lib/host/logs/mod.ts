@@ -17,6 +17,9 @@
  * **In a sandbox** the worker has its two files and nothing else of the folder, so they keep their names: the log is copied
  * and emptied (`copy_truncate.ts`). The agent does the same for a worker that does not (`sandbox_log_watcher.ts`).
  *
+ * **An access log** is `logs/web.access.log` on the node of a public gateway, in the same format. The gateway writes it in
+ * batches (`access_logs.ts`).
+ *
  * **Reading is backwards.** To merge the last lines of many instances, the reader asks each file for its newest line,
  * then for the next, and reads only the blocks that hold them. Times order the lines of different instances only:
  * within one instance the order of the file is true, and the clock may have jumped. The reader knows a file by its
@@ -29,9 +32,11 @@
 export { followLogs } from "./follow_logs.ts";
 export { LOG_BYTES_MAX, LogFile } from "./log_file.ts";
 export { LINE_BYTES_MAX, type LogLine } from "./log_line.ts";
-export { assertInstanceLogged, loggedServices, removeLogs } from "./log_paths.ts";
+export { accessLogName, assertInstanceLogged, isAccessLogName, loggedServices, removeLogs } from "./log_paths.ts";
 export { lastLines, LINES_MAX, readLogs } from "./read_logs.ts";
 export { makeLogFiles } from "./copy_truncate.ts";
 export { SandboxLogWatcher } from "./sandbox_log_watcher.ts";
 export { appendSystemLine } from "./append_system_line.ts";
 export { ChildOutput } from "./child_output.ts";
+export { parseAccess } from "./access_line.ts";
+export { AccessLogs } from "./access_logs.ts";

@@ -1,0 +1,67 @@
+/** `cell logs --access`: the access logs of a service at all gateways, merged. */
+import { CellError, didYouMean, jsonText, toCellError } from "../../lib/base/mod.ts";
+import { accessLogName, parseAccess } from "../../lib/host/logs/mod.ts";
+import type { LogQuery, RemoteLogLine } from "../../lib/service/agent_api/mod.ts";
+import { connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { otherNodesWith } from "../cluster/service_elsewhere_hints.ts";
+import { stdoutStyle } from "../terminal/color.ts";
+import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
+import { say } from "../terminal/stderr.ts";
+import { StreamOutput } from "../terminal/stdout.ts";
+
+const GATEWAY = "gateway";
+
+type NodeLine = RemoteLogLine & { readonly node: string };
+
+/** Prints the lines of the node `on`, or of this node and all with a gateway. A node that fails is named, and the others go on. */
+export async function printAccessLog(query: LogQuery, on: string | undefined, isJson: boolean): Promise<void> {
+  await using agent = await connectToAgent();
+  const own = (await agent.members()).find(({ isSelf }) => isSelf)!.name;
+  const nodes = on === undefined ? [own, ...await otherNodesWith(GATEWAY)] : [on];
+  const sites = [GATEWAY, ...(await unlessTooOld(agent.sites()) ?? []).map(({ service }) => service)];
+  if (query.follow) assertSite(query.service, sites);
+  const format = isJson ? jsonLine : textLine;
+  const output = new StreamOutput();
+  const lines: NodeLine[] = [];
+  const aborted = outputAbortSignal();
+  const errors: CellError[] = [];
+  const read = async (node: string): Promise<void> => {
+    await using source = await connectToAgent(node === own ? {} : { node });
+    const stream = source.logs({ ...query, service: accessLogName(query.service) });
+    aborted.addEventListener("abort", () => void stream.return());
+    for await (const line of stream) {
+      if (query.follow) await output.writeData(format({ ...line, node }));
+      else lines.push({ ...line, node });
+    }
+  };
+  await Promise.all(nodes.map((node) =>
+    read(node).catch((thrown: unknown) => {
+      const error = toCellError(thrown);
+      // An older agent refuses the name of an access log. It has no public listeners either.
+      if (error.code === "INVALID_ARGUMENT" || aborted.aborted) return;
+      if (nodes.length === 1) throw error;
+      errors.push(error);
+      say(`the requests at node ${node} are missing: ${error.message}`);
+    })
+  ));
+  lines.sort((one, other) => one.time.getTime() - other.time.getTime());
+  await output.writeData(lines.slice(-query.last).map(format).join(""));
+  await output.end();
+  if (lines.length > 0 || query.follow) return;
+  if (errors[0]) throw new CellError(errors[0].code, `could not read the access log of ${query.service}`);
+  assertSite(query.service, sites);
+  say(`found no requests for ${query.service}. Only the public listeners of a gateway log them.`);
+}
+
+function assertSite(service: string, sites: readonly string[]): void {
+  if (sites.includes(service)) return;
+  throw new CellError("NOT_FOUND", `there is no service ${service} with [cell.http].${didYouMean(service, sites)}`);
+}
+
+function textLine({ time, node, text }: NodeLine): string {
+  return `${stdoutStyle().dim(`${time.toISOString()} ${node}`)} ${text}\n`;
+}
+
+function jsonLine({ time, node, text }: NodeLine): string {
+  return `${jsonText({ time, node, ...parseAccess(text) ?? { text } })}\n`;
+}
