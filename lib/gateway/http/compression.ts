@@ -1,9 +1,8 @@
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { KIB } from "../../base/mod.ts";
+import { GZIP_BYTES_MIN, takesGzip } from "../proxy/mod.ts";
 
-/** A shorter answer fits one packet anyway. */
-const GZIP_BYTES_MIN = 1 * KIB;
 /** A longer answer is compressed in the thread pool: this much holds up other calls for about a millisecond. */
 const INLINE_BYTES_MAX = 64 * KIB;
 const STREAM_TYPE = /^(?:text\/event-stream|application\/x-ndjson)/;
@@ -20,7 +19,7 @@ export function responseOf(
   if (body.length < GZIP_BYTES_MIN) return new Response(body, init);
   const headers = new Headers(init.headers);
   headers.append("Vary", "Accept-Encoding");
-  if (!takesGzip(request)) return new Response(body, { ...init, headers });
+  if (!takesGzip(request.headers)) return new Response(body, { ...init, headers });
   headers.set("Content-Encoding", "gzip");
   headers.delete("Content-Length");
   const respond = (bytes: Uint8Array<ArrayBuffer>): Response => new Response(bytes, { ...init, headers });
@@ -41,11 +40,4 @@ export async function finishRoute(
     return await responseOf(request, new Uint8Array(await response.arrayBuffer()), { status, headers });
   }
   return response;
-}
-
-function takesGzip({ headers }: Request): boolean {
-  const [isListed, quality = "1"] =
-    /(?:^|,)\s*gzip\s*(?:;\s*q=([\d.]+))?/i.exec(headers.get("accept-encoding") ?? "") ??
-      [];
-  return isListed !== undefined && Number(quality) > 0;
 }

@@ -11,6 +11,6 @@
  * **Nothing is buffered without a bound.** A stream moves at the pace of its slower end. Bodies have a limit each, and one
  * together.
  */
-export { requestTarget } from "./request_target.ts";
+export { type RequestTarget, requestTarget } from "./request_target.ts";
 export { serveHttp, type SiteServing } from "./serve_http.ts";
 export { serveLocalSite } from "./local_site.ts";

@@ -6,6 +6,7 @@ import type { Grant } from "../access/mod.ts";
 const STOPPED = /^([a-z][a-z0-9-]*) is stopped(?: on node \S+)?: cell restart /;
 /** The lines of a log in an agent's message, which a method may have put into a message of its own. */
 const LOG_LINES = /\nThe last lines of ([a-z][a-z0-9-]*)@\d+:\n.*/s;
+const LOST_CONNECTION = /^(the connection to \S+ was lost|\S+ ended the connection): /;
 
 /** A call needed a service that does not run. Agents say FAILED_PRECONDITION, whose status 400 would blame the client. */
 export class Outage extends CellError {
@@ -39,4 +40,10 @@ export function nestedError(error: CellError, grant: Grant): CellError {
   const [, logged] = LOG_LINES.exec(message) ?? [];
   if (logged === undefined || grant.maySee(logged)) return error;
   return new CellError(code, message.replace(LOG_LINES, ""), { data: lines === undefined ? data : undefined });
+}
+
+/** An error for the visitor of a site. The reason for a lost connection may name a node or its address. */
+export function withoutLinkDetails(error: CellError): CellError {
+  const [, fact] = LOST_CONNECTION.exec(error.message) ?? [];
+  return fact === undefined ? error : new CellError(error.code, fact, { data: error.data });
 }

@@ -13,6 +13,7 @@ import {
 } from "../../base/mod.ts";
 import { NestingGauge } from "../../schema/json/mod.ts";
 import { HttpError, quoted, refusal } from "../http_mapping/mod.ts";
+import { ClientWaits } from "../proxy/mod.ts";
 
 /** The longest body, or line of a stream. */
 export const BODY_BYTES_MAX = 16 * MIB;
@@ -31,6 +32,7 @@ const utf8 = new TextDecoder("utf-8", { fatal: true });
 /** Reads the bodies of one listener's requests, within bounds on their size and time. */
 export class RequestBodies {
   #receivingBytes = 0;
+  readonly #shortBodies = new ClientWaits();
   /** A few compressed bytes become many. So the unpacked ones count for as long as their call has them. */
   readonly #unpackedBytes = new Map<Request, number>();
 
@@ -43,8 +45,9 @@ export class RequestBodies {
     if (declared > BODY_BYTES_MAX) throw tooLong("the body");
     const encoding = encodingOf(request);
     let bytes: Uint8Array = new Uint8Array();
-    if (declared <= SHORT_BYTES_MAX && encoding === "identity") bytes = new Uint8Array(await request.arrayBuffer());
-    else for await (const whole of this.#pieces(request, "whole")) bytes = whole;
+    if (declared <= SHORT_BYTES_MAX && encoding === "identity") {
+      bytes = await this.#shortBodies.during(request.bytes(), declared) ?? crowdedOut();
+    } else for await (const whole of this.#pieces(request, "whole")) bytes = whole;
     if (encoding === "gzip" && bytes.length > SHORT_BYTES_MAX) {
       this.#reserve(bytes.length);
       this.#unpackedBytes.set(request, bytes.length);
@@ -89,7 +92,9 @@ export class RequestBodies {
     };
     const chunks = encodingOf(request) === "gzip" ? unpacked(chunksOf(request)) : chunksOf(request);
     const read = async (): Promise<Uint8Array | void> => {
-      if (countedBytes === 0) return (await chunks.next()).value;
+      // A stream of lines may be silent for any time, and the number of streams has its own limit.
+      if (countedBytes === 0 && kind === "lines") return (await chunks.next()).value;
+      if (countedBytes === 0) return (await this.#shortBodies.during(chunks.next(), heldBytes) ?? crowdedOut()).value;
       const leftMs = Math.max(0, beganAtMs + this.receiveMsMax - performance.now());
       return (await answerWithin(chunks.next(), leftMs, tooSlow)).value;
     };
@@ -175,4 +180,8 @@ function tooLong(what: string): CellError {
 
 function tooSlow(): never {
   throw new HttpError(408, "DEADLINE_EXCEEDED", `the body did not arrive within ${RECEIVE_MS_MAX / MINUTE} minutes`);
+}
+
+function crowdedOut(): never {
+  throw new HttpError(408, "DEADLINE_EXCEEDED", "the body has stalled, and too many others are arriving");
 }

@@ -38,6 +38,22 @@ export class SiteHandler {
     return grant.caller === undefined ? answer() : assertListAdmits(grant.caller, service, this.view).then(answer);
   }
 
+  /** The same at a public listener, for a published host. `head` is from `HttpProxy.headOf`. Never throws. */
+  answerPublic(
+    request: Request,
+    server: Bun.Server<ClientSocket>,
+    { service, methods }: HttpSite,
+    { path, query }: RequestTarget,
+    head: RequestHead,
+  ): Promise<Response | undefined> {
+    const method = methodIn(path, methods);
+    if (method === undefined) {
+      return this.proxy.answer({ request, server, service, head, signal: request.signal, compresses: true });
+    }
+    const grant = this.gate.admitToSite(request, server, service, true);
+    return this.#call({ request, server, grant, service, method, query }, head).catch(errorResponse);
+  }
+
   /** The pages in `[gateway] origins` may call, as they may at the gateway's own names. */
   async #call(asked: CallRequest, head: RequestHead): Promise<Response | undefined> {
     const { request } = asked;

@@ -2,6 +2,7 @@ import { STATUS_CODES } from "node:http";
 import { answerWithin, CellError, KIB, MS } from "../../base/mod.ts";
 import type { ResponseHead, ResponsePart } from "../../service/proxy_protocol/mod.ts";
 import { HOP_BY_HOP } from "./request_head.ts";
+import { GZIP_LEVEL, gzipEncoder, negotiateGzip } from "./response_compression.ts";
 
 /** The runtime sends a streamed body in chunks, without its Content-Length. So a body of known length up to this is collected. */
 const COLLECTED_BYTES_MAX = 256 * KIB;
@@ -22,6 +23,8 @@ export interface ResponseSource {
 /** The client's side of a response. */
 export interface ResponseTarget {
   readonly isHead: boolean;
+  /** The headers of the request, if the response may be compressed. */
+  readonly compressFor?: Headers | undefined;
   /** Hears whether the response now waits for the client, or for the service. Only the client has a time limit. */
   onWait(isForClient: boolean): void;
   /** Hears why a response broke off after its head was sent. */
@@ -39,25 +42,35 @@ export class ClientResponses {
     if (first?.head === undefined || status < 200 || status > 599) throw brokenResponse(`its status is ${status}`);
     const init = { status, headers: headersOf(first.head) };
     const length = init.headers.get("content-length");
+    const bodyBytes = first.isLast && !target.isHead ? first.bytes.length : Number(length ?? Infinity);
+    const isGzip = target.compressFor !== undefined &&
+      negotiateGzip(target.compressFor, status, init.headers, WITHOUT_BODY.has(status) ? 0 : bodyBytes);
     if (target.isHead || WITHOUT_BODY.has(status)) {
       source.finish();
       // Without a body the runtime would tell a HEAD request that the length is 0.
-      return new Response(length === null && !WITHOUT_BODY.has(status) ? new ReadableStream() : null, init);
+      return new Response((length === null || isGzip) && !WITHOUT_BODY.has(status) ? new ReadableStream() : null, init);
     }
     if (first.isLast) {
       source.finish();
-      return wholeResponse(first.bytes, init);
+      return wholeResponse(first.bytes, init, isGzip);
     }
     if (length !== null && Number(length) <= COLLECTED_BYTES_MAX) {
-      return collect(first, source).then((bytes) => wholeResponse(bytes, init));
+      return collect(first, source).then((bytes) => wholeResponse(bytes, init, isGzip));
     }
     const isEvents = /^text\/event-stream\b/i.test(init.headers.get("content-type") ?? "") &&
       !init.headers.has("content-encoding");
-    return new Response(this.#stream(first.bytes, source, target, isEvents), init);
+    return new Response(this.#stream(first.bytes, source, target, isEvents, isGzip), init);
   }
 
   /** The service is asked for a part only when the client has taken the one before. */
-  #stream(first: Uint8Array, source: ResponseSource, target: ResponseTarget, isEvents: boolean): ReadableStream {
+  #stream(
+    first: Uint8Array,
+    source: ResponseSource,
+    target: ResponseTarget,
+    isEvents: boolean,
+    isGzip: boolean,
+  ): ReadableStream {
+    const encode = isGzip ? gzipEncoder() : (part: ResponsePart): Uint8Array => part.bytes;
     let controller: ReadableStreamDefaultController<Uint8Array>;
     let isOver = false;
     let isSilent = isEvents && first.length === 0;
@@ -81,10 +94,11 @@ export class ClientResponses {
         controller.enqueue(EMPTY_LINE);
       }
       isSilent = false;
-      const { bytes, isLast } = await next;
+      const part = await next;
       if (isOver) return;
+      const bytes = encode(part);
       if (bytes.length > 0) send(bytes);
-      if (!isLast) return;
+      if (!part.isLast) return;
       end();
       source.finish();
       target.onWait(true);
@@ -93,7 +107,7 @@ export class ClientResponses {
     return new ReadableStream<Uint8Array>({
       start(own): void {
         controller = own;
-        if (first.length > 0) send(first);
+        if (first.length > 0) send(encode({ bytes: first, isLast: false }));
       },
       pull: () => pull().catch((error: unknown) => isOver ? undefined : (target.onBroken(error), abort())),
       cancel: () => (end(), source.cancel()),
@@ -122,7 +136,8 @@ export function brokenResponse(why: string): CellError {
 }
 
 /** The runtime gives bytes the type application/octet-stream, which a browser saves as a file. It gives a stream no type. */
-function wholeResponse(bytes: Uint8Array, init: { status: number; headers: Headers }): Response {
+function wholeResponse(bytes: Uint8Array, init: { status: number; headers: Headers }, isGzip: boolean): Response {
+  if (isGzip) return new Response(Bun.gzipSync(bytes as Uint8Array<ArrayBuffer>, { level: GZIP_LEVEL }), init);
   if (bytes.length === 0) return new Response(null, init);
   if (init.headers.has("content-type")) return new Response(bytes as Uint8Array<ArrayBuffer>, init);
   const start = (controller: ReadableStreamDefaultController): void => (controller.enqueue(bytes), controller.close());

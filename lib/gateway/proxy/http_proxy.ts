@@ -11,11 +11,13 @@ import {
 import { traceOf } from "../http_mapping/mod.ts";
 import type { ClientSocket } from "../websocket/mod.ts";
 import { ClientResponses, headersOf, type ResponseSource, statusResponse } from "./client_response.ts";
+import { ClientWaits } from "./client_waits.ts";
 import { type LaneKind, Lanes } from "./lanes.ts";
 import { ProxiedSocket } from "./proxied_socket.ts";
 import { isUnstarted, ProxyCall } from "./proxy_call.ts";
 import { mayHaveBody, requestHead } from "./request_head.ts";
 import { RequestUpload } from "./request_upload.ts";
+import { withProgramTags } from "./response_compression.ts";
 import { TrustedProxies } from "./trusted_proxies.ts";
 
 /** A client may be silent so long. Proxies keep an idle connection for 60 s: the proxy closes first, and loses no request. */
@@ -48,12 +50,15 @@ export interface SiteRequest {
   readonly head: RequestHead;
   /** Cancels the request. */
   readonly signal: AbortSignal;
+  /** Whether text is compressed for a client that accepts it. @default false */
+  readonly compresses?: boolean;
 }
 
 /** Passes requests and WebSockets to services. */
 export class HttpProxy {
   readonly #lanes = new Lanes((service) => openService(service, { callerService: this.options.name }));
   readonly #responses = new ClientResponses();
+  readonly #bodies = new ClientWaits();
   readonly #sockets = new Set<ProxiedSocket>();
   readonly #logQuota = new LineQuota(LOG_LINES_MAX, MINUTE);
   readonly #proxies: TrustedProxies;
@@ -87,11 +92,13 @@ export class HttpProxy {
   }
 
   async #request(asked: SiteRequest): Promise<Response> {
-    const { request, head } = asked;
+    const { request } = asked;
+    const head = asked.compresses ? withProgramTags(asked.head, request.headers) : asked.head;
     const isGet = head.method === "GET" || head.method === "HEAD";
-    const length = mayHaveBody(head.method) ? bodyLength(request.headers) : 0;
-    if (length > INLINE_BODY_BYTES_MAX) return await this.#upload(asked);
-    const args = isGet ? [head] : [head, await request.bytes()];
+    const length = mayHaveBody(head.method) ? bodyLength(request) : 0;
+    if (length > INLINE_BODY_BYTES_MAX) return await this.#upload(asked, head);
+    const args = isGet ? [head] : [head, await this.#bodies.during(request.bytes(), length)];
+    if (args.includes(undefined)) return incompleteBody(asked);
     const call = this.#callOf<ResponsePart>(asked, isGet ? PROXY_METHODS.get : PROXY_METHODS.request, "request");
     const first = await call.begin(args).catch((error: CellError) => {
       // A GET was retried on the other instances, so this error means that none is available.
@@ -100,15 +107,14 @@ export class HttpProxy {
     return await this.#respond(asked, first, call);
   }
 
-  async #upload(asked: SiteRequest): Promise<Response> {
-    const upload = new RequestUpload(asked.request.body ?? new Blob().stream(), IDLE_SECONDS * SECOND);
+  async #upload(asked: SiteRequest, head: RequestHead): Promise<Response> {
+    const upload = new RequestUpload(asked.request.body ?? new Blob().stream(), IDLE_SECONDS * SECOND, this.#bodies);
     const call = this.#callOf<ResponsePart>(asked, PROXY_METHODS.upload, "stream");
     try {
-      return await this.#respond(asked, await call.beginWith(asked.head, upload), call);
+      return await this.#respond(asked, await call.beginWith(head, upload), call);
     } catch (error) {
       if (upload.failure === undefined) throw error;
-      asked.server.timeout(asked.request, 1);
-      return statusResponse(408, { Connection: "close" });
+      return incompleteBody(asked);
     }
   }
 
@@ -158,6 +164,7 @@ export class HttpProxy {
     try {
       const response = await this.#responses.of(first, source, {
         isHead: request.method === "HEAD",
+        compressFor: asked.compresses ? request.headers : undefined,
         onWait: (isForClient) => server.timeout(request, isForClient ? IDLE_SECONDS : 0),
         onBroken: (error) => signal.aborted || this.#logFailure(asked, error),
       });
@@ -181,9 +188,14 @@ export class HttpProxy {
   }
 }
 
-/** Infinity for a body of unknown length. */
-function bodyLength(headers: Headers): number {
-  return headers.has("transfer-encoding") ? Infinity : Number(headers.get("content-length"));
+/** Infinity for a body of unknown length. In HTTP/2 no header announces such a body. */
+function bodyLength(request: Request): number {
+  return Number(request.headers.get("content-length") ?? (request.body === null ? 0 : Infinity));
+}
+
+function incompleteBody({ request, server }: SiteRequest): Response {
+  server.timeout(request, 1);
+  return statusResponse(408, { Connection: "close" });
 }
 
 function failureResponse(error: CellError): Response {

@@ -6,6 +6,7 @@
  * 2. `request_head.ts` removes the hop-by-hop headers and sets `X-Forwarded-*`.
  * 3. `proxy_call.ts` calls a proxy method of the service (`lib/service/proxy_protocol`), over a connection of `lanes.ts`.
  * 4. `client_response.ts` turns the items into a response, or `proxied_socket.ts` into the messages of a WebSocket.
+ * 5. At the public listeners, `response_compression.ts` compresses text.
  *
  * **The gateway has no balancer of its own.** It is an ordinary caller, so it chooses, wakes and retries as every caller does.
  *
@@ -16,5 +17,8 @@
  */
 export { statusResponse } from "./client_response.ts";
 export { HttpProxy, IDLE_SECONDS, RETRY_AFTER } from "./http_proxy.ts";
+export { ClientWaits } from "./client_waits.ts";
+export { CALLS_MAX } from "./lanes.ts";
+export { GZIP_BYTES_MIN, takesGzip } from "./response_compression.ts";
 export { SiteDirectory } from "./site_directory.ts";
 export { hostName, type SiteMatch } from "./site_table.ts";

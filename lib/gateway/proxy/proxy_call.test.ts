@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { CellError, KIB, MINUTE } from "../../base/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
+import { ClientWaits } from "./client_waits.ts";
 import { ProxyCall } from "./proxy_call.ts";
 import { RequestUpload } from "./request_upload.ts";
 
@@ -14,6 +15,7 @@ function uploadOf(bytes: Uint8Array): RequestUpload {
   return new RequestUpload(
     new ReadableStream({ pull: (stream) => chunks.length > 0 ? stream.enqueue(chunks.shift()!) : stream.close() }),
     MINUTE,
+    new ClientWaits(),
   );
 }
 
@@ -47,6 +49,8 @@ test("an upload is not repeated if it may have started, or if its beginning is g
 
 test("the body of a client that falls silent or leaves ends with an error", async () => {
   for (const body of [new ReadableStream(), new ReadableStream({ pull: (stream) => stream.error() })]) {
-    await expect(Array.fromAsync(new RequestUpload(body, 1).items())).rejects.toThrow("the whole body");
+    await expect(Array.fromAsync(new RequestUpload(body, 1, new ClientWaits()).items())).rejects.toThrow(
+      "the whole body",
+    );
   }
 });

@@ -1,4 +1,5 @@
 import { answerWithin, CellError, KIB } from "../../base/mod.ts";
+import type { ClientWaits } from "./client_waits.ts";
 
 /** Longer items would hold up the other calls of their connection. */
 const ITEM_BYTES_MAX = 64 * KIB;
@@ -13,7 +14,11 @@ export class RequestUpload {
   /** The reads so far, while they can be repeated. An attempt that was given up may have left the last one pending. */
   #reads: Promise<Uint8Array | undefined>[] | undefined = [];
 
-  constructor(body: ReadableStream<Uint8Array>, private readonly silenceMsMax: number) {
+  constructor(
+    body: ReadableStream<Uint8Array>,
+    private readonly silenceMsMax: number,
+    private readonly waits: ClientWaits,
+  ) {
     this.#reader = body.getReader() as ReadableStreamDefaultReader<Uint8Array>;
   }
 
@@ -25,7 +30,7 @@ export class RequestUpload {
   async *items(): AsyncGenerator<Uint8Array, void, void> {
     for (let index = 0, sentBytes = 0;; index++) {
       const reads = this.#reads;
-      const chunk = await (reads === undefined ? this.#read() : reads[index] ??= this.#read());
+      const chunk = await (reads === undefined ? this.#read(0) : reads[index] ??= this.#read(sentBytes));
       if (chunk === undefined) return;
       for (let at = 0; at < chunk.length; at += ITEM_BYTES_MAX) {
         const item = chunk.subarray(at, at + ITEM_BYTES_MAX);
@@ -36,8 +41,9 @@ export class RequestUpload {
     }
   }
 
-  async #read(): Promise<Uint8Array | undefined> {
-    const result = await answerWithin(this.#reader.read().catch(() => undefined), this.silenceMsMax);
+  async #read(heldBytes: number): Promise<Uint8Array | undefined> {
+    const reading = this.waits.during(this.#reader.read(), heldBytes);
+    const result = await answerWithin(reading.catch(() => undefined), this.silenceMsMax);
     if (result !== undefined) return result.value;
     throw this.failure = new CellError("CANCELLED", "the client did not send the whole body");
   }
