@@ -1,18 +1,53 @@
+import { LineQuota, MINUTE, toCellError } from "../../base/mod.ts";
+import { AccessLogs } from "../../host/logs/mod.ts";
+import type { RequestHead } from "../../service/proxy_protocol/mod.ts";
 import type { Gateway } from "../context/mod.ts";
-import { requestTarget, type SiteServing } from "../http/mod.ts";
-import { errorResponse } from "../http_mapping/mod.ts";
+import { type RequestTarget, requestTarget, type SiteServing } from "../http/mod.ts";
 import type { PortHandlers } from "../port/mod.ts";
-import { hostName, IDLE_SECONDS, statusResponse } from "../proxy/mod.ts";
+import {
+  CALLS_MAX,
+  ClientWaits,
+  hostName,
+  IDLE_SECONDS,
+  RETRY_AFTER,
+  type SiteMatch,
+  statusResponse,
+} from "../proxy/mod.ts";
 import { type ClientSocket, SOCKET_HANDLER } from "../websocket/mod.ts";
 import type { CertificateFeed } from "./certificate_feed.ts";
+import { ClientRates } from "./client_rates.ts";
 
 const CHALLENGE_PATH = "/.well-known/acme-challenge/";
+const UPGRADED = 101;
+/** The runtime keeps a whole response for as long as its client does not read. Beyond so many, responses are watched. */
+const UNWATCHED_RESPONSES_MAX = 512;
 
-/** Answers the requests at the public listeners. */
+type Server = Bun.Server<ClientSocket>;
+
+/** A request at a public listener. */
+interface Visit {
+  readonly request: Request;
+  readonly server: Server;
+  readonly isSecure: boolean;
+  readonly target: RequestTarget;
+  readonly head: RequestHead;
+  /** The Host header. */
+  readonly authority: string;
+  /** Undefined unless a service has published the host. */
+  match: SiteMatch | undefined;
+}
+
+/** Answers the requests at the public listeners. It has no way to the gateway's own routes, and reads no token. */
 export class PublicRequests {
   readonly http: PortHandlers = this.#handlers(false);
   readonly https: PortHandlers = this.#handlers(true);
   readonly #handler: ReturnType<SiteServing["handlerFor"]>;
+  readonly #rates: ClientRates;
+  readonly #logs: AccessLogs;
+  readonly #logQuota = new LineQuota(1, MINUTE);
+  readonly #unread = new ClientWaits();
+  /** The requests of each server that have no response yet. */
+  readonly #unanswered = new WeakMap<Server, number>();
 
   constructor(
     private readonly gateway: Gateway,
@@ -20,37 +55,99 @@ export class PublicRequests {
     private readonly feed: Pick<CertificateFeed, "isPlain" | "challengeAnswer">,
   ) {
     this.#handler = serving.handlerFor(gateway.gateAt(gateway.settings.publicHttps));
+    this.#rates = new ClientRates(gateway.settings.publicRate);
+    this.#logs = new AccessLogs((service) => serving.sites.ofService(service) !== undefined, gateway.stopping);
   }
 
   #handlers(isSecure: boolean): PortHandlers {
     return {
       fetch: (request, server) => this.#answer(request, server, isSecure),
-      error: errorResponse,
+      error: (error) => this.#failure(error),
       websocket: SOCKET_HANDLER,
       idleTimeout: IDLE_SECONDS,
     };
   }
 
-  async #answer(request: Request, server: Bun.Server<ClientSocket>, isSecure: boolean): Promise<Response | undefined> {
+  async #answer(request: Request, server: Server, isSecure: boolean): Promise<Response | undefined> {
+    const beganAtMs = performance.now();
     const target = requestTarget(request.url);
-    const header = request.headers.get("host");
+    const head = this.serving.proxy.headOf(request, server, target.text);
+    const authority = request.headers.get("host") ?? "";
+    const visit = { request, server, isSecure, target, head, authority, match: this.#published(authority, target) };
+    this.#countUnanswered(server, 1);
+    let response: Response | undefined;
+    try {
+      response = await this.#route(visit, beganAtMs);
+    } catch (error) {
+      response = this.#failure(error);
+    }
+    this.#record(visit, response?.status ?? UPGRADED, performance.now() - beganAtMs);
+    const isCrowded = server.pendingRequests - this.#countUnanswered(server, -1) > UNWATCHED_RESPONSES_MAX;
+    return isCrowded && response && head.method !== "HEAD" ? this.#unread.watched(response, request.signal) : response;
+  }
+
+  async #route(visit: Visit, nowMs: number): Promise<Response | undefined> {
+    const { request, server, target, head, authority } = visit;
     if (target.path.startsWith(CHALLENGE_PATH)) {
       const answer = await this.feed.challengeAnswer(target.path.slice(CHALLENGE_PATH.length));
       if (answer !== undefined) return new Response(answer);
     }
-    const { sites } = this.serving;
-    if (sites.find(header, target.path)?.isPublished !== true) await sites.refresh();
-    const match = sites.find(header, target.path);
-    if (match?.isPublished !== true) return statusResponse(404);
-    const host = hostName(header);
-    if (!isSecure && !this.feed.isPlain(host)) {
-      // A client that has named no port came through port 80, so a router forwards port 443, too.
-      const port = /:(?!80$)\d+$/.test(header!)
-        ? `:${this.gateway.listeners.addressOf("public_https")?.port ?? 443}`
-        : "";
-      return statusResponse(308, { Location: `https://${host}${port}${target.text}` });
+    if (server.pendingRequests > CALLS_MAX) return new Response(null, { status: 503, headers: RETRY_AFTER });
+    if (!this.#rates.admits(head.address, nowMs)) return statusResponse(429, { "Retry-After": "1" });
+    if (visit.match?.site === undefined) {
+      await this.serving.sites.refresh();
+      visit.match = this.#published(authority, target);
     }
-    if (match.site === undefined) return statusResponse(404);
-    return await this.#handler.answer(request, server, match.site, true, target);
+    if (visit.match === undefined) return statusResponse(404);
+    if (this.#needsHttps(visit)) return this.#redirect(visit);
+    if (visit.match.site === undefined) return statusResponse(404);
+    return await this.#handler.answerPublic(request, server, visit.match.site, target, head);
+  }
+
+  #published(authority: string, { path }: RequestTarget): SiteMatch | undefined {
+    const match = this.serving.sites.find(authority, path);
+    return match?.isPublished ? match : undefined;
+  }
+
+  /** The head has a client's own X-Forwarded-Proto only if the client is a trusted proxy. */
+  #needsHttps({ isSecure, head, authority }: Visit): boolean {
+    return !isSecure && !/^(?:https|wss)\b/i.test(head.headers[head.headers.lastIndexOf("x-forwarded-proto") + 1]!) &&
+      !this.feed.isPlain(hostName(authority));
+  }
+
+  #redirect({ authority, target }: Visit): Response {
+    // A client that has named no port came through port 80, so a router forwards port 443, too.
+    const port = /:(?!80$)\d+$/.test(authority) ? this.gateway.listeners.addressOf("public_https")?.port : undefined;
+    const path = target.text.startsWith("/") ? target.text : "/";
+    return statusResponse(308, { Location: `https://${hostName(authority)}${port ? `:${port}` : ""}${path}` });
+  }
+
+  #failure(error: unknown): Response {
+    if (this.#logQuota.take(performance.now()) !== undefined) {
+      this.gateway.log(`warn: a request at a public listener failed: ${toCellError(error).message}`);
+    }
+    return statusResponse(500);
+  }
+
+  #countUnanswered(server: Server, change: number): number {
+    const count = (this.#unanswered.get(server) ?? 0) + change;
+    this.#unanswered.set(server, count);
+    return count;
+  }
+
+  /** A request that belongs to no service is in the gateway's own access log. */
+  #record({ request, match, head, authority, target }: Visit, status: number, durationMs: number): void {
+    const service = match?.site?.service;
+    this.gateway.requests.onAnswer(service ?? "", status);
+    this.#logs.add(service ?? this.gateway.name, {
+      address: head.address,
+      method: head.method,
+      host: authority,
+      path: target.path,
+      status,
+      durationMs,
+      referrer: request.headers.get("referer") ?? "",
+      userAgent: request.headers.get("user-agent") ?? "",
+    });
   }
 }

@@ -1,0 +1,48 @@
+import { afterEach, beforeEach, expect, jest, test } from "bun:test";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { SECOND } from "../../base/mod.ts";
+import { CALLS_MAX, SiteDirectory } from "../proxy/mod.ts";
+import { PublicRequests } from "./public_requests.ts";
+
+const homeBefore = process.env["CELL_HOME"];
+let stopping: AbortController;
+
+beforeEach(() => {
+  process.env["CELL_HOME"] = mkdtempSync(join(tmpdir(), "cell-test-"));
+  stopping = new AbortController();
+  jest.useFakeTimers();
+});
+
+afterEach(() => {
+  jest.advanceTimersByTime(SECOND);
+  stopping.abort();
+  jest.useRealTimers();
+  rmSync(process.env["CELL_HOME"]!, { recursive: true });
+  if (homeBefore === undefined) delete process.env["CELL_HOME"];
+  else process.env["CELL_HOME"] = homeBefore;
+});
+
+test("no limit holds up a valid challenge", async () => {
+  const gateway = {
+    name: "gateway",
+    settings: { publicRate: 1 },
+    stopping: stopping.signal,
+    requests: { onAnswer() {} },
+    gateAt() {},
+  };
+  const proxy = { headOf: () => ({ method: "GET", address: "192.0.2.1" }) };
+  const serving = { sites: new SiteDirectory({ agent: undefined }), proxy, handlerFor() {} };
+  const { http } = new PublicRequests(gateway as never, serving as never, {
+    isPlain: () => false,
+    challengeAnswer: (token) => Promise.resolve(token === "valid" ? "answer" : undefined),
+  });
+  const statusOf = async (token: string, pendingRequests = 1): Promise<number | undefined> => {
+    const request = new Request(`http://a.example/.well-known/acme-challenge/${token}`);
+    return (await http.fetch(request, { pendingRequests } as never))?.status;
+  };
+  for (let count = 0; count < 100; count++) expect(await statusOf("other")).toBe(404);
+  expect([await statusOf("other"), await statusOf("valid")]).toEqual([429, 200]);
+  expect([await statusOf("other", CALLS_MAX + 1), await statusOf("valid", CALLS_MAX + 1)]).toEqual([503, 200]);
+});
