@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { type CertificateFiles, PUBLIC_OPTIONS } from "../../../test/gateway/public/public_setup.ts";
 import { until } from "../../../test/harness/mod.ts";
 import { AgentHome, type CaseContext, freePort, type Program, runTool, unpackDebian } from "../../harness/mod.ts";
 import type { Front } from "./web_client.ts";
@@ -20,10 +21,12 @@ export function appConfig(name: string, command?: readonly string[]): string {
 export class WebHome {
   private constructor(readonly home: AgentHome, readonly port: number, private readonly gateway: Program) {}
 
-  static async start(context: CaseContext): Promise<WebHome> {
+  /** With `httpsPort` the gateway is public. */
+  static async start(context: CaseContext, httpsPort?: number): Promise<WebHome> {
     const home = await AgentHome.up(context);
     const port = freePort();
     const command = [context.binary, "gateway", "--http", `${port}`, "--consul", "false", "--dns", "false"];
+    if (httpsPort !== undefined) command.push(...PUBLIC_OPTIONS, `--public-https=127.0.0.1:${httpsPort}`);
     const gateway = context.resources.start(command, { env: { CELL_HOME: home.home } });
     await untilListening(gateway, port);
     return new WebHome(home, port, gateway);
@@ -55,8 +58,8 @@ export async function startApp({ resources }: CaseContext): Promise<Front> {
   return { port, host: "app.test", pids: [app.pid] };
 }
 
-/** Starts nginx with a worker for each core. The first pid is that of its master. */
-export async function startNginx({ resources }: CaseContext, app: Front): Promise<Front> {
+/** Starts nginx with a worker for each core. The first pid is that of its master. With `tls` it also writes an access log. */
+export async function startNginx({ resources }: CaseContext, app: Front, tls?: CertificateFiles): Promise<Front> {
   const nginx = Bun.which("nginx") ?? unpackDebian(resources, "nginx", "usr/sbin/nginx");
   const [folder, port] = [resources.temporaryDirectory(), freePort()];
   const temporaryPaths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((kind) =>
@@ -67,11 +70,13 @@ export async function startNginx({ resources }: CaseContext, app: Front): Promis
     `daemon off; pid nginx.pid; worker_processes auto;
     events { worker_connections 30000; }
     http {
-      access_log off; keepalive_requests 100000000; ${temporaryPaths.join(" ")}
+      access_log ${tls ? "access.log combined buffer=64k flush=100ms" : "off"};
+      keepalive_requests 100000000; ${temporaryPaths.join(" ")}
       map $http_upgrade $upgrading { default upgrade; "" ""; }
       upstream app { server 127.0.0.1:${app.port}; keepalive 128; keepalive_requests 100000000; }
       server {
-        listen 127.0.0.1:${port} reuseport;
+        listen 127.0.0.1:${port} reuseport ${tls ? "ssl http2" : ""};
+        ${tls ? `ssl_protocols TLSv1.3; ssl_certificate ${tls.chain}; ssl_certificate_key ${tls.key};` : ""}
         location / {
           proxy_pass http://app; proxy_http_version 1.1;
           proxy_set_header Host $host; proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection $upgrading;
@@ -87,8 +92,15 @@ export async function startNginx({ resources }: CaseContext, app: Front): Promis
   return { port, host: app.host, pids: [master.pid, ...workers] };
 }
 
-/** Starts the Caddy of the PATH, or else that of conda-forge. Without either, it says so and resolves to undefined. */
-export async function startCaddy({ resources, progress }: CaseContext, app: Front): Promise<Front | undefined> {
+/**
+ * Starts the Caddy of the PATH, or else that of conda-forge. Without either, it says so and resolves to undefined. With `tls`
+ * it also writes an access log.
+ */
+export async function startCaddy(
+  { resources, progress }: CaseContext,
+  app: Front,
+  tls?: CertificateFiles,
+): Promise<Front | undefined> {
   const [folder, port] = [resources.temporaryDirectory(), freePort()];
   const caddy = Bun.which("caddy") ?? join(CADDY_FOLDER, "bin/caddy");
   try {
@@ -105,7 +117,23 @@ export async function startCaddy({ resources, progress }: CaseContext, app: Fron
   };
   const server = { listen: [`127.0.0.1:${port}`], automatic_https: { disable: true }, routes: [{ handle: [proxy] }] };
   const config = { admin: { disabled: true, config: { persist: false } }, apps: { http: { servers: { server } } } };
-  writeFileSync(join(folder, "caddy.json"), JSON.stringify(config));
+  const secure = tls && {
+    logging: { logs: { default: { writer: { output: "file", filename: join(folder, "access.log") } } } },
+    apps: {
+      http: {
+        servers: {
+          server: {
+            ...server,
+            protocols: ["h1", "h2"],
+            tls_connection_policies: [{ default_sni: app.host }],
+            logs: {},
+          },
+        },
+      },
+      tls: { certificates: { load_files: [{ certificate: tls.chain, key: tls.key }] } },
+    },
+  };
+  writeFileSync(join(folder, "caddy.json"), JSON.stringify({ ...config, ...secure }));
   const env = { XDG_DATA_HOME: folder, XDG_CONFIG_HOME: folder };
   const program = resources.start([caddy, "run", "--config", join(folder, "caddy.json")], { env });
   await untilListening(program, port);

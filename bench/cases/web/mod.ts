@@ -2,6 +2,7 @@
 import type { Case } from "../../harness/mod.ts";
 import { webFirstCertificate } from "./first_certificate.ts";
 import { webFirstRequest } from "./first_request.ts";
+import { webHttps } from "./https_rate.ts";
 import { webLostRequests } from "./lost_requests.ts";
 import { webSockets } from "./open_sockets.ts";
 import { webBeside, webTransfer } from "./relay.ts";
@@ -9,6 +10,7 @@ import { webRate } from "./request_rate.ts";
 
 export const WEB_CASES: readonly Case[] = [
   webRate,
+  webHttps,
   webTransfer,
   webBeside,
   webSockets,
