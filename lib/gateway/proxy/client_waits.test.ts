@@ -14,3 +14,12 @@ test("beyond the bound the longest wait ends, and a finished wait takes no room"
   expect(await longest).toBeUndefined();
   expect(Bun.peek.status(later)).toBe("pending");
 });
+
+test("the client that holds the most makes room, though another has waited longer", () => {
+  const waits = new ClientWaits();
+  const ended: number[] = [];
+  for (const [index, client] of ["slow", "greedy", "greedy", "greedy", "new"].entries()) {
+    waits.add(() => ended.push(index), WAITING_BYTES_MAX / 4 - REQUEST_BYTES, client);
+  }
+  expect(ended).toEqual([1]);
+});

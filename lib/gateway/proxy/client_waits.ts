@@ -6,30 +6,56 @@ export const WAITING_BYTES_MAX = 64 * MIB;
 export const REQUEST_BYTES = 8 * KIB;
 /** A long response that waits holds this much: its collected body, or the window of its call. */
 const RESPONSE_BYTES = 256 * KIB;
+/** The runtime lets garbage grow to four times the live heap. So it is collected whenever waits of this size were ended. */
+const GARBAGE_BYTES_MAX = 16 * MIB;
+
+/** The waits of one client. */
+interface Client {
+  readonly name: string;
+  /** The bytes of each wait, by the function that ends it. The longest wait is first. */
+  readonly waits: Map<() => void, number>;
+  bytes: number;
+}
 
 /**
- * Bounds the memory of requests that wait for their clients: beyond the bound, the longest wait ends. The runtime's timeout
- * cannot do this. It applies to a whole HTTP/2 connection, where a ping keeps 256 stalled requests alive.
+ * Bounds the memory of requests that wait for their clients. Beyond the bound, the client that holds the most loses its longest
+ * wait. The runtime's timeout cannot do this. It applies to a whole HTTP/2 connection, where a ping keeps 256 stalled requests
+ * alive.
  */
 export class ClientWaits {
-  /** The bytes of each wait, by the function that ends it. The longest wait is first. */
-  readonly #waits = new Map<() => void, number>();
+  readonly #clients = new Map<string, Client>();
   #bytes = 0;
+  #garbageBytes = 0;
 
-  /** Begins a wait that holds `bytes`. `end` is called if it has to make room. */
-  add(end: () => void, bytes: number): void {
-    this.#bytes += bytes + REQUEST_BYTES;
-    while (this.#bytes > WAITING_BYTES_MAX && this.#waits.size > 0) {
-      const longest = this.#waits.keys().next().value!;
-      this.delete(longest);
-      longest();
-    }
-    this.#waits.set(end, bytes + REQUEST_BYTES);
+  /** Begins a wait that holds `bytes`. `end` is called if it has to make room. Waits without a name count as one client's. */
+  add(end: () => void, bytes: number, name: string = ""): void {
+    const heldBytes = bytes + REQUEST_BYTES;
+    this.#bytes += heldBytes;
+    while (this.#bytes > WAITING_BYTES_MAX && this.#clients.size > 0) this.#endOne();
+    const client = this.#clients.get(name) ?? { name, waits: new Map(), bytes: 0 };
+    this.#clients.set(name, client);
+    client.waits.set(end, heldBytes);
+    client.bytes += heldBytes;
   }
 
-  delete(end: () => void): void {
-    this.#bytes -= this.#waits.get(end) ?? 0;
-    this.#waits.delete(end);
+  delete(end: () => void, name: string = ""): void {
+    const client = this.#clients.get(name);
+    const bytes = client?.waits.get(end);
+    if (client === undefined || bytes === undefined) return;
+    this.#bytes -= bytes;
+    client.bytes -= bytes;
+    client.waits.delete(end);
+    if (client.waits.size === 0) this.#clients.delete(name);
+  }
+
+  #endOne(): void {
+    const { name, waits } = this.#clients.values().reduce((most, one) => one.bytes > most.bytes ? one : most);
+    const [end, bytes] = waits.entries().next().value!;
+    this.delete(end, name);
+    end();
+    if ((this.#garbageBytes += bytes) < GARBAGE_BYTES_MAX) return;
+    this.#garbageBytes = 0;
+    Bun.gc(true);
   }
 
   /** The result of a read from a client; undefined if the wait had to make room. */
@@ -42,11 +68,11 @@ export class ClientWaits {
   }
 
   /** The same response, which is reset if it has to make room. It becomes a stream, and so loses its Content-Length. */
-  watched(response: Response, left: AbortSignal): Response {
+  watched(response: Response, left: AbortSignal, client: string): Response {
     const { status, headers, body } = response;
     if (body === null || left.aborted) return response;
     const reader = body.getReader();
-    const heldBytes = Math.min(Number(headers.get("content-length")) || Infinity, RESPONSE_BYTES);
+    const heldBytes = heldBytesOf(response);
     let reset = (): void => {};
     const cancel = (): void => {
       reset();
@@ -58,9 +84,9 @@ export class ClientWaits {
         const written: unknown = sink.write(bytes);
         // The runtime would print a reason.
         reset = () => reject();
-        this.add(reset, written instanceof Promise ? heldBytes : bytes.length);
+        this.add(reset, written instanceof Promise ? heldBytes : bytes.length, client);
         Promise.all([written, sink.flush(true)]).then(resolve, reset);
-      }).finally(() => this.delete(reset));
+      }).finally(() => this.delete(reset, client));
     const pull = async (sink: ReadableStreamDirectController): Promise<void> => {
       try {
         for (let bytes; (bytes = (await reader.read()).value) !== undefined;) await send(sink, bytes);
@@ -72,4 +98,9 @@ export class ClientWaits {
     // While a client does not read, the runtime notices the failure of a direct stream only.
     return new Response(new ReadableStream({ type: "direct", pull, cancel } as never), { status, headers });
   }
+}
+
+/** The most bytes that a response holds while it waits for its client. */
+export function heldBytesOf({ headers }: Response): number {
+  return Math.min(Number(headers.get("content-length")) || Infinity, RESPONSE_BYTES);
 }

@@ -17,7 +17,7 @@
  */
 export { statusResponse } from "./client_response.ts";
 export { HttpProxy, IDLE_SECONDS, RETRY_AFTER } from "./http_proxy.ts";
-export { ClientWaits } from "./client_waits.ts";
+export { ClientWaits, heldBytesOf } from "./client_waits.ts";
 export { CALLS_MAX } from "./lanes.ts";
 export { GZIP_BYTES_MIN, takesGzip } from "./response_compression.ts";
 export { SiteDirectory } from "./site_directory.ts";

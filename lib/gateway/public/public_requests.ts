@@ -1,5 +1,6 @@
-import { LineQuota, MINUTE, toCellError } from "../../base/mod.ts";
+import { LineQuota, MIB, MINUTE, toCellError } from "../../base/mod.ts";
 import { AccessLogs } from "../../host/logs/mod.ts";
+import { networkOf } from "../../net/tls/mod.ts";
 import type { RequestHead } from "../../service/proxy_protocol/mod.ts";
 import type { Gateway } from "../context/mod.ts";
 import { type RequestTarget, requestTarget, type SiteServing } from "../http/mod.ts";
@@ -7,6 +8,7 @@ import type { PortHandlers } from "../port/mod.ts";
 import {
   CALLS_MAX,
   ClientWaits,
+  heldBytesOf,
   hostName,
   IDLE_SECONDS,
   RETRY_AFTER,
@@ -21,6 +23,8 @@ const CHALLENGE_PATH = "/.well-known/acme-challenge/";
 const UPGRADED = 101;
 /** The runtime keeps a whole response for as long as its client does not read. Beyond so many, responses are watched. */
 const UNWATCHED_RESPONSES_MAX = 512;
+/** A long response is watched sooner: when all that are being sent would hold more than this, if they were as long. */
+const UNWATCHED_BYTES_MAX = 16 * MIB;
 
 type Server = Bun.Server<ClientSocket>;
 
@@ -82,8 +86,10 @@ export class PublicRequests {
       response = this.#failure(error);
     }
     this.#record(visit, response?.status ?? UPGRADED, performance.now() - beganAtMs);
-    const isCrowded = server.pendingRequests - this.#countUnanswered(server, -1) > UNWATCHED_RESPONSES_MAX;
-    return isCrowded && response && head.method !== "HEAD" ? this.#unread.watched(response, request.signal) : response;
+    const sending = server.pendingRequests - this.#countUnanswered(server, -1);
+    if (response === undefined || head.method === "HEAD") return response;
+    const isCrowded = sending > UNWATCHED_RESPONSES_MAX || sending * heldBytesOf(response) > UNWATCHED_BYTES_MAX;
+    return isCrowded ? this.#unread.watched(response, request.signal, networkOf(head.address)) : response;
   }
 
   async #route(visit: Visit, nowMs: number): Promise<Response | undefined> {

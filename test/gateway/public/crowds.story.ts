@@ -3,6 +3,7 @@ import { afterEach, beforeEach, expect, test as anyTest } from "bun:test";
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { constants } from "node:http2";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { MIB, MINUTE } from "../../../lib/base/mod.ts";
 import { lacksTools } from "../../../lib/base/testing/mod.ts";
@@ -12,7 +13,7 @@ import { answerOf, deployShop, HOST, PublicGateway } from "./public_gateway.ts";
 
 const CROWD_MS_MAX = 3 * MINUTE;
 
-const test = anyTest.skipIf(lacksTools("openssl"));
+const test = anyTest.skipIf(lacksTools("openssl", "prlimit"));
 let cluster: TestCluster;
 let gateway: PublicGateway;
 let crowd: Running;
@@ -65,6 +66,19 @@ test("10,000 idle connections stay open", async () => {
   expect(readdirSync(`/proc/${gateway.own.running.pid}/fd`).length).toBeGreaterThan(10_000);
 }, CROWD_MS_MAX);
 
+test("near the limit of open files, the client with the most connections loses some", async () => {
+  await Bun.$`prlimit --pid ${gateway.own.running.pid} --nofile=512`;
+  const other = connect({ host: "127.0.0.1", port: gateway.httpPort, localAddress: "127.0.0.2" });
+  const ask = (): Promise<
+    unknown
+  > => (other.write("GET / HTTP/1.1\r\nHost: shop.internal\r\n\r\n"), once(other, "data"));
+  await ask();
+  await growthBeside("idle", 1000);
+  expect(gateway.own.running.stdout + gateway.own.running.stderr).toContain("near the limit of 512 open files");
+  expect(String(await ask())).toContain("200 OK");
+  other.destroy();
+});
+
 test("100,000 requests that are reset at once leave nothing in the program", async () => {
   expect(await growthBeside("resets", 100)).toBeLessThan(128);
   await gateway.untilHeld(0);
@@ -78,7 +92,7 @@ test("5,000 responses of 200 KB that nobody reads", async () => {
   const areAnswered = async (): Promise<boolean> =>
     Number(/^cell_gateway.*"shop".*"200".* (\d+)$/m.exec(await (await gateway.own.fetch("/metrics")).text())?.[1]) >
       5000;
-  expect(await growthBeside("unread", 20, areAnswered)).toBeLessThan(1536);
+  expect(await growthBeside("unread", 20, areAnswered)).toBeLessThan(448);
 });
 
 test("beside 1,000 open event streams, responses still arrive whole, break off and are cancelled", async () => {

@@ -10,6 +10,7 @@ const NUMBERS = {
   dup3: [292, 24],
   epoll_ctl: [233, 21],
   fcntl: [72, 25],
+  getpeername: [52, 205],
   mount: [165, 40],
   unshare: [272, 97],
   pipe2: [293, 59],

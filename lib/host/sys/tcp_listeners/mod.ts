@@ -4,3 +4,4 @@
  */
 export { canShareListeningSockets, ListeningSocket, PLACEHOLDER_ADDRESS } from "./listening_socket.ts";
 export { connectionsAt, isStillOpen, type OwnSocket } from "./own_sockets.ts";
+export { descriptorLimit, isDescriptorFreeBelow, type PeerConnection, peerConnections } from "./descriptor_limit.ts";

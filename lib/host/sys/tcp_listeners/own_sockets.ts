@@ -3,8 +3,8 @@ import { orElse } from "../../../base/mod.ts";
 import { libc } from "../ffi/libc.ts";
 import { cInt, PORT_AT } from "../sockets/datagram_socket_lookup.ts";
 
-/** `TCP_INFO` at the level `IPPROTO_TCP`. Its first byte is the state. */
-const INFO = { level: 6, option: 11, listening: 10 };
+/** `TCP_INFO` at the level `IPPROTO_TCP`. Its first byte is the state. The milliseconds since the last data follow later. */
+export const INFO = { level: 6, option: 11, listening: 10, sentAt: 44, receivedAt: 52 };
 
 /** A socket of this process. The inode tells it from a later file with the same descriptor. */
 export interface OwnSocket {

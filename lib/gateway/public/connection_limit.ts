@@ -1,0 +1,39 @@
+import { LineQuota, MINUTE, MS } from "../../base/mod.ts";
+import {
+  descriptorLimit,
+  isDescriptorFreeBelow,
+  type PeerConnection,
+  peerConnections,
+} from "../../host/sys/tcp_listeners/mod.ts";
+import type { Gateway } from "../context/mod.ts";
+
+const CHECK_MS = 250 * MS;
+/** The share of the open files that is kept free, and the share of the connections that is closed to free it. */
+const RESERVE = 1 / 8;
+
+/**
+ * Closes public connections when the gateway nears its limit of open files. At that limit the runtime would try to accept
+ * without a pause, and the gateway could reach neither its agent nor a service. Linux only.
+ */
+export function limitConnections({ listeners, stopping, log }: Gateway): void {
+  if (process.platform !== "linux") return;
+  const logQuota = new LineQuota(1, MINUTE);
+  const timer = setInterval(() => {
+    const limit = descriptorLimit();
+    if (isDescriptorFreeBelow(limit * (1 - RESERVE))) return;
+    const ports = (["public_http", "public_https"] as const).flatMap((name) => listeners.addressOf(name)?.port ?? []);
+    const connections = inClosingOrder(peerConnections(ports));
+    for (const connection of connections.slice(0, connections.length * RESERVE)) connection.shutDown();
+    if (logQuota.take(performance.now()) === undefined) return;
+    log(`warn: closing public connections near the limit of ${limit} open files. LimitNOFILE or ulimit -n raises it`);
+  }, CHECK_MS).unref();
+  stopping.addEventListener("abort", () => clearInterval(timer));
+}
+
+/** The next to close is always the idlest connection of the client that has the most left. */
+function inClosingOrder(connections: readonly PeerConnection[]): PeerConnection[] {
+  const busiestFirst = connections.toSorted((one, other) => one.idleMs - other.idleMs);
+  return [...Map.groupBy(busiestFirst, ({ network }) => network).values()]
+    .flatMap((ofClient) => ofClient.map((connection, rank) => ({ ...connection, rank })))
+    .sort((one, other) => other.rank - one.rank || other.idleMs - one.idleMs);
+}
