@@ -83,7 +83,10 @@ test.skipIf(isSkipped || lacksLevel("bubblewrap"))(
   "only the gateway inherits the capability, also after an upgrade",
   async () => {
     await using machine = new UserMachine();
-    await machine.ok(["up"], { command: machine.command(GRANT), env: { CELL_TRANSPORT: "shm" } });
+    await machine.ok(["up"], {
+      command: machine.command(GRANT),
+      env: { CELL_TRANSPORT: "shm", CELL_LOW_PORTS: "gateway" },
+    });
     const { pid: agent } = await machine.call<NodeStatus>("nucleus", "status");
     await machine.publishShop();
     await machine.ok(["deploy", "vivaldi"]);
@@ -124,4 +127,14 @@ test.skipIf(isSkipped)("without the capability, the warning has a setting that o
   await Bun.$`${machine.inNamespace} sh -c ${`echo ${value} > /proc/sys/${key!.replaceAll(".", "/")}`}`;
   await until(async () => await warnings() === "", "both ports");
   expect(await machine.visit()).toBe("open");
+});
+
+test.skipIf(isSkipped)("without CELL_LOW_PORTS, a service inherits the capability and opens port 80", async () => {
+  await using machine = new UserMachine();
+  await machine.ok(["up"], { command: machine.command(GRANT) });
+  const code = `Bun.serve({ port: 80, fetch: () => new Response("own") });
+    export const sandbox = (): string => process.env["CELL_SANDBOX"] ?? "";`;
+  await machine.ok(["deploy", machine.write("own/own.ts", code)]);
+  expect(await machine.visit()).toBe("own");
+  expect(await machine.call<string>("own", "sandbox")).not.toBe("bubblewrap");
 });

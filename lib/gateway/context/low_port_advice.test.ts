@@ -4,7 +4,9 @@ import { lowPortAdvice } from "./low_port_advice.ts";
 test("the agent's own unit gets the capability, and other set-ups get the kernel's setting", () => {
   for (const group of ["cell-nucleus.service", "cell-nucleus.service/agent"]) {
     expect(lowPortAdvice(443, `0::/system.slice/${group}\n`))
-      .toMatch(/AmbientCapabilities=CAP_NET_BIND_SERVICE.*system\/cell-nucleus\.service\.d\/.*restart cell-nucleus/);
+      .toMatch(
+        /AmbientCapabilities=CAP_NET_BIND_SERVICE.*CELL_LOW_PORTS=gateway.*system\/cell-nucleus\.service\.d\/.*restart cell-nucleus/,
+      );
   }
   for (
     const group of ["", "system.slice/cron.service", "user.slice/user@1000.service/app.slice/cell-nucleus.service"]

@@ -10,7 +10,7 @@ export function lowPortAdvice(port: number, controlGroups: string): string {
     const setting = `net.ipv4.ip_unprivileged_port_start=${Math.min(port, 80)}`;
     return `Allow it for all users of this machine with \`echo ${setting} | sudo tee ${file} && sudo sysctl -p ${file}\`.`;
   }
-  return "Allow it with `printf '[Service]\\nAmbientCapabilities=CAP_NET_BIND_SERVICE\\n' | " +
+  return "Allow it with `printf '[Service]\\nAmbientCapabilities=CAP_NET_BIND_SERVICE\\nEnvironment=CELL_LOW_PORTS=gateway\\n' | " +
     `sudo install -D -m 644 /dev/stdin /etc/systemd/system/${unit}.d/ports.conf && ` +
     `sudo systemctl daemon-reload && sudo systemctl restart ${unit}\`, which restarts the services of this node.`;
 }

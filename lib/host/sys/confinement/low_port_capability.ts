@@ -12,8 +12,11 @@ let isWithheld = false;
 /**
  * Keeps an ambient CAP_NET_BIND_SERVICE, the right to open ports below 1024, from the programs that this thread starts or
  * executes. This process keeps the right. Does nothing if the capability is not ambient.
+ *
+ * It needs `CELL_LOW_PORTS=gateway`, as in the manual's unit. Without that, the user has granted the capability for all services.
  */
 export function withholdLowPorts(): void {
+  if (process.env["CELL_LOW_PORTS"] !== "gateway") return;
   const [, ambient = "0"] = /^CapAmb:\s+\w*(\w{4})$/m.exec(textIfReadable("/proc/self/status") ?? "") ?? [];
   if ((parseInt(ambient, 16) & BIT) === 0) return;
   setInherited(false);
