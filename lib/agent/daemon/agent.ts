@@ -154,7 +154,7 @@ export class Agent implements Role {
     void begun.then(async () => {
       if (this.services.isEnding) return;
       await roles.renew(supervisor, (request) => this.#service!.deploy(request), this.options.log);
-      await autodeployGateway(this.#home!.gateway, supervisor.deployed, this.#service!, this.options);
+      await autodeployGateway(this.#home!.gateway, supervisor, this.#service!, this.options);
     });
   }
 

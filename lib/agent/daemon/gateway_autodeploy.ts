@@ -1,9 +1,12 @@
+import { statSync } from "node:fs";
+import { join } from "node:path";
 import type { AgentApi } from "../../service/agent_api/mod.ts";
-import { toCellError } from "../../base/mod.ts";
-import type { GatewaySettings } from "../../host/home/mod.ts";
+import { orElse, toCellError } from "../../base/mod.ts";
+import { formatInstanceId, type GatewaySettings, nodeFile, runDirectory } from "../../host/home/mod.ts";
 import { packRole } from "../../project/package/mod.ts";
 import { roleSchema } from "../../service/role/mod.ts";
-import type { DeployedServices } from "../deployed/mod.ts";
+import { restartWhenUp } from "../services/mod.ts";
+import type { Supervisor } from "../supervisor/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 
 const GATEWAY = "gateway";
@@ -12,25 +15,36 @@ const TABLE_VARIABLE = "GATEWAY_TABLE";
 
 /**
  * Deploys the role `gateway` if `node.toml` has `[gateway]`, and removes it when the table is gone or opens nothing. A gateway that was
- * deployed by a command is left alone. Failures go to the log.
+ * deployed by a command keeps its options, and is restarted to read a changed file. Failures go to the log.
  */
 export async function autodeployGateway(
   table: GatewaySettings | undefined,
-  services: DeployedServices,
+  supervisor: Supervisor,
   agent: Pick<AgentApi, "deploy" | "remove">,
   { roles, log }: Pick<AgentOptions, "roles" | "log">,
 ): Promise<void> {
   const entry = roles?.find(({ name }) => name === GATEWAY);
-  const deployed = services.get(GATEWAY);
+  const deployed = supervisor.deployed.get(GATEWAY);
   const current = deployed?.releases.at(-1)?.env[TABLE_VARIABLE];
   const isOff = table === undefined || !(table.http || table.consul || table.dns || table.isPublic);
   const wanted = isOff ? undefined : Bun.hash(JSON.stringify(table)).toString(16);
-  if (entry === undefined || current === wanted || (deployed !== undefined && current === undefined)) return;
+  if (entry === undefined || current === wanted) return;
   try {
+    if (deployed !== undefined && current === undefined) {
+      return isOlderThanFile(supervisor) ? await restartWhenUp(GATEWAY, supervisor) : undefined;
+    }
     if (wanted === undefined) return await agent.remove(GATEWAY);
     const { sha256 } = packRole({ role: GATEWAY, schema: await roleSchema(entry, GATEWAY), swap: entry.swap });
     await agent.deploy({ service: GATEWAY, package: sha256, mode: "deploy", env: { [TABLE_VARIABLE]: wanted } });
   } catch (error) {
     log(`error: following [gateway] of node.toml: ${toCellError(error).message}`);
   }
+}
+
+/** Whether the gateway began before the last change of `node.toml`. One that is just starting has no socket yet. */
+function isOlderThanFile({ core }: Supervisor): boolean {
+  const sockets = core.instances().filter(({ id }) => id.service === GATEWAY)
+    .map(({ id }) => join(runDirectory(), `${formatInstanceId(id)}.sock`));
+  return sockets.length > 0 &&
+    orElse(() => sockets.every((path) => statSync(path).mtimeMs < statSync(nodeFile()).mtimeMs), false);
 }

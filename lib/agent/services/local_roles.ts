@@ -100,8 +100,8 @@ export class LocalRoles {
   }
 }
 
-/** A restart ends a process at once that is not known to be up, without waiting for its successor. */
-async function restartWhenUp(service: string, supervisor: Supervisor): Promise<void> {
+/** Restarts an adopted service once it is known to be up. An earlier restart would end it before its successor has started. */
+export async function restartWhenUp(service: string, supervisor: Supervisor): Promise<void> {
   const deadlineMs = performance.now() + ADOPTION_MS_MAX;
   while (!supervisor.core.isUp(service) && performance.now() < deadlineMs) await Bun.sleep(POLL_MS);
   if (supervisor.core.service(service) !== undefined) supervisor.restart(service);
