@@ -134,7 +134,11 @@ export function lossWarnings(
   role: RoleEntry | undefined,
 ): string[] {
   const why = "A rollback brings back those of the earlier release";
-  return warningsOf(service, withOptionNames(changes, role, turnsOff), why);
+  const lost = role?.options?.filter(({ variable, loss }) => loss && turnsOff.includes(variable)) ?? [];
+  return [
+    ...warningsOf(service, withOptionNames(changes, role, turnsOff), why),
+    ...lost.map(({ flags, loss }) => `the earlier release has no ${flags}, so this rollback may ${loss}`),
+  ];
 }
 
 /** `why` explains the loss of options and variables. */

@@ -1,4 +1,5 @@
 import type { DeployPreview } from "../../lib/service/agent_api/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { parseHosts } from "../../lib/project/package/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
@@ -77,7 +78,14 @@ export function installCommand(): AnyCommand {
       });
       const changesOf = (name: string) => previews.find((preview) => preview.service === name)?.changes ?? [];
       if (dryRun && previews.length === 0) say(`${service} is installed already`);
-      if (!json) return await printLines(installReport(installed, on));
+      if (!json) {
+        await printLines(installReport(installed, on));
+        const root = installed.find(({ isRoot }) => isRoot);
+        if (root === undefined || !given.host || dryRun) return;
+        const { saySiteAddresses } = await import("../deploy/site_addresses.ts");
+        await using agent = await connectToAgent({ node: on });
+        return await saySiteAddresses(agent, root.name, false);
+      }
       await printJson(
         dryRun ? dryRunJson() : installed.map((one) => ({ ...one, changes: changesOf(one.name) })),
       );

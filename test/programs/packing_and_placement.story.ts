@@ -77,7 +77,9 @@ test("an installed service has only the hosts that its operator gives it", async
   expect((await ann.cell(["registry", "install", "wiki", "--host", "a b"])).stderr).toContain("--host: expected");
   expect(await hostsAfter("--no-host")).toEqual([]);
 
-  await hostsAfter("--host", "mine.example");
+  expect((await ann.ok(["registry", "install", "wiki", "--host", "mine.example"])).stderr).toContain(
+    "No public gateway serves mine.example",
+  );
   await ann.ok(["registry", "publish", folder(ann, "wiki", `${config}\npath = "/login"`), "--no-mirror"]);
   expect((await ann.ok(["registry", "install", "wiki"])).stderr).toContain("wiki loses its hosts");
   expect(await hostsAfter()).toEqual([]);

@@ -9,7 +9,7 @@ import { ArchiveWriter } from "./archive_writer.ts";
 import { DATA } from "./contents/service_data.ts";
 import { EVENTS } from "./contents/events.ts";
 import { unreadable } from "./non_utf8_paths.ts";
-import { KEYS, signingKeysAtStake } from "./contents/keys.ts";
+import { KEYS, ownCertificatesAtStake, signingKeysAtStake } from "./contents/keys.ts";
 import { StagingFolder } from "./staging_folder.ts";
 import { assertNoPendingRestore } from "./replace_home.ts";
 import { checkBackup } from "./read_backup.ts";
@@ -78,7 +78,7 @@ export async function writeBackup(
     if (sealed.length > 0) {
       warnings.push(`without --keys it cannot open the variables and secrets of ${sealed.join(", ")}`);
     }
-    if (!keys) warnings.push(...signingKeysAtStake());
+    if (!keys) warnings.push(...signingKeysAtStake(), ...await ownCertificatesAtStake());
     await checkBackup(complete);
     renameSync(complete, file);
     syncPath(dirname(file));

@@ -1,6 +1,8 @@
 import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
+import { orElse } from "../../../base/mod.ts";
 import { dhtKeyFile, home, ownAuthorFile } from "../../../host/home/mod.ts";
+import { namesIfReadable } from "../../../host/sys/mod.ts";
 import { loadIdentity } from "../../../net/identity/mod.ts";
 import type { BackupStore } from "./store_interface.ts";
 
@@ -36,4 +38,15 @@ export function signingKeysAtStake(): string[] {
   }]
     .filter(({ file }) => existsSync(file))
     .map(({ what }) => `without --keys it lacks the key with which this node signs ${what}`);
+}
+
+/** A warning if the node has certificates of the user's own. Cell can order all others again. */
+export async function ownCertificatesAtStake(): Promise<string[]> {
+  const folder = join(home(), FOLDER);
+  if (!namesIfReadable(folder).some((name) => name.endsWith(".sealed"))) return [];
+  const { sealedFiles } = await import("../../../gateway/certificates/mod.ts");
+  // A damaged key or record must not fail the backup. The agent reports it.
+  const records = orElse(() => sealedFiles(folder, () => {}).readAll(), []);
+  const hosts = records.flatMap(({ key, json }) => json === "null" ? [] : /^own (\S+)/.exec(key)?.[1] ?? []).sort();
+  return hosts.length === 0 ? [] : [`without --keys it lacks your own certificates for ${hosts.join(", ")}`];
 }
