@@ -32,7 +32,10 @@ test("both systemd units keep services running when one runs out of memory or th
       SyslogIdentifier: "cell-nucleus",
     });
   }
-  expect(settingsOf(SYSTEM)).toMatchObject({ User: "cell", Environment: "CELL_HOME=/var/lib/cell" });
+  expect(settingsOf(SYSTEM)).toMatchObject({
+    User: "cell",
+    Environment: "CELL_HOME=/var/lib/cell CELL_LOW_PORTS=gateway",
+  });
   const user = settingsOf(USER);
   expect(user).toMatchObject({ Environment: "CELL_HOME=%h/.cell", WantedBy: "default.target" });
   expect([user["User"], user["StateDirectory"]]).toEqual([undefined, undefined]);
