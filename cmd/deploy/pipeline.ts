@@ -20,7 +20,8 @@ import type { DeploySource } from "./deploy_source.ts";
 import { InheritedGuards } from "./inherited_guards.ts";
 import { validationChanges } from "./input_validation_changes.ts";
 import type { KeepOptions } from "./kept/keep_options.ts";
-import { keepingGuards } from "./role_guards.ts";
+import { sayPublicPorts } from "./public_addresses.ts";
+import { keepingGuards, withGivenFlags } from "./role_guards.ts";
 import { assertOneDatabase } from "./single_database.ts";
 import { saySiteAddresses } from "./site_addresses.ts";
 import { sayIfUnvisited } from "./unvisited_trial.ts";
@@ -102,13 +103,17 @@ export async function buildAndDeploy(
   const prepared = { ...release, built, request: requestOf(release.mode, built, env, options) };
   const role = typeof release.source === "string" ? undefined : release.source;
   const guarded = role === undefined ? target : keepingGuards(target, role);
-  const { changes, isSwap, report: wantsExample } = await deployTo(guarded, agent, prepared, [built], options, role);
+  const shown = role && withGivenFlags(role, env ?? {});
+  const { changes, isSwap, report: wantsExample } = await deployTo(guarded, agent, prepared, [built], options, shown);
   if (options.dryRun && options.json) await printJson({ service, species, package: sha256, dryRun: true, changes });
   if (!options.dryRun && http !== undefined) {
     if (isSwap && !options.detach && options.observe !== 0) {
       await sayIfUnvisited(agent, service, target.reach === "cluster");
     }
     await saySiteAddresses(agent, service, options.detach === true);
+  }
+  if (role !== undefined && env?.["GATEWAY_PUBLIC"] === "true" && !options.dryRun && !options.detach) {
+    await sayPublicPorts(agent, target.reach === "here");
   }
   if (!wantsExample) return;
   const example = firstExample(service, schema, role === undefined ? config : { role });

@@ -1,5 +1,7 @@
+import { existsSync } from "node:fs";
 import { isLocalName, SECOND } from "../../lib/base/mod.ts";
 import type { Domain, HttpSite, PublicGateway } from "../../lib/service/agent_api/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { dayText, GO_PUBLIC, PublicNodes } from "../domains/public_nodes.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { say } from "../terminal/stderr.ts";
@@ -35,6 +37,20 @@ export async function sayPublicAddresses(
     if (site !== undefined) sayAddress(service, domain, site.path, nodes.first.status.gateway);
   }
   return true;
+}
+
+/** Says the ports of a gateway that was deployed with `--public`. `isHere` is whether it runs on this machine. */
+export async function sayPublicPorts(agent: AgentClient, isHere: boolean): Promise<void> {
+  const status = await agent.publicNode().catch(() => null);
+  if (status === null) return;
+  const { httpPort, httpsPort, acmeCa } = status.gateway;
+  if (httpPort === null || httpsPort === null) warn(["the gateway could not open a public port. cell health says why"]);
+  else {say(
+      `${status.node} is public at ports ${httpPort} and ${httpsPort}. cell domains shows its hosts and certificates`,
+    );}
+  if (isHere && acmeCa !== null && !existsSync(acmeCa)) {
+    warn([`orders will fail: acme_ca names ${acmeCa}, which does not exist`]);
+  }
 }
 
 async function awaitCertificates(nodes: PublicNodes, hosts: readonly string[]): Promise<void> {

@@ -45,6 +45,14 @@ export function keepingGuards<Report>(
   };
 }
 
+/** The role with `--no-public` in place of `--public` if a deploy gives that. A preview hides the values of variables. */
+export function withGivenFlags(role: RoleEntry, env: Readonly<Record<string, string>>): RoleEntry {
+  const options = (role.options ?? []).map((one) =>
+    one.loss && env[one.variable] === "false" ? { ...one, flags: negatedFlag(one) } : one
+  );
+  return { ...role, options };
+}
+
 /** Such a flag is not kept like a guard: it needs its other options, and a `--spread` would give it to all nodes. */
 function assertNoLoss(service: string, omitted: readonly RoleOption[], answers: readonly NodePreview[]): void {
   const lost = omitted.find(({ variable, loss }) =>

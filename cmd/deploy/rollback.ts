@@ -16,6 +16,7 @@ import { meansCluster, requireKept } from "./kept/fleet_queries.ts";
 import { settleRelease } from "./kept/follow_rollout.ts";
 import { upText } from "./kept/status_text.ts";
 import { requireReleases, settleOnNode } from "./node_release.ts";
+import { saySiteAddresses } from "./site_addresses.ts";
 
 type History = Pick<KeptService, "releases" | "release" | "isRollingOut">;
 
@@ -74,6 +75,7 @@ export function command({ roles }: Program): AnyCommand {
       if (up === undefined) return;
       const what = answer.action === "unchanged" ? "runs already" : `is release ${answer.again} again`;
       say(`${service}: release ${answer.release} ${what}, ${up}`);
+      if (preview?.changes.some(({ key }) => key === "http.hosts")) await saySiteAddresses(agent, service, false);
     });
 }
 

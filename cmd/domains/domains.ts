@@ -118,6 +118,10 @@ async function setCertificate(
   if (domain?.certificate !== "own") say(`${host} no longer has a certificate of your own`);
   else if (pem === null) say(`${host} is served with your certificate for ${wildcardOf(host)}`);
   else say(`${host} has your certificate until ${dayText(domain.expiresAt!)}`);
+  const isUsed = nodes.domains.some((one) =>
+    one.services.length > 0 && [one.host, wildcardOf(one.host)].includes(host)
+  );
+  if (pem !== null && !isUsed) say(`No service publishes ${host} yet. Add it to [cell.http] hosts`);
   return domain;
 }
 

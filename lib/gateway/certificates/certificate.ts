@@ -27,7 +27,9 @@ export function readCertificate(host: string, pem: CertificatePem): Certificate 
     throw unusable(host, "its key has a passphrase. Remove it: openssl pkey -in KEY -out NEW_KEY");
   }
   const privateKey = orElse(() => createPrivateKey(pem.key), undefined);
-  if (privateKey === undefined) throw unusable(host, "found no whole private key in PEM");
+  if (privateKey === undefined) {
+    throw unusable(host, "found no whole private key in PEM. Name its file after that of the chain");
+  }
   const leaf = all.find((one) => orElse(() => one.checkPrivateKey(privateKey), false));
   if (leaf === undefined) throw unusable(host, "the key belongs to another certificate");
   const names = (leaf.subjectAltName ?? "").toLowerCase().split(", ").flatMap((name) =>

@@ -138,9 +138,13 @@ export class PublicNode {
     }
     const renewer = this.#renewers.get(host);
     if (renewer === undefined) {
+      const ownName = this.#current().hosts.find((entry) => entry.host === host)?.ownName;
+      const advice = ownName === undefined
+        ? "cell domains cert sets one of your own."
+        : `It has your certificate for ${ownName}, which cell domains cert replaces or removes.`;
       throw new CellError(
         "FAILED_PRECONDITION",
-        `Cell orders no certificate for ${host}. cell domains cert sets one of your own.`,
+        `Cell orders no certificate for ${host}. ${advice}`,
       );
     }
     await renewer.force();

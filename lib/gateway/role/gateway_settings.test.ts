@@ -88,3 +88,9 @@ test.each([["PUBLIC_HTTP", "false"], ["PUBLIC_HTTPS", "70000"], ["PUBLIC_RATE", 
   "GATEWAY_%s=%s is refused",
   (name, value) => expect(() => gatewaySettings({ [`GATEWAY_${name}`]: value })).toThrow(name),
 );
+
+test("the public listeners need two ports", () => {
+  expect(() => gatewaySettings({ GATEWAY_PUBLIC: "true", GATEWAY_PUBLIC_HTTPS: "80" })).toThrow(
+    "both have the port 80",
+  );
+});

@@ -41,9 +41,15 @@ export function gatewaySettings(env: RoleHost["env"], inFile: GatewaySettings = 
   });
 }
 
-/** A proxy passes on any Host that its client sends, also `localhost`, and comes from loopback itself. */
 function checked(settings: GatewaySettings): GatewaySettings {
-  const { http, tokens, trustedProxies } = settings;
+  const { http, tokens, trustedProxies, isPublic, publicHttp, publicHttps } = settings;
+  if (isPublic && publicHttp.port !== 0 && Bun.deepEquals(publicHttp, publicHttps)) {
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `starting the gateway: public_http and public_https both have the port ${publicHttp.port}. Change one of them.`,
+    );
+  }
+  // A proxy passes on any Host that its client sends, also `localhost`, and comes from loopback itself.
   if (trustedProxies.length === 0 || tokens || http === false || !isLoopback(http.host)) return settings;
   throw new CellError(
     "INVALID_ARGUMENT",

@@ -17,13 +17,23 @@ test("a gateway that a command has deployed follows public = true after a restar
   await until(async () => await node.call("nucleus", "publicNode") !== null, "a public gateway");
 });
 
-test.skipIf(lacksTools("openssl"))("a backup and a rollback say what a public node loses", async () => {
+test.skipIf(lacksTools("openssl"))("commands say what a public node serves, and what it loses", async () => {
   await using cluster = await TestCluster.start(1);
   const node = cluster.nodes[0]!;
-  await node.ok([...DEPLOY, "--no-public"]);
-  await node.ok([...DEPLOY, ...PUBLIC_OPTIONS]);
+  await node.ok(DEPLOY);
+  expect((await node.ok([...DEPLOY, "--no-public"])).stderr).toContain("adds --no-public");
+  expect((await node.ok([...DEPLOY, ...PUBLIC_OPTIONS, "--acme-ca=nope.pem"])).stderr).toMatch(
+    /is public at ports \d+ and \d+.*nope.pem, which does not exist/s,
+  );
+  node.write("site/index.html", "");
+  for (const host of ["old.internal", "new.internal"]) {
+    node.write("site/cell.toml", `[cell.http]\nstatic = "."\nhosts = ["${host}"]`);
+    await node.ok(["deploy", "site", "--observe=0s"]);
+  }
+  expect((await node.ok(["rollback", "site"])).stderr).toContain("http://old.internal");
   const { chain, key } = makeCertificate(node.home, HOST);
-  await node.ok(["domains", "cert", HOST, chain, key]);
+  expect((await node.ok(["domains", "cert", HOST, chain, key])).stderr).toContain("No service publishes");
+  expect((await node.cell(["domains", "renew", HOST])).stderr).toContain("It has your certificate");
   expect((await node.ok(["backup", "backup"])).stderr).toContain(`lacks your own certificates for ${HOST}`);
   await node.ok(["domains", "cert", HOST, "--remove"]);
   expect((await node.ok(["backup", "backup"])).stderr).not.toContain("certificates");
