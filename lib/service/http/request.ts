@@ -76,7 +76,9 @@ export function checkedHead(head: RequestHead, bodyBytes: number | "none" | unde
   }
   // The gateway's server drops the body of a GET, and leaves its length.
   const dropsLength = bodyBytes === "none" && Number(length) > 0;
-  const addsLength = typeof bodyBytes === "number" && bodyBytes > 0 && length === undefined;
+  // Some servers answer 411 to a POST without a length, also if it has no body.
+  const addsLength = typeof bodyBytes === "number" && length === undefined &&
+    (bodyBytes > 0 || ["POST", "PUT", "PATCH"].includes(head.method));
   if (!hasHopByHop && !dropsLength && !addsLength) return head;
   const kept = withoutHeaders(headers, (name) => HOP_BY_HOP.has(name) || (dropsLength && name === "content-length"));
   return { ...head, headers: addsLength ? [...kept, "content-length", `${bodyBytes}`] : kept };

@@ -11,7 +11,7 @@ import { answerOf, deployShop, HOST, PublicGateway } from "./public_gateway.ts";
 const POST = { ":method": "POST" };
 const GZIP = { "accept-encoding": "gzip, br" };
 
-const isSkipped = lacksTools("openssl");
+const isSkipped = lacksTools("openssl", "curl");
 const test = anyTest.skipIf(isSkipped);
 const cluster = TestCluster.ofHomes({ vps: {} });
 let gateway: PublicGateway;
@@ -40,6 +40,13 @@ test.each([0, 1, 64 * KIB, 3 * MIB])("a body of %d bytes arrives, with and witho
   for (const length of [{}, { "content-length": bytes }]) {
     expect((await gateway.get("/echo", { ...POST, ...length }, sent)).body.equals(sent)).toBe(true);
   }
+});
+
+test("a POST without a body reaches the program with the length 0", async () => {
+  const url = `https://${HOST}:${gateway.httpsPort}/`;
+  const seen = await Bun.$`curl -sk --noproxy '*' -X POST --resolve ${HOST}:${gateway.httpsPort}:127.0.0.1 ${url}`
+    .json();
+  expect(seen.headers["content-length"]).toBe("0");
 });
 
 test("a body without a length reaches the program before its end", async () => {
