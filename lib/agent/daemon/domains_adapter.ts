@@ -71,8 +71,8 @@ export class DomainsAdapter implements DomainsApi {
     return outsideCalls(() => this.#public().setOwn(host, pem));
   }
 
-  renewCertificate(host: string): Promise<void> {
-    return outsideCalls(() => this.#public().renew(host));
+  renewCertificate(host: string, recentMs?: number): Promise<void> {
+    return outsideCalls(() => this.#public().renew(host, recentMs));
   }
 
   #public(): PublicNode {

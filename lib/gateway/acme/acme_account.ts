@@ -1,9 +1,15 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { backoffMs, MS, SECOND } from "../../base/mod.ts";
 import { AcmeError } from "./acme_error.ts";
 import type { AcmeResponse, AcmeTransport } from "./acme_transport.ts";
 import { base64Url, ES256, importKey } from "./keys.ts";
 
 /** A refusal of a nonce carries a fresh one, so the request is repeated at once. */
 const NONCE_ATTEMPTS_MAX = 20;
+/** A refusal that passes within seconds is repeated so often, after pauses between these bounds. */
+const PAUSES_MAX = 5;
+const PAUSE_MS_MIN = 200 * MS;
+const PAUSE_MS_MAX = 10 * SECOND;
 
 /** The URLs of an authority (RFC 8555, 7.1.1). */
 export type Directory = Partial<Record<"newNonce" | "newAccount" | "newOrder" | "renewalInfo", string>>;
@@ -34,7 +40,10 @@ export class AcmeAccount {
     });
     if (location === undefined) throw new Error("its answer lacks the account's URL");
     account.#url = location;
-    if (wanted.contact && !Bun.deepEquals(json.contact, wanted.contact)) await account.post(location, wanted);
+    if (wanted.contact && !Bun.deepEquals(json.contact, wanted.contact)) {
+      // Let's Encrypt stores no contact, so this happens before each of its orders. No order depends on it.
+      await account.post(location, wanted).catch(() => {});
+    }
     return account;
   }
 
@@ -46,12 +55,16 @@ export class AcmeAccount {
   /** Without a payload it only reads. Throws like `AcmeTransport.request`. */
   async post<Json>(url: unknown, payload?: object): Promise<AcmeResponse<Json>> {
     const { transport } = this;
-    for (let attempt = 1;; attempt++) {
+    for (let attempt = 1, pauses = 0;; attempt++) {
       if (transport.nonces.length === 0) await transport.request("HEAD", this.directory.newNonce);
       try {
         return await transport.request("POST", url, await this.#sign(url, transport.nonces.pop(), payload));
       } catch (error) {
-        if (!(error instanceof AcmeError) || error.type !== "badNonce" || attempt === NONCE_ATTEMPTS_MAX) throw error;
+        if (!(error instanceof AcmeError) || attempt === NONCE_ATTEMPTS_MAX) throw error;
+        if (error.type === "badNonce") continue;
+        const pauseMs = Math.max(error.retryAfterMs ?? 0, backoffMs(++pauses, PAUSE_MS_MIN, PAUSE_MS_MAX));
+        if (!mayPassSoon(error) || pauses > PAUSES_MAX || pauseMs > PAUSE_MS_MAX) throw error;
+        await sleep(pauseMs, undefined, { signal: transport.signal });
       }
     }
   }
@@ -63,4 +76,9 @@ export class AcmeAccount {
     const signature = await crypto.subtle.sign(ES256, this.key.privateKey, Buffer.from(`${header}.${payload}`));
     return JSON.stringify({ protected: header, payload, signature: base64Url(signature) });
   }
+}
+
+/** Let's Encrypt reads from replicas, which may lack a new account, order or certificate. It also sheds load for seconds. */
+function mayPassSoon({ status, type, isTemporary, retryAfterMs }: AcmeError): boolean {
+  return status === 404 || type === "accountDoesNotExist" || (isTemporary && retryAfterMs !== undefined);
 }

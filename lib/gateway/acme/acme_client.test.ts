@@ -7,6 +7,7 @@ import { DAY, HOUR, MIB } from "../../base/mod.ts";
 import { failureText } from "../certificates/failure_text.ts";
 import { issue } from "../certificates/testing/test_issuer.ts";
 import { AcmeClient, type Orders } from "./acme_client.ts";
+import { AcmeError } from "./acme_error.ts";
 import { renewalId } from "./keys.ts";
 
 const { chain, key } = await issue("localhost", { serial: "0087654321" });
@@ -123,3 +124,37 @@ test.each([[null, "name its root in acme_ca"], [join(folder, "none"), "acme_ca c
       .toContain(advice);
   },
 );
+
+test.each([
+  problem("malformed", 404),
+  problem("accountDoesNotExist"),
+  problem("rateLimited", 429, { "retry-after": "0" }),
+])(
+  "an issued certificate is not lost to one refusal of a lagging or busy authority (%#)",
+  async (refusal) => {
+    answers["order"] = [Response.json({ status: "valid", certificate: at("chain") })];
+    answers["chain"] = [refusal, new Response(chain)];
+    expect(await (await signIn()).complete("a.example.com", { url: at("order"), key }, () => Promise.resolve())).toBe(
+      chain,
+    );
+  },
+);
+
+test("a failed update of the contact fails no order", async () => {
+  answers["me"] = [problem("serverInternal", 500)];
+  const client = new AcmeClient(
+    { acmeUrl: at("dir"), acmeEmail: "me@example.com", acmeCa: rootFile },
+    new AbortController().signal,
+  );
+  expect(await (await client.signIn(key)).create("a.example.com", undefined)).toBe(at("order"));
+});
+
+test.each(
+  [
+    ["rateLimited", 503, "Service busy; retry later.", "is unavailable"],
+    ["dns", "invalid", "DNS problem: SERVFAIL looking up CAA", "the name servers of a fail"],
+    ["connection", "invalid", "During secondary validation: Timeout", "all countries"],
+  ] as const,
+)("%s, %s: %s is explained", (type, status, detail, advice) => {
+  expect(failureText(new AcmeError({ type, detail }, status), "a", at("dir"))).toContain(advice);
+});

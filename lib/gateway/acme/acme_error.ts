@@ -17,8 +17,9 @@ export class AcmeError extends Error {
     this.type = typeof type === "string" ? type.split(":").at(-1)! : "";
   }
 
+  /** Let's Encrypt also says "rateLimited" when it is only busy. */
   get isRateLimit(): boolean {
-    return this.type === "rateLimited" || this.status === 429;
+    return (this.type === "rateLimited" && this.status !== 503) || this.status === 429;
   }
 
   /** Whether the same request may succeed later. */

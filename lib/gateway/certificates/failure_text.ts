@@ -24,6 +24,12 @@ function refusalText(
   authorityUrl: string,
 ): string {
   if (isRateLimit) return "a limit of the authority is reached: Cell orders again when it ends";
+  if (type === "dns" && /SERVFAIL|DNSSEC|timed out/i.test(message)) {
+    return `the name servers of ${host} fail: check them, and the domain's DNSSEC records`;
+  }
+  if (type === "connection" && /secondary validation/i.test(message)) {
+    return "port 80 is closed to a part of the internet: open it to all countries";
+  }
   if (type === "dns" || NO_ADDRESS.test(message)) {
     return `the name does not lead here: give ${host} an A or AAAA record with the address of a public node`;
   }

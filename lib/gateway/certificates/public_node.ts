@@ -130,7 +130,7 @@ export class PublicNode {
   }
 
   /** See `DomainsApi.renewCertificate`. */
-  async renew(host: string): Promise<void> {
+  async renew(host: string, recentMs?: number): Promise<void> {
     await this.exchange.run();
     const hosts = this.#current().hosts.map((entry) => entry.host);
     if (!hosts.includes(host)) {
@@ -147,7 +147,7 @@ export class PublicNode {
         `Cell orders no certificate for ${host}. ${advice}`,
       );
     }
-    await renewer.force();
+    await renewer.force(recentMs);
   }
 
   #nowMs(): number {

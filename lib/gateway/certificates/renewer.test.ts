@@ -172,3 +172,13 @@ test.each(chooseSeeds(seedCount(2, 20, 200), process.env, Date.now()))(
     }
   },
 );
+
+test("a deploy repeats an order that failed before it, but none that failed during it", async () => {
+  const { world, ann } = worldOf("ann");
+  world.refusals.create = new AcmeError({ type: "caa" }, 403);
+  await world.run(10 * SECOND);
+  await ann.agent!.renew(HOST, MINUTE);
+  expect(ann.agent!.status().ordering).toEqual([]);
+  await ann.agent!.renew(HOST, SECOND);
+  expect(ann.agent!.status().ordering).toEqual([HOST]);
+});

@@ -76,9 +76,10 @@ export class Renewer {
     await this.#order(attempt).catch((error: unknown) => this.#onOutage(attempt, error));
   }
 
-  /** Makes an order due now. Throws RESOURCE_EXHAUSTED while a limit of the authority is reached. */
-  async force(): Promise<void> {
+  /** Makes an order due now, unless one has failed in the last `recentMs`. Throws RESOURCE_EXHAUSTED while a limit of the authority is reached. */
+  async force(recentMs?: number): Promise<void> {
     const attempt = this.#attempt;
+    if (recentMs !== undefined && attempt.failedAtMs.some((atMs) => atMs > this.options.nowMs() - recentMs)) return;
     if (limitEndMs(attempt) > this.options.nowMs()) {
       const until = timeText(limitEndMs(attempt) + MINUTE);
       throw new CellError(

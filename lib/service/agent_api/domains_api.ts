@@ -59,6 +59,6 @@ export interface DomainsApi {
   publicNode(): Promise<PublicNodeStatus | null>; // @remote @idempotent
   /** Sets the user's own certificate of a host; null removes it. */
   setCertificate(host: string, pem: CertificatePem | null): Promise<void>; // @remote @idempotent
-  /** Orders a certificate now. Throws RESOURCE_EXHAUSTED if that would exceed a limit of the authority. */
-  renewCertificate(host: string): Promise<void>; // @remote
+  /** Orders now, unless an order has failed in the last `recentMs`. Throws RESOURCE_EXHAUSTED at a limit of the authority. */
+  renewCertificate(host: string, recentMs?: number): Promise<void>; // @remote
 }
