@@ -39,8 +39,12 @@ export function command(): AnyCommand {
         await agent.undrain();
         return say(`${name} takes kept services again`);
       }
+      const wasPublic = await agent.publicNode().catch(() => null) !== null;
       const { remaining, byHand } = await drain(agent, name, leaveData === true, detach === true);
       say(remaining.length === 0 ? `${name} is drained` : `${name} is being drained; see cell status --all`);
+      if (wasPublic && !byHand.includes("gateway")) {
+        warn([`${name} closes its public ports. Take its address out of DNS, or run: cell drain ${name} --undo`]);
+      }
       if (byHand.length > 0) warn([`deployed by hand, and still on ${name}: ${nameList(byHand)}`]);
     });
 }

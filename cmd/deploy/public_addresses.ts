@@ -22,7 +22,7 @@ export async function sayPublicAddresses(
   warn(nodes.silent);
   if (nodes.nodes.length === 0) {
     const advice = hosts.every(isLocalName) ? "To serve it at port 80, run: cell deploy gateway --public" : GO_PUBLIC;
-    if (nodes.silent.length === 0) say(`No public gateway serves ${hosts.join(", ")}. ${advice}`);
+    if (nodes.silent.length === 0) say(`No public gateway serves ${hosts.join(", ")}. ${nodes.offNote}${advice}`);
     return false;
   }
   const isKnown = (domains: readonly Domain[]): boolean =>
@@ -57,9 +57,10 @@ async function awaitCertificates(nodes: PublicNodes, hosts: readonly string[]): 
   const missing = nodes.domains.filter(({ host, certificate, renewsAt }) =>
     hosts.includes(host) && certificate === "none" && renewsAt
   );
-  // Whoever deploys again has probably repaired the cause. If a limit forbids the retry, the old error is shown.
+  // Whoever deploys again has probably repaired the cause, unless the order has failed during this command.
+  // If a limit forbids the retry, the old error is shown.
   await Promise.allSettled(
-    missing.filter(({ error }) => error).map(({ host }) => nodes.first.agent.renewCertificate(host)),
+    missing.filter(({ error }) => error).map(({ host }) => nodes.first.agent.renewCertificate(host, performance.now())),
   );
   const names = missing.map(({ host }) => host);
   const progress = new ProgressLine();

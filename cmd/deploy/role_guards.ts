@@ -3,6 +3,7 @@ import { CellError } from "../../lib/base/mod.ts";
 import type { DeployChange } from "../../lib/service/agent_api/mod.ts";
 import type { RoleEntry, RoleOption } from "../../lib/service/role/mod.ts";
 import { negatedFlag } from "../options/role_options.ts";
+import { nameList } from "../terminal/name_list.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { type NodePreview, VARIABLE_PREFIX } from "./change_summary.ts";
@@ -59,10 +60,13 @@ function assertNoLoss(service: string, omitted: readonly RoleOption[], answers: 
     loss && answers.some(({ preview }) => preview?.turnsOff?.includes(variable))
   );
   if (lost === undefined) return;
+  const nodes = answers.flatMap(({ node, preview }) => preview?.turnsOff?.includes(lost.variable) ? node ?? [] : []);
+  const where = nodes.length === 0 ? "" : ` on ${nameList(nodes)}`;
   throw new CellError(
     "FAILED_PRECONDITION",
-    `${service} runs with ${lost.flags}. This deploy replaces all its options, and would ${lost.loss}. ` +
-      `Repeat ${lost.flags} and the options that belong to it, or add ${negatedFlag(lost)}.`,
+    `${service} runs with ${lost.flags}${where}. This deploy replaces all its options, and would ${lost.loss}. ` +
+      `Repeat ${lost.flags} and the options that belong to it, or add ${negatedFlag(lost)}. ` +
+      "Options apply to every node of a deploy. For a single public node, see docs/https.md.",
   );
 }
 

@@ -45,7 +45,7 @@ async function showDomains(isJson: boolean): Promise<void> {
   const { domains } = nodes;
   if (isJson) await printJson(domains);
   else if (domains.length > 0) await printLines(titledTable(COLUMNS, domains.map(rowOf), stdoutStyle()));
-  if (nodes.nodes.length === 0) say(`No public gateway runs. ${GO_PUBLIC}`);
+  if (nodes.nodes.length === 0) say(`No public gateway runs. ${nodes.offNote}${GO_PUBLIC}`);
   else if (domains.length === 0) {
     say("No service publishes a host. Add [cell.http] hosts to a cell.toml, and deploy it");
   }

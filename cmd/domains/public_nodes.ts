@@ -1,6 +1,7 @@
 import { CellError, mapConcurrent, MS, SECOND, toCellError } from "../../lib/base/mod.ts";
 import type { Domain, PublicNodeStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { nameList } from "../terminal/name_list.ts";
 
 const ANSWER_MS_MAX = 15 * SECOND;
 const NODES_AT_ONCE = 16;
@@ -22,6 +23,8 @@ export class PublicNodes implements AsyncDisposable {
   nodes: PublicNode[] = [];
   /** A sentence for each node that runs a gateway and has not answered. */
   readonly silent: string[] = [];
+  /** Sentences to put before `GO_PUBLIC` if members are off, since one of them may be public. Else empty. */
+  offNote = "";
   readonly #connections = new AsyncDisposableStack();
 
   /** Asks this node, and all others that run a gateway. */
@@ -29,6 +32,8 @@ export class PublicNodes implements AsyncDisposable {
     const found = new PublicNodes();
     const own = await found.#connect();
     const [members, gateways] = await Promise.all([own.members(), own.discover("gateway")]);
+    const off = members.filter(({ state }) => state !== "alive").map(({ name }) => name);
+    if (off.length > 0) found.offNote = `These nodes are off: ${nameList(off)}. If one of them is public, start it. `;
     const asked = members.filter(({ id, isSelf }) => isSelf || gateways.some(({ nodeId }) => nodeId === id));
     await mapConcurrent(asked, NODES_AT_ONCE, async ({ id, name, isSelf }) => {
       try {
@@ -46,7 +51,7 @@ export class PublicNodes implements AsyncDisposable {
   /** The node that takes changes. Throws FAILED_PRECONDITION if there is none. */
   get first(): PublicNode {
     if (this.nodes[0] !== undefined) return this.nodes[0];
-    throw new CellError("FAILED_PRECONDITION", this.silent[0] ?? `no public gateway runs. ${GO_PUBLIC}`);
+    throw new CellError("FAILED_PRECONDITION", this.silent[0] ?? `no public gateway runs. ${this.offNote}${GO_PUBLIC}`);
   }
 
   /** One row for each host. Where nodes differ, it is that with an error, or else that with the oldest certificate. */

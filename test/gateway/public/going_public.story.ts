@@ -39,3 +39,23 @@ test.skipIf(lacksTools("openssl"))("commands say what a public node serves, and 
   expect((await node.ok(["backup", "backup"])).stderr).not.toContain("certificates");
   expect((await node.ok(["rollback", "gateway"])).stderr).toContain("take the published hosts off the internet");
 });
+
+test("a kept gateway is public on one node, which commands name when it is drained or off", async () => {
+  await using cluster = TestCluster.ofHomes({ pi: {}, vps: {} });
+  await cluster.form();
+  const [pi, vps] = [cluster.node("pi"), cluster.node("vps")];
+  const keep = [...DEPLOY, ...PUBLIC_OPTIONS.filter((option) => option !== "--public"), "--keep=every-node"];
+  await vps.ok([...DEPLOY, ...PUBLIC_OPTIONS]);
+  await until(async () => (await pi.call<unknown[]>("nucleus", "discover", "gateway")).length > 0, "the gateway");
+  expect((await pi.cell(keep)).stderr).toContain("For a single public node");
+  expect((await pi.cell([...DEPLOY, "--spread=node", "--replicas=2"])).stderr).toContain("runs with --public on vps");
+  appendFileSync(join(vps.home, "node.toml"), '\n[gateway]\npublic = true\nacme_url = "https://127.0.0.1:1/dir"\n');
+  await vps.ok(["rm", "gateway"]);
+  await until(async () => await vps.call("nucleus", "publicNode") === null, "the end of the gateway");
+  await pi.ok(keep);
+  await until(async () => await vps.call("nucleus", "publicNode") !== null, "a public gateway");
+  expect(await pi.call("nucleus", "publicNode")).toBeNull();
+  expect((await pi.ok(["drain", "vps"])).stderr).toContain("vps closes its public ports");
+  await vps.ok(["down"]);
+  await until(async () => (await pi.cell(["domains"])).stderr.includes("are off: vps"), "the note");
+});
