@@ -138,3 +138,11 @@ test.skipIf(isSkipped)("without CELL_LOW_PORTS, a service inherits the capabilit
   expect(await machine.visit()).toBe("own");
   expect(await machine.call<string>("own", "sandbox")).not.toBe("bubblewrap");
 });
+
+test.skipIf(isSkipped)("on a public node no service inherits it, also without CELL_LOW_PORTS", async () => {
+  await using machine = new UserMachine();
+  await machine.ok(["up"], { command: machine.command(GRANT) });
+  await machine.publishShop();
+  await machine.ok(tenant(machine, "bare", ['sandbox = "off"']));
+  expect(await machine.call<string>("bare", "sh", "grep CapAmb /proc/self/status")).toMatch(/\s0+$/);
+});

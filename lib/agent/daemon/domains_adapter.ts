@@ -3,6 +3,7 @@ import { type Fleet, obeys } from "../../cluster/fleet/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import type { PeerGateway, PublicNode } from "../../gateway/certificates/mod.ts";
 import { keysDirectory, type NodeSettings } from "../../host/home/mod.ts";
+import { withholdLowPorts } from "../../host/sys/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type {
   CertificatePem,
@@ -34,6 +35,7 @@ export class DomainsAdapter implements DomainsApi {
   #node: PublicNode | undefined;
 
   constructor(private readonly options: DomainsAdapterOptions) {
+    withholdLowPorts(this.#expectsPublic());
     options.cluster.answer({
       certificateVersions: (caller) => {
         const { exchange } = this.#public();
@@ -59,9 +61,8 @@ export class DomainsAdapter implements DomainsApi {
   }
 
   async publicNode(): Promise<PublicNodeStatus | null> {
-    const { local, cluster, fleet, settings } = this.options;
-    const option = local.supervisor.deployed.get(GATEWAY)?.releases.at(-1)?.env["GATEWAY_PUBLIC"];
-    if (option === undefined ? settings.gateway?.isPublic : parseBoolean(option)) {
+    const { cluster, fleet } = this.options;
+    if (this.#expectsPublic()) {
       await this.#polled.after(0, fleet.ended, Math.max(0, this.#startedAtMs + FIRST_POLL_MS_MAX - performance.now()));
     }
     return this.#node?.isPublic ? { node: cluster.name, ...this.#node.status() } : null;
@@ -75,6 +76,12 @@ export class DomainsAdapter implements DomainsApi {
     return outsideCalls(() => this.#public().renew(host, recentMs));
   }
 
+  #expectsPublic(): boolean {
+    const { local, settings } = this.options;
+    const option = local.supervisor.deployed.get(GATEWAY)?.releases.at(-1)?.env["GATEWAY_PUBLIC"];
+    return (option === undefined ? settings.gateway?.isPublic : parseBoolean(option)) === true;
+  }
+
   #public(): PublicNode {
     if (this.#node?.isPublic) return this.#node;
     throw new CellError("NOT_FOUND", `no public gateway runs on ${this.options.cluster.name}`);
@@ -82,6 +89,7 @@ export class DomainsAdapter implements DomainsApi {
 
   async #load(gateway: PublicGateway): Promise<PublicNode> {
     const { local, cluster, fleet, log } = this.options;
+    withholdLowPorts(true);
     const { PublicNode, sealedFiles } = await import("../../gateway/certificates/mod.ts");
     const { AcmeClient } = await import("../../gateway/acme/mod.ts");
     return this.#node ??= new PublicNode(gateway, {

@@ -18,7 +18,7 @@ const SIGNAL_EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
  * the home has an agent.
  */
 export async function runNodeAgent(options: AgentOptions): Promise<void> {
-  withholdLowPorts();
+  withholdLowPorts(false);
   const agent = new Agent(options);
   // A signal that comes while the agent starts is not to be lost.
   let hosted: Promise<RunningService> | undefined;

@@ -6,6 +6,7 @@ import type { Gateway } from "../context/mod.ts";
 import type { ServedCertificate } from "../port/mod.ts";
 
 const POLL_MS = 1 * SECOND;
+const LOAD_MS_MAX = 5 * SECOND;
 /** A request for an unknown challenge causes a poll. Anybody can send such requests, so polls keep this distance. */
 const POLL_MS_MIN = 50 * MS;
 /** Such a request waits no longer for the agent. */
@@ -25,6 +26,12 @@ export class CertificateFeed {
 
   get certificates(): readonly ServedCertificate[] {
     return this.#set.certificates;
+  }
+
+  /** Resolves when the agent has answered, or has had its time. Without certificates, a new gateway would fail the old one's clients. */
+  async load(): Promise<void> {
+    const untilMs = performance.now() + LOAD_MS_MAX;
+    do await this.poll(); while (this.#set.version === "" && performance.now() < untilMs);
   }
 
   /** Resolves after the next poll, and goes on polling until the gateway stops. */

@@ -8,7 +8,7 @@ import { PublicRequests } from "./public_requests.ts";
 /** Opens the two public listeners. */
 export async function servePublic(gateway: Gateway, serving: SiteServing): Promise<void> {
   const feed = new CertificateFeed(gateway);
-  await feed.poll();
+  await feed.load();
   limitConnections(gateway);
   const requests = new PublicRequests(gateway, serving, feed);
   await gateway.listeners.open("public_https", async (address) => {

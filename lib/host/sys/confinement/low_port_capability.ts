@@ -13,10 +13,10 @@ let isWithheld = false;
  * Keeps an ambient CAP_NET_BIND_SERVICE, the right to open ports below 1024, from the programs that this thread starts or
  * executes. This process keeps the right. Does nothing if the capability is not ambient.
  *
- * It needs `CELL_LOW_PORTS=gateway`, as in the manual's unit. Without that, the user has granted the capability for all services.
+ * `CELL_LOW_PORTS` is "gateway" or "all". Without it, a node that is not public got the capability for its own services.
  */
-export function withholdLowPorts(): void {
-  if (process.env["CELL_LOW_PORTS"] !== "gateway") return;
+export function withholdLowPorts(isPublic: boolean): void {
+  if ((process.env["CELL_LOW_PORTS"] ?? (isPublic ? "gateway" : "all")) === "all") return;
   const [, ambient = "0"] = /^CapAmb:\s+\w*(\w{4})$/m.exec(textIfReadable("/proc/self/status") ?? "") ?? [];
   if ((parseInt(ambient, 16) & BIT) === 0) return;
   setInherited(false);
