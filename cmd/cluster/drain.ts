@@ -41,6 +41,7 @@ export function command(): AnyCommand {
         await agent.undrain();
         return say(`${name} takes kept services again`);
       }
+      const wasPublic = await agent.publicNode().catch(() => null) !== null;
       const { remaining, byHand } = await drain(agent, name, leaveData === true, detach === true);
       const copied = remaining.length > 0 ? [] : (await agent.fleet()).services.filter(({ copies }) => copies);
       if (copied.length > 0) await (await import("../deploy/kept/data_store.ts")).settleStoreMembers(agent, name);
@@ -49,6 +50,9 @@ export function command(): AnyCommand {
       // The store has been judged above, and its member may have moved.
       const staying = byHand.filter((service) => copied.length === 0 || service !== STORE);
       if (staying.length > 0) warn([`deployed by hand, and still on ${name}: ${nameList(staying)}`]);
+      if (wasPublic && !byHand.includes("gateway")) {
+        warn([`${name} closes its public ports. Take its address out of DNS, or run: cell drain ${name} --undo`]);
+      }
     });
 }
 

@@ -1,5 +1,7 @@
+import { existsSync } from "node:fs";
 import { isLocalName, SECOND } from "../../lib/base/mod.ts";
 import type { Domain, HttpSite, PublicGateway } from "../../lib/service/agent_api/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { dayText, GO_PUBLIC, PublicNodes } from "../domains/public_nodes.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { say } from "../terminal/stderr.ts";
@@ -20,7 +22,7 @@ export async function sayPublicAddresses(
   warn(nodes.silent);
   if (nodes.nodes.length === 0) {
     const advice = hosts.every(isLocalName) ? "To serve it at port 80, run: cell deploy gateway --public" : GO_PUBLIC;
-    if (nodes.silent.length === 0) say(`No public gateway serves ${hosts.join(", ")}. ${advice}`);
+    if (nodes.silent.length === 0) say(`No public gateway serves ${hosts.join(", ")}. ${nodes.offNote}${advice}`);
     return false;
   }
   const isKnown = (domains: readonly Domain[]): boolean =>
@@ -37,13 +39,28 @@ export async function sayPublicAddresses(
   return true;
 }
 
+/** Says the ports of a gateway that was deployed with `--public`. `isHere` is whether it runs on this machine. */
+export async function sayPublicPorts(agent: AgentClient, isHere: boolean): Promise<void> {
+  const status = await agent.publicNode().catch(() => null);
+  if (status === null) return;
+  const { httpPort, httpsPort, acmeCa } = status.gateway;
+  if (httpPort === null || httpsPort === null) warn(["the gateway could not open a public port. cell health says why"]);
+  else {say(
+      `${status.node} is public at ports ${httpPort} and ${httpsPort}. cell domains shows its hosts and certificates`,
+    );}
+  if (isHere && acmeCa !== null && !existsSync(acmeCa)) {
+    warn([`orders will fail: acme_ca names ${acmeCa}, which does not exist`]);
+  }
+}
+
 async function awaitCertificates(nodes: PublicNodes, hosts: readonly string[]): Promise<void> {
   const missing = nodes.domains.filter(({ host, certificate, renewsAt }) =>
     hosts.includes(host) && certificate === "none" && renewsAt
   );
-  // Whoever deploys again has probably repaired the cause. If a limit forbids the retry, the old error is shown.
+  // Whoever deploys again has probably repaired the cause, unless the order has failed during this command.
+  // If a limit forbids the retry, the old error is shown.
   await Promise.allSettled(
-    missing.filter(({ error }) => error).map(({ host }) => nodes.first.agent.renewCertificate(host)),
+    missing.filter(({ error }) => error).map(({ host }) => nodes.first.agent.renewCertificate(host, performance.now())),
   );
   const names = missing.map(({ host }) => host);
   const progress = new ProgressLine();

@@ -3,6 +3,7 @@ import { CellError } from "../../lib/base/mod.ts";
 import type { DeployChange } from "../../lib/service/agent_api/mod.ts";
 import type { RoleEntry, RoleOption } from "../../lib/service/role/mod.ts";
 import { negatedFlag } from "../options/role_options.ts";
+import { nameList } from "../terminal/name_list.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { type NodePreview, VARIABLE_PREFIX } from "./change_summary.ts";
@@ -45,16 +46,27 @@ export function keepingGuards<Report>(
   };
 }
 
+/** The role with `--no-public` in place of `--public` if a deploy gives that. A preview hides the values of variables. */
+export function withGivenFlags(role: RoleEntry, env: Readonly<Record<string, string>>): RoleEntry {
+  const options = (role.options ?? []).map((one) =>
+    one.loss && env[one.variable] === "false" ? { ...one, flags: negatedFlag(one) } : one
+  );
+  return { ...role, options };
+}
+
 /** Such a flag is not kept like a guard: it needs its other options, and a `--spread` would give it to all nodes. */
 function assertNoLoss(service: string, omitted: readonly RoleOption[], answers: readonly NodePreview[]): void {
   const lost = omitted.find(({ variable, loss }) =>
     loss && answers.some(({ preview }) => preview?.turnsOff?.includes(variable))
   );
   if (lost === undefined) return;
+  const nodes = answers.flatMap(({ node, preview }) => preview?.turnsOff?.includes(lost.variable) ? node ?? [] : []);
+  const where = nodes.length === 0 ? "" : ` on ${nameList(nodes)}`;
   throw new CellError(
     "FAILED_PRECONDITION",
-    `${service} runs with ${lost.flags}. This deploy replaces all its options, and would ${lost.loss}. ` +
-      `Repeat ${lost.flags} and the options that belong to it, or add ${negatedFlag(lost)}.`,
+    `${service} runs with ${lost.flags}${where}. This deploy replaces all its options, and would ${lost.loss}. ` +
+      `Repeat ${lost.flags} and the options that belong to it, or add ${negatedFlag(lost)}. ` +
+      "Options apply to every node of a deploy. For a single public node, see docs/https.md.",
   );
 }
 

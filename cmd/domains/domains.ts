@@ -45,7 +45,7 @@ async function showDomains(isJson: boolean): Promise<void> {
   const { domains } = nodes;
   if (isJson) await printJson(domains);
   else if (domains.length > 0) await printLines(titledTable(COLUMNS, domains.map(rowOf), stdoutStyle()));
-  if (nodes.nodes.length === 0) say(`No public gateway runs. ${GO_PUBLIC}`);
+  if (nodes.nodes.length === 0) say(`No public gateway runs. ${nodes.offNote}${GO_PUBLIC}`);
   else if (domains.length === 0) {
     say("No service publishes a host. Add [cell.http] hosts to a cell.toml, and deploy it");
   }
@@ -118,6 +118,10 @@ async function setCertificate(
   if (domain?.certificate !== "own") say(`${host} no longer has a certificate of your own`);
   else if (pem === null) say(`${host} is served with your certificate for ${wildcardOf(host)}`);
   else say(`${host} has your certificate until ${dayText(domain.expiresAt!)}`);
+  const isUsed = nodes.domains.some((one) =>
+    one.services.length > 0 && [one.host, wildcardOf(one.host)].includes(host)
+  );
+  if (pem !== null && !isUsed) say(`No service publishes ${host} yet. Add it to [cell.http] hosts`);
   return domain;
 }
 

@@ -7,13 +7,15 @@ const NO_ADDRESS = /could not resolve|no such host|NXDOMAIN|no valid (?:A|IP)/i;
 /** Why an order has failed and what to do, in a sentence. The words of the authority follow in parentheses. */
 export function failureText(error: unknown, host: string, authorityUrl: string): string {
   if (error instanceof AcmeError) return `${refusalText(error, host, authorityUrl)} (${error.message})`;
+  // The runtime adds advice for programmers.
+  const reason = toCellError(error).message.replace(/\.? For more information.*/s, "");
   const code = String(errorCode(error));
   const advice = /^CERT_(?:HAS_EXPIRED|NOT_YET_VALID)$/.test(code)
     ? `: check the clock of this node, which says ${new Date().toISOString().slice(0, 10)}`
     : /SELF_SIGNED|UNABLE_TO_(?:GET|VERIFY)/.test(code)
     ? ": if it is your own authority, name its root in acme_ca"
     : "";
-  return `the authority at ${authorityUrl} cannot be reached${advice} (${shortened(toCellError(error).message, 200)})`;
+  return `the authority at ${authorityUrl} cannot be reached${advice} (${shortened(reason, 200)})`;
 }
 
 function refusalText(
@@ -22,6 +24,12 @@ function refusalText(
   authorityUrl: string,
 ): string {
   if (isRateLimit) return "a limit of the authority is reached: Cell orders again when it ends";
+  if (type === "dns" && /SERVFAIL|DNSSEC|timed out/i.test(message)) {
+    return `the name servers of ${host} fail: check them, and the domain's DNSSEC records`;
+  }
+  if (type === "connection" && /secondary validation/i.test(message)) {
+    return "port 80 is closed to a part of the internet: open it to all countries";
+  }
   if (type === "dns" || NO_ADDRESS.test(message)) {
     return `the name does not lead here: give ${host} an A or AAAA record with the address of a public node`;
   }

@@ -130,7 +130,7 @@ export class PublicNode {
   }
 
   /** See `DomainsApi.renewCertificate`. */
-  async renew(host: string): Promise<void> {
+  async renew(host: string, recentMs?: number): Promise<void> {
     await this.exchange.run();
     const hosts = this.#current().hosts.map((entry) => entry.host);
     if (!hosts.includes(host)) {
@@ -138,12 +138,16 @@ export class PublicNode {
     }
     const renewer = this.#renewers.get(host);
     if (renewer === undefined) {
+      const ownName = this.#current().hosts.find((entry) => entry.host === host)?.ownName;
+      const advice = ownName === undefined
+        ? "cell domains cert sets one of your own."
+        : `It has your certificate for ${ownName}, which cell domains cert replaces or removes.`;
       throw new CellError(
         "FAILED_PRECONDITION",
-        `Cell orders no certificate for ${host}. cell domains cert sets one of your own.`,
+        `Cell orders no certificate for ${host}. ${advice}`,
       );
     }
-    await renewer.force();
+    await renewer.force(recentMs);
   }
 
   #nowMs(): number {
