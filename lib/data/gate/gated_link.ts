@@ -2,7 +2,7 @@ import { CellError, GrowableBuffer } from "../../base/mod.ts";
 import { type Link, type LinkReceiver, type LinkTransport, type Peer, QUEUE_HIGH_BYTES } from "../../net/mod.ts";
 import { type Frame, Kind } from "../../net/wire/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
-import { copyFrames, endingFrames, revealsNoData } from "./held_frames.ts";
+import { endingFrames, frameAt, revealsNoData } from "./held_frames.ts";
 import type { OutputGate, SyncRound } from "./output_gate.ts";
 
 /** Frames in a row that wait for the same sync, or only for the frames before them. */
@@ -61,21 +61,19 @@ export class GatedLink implements Link, LinkReceiver {
 
   commit(): void {
     const { writer, inner } = this;
-    const round = this.gate.check();
-    if (round === undefined && this.#held.length === 0) inner.writer.append(writer.written());
-    else {
-      const frames = copyFrames(writer);
-      let isAnyPassed = false;
-      for (const frame of frames) {
-        if (revealsNoData(frame)) {
-          inner.writer.append(frame.bytes);
-          isAnyPassed = true;
-        } else this.#hold(frame, round);
-      }
-      if (!isAnyPassed) return writer.reset();
+    let isAnySent = false;
+    for (let offset = 0; offset < writer.length;) {
+      const frame = frameAt(writer, offset);
+      offset += frame.end;
+      const isFree = revealsNoData(frame);
+      const round = isFree ? undefined : this.gate.check();
+      if (isFree || (round === undefined && this.#held.length === 0)) {
+        inner.writer.append(frame.bytes);
+        isAnySent = true;
+      } else this.#hold(frame, round);
     }
     writer.reset();
-    inner.commit();
+    if (isAnySent) inner.commit();
   }
 
   /** A synchronous call waits in here, so its request cannot wait for the event loop. */
@@ -123,6 +121,7 @@ export class GatedLink implements Link, LinkReceiver {
   }
 
   #hold(frame: Frame, round: SyncRound | undefined): void {
+    frame.bytes = frame.bytes.slice();
     this.#heldBytes += frame.end;
     const last = this.#held.at(-1);
     if (last !== undefined && last.round === round) return void last.frames.push(frame);

@@ -4,16 +4,12 @@ import { readError, REFLECTION_FIRST, writeError } from "../../rpc/call_conventi
 
 const CONTROL_KINDS: ReadonlySet<number> = new Set([Kind.ping, Kind.pong, Kind.credit, Kind.goaway]);
 
-/** The frames in `writer`. The `bytes` of each are a copy of its header and payload. */
-export function copyFrames({ bytes, length }: GrowableBuffer): Frame[] {
-  const frames: Frame[] = [];
-  for (let offset = 0; offset < length;) {
-    const frame = { kind: 0, flags: 0, method: 0, callId: 0, low: 0, high: 0, bytes, start: HEADER_BYTES, end: 0 };
-    frame.end = HEADER_BYTES + readHeader(bytes, offset, frame);
-    frame.bytes = bytes.slice(offset, offset += frame.end);
-    frames.push(frame);
-  }
-  return frames;
+/** The frame that begins at `offset`. Its `bytes` are a view of its header and payload. */
+export function frameAt({ bytes }: GrowableBuffer, offset: number): Frame {
+  const frame = { kind: 0, flags: 0, method: 0, callId: 0, low: 0, high: 0, bytes, start: HEADER_BYTES, end: 0 };
+  frame.end = HEADER_BYTES + readHeader(bytes, offset, frame);
+  frame.bytes = bytes.subarray(offset, offset + frame.end);
+  return frame;
 }
 
 /** Whether a frame may overtake held ones: flow control, reflection, and the refusal of a call that did not start. */
@@ -29,5 +25,5 @@ export function endingFrames({ method, callId }: Frame, error: CellError): Frame
   writeError(writer, error);
   endFrame(writer, start);
   endFrame(writer, beginFrame(writer, Kind.cancel, 0, method, callId, 0, 0));
-  return copyFrames(writer);
+  return [frameAt(writer, start), frameAt(writer, writer.length - HEADER_BYTES)];
 }
