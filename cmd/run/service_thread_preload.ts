@@ -6,5 +6,6 @@ if (!Bun.isMainThread) {
     import("../../lib/service/mod.ts"),
     import("../../sdk/mod.ts"),
   ]);
-  initializeThread(sdk, url);
+  const dataOwner = initializeThread(sdk, url);
+  if (dataOwner !== undefined) await (await import("../../lib/data/gate/mod.ts")).installThreadGate(dataOwner);
 }

@@ -7,7 +7,6 @@ import {
   originIn,
 } from "../../service/agent_api/mod.ts";
 import { answerWithin, CellError } from "../../base/mod.ts";
-import type { OutputGate } from "../../data/gate/mod.ts";
 import { claimInstance, markDescendants, markSandboxed, ownFolder, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
 import { LogFile } from "../../host/logs/mod.ts";
 import {
@@ -78,7 +77,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   const guard = guardStart(worker.instance, note, "ends the process");
   const fence = process.env[FENCE_VARIABLE];
   const lease = new AbortController();
-  let gate: OutputGate | undefined;
+  let drainGate: (() => Promise<void>) | undefined;
   const untilAllowed = async (species: string, data: DataSettings | undefined): Promise<void> => {
     if (data !== undefined && fence === undefined) {
       throw new CellError(
@@ -99,7 +98,13 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
     });
     if (data === undefined) return;
     const { installGate } = await import("../../data/gate/mod.ts");
-    gate = await installGate({ service: worker.service, fence: Number(fence), exclude: data.exclude, hasLease });
+    drainGate = await installGate({
+      service: worker.service,
+      fence: Number(fence),
+      exclude: data.exclude,
+      hasLease,
+      log: note,
+    });
   };
   const { service, handlers } = await start(
     worker,
@@ -116,7 +121,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   signals.onServing(service);
   const heartbeat = startHeartbeat(service, worker, log, handlers);
   await service.stopped;
-  await gate?.released();
+  await drainGate?.();
   heartbeat.stop();
   children.unref();
   await endProcess(service.drainTimeoutMs, note);

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { CellError, type Code, MS, toCellError } from "../../base/mod.ts";
+import { CellError, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { localSecret, NUCLEUS, runDirectory } from "../../host/home/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
@@ -7,6 +7,8 @@ import { PROCESS_SCHEMA } from "../../service/agent_api/mod.ts";
 import { dialLocal } from "../../shm/mod.ts";
 
 const RETRY_MS = 20 * MS;
+/** Long enough for a slow copy to be taken out. A worker that blocks for much longer misses its heartbeats and its lease. */
+const BLOCKING_MS_MAX = 3 * SECOND;
 /** The agent is gone, going or frozen. */
 const PASSING: ReadonlySet<Code> = new Set(["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"]);
 
@@ -32,7 +34,7 @@ export class AgentConnection {
   callSync(method: string, args: readonly unknown[]): void {
     const client = this.#client;
     if (client === undefined) throw new CellError("UNAVAILABLE", "callSync cannot wait for the agent to start");
-    outsideCalls(() => client.callSync(method, args));
+    outsideCalls(() => client.callSync(method, args, { timeoutMs: BLOCKING_MS_MAX }));
   }
 
   /** Resolves when there is a connection. A lost one is replaced at once, so that `callSync` finds one. */

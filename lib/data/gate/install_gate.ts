@@ -1,29 +1,75 @@
+import { join } from "node:path";
+import { answerWithin, MS } from "../../base/mod.ts";
 import { dataDirectory } from "../../host/home/mod.ts";
 import { setOutputHold } from "../../rpc/mod.ts";
+import type { PublishOutcome } from "../../service/agent_api/mod.ts";
+import { type DataOwner, setDataOwner } from "../../service/process/mod.ts";
+import { sendEventsThrough } from "../../service/publishing/mod.ts";
 import { WriteWatch } from "../watch/mod.ts";
 import { AgentConnection } from "./agent_connection.ts";
-import { OutputGate } from "./output_gate.ts";
+import { EventJournal } from "./event_journal.ts";
+import { type GatePorts, OutputGate } from "./output_gate.ts";
+
+/** It has no extension, so that an `exclude` of "*.db" does not match it. */
+const EVENTS_FILE = ".cell-events";
+/** The last sweep only saves second deliveries, so an absent agent must not delay the end. */
+const LAST_SWEEP_MS_MAX = 200 * MS;
 
 /** The worker that gets a gate. */
-export interface GateOptions {
-  readonly service: string;
-  readonly fence: number;
+export interface GateOptions extends Omit<DataOwner, "folder"> {
   /** `[cell.data] exclude` */
   readonly exclude: readonly string[];
   hasLease(): boolean;
+  log(line: string): void;
 }
 
-/** Puts the gate in front of this worker's output. To be awaited before any code of the service runs. */
-export async function installGate({ service, fence, exclude, hasLease }: GateOptions): Promise<OutputGate> {
-  const watch = new WriteWatch(dataDirectory(service), exclude);
+/**
+ * Puts the gate in front of this worker's output. To be awaited before any code of the service runs. The result is for the end of
+ * the drain: it waits for the outputs that are still held.
+ */
+export async function installGate(
+  { service, fence, exclude, hasLease, log }: GateOptions,
+): Promise<() => Promise<void>> {
+  const folder = dataDirectory(service);
+  const watch = new WriteWatch(folder, exclude);
+  const hasChanged = (): boolean => watch.hasChanged();
+  const { gate, journal } = await install({ service, fence, folder }, { hasChanged, hasLease }, log);
+  journal.resume();
+  return async () => {
+    await gate.released();
+    await answerWithin(journal.sweep().catch(() => {}), LAST_SWEEP_MS_MAX);
+  };
+}
+
+/**
+ * The gate of a further thread. It has no watch, because a terminated thread would leak its inotify instance. So each output waits
+ * for a sync, which the agent refuses without the lease.
+ */
+export async function installThreadGate(owner: DataOwner): Promise<void> {
+  await install(owner, { hasChanged: () => true, hasLease: () => true }, console.error);
+}
+
+async function install(
+  owner: DataOwner,
+  checks: Pick<GatePorts, "hasChanged" | "hasLease">,
+  log: (line: string) => void,
+): Promise<{ gate: OutputGate; journal: EventJournal }> {
+  const { service, fence, folder } = owner;
   const agent = new AgentConnection(service);
   const gate = new OutputGate(service, {
-    hasChanged: () => watch.hasChanged(),
-    hasLease,
+    ...checks,
     sync: () => agent.call("syncData", [service, fence]) as Promise<void>,
     syncBlocking: () => agent.callSync("syncData", [service, fence]),
   });
+  const journal = new EventJournal(join(folder, EVENTS_FILE), {
+    durable: () => gate.durable(),
+    publishEvents: (events) => agent.call("publishEvents", [events]) as Promise<PublishOutcome[]>,
+    waitingEvents: (ids) => agent.call("waitingEvents", [ids]) as Promise<string[]>,
+    log,
+  });
+  setDataOwner(owner);
   setOutputHold(gate);
+  sendEventsThrough((events) => journal.publish(events));
   await agent.connect();
-  return gate;
+  return { gate, journal };
 }

@@ -7,6 +7,7 @@
  *
  * **The invariant.** A frame leaves only after a sync has succeeded that began after the last write before the frame, and only
  * within the lease. Later writes do not delay it. A failed sync ends the calls of its frames, and the next output starts another.
+ *
+ * **Events** go to the agent, whose links have no gate. `EventJournal` holds them, and keeps them for the next owner.
  */
-export { installGate } from "./install_gate.ts";
-export type { OutputGate } from "./output_gate.ts";
+export { installGate, installThreadGate } from "./install_gate.ts";

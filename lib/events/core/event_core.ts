@@ -88,6 +88,11 @@ export class EventCore {
     this.#tracker.restore(stored);
   }
 
+  /** See `JobTracker.has`. */
+  has(id: string): boolean {
+    return this.#tracker.has(id);
+  }
+
   /** See `JobTracker.drop`. */
   drop(id: string): string[] {
     return this.#tracker.drop(id);

@@ -105,6 +105,11 @@ export class JobTracker {
     });
   }
 
+  /** Whether a published event has a job that is neither done nor dead. */
+  has(id: string): boolean {
+    return this.#published.has(id);
+  }
+
   /** Makes the jobs ready whose rest is over. */
   resumeDue(): void {
     const nowMs = this.host.steadyMs();

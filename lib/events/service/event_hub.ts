@@ -65,7 +65,7 @@ export class EventHub {
     return hub;
   }
 
-  get core(): Pick<EventCore, "counts"> {
+  get core(): Pick<EventCore, "counts" | "has"> {
     return this.#core;
   }
 

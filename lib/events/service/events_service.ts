@@ -61,6 +61,11 @@ export class EventsService implements EventsApi {
     }
   }
 
+  waitingEvents(ids: string[]): Promise<string[]> {
+    this.hub.store.assertLoaded();
+    return Promise.resolve(ids.filter((id) => this.hub.core.has(id)));
+  }
+
   async eventParties(event?: string): Promise<EventParty[]> {
     await this.#inform();
     return this.hub.syncer.registry.declarations.flatMap(({ node, parties }) =>

@@ -80,6 +80,8 @@ export interface EventsApi {
    * INVALID_ARGUMENT, or with a retryable RESOURCE_EXHAUSTED while 100,000 events or 1 GiB wait on this node.
    */
   publishEvents(events: OutgoingEvent[]): Promise<PublishOutcome[]>; // @remote @process @idempotent
+  /** Those of `ids` that this node still has to deliver to a handler. Throws while its events cannot be read. */
+  waitingEvents(ids: string[]): Promise<string[]>; // @process @idempotent
   /** The services of the cluster that handle or publish `event`, or any event. */
   eventParties(event?: string): Promise<EventParty[]>; // @remote @process @idempotent
   /**

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { BunTsconfigOptions } from "../../schema/typescript/mod.ts";
 import { runForksInRuntime } from "./child_process_fork.ts";
-import { ownInstance, ownService, setOwnService } from "../process/mod.ts";
+import { type DataOwner, dataOwner, ownInstance, ownService, setOwnService } from "../process/mod.ts";
 import { installedModules, installModules, type ModulesOptions } from "./virtual_modules.ts";
 import { compileByOptions, offerOptionsToThread, runtimeOptions } from "./runtime_tsconfig.ts";
 import { callerRouting, type ServiceRouting, setCallerRouting } from "../client/mod.ts";
@@ -15,6 +15,7 @@ interface ThreadSettings {
   readonly modules: Omit<ModulesOptions, "sdk">;
   readonly service: string | undefined;
   readonly instance: string | undefined;
+  readonly dataOwner: DataOwner | undefined;
   readonly options: BunTsconfigOptions;
   readonly routing: Pick<ServiceRouting, "of">;
 }
@@ -41,6 +42,7 @@ export function passModulesToThreads(preload: string, files: Iterable<string> | 
           modules,
           service: ownService(),
           instance: ownInstance(),
+          dataOwner: dataOwner(),
           options: runtimeOptions(),
           routing: callerRouting(),
         };
@@ -54,12 +56,13 @@ export function passModulesToThreads(preload: string, files: Iterable<string> | 
   }
 }
 
-/** The new thread's part of `passModulesToThreads`. */
-export function initializeThread(sdk: object, preload: string): void {
+/** The new thread's part of `passModulesToThreads`. With a result, the thread needs an output gate. */
+export function initializeThread(sdk: object, preload: string): DataOwner | undefined {
   const settings = process.getBuiltinModule("node:worker_threads").getEnvironmentData(SETTINGS_KEY) as ThreadSettings;
   setOwnService(settings.service, settings.instance);
   setCallerRouting(settings.routing);
   installModules({ ...settings.modules, sdk });
   compileByOptions(settings.options);
   passModulesToThreads(preload, undefined);
+  return settings.dataOwner;
 }

@@ -8,7 +8,7 @@
  * up. A file that throws on import, never finishes loading or only declares things is an error that names file and line. Standard
  * output belongs to the user code; our own lines go to a `log`.
  */
-export { ownInstance, ownService, setOwnService } from "./service_identity.ts";
+export { type DataOwner, dataOwner, ownInstance, ownService, setDataOwner, setOwnService } from "./service_identity.ts";
 export { describeFailure, failedStart, guardStart, OPENING_MS } from "./listen_failure_guard.ts";
 export { logUncaughtErrors } from "./uncaught_errors.ts";
 export { callHandlersAfter, endProcess, onEndingSignal, watchSignalHandlers } from "./user_signal_handlers.ts";

@@ -16,3 +16,22 @@ export function setOwnService(name: string | undefined, instance: string | undef
   own = name;
   ownInstanceId = instance;
 }
+
+/** The worker of a service with `[cell.data]`. */
+export interface DataOwner {
+  readonly service: string;
+  readonly fence: number;
+  readonly folder: string;
+}
+
+let owner: DataOwner | undefined;
+
+/** Undefined in all other processes. */
+export function dataOwner(): DataOwner | undefined {
+  return owner;
+}
+
+/** Threads that are started from now on get an output gate. */
+export function setDataOwner(value: DataOwner): void {
+  owner = value;
+}

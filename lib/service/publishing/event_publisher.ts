@@ -1,4 +1,10 @@
-import { type EventParty, PROCESS_SCHEMA, type Published, type PublishOutcome } from "../agent_api/mod.ts";
+import {
+  type EventParty,
+  type EventsApi,
+  PROCESS_SCHEMA,
+  type Published,
+  type PublishOutcome,
+} from "../agent_api/mod.ts";
 import { CellError, GrowableBuffer, jsonText, SECOND, toCellError } from "../../base/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
@@ -41,12 +47,17 @@ export class EventPublisher {
   readonly #known = new Map<string, { askedAt: number; event: Promise<KnownEvent> }>();
   readonly #untyped = unknownCodec("event");
   readonly #outbox = new EventOutbox((events) => {
+    if (this.send !== undefined) return this.send(events);
     const names = new Set(events.map(({ event }) => event));
     return this.#ask([...names].join(", "), "publishEvents", [events]) as Promise<PublishOutcome[]>;
   });
 
-  /** `declared` has the types that this program's source gives its events. */
-  constructor(private readonly agent: Pick<RemoteService, "call">, declared: ServiceEvents["publishes"] = {}) {
+  /** `declared` has the types that this program's source gives its events. `send` replaces the agent's method. */
+  constructor(
+    private readonly agent: Pick<RemoteService, "call">,
+    declared: ServiceEvents["publishes"] = {},
+    private readonly send?: EventsApi["publishEvents"],
+  ) {
     for (const [name, type] of Object.entries(declared)) this.#codecs.set(name, codecOf(type));
   }
 

@@ -12,4 +12,4 @@ export { type DeclaredEvents, eventIncompatibilities, incompatibilitiesOfRelease
 export { assertEventName, EventPublisher, newEventId, PUBLISHING, withoutEvents } from "./event_publisher.ts";
 export { type KnownEvent, knownEvent, type Party, readParties } from "./known_event_types.ts";
 export { registerEvents, warnOfIncompatibleEvents } from "./register_events.ts";
-export { publishEvent } from "./publish_event.ts";
+export { publishEvent, sendEventsThrough } from "./publish_event.ts";

@@ -1,4 +1,4 @@
-import type { Published } from "../agent_api/mod.ts";
+import type { EventsApi, Published } from "../agent_api/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { ownService } from "../process/mod.ts";
 import { installedModules } from "../loader/mod.ts";
@@ -6,6 +6,12 @@ import { openService } from "../client/mod.ts";
 import { EventPublisher, PUBLISHING } from "./event_publisher.ts";
 
 let publisher: EventPublisher | undefined;
+let send: EventsApi["publishEvents"] | undefined;
+
+/** Gives this thread's events to `sender` instead of the agent. To be called before the first event. */
+export function sendEventsThrough(sender: EventsApi["publishEvents"]): void {
+  send = sender;
+}
 
 /** Publishes an event from a process that the binary runs, with the type that its source declares. */
 export function publishEvent(name: string, value: unknown): Promise<Published> {
@@ -13,6 +19,7 @@ export function publishEvent(name: string, value: unknown): Promise<Published> {
   publisher ??= new EventPublisher(
     openService(NUCLEUS, { ...PUBLISHING, ...(callerService !== undefined && { callerService }) }),
     installedModules()?.publishes,
+    send,
   );
   return publisher.publish(name, value);
 }

@@ -1,0 +1,127 @@
+import type { Database } from "bun:sqlite";
+import { existsSync } from "node:fs";
+import { CellError, MIB, MS, SECOND, toCellError } from "../../base/mod.ts";
+import type { EventsApi, OutgoingEvent, PublishOutcome } from "../../service/agent_api/mod.ts";
+
+/** Handled events are deleted this often, and less often while many wait. */
+const SWEEP_MS = 250 * MS;
+const SWEEP_MS_PER_EVENT = 0.1 * MS;
+const PAGE_EVENTS_MAX = 1024;
+const PAGE_BYTES_MAX = 4 * MIB;
+/** Other threads of the worker may be writing. */
+const BUSY_MS_MAX = 5 * SECOND;
+
+/** The dependencies of `EventJournal`. */
+export interface JournalPorts extends Pick<EventsApi, "publishEvents" | "waitingEvents"> {
+  durable(): Promise<void>;
+  log(line: string): void;
+}
+
+/**
+ * Keeps a service's events in a database of its copied folder until they are handled. The agent delivers them as it does all
+ * events. The next worker publishes the remaining ones again with the same ids, and an agent that still has one ignores it.
+ */
+export class EventJournal {
+  #database: Database | undefined;
+  /** The row of each event that the agent has got, by id. */
+  readonly #published = new Map<string, number>();
+  /** The rows of earlier workers that the agent has not got yet. */
+  #inherited: { readonly row: number; readonly bytes: number }[] = [];
+  #replaying: Promise<void> | undefined;
+  #timer: Timer | undefined;
+  #warning = "";
+
+  constructor(private readonly path: string, private readonly ports: JournalPorts) {}
+
+  /** Takes over the events of earlier workers. They go to the agent before any new one. */
+  resume(): void {
+    if (!existsSync(this.path)) return;
+    const sql = "SELECT row, length(payload) AS bytes FROM events ORDER BY row";
+    this.#inherited = this.#open().query<{ row: number; bytes: number }, []>(sql).all();
+    this.#schedule();
+  }
+
+  /** Like the agent's `publishEvents`, once the copies have the events and all earlier writes. One call at a time. */
+  async publish(events: OutgoingEvent[]): Promise<PublishOutcome[]> {
+    await this.#replay();
+    const insert = this.#open().query("INSERT INTO events (event, id, payload) VALUES (?, ?, ?)");
+    const rows = this.#open().transaction(() =>
+      events.map(({ event, id, payload }) => Number(insert.run(event, id, payload).lastInsertRowid))
+    )();
+    let outcomes: PublishOutcome[] = [];
+    try {
+      await this.ports.durable();
+      return outcomes = await this.ports.publishEvents(events);
+    } finally {
+      const isStored = (index: number): boolean => (outcomes[index]?.handlers.length ?? 0) > 0;
+      for (const [index, { id }] of events.entries()) if (isStored(index)) this.#published.set(id, rows[index]!);
+      this.#schedule();
+      this.#delete(rows.filter((_, index) => !isStored(index)));
+    }
+  }
+
+  /** Deletes the events that are handled, dead or dropped. It writes nothing if there are none. */
+  async sweep(): Promise<void> {
+    if (this.#published.size === 0) return;
+    const asked = [...this.#published];
+    const waiting = new Set(await this.ports.waitingEvents(asked.map(([id]) => id)));
+    const done = asked.filter(([id]) => !waiting.has(id));
+    this.#delete(done.map(([, row]) => row));
+    for (const [id] of done) this.#published.delete(id);
+  }
+
+  async #replay(): Promise<void> {
+    while (this.#inherited.length > 0) {
+      await (this.#replaying ??= this.#replayPage().finally(() => this.#replaying = undefined));
+    }
+  }
+
+  async #replayPage(): Promise<void> {
+    let pageBytes = 0;
+    const page = this.#inherited.slice(0, PAGE_EVENTS_MAX)
+      .filter(({ bytes }, index) => (pageBytes += bytes) <= PAGE_BYTES_MAX || index === 0);
+    const select = this.#open().query<OutgoingEvent, [number]>("SELECT event, id, payload FROM events WHERE row = ?");
+    const events = page.map(({ row }) => select.get(row)!);
+    await this.ports.durable();
+    for (const [index, { error }] of (await this.ports.publishEvents(events)).entries()) {
+      // An invalid event was never acknowledged, and must not block the others.
+      if (error !== null && error.code !== "INVALID_ARGUMENT") throw new CellError("UNAVAILABLE", error.message);
+      this.#published.set(events[index]!.id, this.#inherited.shift()!.row);
+    }
+  }
+
+  #schedule(): void {
+    if (this.#published.size === 0 && this.#inherited.length === 0) return;
+    this.#timer ??= setTimeout(async () => {
+      try {
+        await this.sweep();
+        await this.#replay();
+      } catch (error) {
+        const { code, message } = toCellError(error);
+        if (code !== this.#warning) this.ports.log(`warn: events stay in ${this.path} for now: ${message}`);
+        this.#warning = code;
+      }
+      this.#timer = undefined;
+      this.#schedule();
+    }, SWEEP_MS + this.#published.size * SWEEP_MS_PER_EVENT).unref();
+  }
+
+  #delete(rows: readonly number[]): void {
+    if (rows.length === 0) return;
+    this.#open().query("DELETE FROM events WHERE row IN (SELECT value FROM json_each(?))").run(JSON.stringify(rows));
+  }
+
+  #open(): Database {
+    if (this.#database !== undefined) return this.#database;
+    const database = new (require("bun:sqlite") as typeof import("bun:sqlite")).Database(this.path);
+    try {
+      database.run(`PRAGMA busy_timeout = ${BUSY_MS_MAX}; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL`);
+      // AUTOINCREMENT, so that two sweeps at once cannot delete a newer event in a reused row.
+      database.run("CREATE TABLE IF NOT EXISTS events (row INTEGER PRIMARY KEY AUTOINCREMENT, event, id, payload)");
+    } catch (error) {
+      database.close();
+      throw new CellError("UNAVAILABLE", `opening ${this.path}: ${toCellError(error).message}`, { cause: error });
+    }
+    return this.#database = database;
+  }
+}
