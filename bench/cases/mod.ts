@@ -12,6 +12,7 @@ import { CLUSTER_CASES } from "./cluster/mod.ts";
 import { codec } from "./codec.ts";
 import { commandLine } from "./cli_call_latency.ts";
 import { CONSENSUS_CASES } from "./consensus/mod.ts";
+import { DATA_CASES } from "./data/mod.ts";
 import { crowd } from "./many_idle_instances.ts";
 import { dashboard } from "./dashboard_delay_and_cost.ts";
 import { deploy } from "./deploy.ts";
@@ -70,6 +71,7 @@ export const CASES: readonly Case[] = [
   ...CLUSTER_CASES,
   ...FLEET_CASES,
   ...CONSENSUS_CASES,
+  ...DATA_CASES,
   events,
   discovery,
   traces,

@@ -8,4 +8,7 @@ import { memory } from "./memory.ts";
 import { open } from "./store_open_time.ts";
 import { restart } from "./full_restart_time.ts";
 
+export { EtcdGroup } from "./etcd_group.ts";
+export { until } from "./store_group_interface.ts";
+
 export const CONSENSUS_CASES: readonly Case[] = [calls, failover, restart, memory, log, open, machine];

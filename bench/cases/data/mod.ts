@@ -1,0 +1,6 @@
+/** The cost of `[cell.data]` on three nodes of this machine. Linux only. */
+import type { Case } from "../../harness/mod.ts";
+import { calls } from "./calls.ts";
+import { newCopy, outages } from "./moves.ts";
+
+export const DATA_CASES: readonly Case[] = process.platform === "linux" ? [calls, outages, newCopy] : [];
