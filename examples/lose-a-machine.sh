@@ -20,6 +20,7 @@ the_end() {
   rm -rf "$work"
 }
 trap the_end EXIT
+trap 'exit 1' INT TERM
 
 # On machines of their own none of the lines below [network] would be needed.
 new_home() {
@@ -39,7 +40,7 @@ await() {
 }
 can_lose_a_machine() {
   [ "$(on vps cell data orders 2>/dev/null | grep -c ' in sync ')" = 2 ] &&
-    [ "$(on vps cell consensus members 2>/dev/null | grep -cE ' (leader|follower) ')" = 3 ]
+    [ "$(on vps cell consensus members 2>/dev/null | grep -cE ' (leader|voter) +answers ')" = 3 ]
 }
 has_answered() {
   [ "$(wc -l <"$work/answered")" -ge "$1" ]

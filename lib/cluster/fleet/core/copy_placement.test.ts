@@ -157,3 +157,10 @@ test("the table is refused for a service with files on several nodes", () => {
   const { changes } = holders[0]!;
   expect(() => changes.assertOneSetOfFiles("hello", changes.sizing("hello", COPIED))).toThrow("each of ann, bob");
 });
+
+test("a follower's hint that comes before the first owner's does not end the service", () => {
+  const { world, holders, others } = withHello({ nodes: [LINUX, LINUX] }, COPIED);
+  hint(others[0]!, "behind");
+  world.run(5 * SECOND);
+  expect([world.replicaNodes("hello"), others[0]!.status("hello").problems]).toEqual([holders, []]);
+});

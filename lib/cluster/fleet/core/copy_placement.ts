@@ -27,7 +27,12 @@ export function highestEpoch(reports: Iterable<Report>): number {
 export function isPlacedByCopies(where: readonly string[], reports: Plan["reports"]): boolean {
   if (!hasCopies(where)) return false;
   const epoch = highestEpoch(reports.values());
-  return epoch !== -Infinity &&
+  // The hint of a first follower may come before that of the node which has just founded the data.
+  const isFounding = reports.values().every(({ status: { copy } }) => copy?.state !== "owner") &&
+    reports.values().some(({ isFresh, status: { isHeld, share, copy } }) =>
+      isFresh && isHeld && share > 0 && (copy === undefined || copy.state === "detached")
+    );
+  return epoch !== -Infinity && !isFounding &&
     !reports.values().some(({ status: { copy } }) => copy?.epoch === epoch && copy.state === "detached");
 }
 
