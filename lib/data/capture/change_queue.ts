@@ -1,4 +1,4 @@
-import { close, openSync, unlinkSync, writeFileSync } from "node:fs";
+import { type FileHandle, open, unlink } from "node:fs/promises";
 import { KIB, MIB } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { type Change, decodeChanges, encodeChanges, type FileTable } from "../changes/mod.ts";
@@ -7,16 +7,16 @@ import { type ConfinedFolder, readAt } from "./confined_folder.ts";
 /** With one more change a group stays below 512 KiB. */
 const GROUP_BYTES = 224 * KIB;
 const CHANGE_OVERHEAD_BYTES = 40;
-const GROUPS_IN_MEMORY_MAX = 8 * MIB / GROUP_BYTES;
+const GROUPS_IN_MEMORY_MAX = 4 * MIB / GROUP_BYTES;
 
 /** The changes that a reader has found and its caller has not taken yet. Those that do not fit in memory wait in a nameless file. */
 export class ChangeQueue implements Disposable {
   /** No group is given out, so that the reader can overtake a program that is faster than the caller. */
   isHeld = false;
-  readonly #groups: (Change[] | { readonly offset: number; readonly length: number })[] = [];
+  readonly #groups: Change[][] = [];
   #group: Change[] = [];
   #groupBytes = 0;
-  #spool: { readonly fd: number; size: number } | undefined;
+  #spool: { readonly file: FileHandle; readonly lengths: number[]; offset: number } | undefined;
 
   constructor(readonly table: FileTable, private readonly folder: ConfinedFolder) {}
 
@@ -32,35 +32,39 @@ export class ChangeQueue implements Disposable {
   }
 
   endGroup(): void {
-    if (this.#group.length === 0) return;
-    if (this.#groups.length < GROUPS_IN_MEMORY_MAX) this.#groups.push(this.#group);
-    else {
-      const [spool, bytes] = [this.#spool ??= { fd: this.#openSpool(), size: 0 }, encodeChanges(this.#group)];
-      writeFileSync(spool.fd, bytes);
-      this.#groups.push({ offset: spool.size, length: bytes.length });
-      spool.size += bytes.length;
-    }
+    if (this.#group.length > 0) this.#groups.push(this.#group);
     [this.#group, this.#groupBytes] = [[], 0];
   }
 
+  /** Whether `spill` is due. */
+  get isFull(): boolean {
+    return this.isHeld && this.#groups.length >= GROUPS_IN_MEMORY_MAX;
+  }
+
+  /** Moves the groups to the file, off the event loop: on a busy disk a write can wait for seconds. */
+  async spill(): Promise<void> {
+    if (this.#spool === undefined) {
+      const path = `${this.folder.path}/.${crypto.randomUUID()}${HERE_SUFFIX}`;
+      this.#spool = { file: await open(path, "ax+", 0o600), lengths: [], offset: 0 };
+      await unlink(path);
+    }
+    const pieces = this.#groups.splice(0).map(encodeChanges);
+    this.#spool?.lengths.push(...pieces.map(({ length }) => length));
+    await this.#spool?.file.appendFile(Buffer.concat(pieces));
+  }
+
   take(): Change[] | undefined {
-    const group = this.isHeld ? undefined : this.#groups.shift();
-    return group === undefined || Array.isArray(group)
-      ? group
-      : decodeChanges(readAt(this.#spool!.fd, group.offset, group.length));
+    if (this.isHeld) return undefined;
+    const [spool, length] = [this.#spool, this.#spool?.lengths.shift()];
+    if (spool === undefined || length === undefined) return this.#groups.shift();
+    spool.offset += length;
+    return decodeChanges(readAt(spool.file.fd, spool.offset - length, length));
   }
 
   /** Frees the file. The queue can be used again. */
   [Symbol.dispose](): void {
-    if (this.#spool !== undefined) close(this.#spool.fd, () => {});
+    this.#spool?.file.close().catch(() => {});
     this.#spool = undefined;
     this.#groups.length = 0;
-  }
-
-  #openSpool(): number {
-    const path = `${this.folder.path}/.${crypto.randomUUID()}${HERE_SUFFIX}`;
-    const fd = openSync(path, "ax+", 0o600);
-    unlinkSync(path);
-    return fd;
   }
 }

@@ -66,15 +66,11 @@ export class DatabaseImage extends FileImage {
   /** Takes in all commits from before this call. False after a gap, which ends the image. */
   *update(): Steps<boolean> {
     // A page that is overwritten while it is hashed here is in the log, which then corrects the hash.
-    while (yield* this.#followLogs()) {
-      const { hashes, blockCount } = this;
-      let first = this.#knownBlocks;
-      while (first < blockCount && hashes[first] !== UNKNOWN) first++;
-      let end = first;
-      while (end < Math.min(blockCount, first + this.runBlocks) && hashes[end] === UNKNOWN) end++;
-      this.#knownBlocks = end;
-      if (first === end) return true;
-      this.hashRun(first, end - first);
+    for (let startMs = performance.now(); yield* this.#followLogs(); startMs = performance.now()) {
+      // Hashing gets as much time as the log, or a fast writer would leave it none.
+      const endMs = 2 * performance.now() - startMs;
+      if (!this.#hashUnknownRun()) return true;
+      while (performance.now() < endMs && this.#hashUnknownRun()) yield;
       // A write shows in the file a moment before its event.
       if ((this.#wal ?? this.#journal) === undefined && this.#mayBeInTransaction()) return false;
       yield;
@@ -93,6 +89,18 @@ export class DatabaseImage extends FileImage {
       if (offset !== undefined) readAt(log.fd(), offset, blockBytes, bytes.subarray(at).fill(0, 0, blockBytes));
     }
     return bytes;
+  }
+
+  /** False if all hashes are known. */
+  #hashUnknownRun(): boolean {
+    const { hashes, blockCount } = this;
+    let first = this.#knownBlocks;
+    while (first < blockCount && hashes[first] !== UNKNOWN) first++;
+    let end = first;
+    while (end < Math.min(blockCount, first + this.runBlocks) && hashes[end] === UNKNOWN) end++;
+    this.#knownBlocks = end;
+    if (first < end) this.hashRun(first, end - first);
+    return first < end;
   }
 
   *#followLogs(): Steps<boolean> {

@@ -38,7 +38,7 @@ export class FolderReader implements ChangeReader, PathListener {
     const slice = new TimeSlice();
     for (const step of this.#batch()) {
       for (let group, pause = step;; pause = undefined) {
-        const turn = slice.after(pause);
+        const turn = queue.isFull ? queue.spill() : slice.after(pause);
         if (turn !== undefined) await turn;
         this.#expect("reading");
         if ((group = queue.take()) === undefined) break;

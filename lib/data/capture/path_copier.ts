@@ -116,9 +116,11 @@ export class PathCopier {
       let latest: FileImage | undefined = image;
       for (let at = stepBlocks; at < blocks.length && (isIntact || file.isDatabase); at += stepBlocks) {
         yield;
+        const step = blocks.slice(at, at + stepBlocks);
+        if (this.#copyBlocks(file, latest, step)) continue;
         if (file.isDatabase) latest = yield* file.current();
         if (latest?.blockBytes !== image.blockBytes) break;
-        isIntact = this.#copyBlocks(file, latest, blocks.slice(at, at + stepBlocks)) && isIntact;
+        isIntact = this.#copyBlocks(file, latest, step) && isIntact;
       }
       if (isIntact && latest === image && image.version === version) {
         return this.#complete(file, image);

@@ -12,6 +12,7 @@ const FRAME = { pageCount: 4, salts: 8, sum: 16, page: 24 };
 const UNCOMMITTED_FRAMES_MAX = 256;
 const scratch = Buffer.allocUnsafeSlow(256 * KIB);
 const scratchView = new DataView(scratch.buffer, scratch.byteOffset, scratch.length);
+const scratchWords = new Int32Array(scratch.buffer, scratch.byteOffset, scratch.length / 4);
 
 type Checksum = readonly [number, number];
 
@@ -123,14 +124,24 @@ export class WalReader {
     return this.header.compare(scratch, frameAt + FRAME.salts, frameAt + FRAME.sum, HEADER.salts, HEADER.sum) === 0;
   }
 
-  #add([first, second]: Checksum, from: number, length: number): Checksum {
-    const isLittleEndian = (this.header[3]! & 1) === 0;
-    for (let at = from; at < from + length; at += 8) {
-      first = first + scratchView.getInt32(at, isLittleEndian) + second | 0;
-      second = second + scratchView.getInt32(at + 4, isLittleEndian) + first | 0;
-    }
-    return [first, second];
+  #add(sum: Checksum, from: number, length: number): Checksum {
+    if ((this.header[3]! & 1) === 0) return addWords(sum[0], sum[1], from >> 2, from + length >> 2);
+    // The log is from a big-endian machine.
+    const swapped = scratch.subarray(from, from + length).swap32();
+    const result = addWords(sum[0], sum[1], from >> 2, from + length >> 2);
+    swapped.swap32();
+    return result;
   }
+}
+
+function addWords(first: number, second: number, from: number, end: number): Checksum {
+  let a = first | 0;
+  let b = second | 0;
+  for (let at = from; at < end; at += 2) {
+    a = (a + scratchWords[at]! | 0) + b | 0;
+    b = (b + scratchWords[at + 1]! | 0) + a | 0;
+  }
+  return [a, b];
 }
 
 function hasSum(at: number, [first, second]: Checksum): boolean {
