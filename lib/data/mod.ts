@@ -2,6 +2,7 @@
  * Copies of a service's data folder on other nodes, and its backup. `docs/data.md` is the manual.
  *
  *     changes/      changes of files as values: their encoding, their checksums, and how they are applied to a folder
+ *     watch/        tells a worker synchronously whether its program has written
  *     capture/      finds the changes that a running program makes to its databases and files
  *     gate/         holds a worker's output back until the copies have its writes
  *     replication/  who owns the data, and when a write counts; it has no I/O of its own

@@ -1,4 +1,4 @@
-import type { Ignore } from "ignore";
+import type { Ignore, Options } from "ignore";
 import { closeSync, constants, openSync, readSync } from "node:fs";
 import { orElse } from "../../base/mod.ts";
 
@@ -33,7 +33,7 @@ export class PathFilter {
     }
     if (this.exclude.length === 0) return false;
     if (this.#matches++ % MATCHES_MAX === 0) {
-      const ignore = require("ignore") as typeof import("ignore");
+      const ignore = require("ignore") as (options: Options) => Ignore;
       this.#matcher = ignore({ ignorecase: false, allowRelativePaths: true }).add(this.exclude);
     }
     return this.#matcher!.ignores(text);
