@@ -2,6 +2,7 @@ import {
   chmodSync,
   closeSync,
   constants,
+  copyFileSync,
   fchmodSync,
   ftruncateSync,
   futimesSync,
@@ -9,6 +10,7 @@ import {
   mkdirSync,
   openSync,
   readdirSync,
+  renameSync,
   rmSync,
   type Stats,
   symlinkSync,
@@ -17,6 +19,8 @@ import {
 import { open } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { errorCode, MalformedError, SECOND } from "../../base/mod.ts";
+import { HERE_SUFFIX } from "../../host/home/mod.ts";
+import { syncPath } from "../../host/sys/mod.ts";
 import type { Change } from "./change.ts";
 
 const { O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
@@ -85,13 +89,25 @@ export class FolderWriter implements Disposable {
     if (this.#open?.path === path) return this.#open.fd;
     this.#close();
     this.#makeFolder(dirname(path));
-    if (!this.#writable(path)?.isFile()) this.#remove(path);
+    const found = this.#writable(path);
+    if (!found?.isFile()) this.#remove(path);
+    else if (found.nlink > 1) this.#separate(path);
     this.#open = {
       path,
       fd: openSync(join(this.folder, path), O_WRONLY | O_CREAT | O_NOFOLLOW, OWNER_READS_AND_WRITES),
     };
     this.#unsynced.add(path);
     return this.#open.fd;
+  }
+
+  /** The service may have made hard links on this node. A change of one name must not change the others. */
+  #separate(path: string): void {
+    const draft = join(this.folder, `.draft${HERE_SUFFIX}`);
+    rmSync(draft, { recursive: true, force: true });
+    copyFileSync(join(this.folder, path), draft, constants.COPYFILE_FICLONE);
+    syncPath(draft);
+    renameSync(draft, join(this.folder, path));
+    this.#unsynced.add(dirname(path));
   }
 
   #close(): void {

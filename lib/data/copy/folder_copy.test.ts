@@ -1,5 +1,15 @@
 import { afterEach, beforeEach, expect, test } from "bun:test";
-import { chmodSync, cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  cpSync,
+  linkSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Random } from "../../base/sim/mod.ts";
@@ -152,4 +162,12 @@ test("read-only files and folders of a former owner can be changed", async () =>
   for (const name of ["objects/deep", "objects"]) chmodSync(join(folder, name), 0o555);
   await commit(await following(), [...file("objects/a", "new"), { kind: "remove", path: "objects/deep" }]);
   expect([readdirSync(join(folder, "objects")), read(folder, "objects/a")]).toEqual([["a"], "new"]);
+});
+
+test("a change of one hard link leaves the other as it is", async () => {
+  mkdirSync(folder);
+  writeFileSync(join(folder, "a"), "old");
+  linkSync(join(folder, "a"), join(folder, "b"));
+  await commit(await following(), file("a", "new"));
+  expect([read(folder, "a"), read(folder, "b")]).toEqual(["new", "old"]);
 });

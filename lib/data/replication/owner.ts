@@ -3,7 +3,7 @@ import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import { CopyLink, type LinkOwner, SLOW_MS } from "./copy_link.ts";
 import { nextInSync } from "./in_sync_set.ts";
-import { minCopiesOf, needsOwnSync, type OwnerRecord } from "./owner_record.ts";
+import { isIrreplaceable, minCopiesOf, needsOwnSync, type OwnerRecord } from "./owner_record.ts";
 import type { RecordStore, ReplicaPorts } from "./ports.ts";
 
 /** A write waits so long for its copies. */
@@ -123,6 +123,8 @@ export class Owner implements LinkOwner {
     if (this.#waiters.length === 0 || this.isSuperseded) return;
     const settings = this.ports.settings()!;
     if (this.#possible.some((record) => record.inSync.length < minCopiesOf(record, settings))) return;
+    // The batches have left such files out, so the store has to forbid a failover first.
+    if (this.capture.unprotected.length > 0 && !this.#possible.every(({ hasUnprotected }) => hasUnprotected)) return;
     const confirmed = Math.min(...this.#possible.map((record) => this.#syncedOn(record)));
     this.#confirmed = Math.max(this.#confirmed, confirmed);
     while (this.#waiters.length > 0 && this.#waiters[0]!.ticket <= confirmed) this.#waiters.shift()!.resolve();
@@ -210,7 +212,7 @@ export class Owner implements LinkOwner {
       await clock.wait(untilMs - clock.steadyMs(), this.#progressed, this.#progressed.count);
     }
     if (!this.#hasAllWrites(next) || this.#isClosed || !disk.isIntact()) return void (this.#possible = before);
-    await disk.save({ ...disk.state!, isSynced: needsOwnSync(next) });
+    await disk.save({ ...disk.state!, isIrreplaceable: isIrreplaceable(next) });
     const revision = this.store === undefined ? 0 : await this.store.swap(this.revision, next);
     if (revision === undefined) return await this.#readRevision();
     if (!isSame(next.inSync, this.record.inSync)) {

@@ -52,8 +52,8 @@ export interface CopyState extends Pick<OwnerRecord, "dataId" | "history" | "epo
   readonly role: "follower" | "owner" | "released" | "detached";
   /** Whether a user has made it the owner, and the store does not say so yet. */
   readonly isForced: boolean;
-  /** Of an owner: whether it syncs its own disk for each write. A takeover by hand then prefers it, also after a crash. */
-  readonly isSynced?: boolean;
+  /** Of an owner: whether it may have writes that no follower has. A takeover by hand then prefers it, also after a crash. */
+  readonly isIrreplaceable?: boolean;
 }
 
 /** The number of in-sync copies that a write needs. */
@@ -70,9 +70,14 @@ export function needsOwnSync({ inSync, hasUnprotected }: OwnerRecord): boolean {
   return inSync.length < 3 || hasUnprotected;
 }
 
+/** Whether the owner answers writes that no follower has. */
+export function isIrreplaceable({ inSync, hasUnprotected }: OwnerRecord): boolean {
+  return inSync.length === 1 || hasUnprotected;
+}
+
 /** The rank of a former owner among the followers of its epoch: the first, unless a crash may have cost it writes. */
-export function counterOfOwner({ role, isSynced }: CopyState): number {
-  return role === "owner" && !isSynced ? 0 : Number.MAX_SAFE_INTEGER;
+export function counterOfOwner(state: CopyState): number {
+  return state.role === "owner" && !state.isIrreplaceable ? 0 : Number.MAX_SAFE_INTEGER;
 }
 
 /** Why a copy may not become the owner; undefined if it may. `state` is undefined for a folder that is no copy. */

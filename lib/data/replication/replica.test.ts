@@ -94,3 +94,10 @@ test("a node with later data of the same name does not end the owner", async () 
   bob.cutPower();
   expect([await takesWrites(world), world.owner?.id]).toEqual([true, "ann"]);
 });
+
+test("no write is answered before the store knows of unprotected files", async () => {
+  const { world, ann } = await started(3);
+  ann.cutFrom.add("store");
+  Object.assign(ann.replica!.owner!.capture, { unprotected: [{ path: "pg", reason: "open" }] });
+  expect(await world.run(5 * SECOND)).toBe(0);
+});

@@ -3,7 +3,7 @@ import { type Claim, claim, force, forcedClaim, recordDetachment, recordTakeover
 import { SLOW_MS } from "./copy_link.ts";
 import { Follower } from "./follower.ts";
 import { notOwner, Owner, SYNC_MS_MAX } from "./owner.ts";
-import { type CopyState, needsOwnSync, type StoredRecord, whyNoOwner } from "./owner_record.ts";
+import { type CopyState, isIrreplaceable, type StoredRecord, whyNoOwner } from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
 
 /** The pauses between two steps: of a chosen node, of one with an owner or a service, and of one whose service is removed. */
@@ -241,7 +241,7 @@ export class Replica {
     const { dataId, history, epoch, owner: id } = record;
     const isForced = revision === undefined;
     const opened = await disk.own(
-      { id, dataId, history, epoch, fence, role: "owner", isForced, isSynced: needsOwnSync(record) },
+      { id, dataId, history, epoch, fence, role: "owner", isForced, isIrreplaceable: isIrreplaceable(record) },
       () => this.owner?.nextTicket(),
     );
     using capture = opened.capture;
