@@ -6,7 +6,7 @@
  * change it afterwards. Turned down: wrapping handlers, which costs each call a promise and misses getters that run during encoding.
  *
  * **The invariant.** A frame leaves only after a sync has succeeded that began after the last write before the frame, and only
- * within the lease. Later writes do not delay it. A failed sync ends the calls of its frames, and the next output starts another.
+ * within the lease. Later writes do not delay it. A failed sync ends the calls of all held frames, and the next output starts another.
  *
  * **Events** go to the agent, whose links have no gate. `EventJournal` holds them, and keeps them for the next owner.
  */

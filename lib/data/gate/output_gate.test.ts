@@ -62,6 +62,16 @@ test("the gate starts closed, and an output waits only for the first sync that b
   expect(stage.gate.check()).toBeUndefined();
 });
 
+test("a failed sync also fails the outputs that wait for the next one", async () => {
+  const stage = new Stage();
+  stage.gate.check();
+  await settled();
+  stage.isWritten = true;
+  const later = stage.gate.check()!;
+  await stage.endSync("too few copies");
+  expect(later.outcome).toMatchObject({ code: "UNAVAILABLE" });
+});
+
 test("without the lease a read fails, although its sync succeeds", async () => {
   const stage = new Stage();
   stage.gate.syncBlocking();

@@ -71,8 +71,12 @@ export class OutputGate implements OutputHold {
     } catch (error) {
       throw this.#onFailure(error);
     }
-    this.#running?.end("synced");
-    this.#next?.end("synced");
+    this.#endAll("synced");
+  }
+
+  #endAll(outcome: "synced" | CellError): void {
+    this.#running?.end(outcome);
+    this.#next?.end(outcome);
     this.#next = undefined;
   }
 
@@ -86,7 +90,8 @@ export class OutputGate implements OutputHold {
         this.#assertLease();
         round.end("synced");
       } catch (error) {
-        round.end(this.#onFailure(error));
+        // The outputs of the next sync fail too, so that none waits for two time-outs.
+        this.#endAll(this.#onFailure(error));
       }
       this.#running = undefined;
     }
