@@ -9,6 +9,10 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
 import { type DataSurvey, noOwnerText, surveyData } from "./data_nodes.ts";
+import { pullCommand } from "./pull.ts";
+import { pushCommand } from "./push.ts";
+import { restoreCommand } from "./restore.ts";
+import { backupLines } from "./restore_report.ts";
 import { takeoverCommand } from "./takeover.ts";
 
 const SHOWN_FILES_MAX = 10;
@@ -26,6 +30,9 @@ export function command(): AnyCommand {
   }).helpCommand(false)
     .argument("<service>", "a service with [cell.data]", parseDeployedName)
     .option("--json", "print { service, owner, files, copies, warnings, ... }")
+    .addCommand(pullCommand())
+    .addCommand(pushCommand())
+    .addCommand(restoreCommand())
     .addCommand(takeoverCommand())
     .action((service, { json }) => showData(service, json === true));
 }
@@ -51,6 +58,7 @@ async function showData(service: string, isJson: boolean): Promise<void> {
   await printLines([
     ...owner ? [...fileLines(owner.owned!), ""] : [],
     ...titledTable(COPY_COLUMNS, rows, stdoutStyle()),
+    ...owner ? ["", ...backupLines(owner.owned!.backup)] : [],
   ]);
   warn(warnings);
 }

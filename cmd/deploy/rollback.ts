@@ -71,9 +71,8 @@ export function command({ roles }: Program): AnyCommand {
         answer.warnings.push(...await rollbackWarnings(agent, service, earlier.package, parties));
       }
       if ("copies" in before && before.copies !== undefined && answer.action !== "unchanged") {
-        say(
-          `${service}: the data is not rewound. To bring it back from a backup: cell data restore ${service} --at TIME`,
-        );
+        say(`${service}: the data is not rewound`);
+        await (await import("../data/restore_advice.ts")).sayIfSchemaChanged(service, answer.again ?? answer.release);
         if ((await agent.kept(service))?.copies === undefined) answer.warnings.push(droppedTableWarning(service));
       }
       const up = isKept

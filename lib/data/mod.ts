@@ -7,6 +7,7 @@
  *     gate/         holds a worker's output back until the copies have its writes
  *     replication/  who owns the data, and when a write counts; it has no I/O of its own
  *     copy/         a node's copy on its disk, with its journal
+ *     backup/       the backup in S3 or in a folder, and the replacement of a folder by a push or a restore
  *
  * **Copies follow the state, not a log.** Each copy has its own reader of the owner's folder. A read gives the blocks in which that
  * copy differs from the folder as it is now. So one mechanism serves a write, a new copy, a copy that was away, and the backup,

@@ -21,6 +21,7 @@ import { sayIfUnvisited } from "../unvisited_trial.ts";
 import { say } from "../../terminal/stderr.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 import { warn } from "../../terminal/warn.ts";
+import { withBackupKey } from "./backup_key.ts";
 import { droppedTableWarning, fewNodesWarnings } from "./copy_warnings.ts";
 import { connectFleet, findKept, meansCluster } from "./fleet_queries.ts";
 import { warnOfFiles, warnOfSeparateFiles } from "./file_warnings.ts";
@@ -92,7 +93,8 @@ export function clusterTarget(release: Release, options: ClusterOptions): Source
       }
       return [{ preview }];
     },
-    apply: (agent, prepared, changes) => keep(agent, requestOf(prepared), changes, options),
+    apply: (agent, prepared, changes) =>
+      withBackupKey(agent, prepared.built, options, () => keep(agent, requestOf(prepared), changes, options)),
   };
 }
 

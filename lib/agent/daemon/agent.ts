@@ -130,6 +130,7 @@ export class Agent implements Role {
     parts.push(
       ...this.#kept.parts,
       this.#domains,
+      lazyPart("DataTransferApi", async () => (await this.#kept!.leases.load()).transfers),
       lazyPart("DataApi", () => this.#kept!.leases.load()),
       events,
       events.methods,

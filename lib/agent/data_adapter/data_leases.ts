@@ -14,6 +14,8 @@ export interface DataOptions {
   readonly local: LocalServices;
   readonly cluster: Cluster;
   fleet(): Fleet;
+  /** The sealed variables and secrets of a release. */
+  openSettings(service: string, sealed: string): Readonly<Record<string, string>>;
   log(line: string): void;
 }
 

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { CellError, hasCopies, orElse } from "../../base/mod.ts";
 import type { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
+import { finishReplacement } from "../../data/backup/mod.ts";
 import type { Capture } from "../../data/capture/mod.ts";
 import { FolderCopy } from "../../data/copy/mod.ts";
 import { type OwnerRecord, Replica, type ReplicaPorts } from "../../data/replication/mod.ts";
@@ -13,6 +14,7 @@ import { CopyPeers } from "./copy_peers.ts";
 import type { DataOptions } from "./data_leases.ts";
 import { dataWarnings, type LocalCopy, nodeDataStatus } from "./data_status.ts";
 import { RaftRecords } from "./raft_records.ts";
+import { Transfers } from "./transfers.ts";
 
 const CLOCK: ReplicaPorts["clock"] = {
   steadyMs: () => performance.now(),
@@ -34,8 +36,8 @@ export interface OwnedData extends Pick<OwnerRecord, "dataId" | "epoch"> {
 /** The copies on this node. */
 export class DataNode implements DataApi {
   readonly peers: CopyPeers;
+  readonly transfers: Transfers;
   readonly #copies = new Map<string, LocalCopy>();
-  readonly #owned = new Map<string, OwnedData>();
   readonly #records = new RaftRecords();
 
   /** `onChange` hears that a replica may want something else of the leases. */
@@ -44,6 +46,7 @@ export class DataNode implements DataApi {
     private readonly leases: LeaseManager,
     private readonly onChange: (service: string) => void,
   ) {
+    this.transfers = new Transfers(options);
     this.peers = new CopyPeers(
       options.cluster,
       (service) => (this.#copies.get(service) ?? this.#required(service)).replica.follower,
@@ -59,11 +62,6 @@ export class DataNode implements DataApi {
     return this.#copies.get(service)?.replica;
   }
 
-  /** Undefined unless this node owns the service's data now. */
-  owned(service: string): OwnedData | undefined {
-    return this.#owned.get(service);
-  }
-
   /** The fence of a copy that runs without the store, after a takeover by hand. */
   forcedFence(service: string): number | undefined {
     const state = this.#copies.get(service)?.disk.state;
@@ -77,15 +75,17 @@ export class DataNode implements DataApi {
     const folder = join(home(), "data", service);
     const log = (line: string): void => this.options.log(line.replace(/^(?:warn: |error: )?/, `$&${service}: `));
     const settings = this.#settingsOf(service);
+    const metaFolder = join(copiesFolder(), service);
     const disk = new FolderCopy({
       folder,
-      metaFolder: join(copiesFolder(), service),
-      prepareFolder: () => (checkDataDisk(service), dataDirectory(service)),
+      metaFolder,
+      prepareFolder: () => (checkDataDisk(service), dataDirectory(service), finishReplacement({ folder, metaFolder })),
       exclude: () => settings()?.exclude ?? [],
       log,
     });
     const replica = new Replica({ ...this.#portsOf(service), disk, settings, log }, hasLeasedWorker(service));
-    const copy = { service, folder, disk, replica, settings, nodeName: (id: string) => this.#nodeName(id) };
+    const backup = () => this.transfers.backupStatus(service);
+    const copy = { service, folder, disk, replica, settings, backup, nodeName: (id: string) => this.#nodeName(id) };
     this.#copies.set(service, copy);
     this.onChange(service);
     void outsideCalls(() => this.options.fleet().loaded().then(() => replica.run()));
@@ -131,6 +131,7 @@ export class DataNode implements DataApi {
       if (replica.owner !== undefined) drain(service);
       return replica.leave(timeoutMs);
     }));
+    await this.transfers.lastUploads;
   }
 
   close(): void {
@@ -183,7 +184,7 @@ export class DataNode implements DataApi {
     const { folder, replica, settings } = this.#copies.get(service)!;
     const ending = new AbortController();
     const replaceFiles = (work: () => Promise<void>): Promise<void> => replica.replaceFiles(work);
-    this.#owned.set(service, {
+    const endBackup = this.transfers.onOwner({
       service,
       folder,
       capture,
@@ -193,11 +194,7 @@ export class DataNode implements DataApi {
       settings: () => settings()!,
       replaceFiles,
     });
-    return () => {
-      this.#owned.delete(service);
-      ending.abort();
-      return Promise.resolve();
-    };
+    return () => endBackup().finally(() => ending.abort());
   }
 
   /** The settings of the newest release that this node has had with the table. They are read for every write, so they are cached. */

@@ -5,7 +5,13 @@ import { isCellFile } from "../../data/changes/mod.ts";
 import type { FolderCopy } from "../../data/copy/mod.ts";
 import { counterOfOwner, minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
 import type { DataSettings } from "../../project/package/mod.ts";
-import type { CopyStatus, DataFile, NodeDataStatus, OwnedDataStatus } from "../../service/agent_api/mod.ts";
+import type {
+  BackupStatus,
+  CopyStatus,
+  DataFile,
+  NodeDataStatus,
+  OwnedDataStatus,
+} from "../../service/agent_api/mod.ts";
 
 const LISTED_FILES_MAX = 1000;
 const NAMED_FILES_MAX = 3;
@@ -19,6 +25,7 @@ export interface LocalCopy {
   readonly disk: FolderCopy;
   readonly replica: Replica;
   settings(): DataSettings | undefined;
+  backup(): BackupStatus | null;
   nodeName(id: string): string;
 }
 
@@ -89,10 +96,16 @@ export function dataWarnings(copy: LocalCopy): string[] {
       `${files} not protected, so it does not fail over by itself: ${named}. List what it can lose in [cell.data] exclude`,
     );
   }
+  const backup = copy.backup();
+  if (backup?.problem) warnings.push(`its backup in ${backup.place} ${backup.problem}`);
   return warnings;
 }
 
-function ownedStatus({ settings, nodeName }: LocalCopy, owner: Owner, files: readonly DataFile[]): OwnedDataStatus {
+function ownedStatus(
+  { settings, backup, nodeName }: LocalCopy,
+  owner: Owner,
+  files: readonly DataFile[],
+): OwnedDataStatus {
   const others = [...owner.links.values()].map(({ node, id = "", lagMs, isSilent, error = null }): CopyStatus => {
     const state = isSilent ? "unreachable" : owner.isInSync(id) ? "in sync" : "catching up";
     return { node: nodeName(node), state, lagMs: Math.round(lagMs), error };
@@ -108,6 +121,7 @@ function ownedStatus({ settings, nodeName }: LocalCopy, owner: Owner, files: rea
     bytes: files.reduce((total, { bytes }) => total + bytes, 0),
     files: files.toSorted((one, other) => other.bytes - one.bytes).slice(0, LISTED_FILES_MAX),
     unprotected: owner.capture.unprotected.slice(0, LISTED_FILES_MAX),
+    backup: backup(),
   };
 }
 

@@ -59,7 +59,13 @@ export class FleetWiring {
       obtain: (...args: Parameters<FleetArtifacts["obtain"]>) => this.artifacts.obtain(...args),
       retain: (...args: Parameters<FleetArtifacts["retain"]>) => this.artifacts.retain(...args),
     };
-    const leases = this.leases = new DataLeases({ local, cluster, fleet: (): Fleet => this.fleet, log });
+    const leases = this.leases = new DataLeases({
+      local,
+      cluster,
+      fleet: (): Fleet => this.fleet,
+      openSettings: (service, sealed) => this.artifacts.manager.settings.open(service, sealed),
+      log,
+    });
     const flush = async () => await this.fleet.session?.file.flush();
     const host = new OrderExecutor({
       local,
@@ -175,6 +181,7 @@ export class FleetWiring {
   /** See `workerVariables`. */
   environmentOf(service: string, release: ReleaseCode): Variables {
     this.leases.node?.beforeStart(service, release.package);
+    this.leases.node?.transfers.beforeStart(service, release.marks.kept?.number);
     return workerVariables(service, release, {
       open: (name, settings) => this.artifacts.manager.settings.open(name, settings),
       fenceOf: (name) => this.leases.fenceOf(name),

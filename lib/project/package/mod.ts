@@ -55,7 +55,7 @@ export { type BuildOptions, buildPackage, type BuiltPackage } from "./build_pack
 export { commandWarnings, needsProgramFormat, ownsDataFolder, programSettings } from "./config/program_settings.ts";
 export { parseHosts } from "./config/program_value_types.ts";
 export { releaseSettings } from "./config/release_settings.ts";
-export { checkEnvironment, parseEnvironment } from "./environment/parse_environment.ts";
+export { BACKUP_KEY_SECRET, checkEnvironment, parseEnvironment } from "./environment/parse_environment.ts";
 export { macroFailuresOfTests, throwMacroFailure } from "./bun_macros/explain_failure.ts";
 export { serveMacroRun } from "./bun_macros/bundler_child.ts";
 export { MANIFEST_FILE } from "./format/manifest.ts";

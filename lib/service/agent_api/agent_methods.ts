@@ -4,6 +4,7 @@ import type { DataGateApi } from "./data_gate_api.ts";
 import type { DomainsApi } from "./domains_api.ts";
 import type { EventsApi } from "./events_api.ts";
 import type { DataApi } from "./data_api.ts";
+import type { DataTransferApi } from "./data_transfer_api.ts";
 import type { FleetApi } from "./fleet_api.ts";
 import type { AuthorityApi } from "./authority_api.ts";
 import type { ReadingsApi } from "./process_counters_api.ts";
@@ -25,6 +26,7 @@ export type AgentMethods =
   & PreviewApi
   & SecretsApi
   & DataApi
+  & DataTransferApi
   & RegistryApi
   & AuthorityApi
   & ReadingsApi

@@ -1,4 +1,5 @@
 /** The agent's methods about the copies of a service's data: part of `AgentMethods`. */
+import type { BackupStatus } from "./data_transfer_api.ts";
 
 /** A file of a data folder. A database counts with its log. */
 export interface DataFile {
@@ -26,6 +27,7 @@ export interface OwnedDataStatus {
   files: DataFile[];
   /** The files that are not copied while the service runs. */
   unprotected: { path: string; reason: string }[];
+  backup: BackupStatus | null;
 }
 
 /** One node's part in a service's data. */

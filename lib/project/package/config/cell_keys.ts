@@ -1,4 +1,5 @@
 import {
+  DAY,
   MIB,
   parseConditions,
   parseDurationMs,
@@ -90,6 +91,10 @@ const CPU = between(
   1024,
   'a share of one core in quotes, at least "1%"',
   fromText((share) => share.includes("%") ? parsePercentage(share) : undefined),
+);
+const BACKUP_PLACE = text(
+  '"s3://BUCKET/PREFIX" with letters, digits and ._-/ only, or the absolute path of a folder',
+  (place) => /^(?:s3:\/\/\w[\w./-]*|\/.+)$/.test(place) && !/\/\.\.?(?:\/|$)/.test(place),
 );
 const trimmed = fromText((text) => text.trim());
 
@@ -219,6 +224,14 @@ export const CELL_KEYS = {
     exclude: key("cell.data.exclude", listOf(text('a list of patterns such as ["tmp/", "*.log"]'), 64), {
       default: [],
       doc: "Files that are neither copied nor backed up, written as in `.gitignore`.",
+    }),
+    backup: key("cell.data.backup", BACKUP_PLACE, {
+      example: '"s3://bucket/shop"',
+      doc: "The place of the continuous [backup](../data-backups.md).",
+    }),
+    backupKeepMs: key("cell.data.backup_keep", duration("1h", "3650d"), {
+      default: 30 * DAY,
+      doc: "How far back a restore can go, at least.",
     }),
   },
   scaling: {

@@ -8,8 +8,10 @@ const NAME_PATTERN = /^[A-Za-z_][A-Za-z0-9_.-]*$/;
 const NAME_RULE = "letters, digits, underscores, dots and hyphens, and no digit first";
 /** Names that the agent gives a meaning. */
 const OWN_PREFIX = "CELL_";
-/** Those of them that are everybody's to set. */
-const OPEN_NAMES: ReadonlySet<string> = new Set([TRANSPORT_VARIABLE]);
+/** The secret that encrypts the backup of `[cell.data]`. */
+export const BACKUP_KEY_SECRET = "CELL_BACKUP_KEY";
+/** The names with that prefix that are everybody's to set. */
+const OPEN_NAMES: ReadonlySet<string> = new Set([TRANSPORT_VARIABLE, BACKUP_KEY_SECRET]);
 /** Makes the binary another program than cell. */
 const RUNTIME_SWITCH = "BUN_BE_BUN";
 /** The equals sign, and the zero that ends it. */

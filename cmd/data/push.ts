@@ -1,0 +1,42 @@
+import { readdirSync, realpathSync } from "node:fs";
+import { CellError, orElse } from "../../lib/base/mod.ts";
+import { readSourceFolder } from "../../lib/data/backup/mod.ts";
+import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { parseDeployedName } from "../options/service_name.ts";
+import { nameList } from "../terminal/name_list.ts";
+import { confirm } from "./confirm.ts";
+import { connectToOwner } from "./data_nodes.ts";
+import { reportReplacement } from "./restore_report.ts";
+
+/** `cell data push` */
+export function pushCommand(): AnyCommand {
+  return createSubcommand("push", "replace the data with a folder from here", {
+    description:
+      "Replace all data of a service with the files of a folder. The service restarts, and the files from before are kept.",
+    examples: [["cell data push orders ./here", "the first data, or a repair; asks first"]],
+  })
+    .argument("<service>", "a service with [cell.data]", parseDeployedName)
+    .argument("<folder>", "it is only read, and its databases may be in use")
+    .option("--yes", "do not ask")
+    .option("--json", "print { service, node, fileCount, bytes, replaced, ... }")
+    .action(async (service, folder, { yes }, command) => {
+      if (process.platform !== "linux") {
+        throw new CellError("UNIMPLEMENTED", "cell data push needs Linux. Copy the folder to such a node first");
+      }
+      const names = orElse(() => readdirSync(folder).sort(), undefined);
+      if (names === undefined) {
+        throw new CellError("NOT_FOUND", `${folder} is no folder that can be read. Name the folder that has the files`);
+      }
+      await using agent = await connectToOwner(service);
+      const content = names.length === 0 ? "which is EMPTY" : `which has ${nameList(names)}`;
+      await confirm(
+        `All data of ${service} will be replaced with ${folder}, ${content}.\nThe service will restart, and its present files will be kept aside.`,
+        yes,
+      );
+      await reportReplacement(
+        service,
+        agent.pushData(service, readSourceFolder(realpathSync(folder))),
+        "json" in command.optsWithGlobals(),
+      );
+    });
+}

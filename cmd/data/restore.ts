@@ -1,0 +1,30 @@
+import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { parseDeployedName } from "../options/service_name.ts";
+import { say } from "../terminal/stderr.ts";
+import { warn } from "../terminal/warn.ts";
+import { connectToOwner } from "./data_nodes.ts";
+import { reportReplacement } from "./restore_report.ts";
+import { localTime, parsePastTime, TIME_FORMS } from "./restore_time.ts";
+
+/** `cell data restore` */
+export function restoreCommand(): AnyCommand {
+  return createSubcommand("restore", "bring the data back from its backup", {
+    description:
+      "Replace a service's data with a state from its backup. The service restarts, and the files from before are kept.",
+    examples: [
+      ["cell data restore orders --at 10:42", "as it was then, in local time"],
+      ["cell data restore orders", "the newest state, for a new cluster"],
+    ],
+  })
+    .argument("<service>", "a service with a backup in [cell.data]", parseDeployedName)
+    .option("--at <time>", TIME_FORMS)
+    .option("--json", "print { service, node, time, replaced, isAdopted, ... }")
+    .action(async (service, options, command) => {
+      const at = options.at === undefined ? undefined : parsePastTime(options.at);
+      await using agent = await connectToOwner(service);
+      say(`${service}: restoring the last state${at === undefined ? " of its backup" : ` up to ${localTime(at)}`}`);
+      await reportReplacement(service, agent.restoreData(service, at), "json" in command.optsWithGlobals());
+      const problem = (await agent.dataStatus(service)).owned?.backup?.problem;
+      if (problem) warn([`its backup ${problem}`]);
+    });
+}

@@ -1,0 +1,40 @@
+import { counted } from "../../lib/base/mod.ts";
+import type { BackupStatus, ReplacedData } from "../../lib/service/agent_api/mod.ts";
+import { formatSize } from "../node/backup.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson } from "../terminal/stdout.ts";
+import { localTime } from "./restore_time.ts";
+
+/** "2 files (12 KiB) as of 2026-03-01 10:42:07 +01:00" */
+export function stateText({ fileCount, bytes, time }: Pick<ReplacedData, "fileCount" | "bytes" | "time">): string {
+  return `${counted(fileCount, "file")} (${formatSize(bytes)}) as of ${localTime(time)}`;
+}
+
+/** Waits for a push or a restore, and reports it. */
+export async function reportReplacement(
+  service: string,
+  outcomes: AsyncIterable<ReplacedData>,
+  isJson: boolean,
+): Promise<void> {
+  for await (const outcome of outcomes) {
+    if (isJson) await printJson({ service, ...outcome });
+    say(`${service} has ${stateText(outcome)}`);
+    if (outcome.replaced !== null) {
+      say(`The files from before are on ${outcome.node} in ${outcome.replaced}, until you delete them`);
+    }
+    if (outcome.isAdopted) {
+      say(`${service} has adopted this backup and continues it. The service that made it can no longer write to it`);
+    }
+  }
+}
+
+/** The lines of `cell data`. */
+export function backupLines(backup: BackupStatus | null): string[] {
+  if (backup === null) return ["no backup: [cell.data] backup names a place for one"];
+  const { place, completeAt, verifiedAt } = backup;
+  const state = completeAt === null ? "nothing from this owner yet" : `complete up to ${localTime(completeAt)}`;
+  return [
+    `backup in ${place}: ${state}`,
+    ...verifiedAt === null ? [] : [`last trial restore: ${localTime(verifiedAt)}`],
+  ];
+}

@@ -1,0 +1,96 @@
+import { answerWithin, CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { Backup, Repository, s3Settings, type Variables } from "../../data/backup/mod.ts";
+import { BACKUP_KEY_SECRET } from "../../project/package/mod.ts";
+import type { BackupStatus } from "../../service/agent_api/mod.ts";
+import type { OwnedData } from "./data_node.ts";
+
+const BEHIND_MS_MAX = 10 * SECOND;
+/** Callers wait while an owner ends, so a longer upload goes on without it. */
+const END_MS_MAX = 200 * MS;
+const FLUSH_MS_MAX = 5 * SECOND;
+
+/** The backup of one `OwnedData`. It follows the settings and the secrets of the newest release. */
+export class OwnedBackup {
+  /** Resolves when the uploads that `end` has left running are over. */
+  lastUpload: Promise<void> | undefined;
+  #backup: Backup | undefined;
+  #opened: { readonly settings: string; readonly atMs: number; readonly backup: Promise<Backup> } | undefined;
+  #error: string | undefined;
+  #isLoggedAsFailing = false;
+  readonly #timer = setInterval(() => void this.#tick(), SECOND).unref();
+
+  constructor(
+    private readonly owned: OwnedData,
+    private readonly variables: () => Variables,
+    private readonly log: (line: string) => void,
+  ) {}
+
+  /** Null without `[cell.data] backup`. */
+  get status(): BackupStatus | null {
+    const place = this.owned.settings().backup;
+    if (place === undefined) return null;
+    const { completeAtMs, verifiedAtMs, problem = this.#error } = this.#backup ?? {};
+    const behindMs = Date.now() - (completeAtMs ?? this.#opened?.atMs ?? Infinity);
+    const lag = completeAtMs === undefined
+      ? "is behind: a snapshot is being written"
+      : `is ${Math.round(behindMs / SECOND)} s behind`;
+    return {
+      place,
+      completeAt: completeAtMs === undefined ? null : new Date(completeAtMs),
+      verifiedAt: verifiedAtMs === undefined ? null : new Date(verifiedAtMs),
+      problem: problem ?? (behindMs > BEHIND_MS_MAX ? lag : null),
+    };
+  }
+
+  /** The backup, with the latest writes if they can be stored soon. Throws FAILED_PRECONDITION if it is not set up. */
+  async flushed(): Promise<Repository> {
+    const backup = await this.#current();
+    if (backup === undefined) {
+      throw new CellError("FAILED_PRECONDITION", "its cell.toml names no backup in [cell.data]");
+    }
+    await answerWithin(backup.flush(), FLUSH_MS_MAX);
+    return backup.repository;
+  }
+
+  /** To be awaited before the `OwnedData` ends. */
+  async end(): Promise<void> {
+    clearInterval(this.#timer);
+    this.lastUpload = this.flushed().then(() => this.#close(), () => this.#close());
+    await answerWithin(this.lastUpload, END_MS_MAX);
+  }
+
+  async #tick(): Promise<void> {
+    try {
+      void (await this.#current())?.tick();
+      this.#error = undefined;
+    } catch (error) {
+      this.#error = `fails: ${toCellError(error).message}`;
+    }
+    const problem = this.#backup?.problem ?? this.#error;
+    if (problem !== undefined && !this.#isLoggedAsFailing) {
+      this.log(`warn: ${this.owned.service}: its backup ${problem}`);
+    }
+    this.#isLoggedAsFailing = problem !== undefined;
+  }
+
+  #current(): Promise<Backup> | undefined {
+    const { owned } = this;
+    const place = owned.settings().backup;
+    if (place === undefined) return void this.#close();
+    const variables = this.variables();
+    const settings = JSON.stringify([place, variables[BACKUP_KEY_SECRET], s3Settings(variables)]);
+    if (settings === this.#opened?.settings) return this.#opened.backup;
+    this.#close();
+    const backup: Promise<Backup> = Repository.open(place, variables).then((repository) => {
+      if (this.#opened?.backup !== backup) throw new CellError("ABORTED", "its settings have just changed");
+      return this.#backup = new Backup(repository, { ...owned, keepMs: () => owned.settings().backupKeepMs });
+    });
+    this.#opened = { settings, atMs: Date.now(), backup };
+    return backup;
+  }
+
+  #close(): void {
+    this.#backup?.[Symbol.dispose]();
+    this.#backup = this.#opened = undefined;
+  }
+}

@@ -1,0 +1,158 @@
+import { rmSync } from "node:fs";
+import { mkdir, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { CellError, isDiskFull, succeeds, toCellError } from "../../base/mod.ts";
+import {
+  noteReleaseStart,
+  readBackup,
+  readFrames,
+  replaceFolder,
+  replayFrames,
+  schemaChangesSince,
+  type Variables,
+} from "../../data/backup/mod.ts";
+import { FileTable } from "../../data/changes/mod.ts";
+import { copiesFolder } from "../../host/home/mod.ts";
+import { currentCall } from "../../rpc/mod.ts";
+import type {
+  BackupStatus,
+  DataFrame,
+  DataTransferApi,
+  ReplacedData,
+  SchemaChanges,
+} from "../../service/agent_api/mod.ts";
+import { OwnedBackup } from "./backups.ts";
+import type { DataOptions } from "./data_leases.ts";
+import type { OwnedData } from "./data_node.ts";
+
+const STAGED = "staged";
+
+interface Entry extends OwnedData {
+  readonly metaFolder: string;
+  readonly backup: OwnedBackup;
+}
+
+/** The backups, pulls, pushes and restores of the data that this node owns. */
+export class Transfers implements DataTransferApi {
+  readonly #entries = new Map<string, Entry>();
+  readonly #replacing = new Set<string>();
+  /** Resolves when the backups of all former owners have stopped. */
+  lastUploads: Promise<unknown> = Promise.resolve();
+
+  constructor(private readonly options: DataOptions) {}
+
+  /** Starts the backup. The result is to be awaited before `owned` ends. */
+  onOwner(owned: OwnedData): () => Promise<void> {
+    const { service } = owned;
+    const backup = new OwnedBackup(owned, this.#variablesOf(service), this.options.log);
+    const metaFolder = join(copiesFolder(), service);
+    // A crash may have left it.
+    if (!this.#replacing.has(service)) rmSync(join(metaFolder, STAGED), { recursive: true, force: true });
+    this.#entries.set(service, { ...owned, metaFolder, backup });
+    return async () => {
+      this.#entries.delete(service);
+      await backup.end();
+      this.lastUploads = this.lastUploads.then(() => backup.lastUpload);
+    };
+  }
+
+  /** A worker of a kept release is about to start. It does so even if the note cannot be written. */
+  beforeStart(service: string, release: number | undefined): void {
+    const entry = this.#entries.get(service);
+    if (entry !== undefined && release !== undefined) succeeds(() => noteReleaseStart(entry, release, entry.epoch));
+  }
+
+  backupStatus(service: string): BackupStatus | null {
+    return this.#entries.get(service)?.backup.status ?? null;
+  }
+
+  async *pullData(service: string, at?: Date): AsyncGenerator<DataFrame, void, void> {
+    const { capture, backup, ended } = this.#required(service);
+    if (at !== undefined) return yield* readBackup(await backup.flushed(), at.getTime());
+    using reader = capture.reader(new FileTable());
+    for await (const frame of readFrames(reader)) {
+      if (ended.aborted) throw notOwner(service);
+      yield frame;
+    }
+  }
+
+  async *pushData(service: string, frames: AsyncIterable<DataFrame>): AsyncGenerator<ReplacedData, void, void> {
+    yield await this.#replace(service, frames, currentCall()?.signal);
+  }
+
+  async *restoreData(service: string, at?: Date): AsyncGenerator<ReplacedData, void, void> {
+    const [entry, signal] = [this.#required(service), currentCall()?.signal];
+    const repository = await entry.backup.flushed();
+    const replaced = await this.#replace(service, readBackup(repository, at?.getTime()), signal);
+    // Only now, so that the state from before the restore never becomes the newest of an adopted backup.
+    const next = this.#entries.get(service);
+    const isAdopted = await repository.adopt(next ?? entry).catch((error: unknown) => {
+      this.options.log(`warn: ${service}: its data is restored, and its backup fails: ${toCellError(error).message}`);
+      return false;
+    });
+    // The backup's status tells of a failure.
+    await next?.backup.flushed().catch(() => {});
+    yield { ...replaced, isAdopted };
+  }
+
+  schemaChanges(service: string, release: number): Promise<SchemaChanges | null> {
+    return Promise.resolve(schemaChangesSince(this.#required(service), release));
+  }
+
+  /** `signal` stops it only while the folder is untouched. */
+  async #replace(
+    service: string,
+    frames: AsyncIterable<DataFrame>,
+    signal: AbortSignal | undefined,
+  ): Promise<ReplacedData> {
+    const staged = join(this.#required(service).metaFolder, STAGED);
+    if (this.#replacing.has(service)) throw new CellError("ABORTED", "another command is replacing its data");
+    this.#replacing.add(service);
+    const node = this.options.cluster.name;
+    let [replaced, outcome] = [null as string | null, "Nothing was changed"];
+    try {
+      await rm(staged, { recursive: true, force: true });
+      await mkdir(staged, 0o700);
+      const state = await replayFrames(frames, staged, signal);
+      signal?.throwIfAborted();
+      const entry = this.#required(service);
+      await entry.replaceFiles(async () => {
+        outcome = `cell data ${service} shows which files it has now`;
+        replaced = await replaceFolder(entry, staged, entry.settings().exclude);
+        const kept = replaced === null ? "" : `; those from before are in ${replaced}`;
+        outcome = `The files were replaced on ${node}, but may not be on all copies${kept}`;
+        this.options.log(`${service}: its files were replaced${kept}`);
+        await rm(staged, { recursive: true });
+      });
+      return { node, ...state, replaced, isAdopted: false };
+    } catch (error) {
+      const { code, message } = toCellError(error, isDiskFull(error) ? "RESOURCE_EXHAUSTED" : "FAILED_PRECONDITION");
+      throw new CellError(code, `${message}\n${outcome}`, { retryable: false });
+    } finally {
+      await rm(staged, { recursive: true, force: true }).finally(() => this.#replacing.delete(service));
+    }
+  }
+
+  #required(service: string): Entry {
+    const entry = this.#entries.get(service);
+    if (entry === undefined) throw notOwner(service);
+    return entry;
+  }
+
+  /** Those of the newest release, or the last ones after the service has left this node. */
+  #variablesOf(service: string): () => Variables {
+    let read: { number?: number; variables: Variables } = { variables: {} };
+    return () => {
+      const release = this.options.local.supervisor.deployed.get(service)?.releases.at(-1);
+      if (release !== undefined && release.number !== read.number) {
+        const { number, env, marks: { sealed } } = release;
+        read = { number, variables: { ...env, ...sealed !== undefined && this.options.openSettings(service, sealed) } };
+      }
+      return read.variables;
+    };
+  }
+}
+
+function notOwner(service: string): CellError {
+  return new CellError("FAILED_PRECONDITION", `this node does not own the data of ${service} now. Try again`);
+}

@@ -1,0 +1,176 @@
+import { afterEach, expect, test as anyTest } from "bun:test";
+import { randomBytes } from "node:crypto";
+import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { DAY, HOUR, MIB, MINUTE, SECOND } from "../../base/mod.ts";
+import { eachAtTime, eachInFolder, eachOnSteadyClock, rejection } from "../../base/testing/mod.ts";
+import { openCapture } from "../capture/mod.ts";
+import { BackupKey } from "./backup_key.ts";
+import { Backup, readBackup, replayFrames, Repository } from "./mod.ts";
+import { MemoryStorage } from "./testing/memory_storage.ts";
+
+const test = anyTest.skipIf(process.platform !== "linux");
+const KEY = await BackupKey.derive("the key of these tests");
+const [wall, steady] = [eachAtTime(Date.UTC(2026, 0)), eachOnSteadyClock()];
+const away = () => Promise.reject(new Error("away"));
+let root: string, storage: MemoryStorage, repository: Repository, opened: DisposableStack;
+afterEach(() => opened.dispose());
+eachInFolder((folder) => {
+  [root, storage, opened] = [folder, new MemoryStorage(), new DisposableStack()];
+  repository = new Repository(storage, KEY);
+});
+
+function pass(ms: number): void {
+  wall.nowMs += ms;
+  steady.nowMs += ms;
+}
+
+function owner({ node = "ann", dataId = "shop", epoch = 1, key = KEY } = {}) {
+  const folder = join(root, node);
+  mkdirSync(folder, { recursive: true });
+  const capture = opened.use(openCapture(folder, { exclude: () => [], onChange: () => {} }));
+  const source = { dataId, epoch, capture, ended: new AbortController().signal, keepMs: () => 3 * DAY };
+  const backup = opened.use(new Backup(new Repository(storage, key), source));
+  const write = async (word: string | Buffer, then: "flush" | "tick" = "flush"): Promise<number> => {
+    pass(SECOND);
+    writeFileSync(join(folder, "word"), word);
+    await backup[then]();
+    return wall.nowMs;
+  };
+  const live = async (ms: number): Promise<void> => {
+    for (const step of [ms, SECOND, SECOND]) await (pass(step), backup.tick());
+  };
+  return { folder, backup, write, live };
+}
+
+async function restored(atMs?: number, name = "word"): Promise<string> {
+  const folder = mkdtempSync(join(root, "restored-"));
+  await replayFrames(readBackup(repository, atMs), folder);
+  return readFileSync(join(folder, name), "latin1");
+}
+
+test("every second comes back, at most 10 s later, and nothing is written at rest", async () => {
+  const [{ backup, write, live }, times] = [owner(), [] as number[]];
+  for (let second = 0; second < 14; second++) {
+    times.push(await write(`secret ${second}`, "tick"));
+    expect(await restored(backup.completeAtMs)).toBe(`secret ${times.indexOf(backup.completeAtMs!)}`);
+    expect(wall.nowMs - backup.completeAtMs!).toBeLessThan(7 * SECOND);
+  }
+  await live(5 * SECOND);
+  for (const [second, timeMs] of times.entries()) expect(await restored(timeMs + 999)).toBe(`secret ${second}`);
+  expect((await rejection(restored(times[0]! - 1))).message).toContain("reaches back only to 2026-01-01T00:00:01");
+  for (const { bytes } of storage.objects.values()) expect(Buffer.from(bytes).includes("secret")).toBe(false);
+  storage.putBytes = 0;
+  await live(100 * DAY);
+  expect([storage.putBytes, backup.problem, await restored()]).toEqual([0, undefined, "secret 13"]);
+  expect(wall.nowMs - backup.verifiedAtMs!).toBeLessThan(MINUTE);
+});
+
+test("an interrupted snapshot, and the next owner's, upload only what is missing", async () => {
+  const { folder, backup, write } = owner();
+  writeFileSync(join(folder, "large"), randomBytes(8 * MIB));
+  storage.beforePut = (name) => name.startsWith("generations") && away();
+  await write("one");
+  expect(backup.problem).toBe("fails: away");
+  storage.beforePut = () => {};
+  await write("two");
+  appendFileSync(join(folder, "large"), "more");
+  await owner({ epoch: 2 }).write("three");
+  expect(storage.putBytes).toBeLessThan(13 * MIB);
+  expect(await restored(undefined, "large") === readFileSync(join(folder, "large"), "latin1")).toBe(true);
+});
+
+test("the seconds of an outage are stored after it", async () => {
+  const { backup, write, live } = owner();
+  const before = await write("one");
+  storage.beforePut = away;
+  const times = [await write("two"), await write("three")];
+  expect([backup.problem, backup.completeAtMs]).toEqual(["fails: away", before]);
+  storage.beforePut = () => {};
+  await live(MINUTE);
+  expect([backup.problem, await restored(times[0]), await restored(times[1])]).toEqual([undefined, "two", "three"]);
+});
+
+test("a batch that is stored in part does not count", async () => {
+  const [{ backup, write, live }, large] = [owner(), "x".repeat(7 * MIB)];
+  await write("one");
+  storage.beforePut = () => storage.names("segments").length > 0 && away();
+  await write(large);
+  expect([storage.names("segments").length, await restored()]).toEqual([1, "one"]);
+  storage.beforePut = () => {};
+  await live(MINUTE);
+  expect([backup.problem, await restored() === large]).toEqual([undefined, true]);
+});
+
+test("a former owner that goes on writing buries nothing", async () => {
+  const [former, next] = [owner(), owner({ node: "bob", epoch: 2 })];
+  await Promise.all([former.write("one"), next.write("two")]);
+  await next.write("three");
+  await former.write("stale");
+  for (const one of [former, next]) await one.live(HOUR);
+  expect([await restored(), next.backup.problem]).toEqual(["three", undefined]);
+  expect(former.backup.problem).toContain("a later owner");
+});
+
+test("other data, or another key, changes nothing until a restore adopts the backup", async () => {
+  const time = await owner().write("one");
+  const before = new Map(storage.objects);
+  const [other, wrong] = [owner({ node: "bob", dataId: "new" }), owner({ key: await BackupKey.derive("wrong") })];
+  for (const one of [other, wrong]) await one.live(100 * DAY);
+  expect(other.backup.problem).toContain("other data");
+  expect(wrong.backup.problem).toContain("another key");
+  expect(storage.objects).toEqual(before);
+  expect(await repository.adopt({ dataId: "new", epoch: 1 })).toBe(true);
+  await other.write("two");
+  expect([other.backup.problem, await restored(), await restored(time)]).toEqual([undefined, "two", "one"]);
+});
+
+for (const harm of ["damaged", "missing", "swapped"]) {
+  for (const kind of ["generations", "chunks", "segments"]) {
+    test(`a ${harm} object of ${kind} fails a restore, which names a time that works, and the owner repairs it`, async () => {
+      await owner().write("zero");
+      const { backup, write, live } = owner({ epoch: 2 });
+      for (const word of ["one", "two", "three", "four"]) await write(word);
+      const name = storage.names(kind).at(kind === "segments" ? 1 : -1)!;
+      if (harm === "missing") storage.objects.delete(name);
+      else if (harm === "damaged") storage.objects.get(name)!.bytes[30]! ^= 1;
+      else storage.objects.set(name, storage.objects.get(storage.names(kind)[0]!)!);
+      const { code, message } = await rejection(restored());
+      expect(code).toBe("DATA_LOSS");
+      expect(await restored(Date.parse(message.split("--at ")[1]!))).toBe(kind === "segments" ? "two" : "zero");
+      await live(MINUTE);
+      expect(backup.problem).toContain("did not open");
+      expect(await restored()).toBe("four");
+    });
+  }
+}
+
+test("the owner notices that the last segment is missing", async () => {
+  const { write, live } = owner();
+  for (const word of ["one", "two"]) await write(word);
+  storage.objects.delete(storage.names("segments")[0]!);
+  await live(MINUTE);
+  expect(await restored()).toBe("two");
+});
+
+test("pruning keeps backup_keep and shared chunks, also when the clock jumps", async () => {
+  const [{ folder, backup, write, live }, times] = [owner(), [] as number[]];
+  writeFileSync(join(folder, "large"), Buffer.alloc(2.5 * MIB));
+  for (let day = 0; day < 9; day++) {
+    times.push(await write(`day ${day}`));
+    await live(DAY + HOUR);
+  }
+  expect((await rejection(restored(times[1]))).code).toBe("NOT_FOUND");
+  const snapshots = await Promise.all((await repository.generations()).map((one) => repository.snapshot(one)));
+  expect(new Set(storage.names("chunks"))).toEqual(new Set(snapshots.flatMap(({ chunks }) => chunks)));
+  for (const jumpMs of [5000 * DAY, -15000 * DAY]) {
+    wall.nowMs += jumpMs;
+    await write(`after ${jumpMs}`);
+    await live(DAY);
+    expect([backup.problem, await restored(), await restored(times[7])]).toEqual([
+      undefined,
+      `after ${jumpMs}`,
+      "day 7",
+    ]);
+  }
+});

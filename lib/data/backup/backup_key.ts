@@ -1,0 +1,60 @@
+import { createCipheriv, createDecipheriv, createHmac, randomBytes, scrypt } from "node:crypto";
+import { orElse } from "../../base/mod.ts";
+
+const FORMAT = 1;
+/** The format, and a random salt. */
+const HEADER_BYTES = 1 + 24;
+const TAG_BYTES = 16;
+/** Each key encrypts one object, so the nonce can be constant. */
+const NONCE = new Uint8Array(12);
+
+/** Compresses with zstd, and encrypts with AES-256-GCM. An object's key depends on its name, so it opens under no other name. */
+export class BackupKey {
+  private constructor(private readonly master: Uint8Array) {}
+
+  /** A user may have chosen the secret, so scrypt stretches it. */
+  static derive(secret: string): Promise<BackupKey> {
+    return new Promise((resolve, reject) =>
+      scrypt(
+        secret.trim(),
+        "cell data backup",
+        32,
+        { N: 2 ** 14, r: 8, p: 1 },
+        (error, master) => error ? reject(error) : resolve(new BackupKey(master)),
+      )
+    );
+  }
+
+  /** Eight hexadecimal digits that tell a wrong key from a damaged object. */
+  get id(): string {
+    return this.#hmac("id", "").toString("hex", 0, 4);
+  }
+
+  /** A hash in 32 hexadecimal digits that reveals nothing of the content. */
+  hash(content: Uint8Array | string): string {
+    return this.#hmac("hash", content).toString("hex", 0, 16);
+  }
+
+  async seal(name: string, content: Uint8Array): Promise<Uint8Array> {
+    const header = randomBytes(HEADER_BYTES).fill(FORMAT, 0, 1);
+    const cipher = createCipheriv("aes-256-gcm", this.#hmac(`object ${name}`, header), NONCE);
+    return Buffer.concat([header, cipher.update(await Bun.zstdCompress(content)), cipher.final(), cipher.getAuthTag()]);
+  }
+
+  /** Undefined unless `seal` has made these bytes for this name. */
+  async open(name: string, sealed: Uint8Array): Promise<Uint8Array | undefined> {
+    if (sealed.length < HEADER_BYTES + TAG_BYTES) return undefined;
+    const cipher = createDecipheriv(
+      "aes-256-gcm",
+      this.#hmac(`object ${name}`, sealed.subarray(0, HEADER_BYTES)),
+      NONCE,
+    );
+    cipher.setAuthTag(sealed.subarray(-TAG_BYTES));
+    const compressed = cipher.update(sealed.subarray(HEADER_BYTES, -TAG_BYTES));
+    return orElse(() => cipher.final(), undefined) && await Bun.zstdDecompress(compressed);
+  }
+
+  #hmac(purpose: string, content: Uint8Array | string): Buffer {
+    return createHmac("sha256", this.master).update(`${purpose}\0`).update(content).digest();
+  }
+}

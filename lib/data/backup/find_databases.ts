@@ -1,0 +1,32 @@
+import { closeSync, constants, openSync, readdirSync, readSync } from "node:fs";
+import { join } from "node:path";
+import { orElse } from "../../base/mod.ts";
+import { blockBytesOf, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
+
+/** Opens a file that a program may have replaced with a link or a pipe. */
+export function openToRead(path: string): Disposable & { readonly fd: number } {
+  const fd = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  return { fd, [Symbol.dispose]: () => closeSync(fd) };
+}
+
+/** The bytes past the file's end are zeros. */
+export function bytesAt(fd: number, offset: number, length: number): Buffer {
+  const bytes = Buffer.alloc(length);
+  readSync(fd, bytes, 0, length, offset);
+  return bytes;
+}
+
+/** The SQLite databases below a folder, the upper ones first. It stops at `untilMs` of the monotonic clock. */
+export function* findDatabases(folder: string, untilMs = Infinity): Generator<{ path: string; header: Buffer }> {
+  const parents = [""];
+  for (const parent of parents) {
+    for (const entry of orElse(() => readdirSync(join(folder, parent), { withFileTypes: true }), [])) {
+      if (performance.now() > untilMs) return;
+      const path = join(parent, entry.name);
+      if (entry.isDirectory()) parents.push(path);
+      using file = entry.isFile() ? orElse(() => openToRead(join(folder, path)), undefined) : undefined;
+      const header = file && bytesAt(file.fd, 0, 100);
+      if (header !== undefined && blockBytesOf(header) !== PLAIN_BLOCK_BYTES) yield { path, header };
+    }
+  }
+}

@@ -1,0 +1,77 @@
+import { ByteReader, ByteWriter, CellError, MIB } from "../../base/mod.ts";
+import type { ChangeReader } from "../capture/mod.ts";
+import { decodeChanges, encodeChanges, FileTable, FolderWriter } from "../changes/mod.ts";
+
+/** The end of a batch. The state has no write from after `timeMs`. */
+export interface Mark {
+  readonly timeMs: number;
+  readonly checksum: string;
+}
+
+/** Encoded changes. The frames up to a mark take an empty folder to a consistent state. */
+export interface Frame {
+  readonly changes: Uint8Array;
+  readonly mark: Mark | null;
+}
+
+/** The frame that ends a batch now. */
+export function endFrame({ checksum }: FileTable): Frame {
+  return { changes: new Uint8Array(), mark: { timeMs: Date.now(), checksum } };
+}
+
+/** A reader's next batch. */
+export async function* readFrames(reader: ChangeReader): AsyncGenerator<Frame, void, void> {
+  for await (const group of reader.read()) yield { changes: encodeChanges(group), mark: null };
+  yield endFrame(reader.table);
+}
+
+/** The content of a segment. */
+export function encodeFrames(frames: readonly Frame[]): Uint8Array {
+  const writer = new ByteWriter();
+  for (const { changes, mark } of frames) writer.block(changes).uint53(mark?.timeMs ?? 0).ascii(mark?.checksum ?? "");
+  return writer.finish();
+}
+
+/** Throws MalformedError. */
+export function decodeFrames(bytes: Uint8Array): Frame[] {
+  const frames: Frame[] = [];
+  for (const reader = new ByteReader(bytes); reader.left > 0;) {
+    const changes = reader.block(16 * MIB, "changes");
+    const mark = { timeMs: reader.uint53("a time"), checksum: reader.ascii(16, "a checksum") };
+    frames.push({ changes, mark: mark.checksum === "" ? null : mark });
+  }
+  return frames;
+}
+
+/** The state that frames have led to. */
+export interface Replayed {
+  readonly time: Date;
+  readonly fileCount: number;
+  readonly bytes: number;
+}
+
+/** Checks frames against their marks, and writes them durably to an empty folder if one is given. Throws DATA_LOSS. */
+export async function replayFrames(
+  frames: AsyncIterable<Frame>,
+  folder?: string,
+  signal?: AbortSignal,
+): Promise<Replayed> {
+  using writer = folder === undefined ? undefined : new FolderWriter(folder);
+  const table = new FileTable();
+  let last: Mark | null = null;
+  for await (const { changes, mark } of frames) {
+    signal?.throwIfAborted();
+    for (const change of decodeChanges(changes)) {
+      table.apply(change);
+      writer?.apply(change);
+    }
+    last = mark;
+    if (mark === null) await new Promise(setImmediate);
+    else if (mark.checksum === table.checksum) writer?.endBatch();
+    else throw new CellError("DATA_LOSS", "the files do not match their checksum");
+  }
+  if (last === null) throw new CellError("DATA_LOSS", "the files have not arrived in full");
+  await writer?.sync();
+  const sizes = table.entries.values().flatMap((entry) => entry.kind === "file" ? [entry.size] : []).toArray();
+  return { time: new Date(last.timeMs), fileCount: sizes.length, bytes: sizes.reduce((sum, size) => sum + size, 0) };
+}

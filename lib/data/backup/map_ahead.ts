@@ -1,0 +1,17 @@
+/** So many requests hide the storage's latency. Each holds an object of up to 2.5 MiB. */
+const AHEAD_MAX = 4;
+
+/** The results of `work` in the order of the items. It works on a few items at once. */
+export async function* mapAhead<T, R>(
+  items: Iterable<T> | AsyncIterable<T>,
+  work: (item: T) => Promise<R>,
+): AsyncGenerator<R> {
+  const running: Promise<R>[] = [];
+  for await (const item of items) {
+    running.push(work(item));
+    // A failure is thrown when its result is due.
+    running.at(-1)!.catch(() => {});
+    if (running.length === AHEAD_MAX) yield await running.shift()!;
+  }
+  for (const result of running) yield await result;
+}

@@ -1,0 +1,48 @@
+import { dirname } from "node:path";
+import { mapAhead } from "./map_ahead.ts";
+import { type Author, ignoreDamage, type Repository, segmentFolder } from "./repository.ts";
+
+/** Only names that Cell gives are removed. The number is that of the generation which has written the object. */
+const PRUNED_NAME = /^(?:chunks\/(\d+)\/[0-9a-f]{32}|segments\/(\d+)\/\d+-\d+-[0-9a-f]{32}-)/;
+
+/**
+ * Removes the generations that had ended `keepMs` before the newest one began, by the owners' clocks and also by the storage's. Then
+ * removes the objects that no generation needs. It can be interrupted anywhere.
+ */
+export async function prune(
+  repository: Repository,
+  author: Author,
+  keepMs: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const { storage, key } = repository;
+  const generations = await repository.generations();
+  const newest = generations.at(-1);
+  if (newest?.dataHash !== key.hash(author.dataId) || newest.epoch !== author.epoch) return;
+  const ownData = [
+    newest.dataHash,
+    ...await Array.fromAsync(storage.list("adoptions"), ({ name }) => name.split("/")[1]),
+  ];
+  const needed = new Set<string>();
+  let unreadableNumber = 0;
+  for (const [index, generation] of generations.entries()) {
+    signal.throwIfAborted();
+    const isExpired = [generation, generations[index + 1] ?? newest]
+      .every(({ timeMs, storedAtMs }) => timeMs < newest.timeMs - keepMs && storedAtMs < newest.storedAtMs - keepMs);
+    if (isExpired && ownData.includes(generation.dataHash)) {
+      await storage.remove(`generations/${generation.id}`);
+      continue;
+    }
+    const snapshot = await repository.snapshot(generation).catch(ignoreDamage);
+    if (snapshot === undefined) unreadableNumber = generation.number;
+    for (const name of [segmentFolder(generation.id), ...snapshot?.chunks ?? []]) needed.add(name);
+  }
+  const removeIfUnused = async ({ name }: { name: string }): Promise<void> => {
+    const [, ofChunk, ofSegment] = PRUNED_NAME.exec(name) ?? [];
+    const isUnused = ofChunk ? Number(ofChunk) > unreadableNumber && !needed.has(name) : !needed.has(dirname(name));
+    if (isUnused && Number(ofChunk ?? ofSegment) < newest.number) await storage.remove(name);
+  };
+  for (const folder of ["segments", "chunks"]) {
+    for await (const _ of mapAhead(storage.list(folder), removeIfUnused)) signal.throwIfAborted();
+  }
+}

@@ -1,0 +1,90 @@
+import { CellError } from "../../base/mod.ts";
+import { decodeFrames, type Frame } from "./frames.ts";
+import { mapAhead } from "./map_ahead.ts";
+import { type Generation, ignoreDamage, type Repository, segmentFolder } from "./repository.ts";
+
+interface Segment {
+  readonly name: string;
+  readonly index: number;
+  /** NaN if no batch ends in it. */
+  readonly firstMarkMs: number;
+}
+
+/**
+ * The frames of the last state at or before `atMs`; by default, of the newest state. It never gives an earlier state in the place of a
+ * damaged one: it throws DATA_LOSS, and names a time to try. Throws NOT_FOUND if there is no such state.
+ */
+export async function* readBackup(repository: Repository, atMs = Infinity): AsyncGenerator<Frame, void, void> {
+  const generations = await repository.generations();
+  if (generations.length === 0) throw new CellError("NOT_FOUND", "the place has no backup");
+  const byTime = generations.toSorted((one, other) => one.timeMs - other.timeMs);
+  const generation = atMs === Infinity ? generations.at(-1) : byTime.findLast(({ timeMs }) => timeMs <= atMs);
+  if (generation === undefined) {
+    throw new CellError("NOT_FOUND", `the backup reaches back only to ${isoTime(byTime[0]!.timeMs)}`);
+  }
+  let earlierMs = generation === byTime[0] ? undefined : generation.timeMs - 1;
+  try {
+    const lostMs = await lostSuccessorMs(repository, generations, generation);
+    if (lostMs !== undefined && lostMs <= atMs) {
+      earlierMs = lostMs - 1;
+      throw new CellError("DATA_LOSS", `the backup's snapshot of ${isoTime(lostMs)} is missing`);
+    }
+    for await (const frame of readGeneration(repository, generation, atMs)) {
+      yield frame;
+      earlierMs = frame.mark?.timeMs ?? earlierMs;
+    }
+  } catch (error) {
+    ignoreDamage(error);
+    const advice = earlierMs === undefined ? "" : `. For the state before it: --at ${isoTime(earlierMs)}`;
+    throw new CellError("DATA_LOSS", (error as Error).message + advice);
+  }
+}
+
+async function* readGeneration(repository: Repository, generation: Generation, atMs: number): AsyncGenerator<Frame> {
+  const { chunks, checksum } = await repository.snapshot(generation);
+  const segments = await listSegments(repository, generation);
+  for await (const changes of mapAhead(chunks, (name) => repository.read(name))) yield { changes, mark: null };
+  yield { changes: new Uint8Array(), mark: { timeMs: generation.timeMs, checksum } };
+  const intact = segments.filter(({ index }, position) => index === position);
+  const needed = intact.slice(0, intact.findLastIndex(({ firstMarkMs }) => firstMarkMs <= atMs) + 1);
+  let [left, seenMs] = [needed.length, generation.timeMs];
+  for await (const content of mapAhead(needed, ({ name }) => repository.read(name))) {
+    const frames = decodeFrames(content);
+    seenMs = frames.findLast(({ mark }) => mark)?.mark?.timeMs ?? seenMs;
+    yield* --left > 0 ? frames : frames.slice(0, frames.findLastIndex(({ mark }) => mark && mark.timeMs <= atMs) + 1);
+  }
+  if (intact.length < segments.length && seenMs < atMs && !intact.some(({ firstMarkMs }) => firstMarkMs > atMs)) {
+    throw new CellError(
+      "DATA_LOSS",
+      `the backup's object ${intact.length} of ${segmentFolder(generation.id)} is missing`,
+    );
+  }
+}
+
+async function listSegments({ storage }: Repository, { id }: Generation): Promise<Segment[]> {
+  const segments: Segment[] = [];
+  for await (const { name } of storage.list(segmentFolder(id))) {
+    const [, index, time] = /\/(\d+)-(\d+|part)$/.exec(name) ?? [];
+    if (index !== undefined) segments.push({ name, index: Number(index), firstMarkMs: Number(time) });
+  }
+  return segments.sort((one, other) => one.index - other.index);
+}
+
+/** The time of the next generation, if only its segments are left. */
+async function lostSuccessorMs(
+  { storage }: Repository,
+  all: readonly Generation[],
+  { number }: Generation,
+): Promise<number | undefined> {
+  if (all.some((other) => other.number === number + 1)) return undefined;
+  for await (const { name } of storage.list(`segments/${number + 1}`)) {
+    const [, , rest = ""] = name.split("/");
+    // The generation may have begun since `all` was listed.
+    return await storage.get(`generations/${number + 1}-${rest}`) ? undefined : Number(rest.split("-")[1]);
+  }
+  return undefined;
+}
+
+function isoTime(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}

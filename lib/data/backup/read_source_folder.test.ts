@@ -1,0 +1,34 @@
+import { Database } from "bun:sqlite";
+import { expect, test } from "bun:test";
+import { mkdtempSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { eachInFolder } from "../../base/testing/mod.ts";
+import { SqlProcess } from "../capture/testing/sql_process.ts";
+import { readSourceFolder, replayFrames } from "./mod.ts";
+
+let root: string;
+eachInFolder((folder) => root = folder);
+
+for (const mode of ["wal", "delete"]) {
+  test.skipIf(process.platform !== "linux")(
+    `a source in a transaction gives its commits, and stays as it is (${mode})`,
+    async () => {
+      const [source, target] = [mkdtempSync(join(root, "a")), mkdtempSync(join(root, "b"))];
+      await using program = new SqlProcess(join(source, "a.db"));
+      await program.run(
+        `PRAGMA journal_mode=${mode}`,
+        "CREATE TABLE t AS SELECT 1 AS n",
+        "BEGIN",
+        "INSERT INTO t VALUES (2)",
+      );
+      const contents = () => readdirSync(source).map((name) => [name, readFileSync(join(source, name))]);
+      const before = contents();
+      await replayFrames(readSourceFolder(source), target);
+      expect(contents()).toEqual(before);
+      expect(readdirSync(target)).toEqual(["a.db"]);
+      using copy = new Database(join(target, "a.db"));
+      expect(copy.query("SELECT n FROM t").values()).toEqual([[1]]);
+      await program.run("COMMIT");
+    },
+  );
+}

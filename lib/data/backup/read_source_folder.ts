@@ -1,0 +1,38 @@
+import { join } from "node:path";
+import { CellError, GIB, MS, SECOND } from "../../base/mod.ts";
+import { type ByteRange, tryLockShared } from "../../host/sys/file_events/mod.ts";
+import { openCapture } from "../capture/mod.ts";
+import { FileTable } from "../changes/mod.ts";
+import { findDatabases, openToRead } from "./find_databases.ts";
+import { type Frame, readFrames } from "./frames.ts";
+
+/** SQLite's SHARED lock. */
+const READ_LOCK: ByteRange = [GIB + 2, 510];
+const LOCK_MS_MAX = 10 * SECOND;
+const WAL_VERSION = 2;
+
+/** The frames of a user's folder, in which it changes nothing. Throws FAILED_PRECONDITION rather than leave a file out. */
+export async function* readSourceFolder(folder: string): AsyncGenerator<Frame, void, void> {
+  using locks = new DisposableStack();
+  for (const { path, header } of findDatabases(folder)) {
+    if (header[18] === WAL_VERSION) continue;
+    // Without a log to follow, every commit would start the reading over.
+    const { fd } = locks.use(openToRead(join(folder, path)));
+    for (const untilMs = performance.now() + LOCK_MS_MAX; !tryLockShared(fd, READ_LOCK); await Bun.sleep(1 * MS)) {
+      if (performance.now() > untilMs) throw unreadable(join(folder, path), "a program keeps the database locked");
+    }
+  }
+  using capture = openCapture(folder, { exclude: () => [], onChange: () => {} });
+  // From here on the capture takes open files too, and switches no database to WAL.
+  await capture.onProgramEnd();
+  using reader = capture.reader(new FileTable());
+  for await (const frame of readFrames(reader)) {
+    const [left] = frame.mark === null ? [] : capture.unprotected;
+    if (left !== undefined) throw unreadable(join(folder, left.path), left.reason);
+    yield frame;
+  }
+}
+
+function unreadable(path: string, reason: string): CellError {
+  return new CellError("FAILED_PRECONDITION", `reading ${path}: ${reason}. Nothing was changed`);
+}

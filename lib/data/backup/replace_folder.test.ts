@@ -1,0 +1,46 @@
+import { expect, spyOn, test } from "bun:test";
+import * as fs from "node:fs";
+import { dirname, join } from "node:path";
+import { eachInFolder } from "../../base/testing/mod.ts";
+import { finishReplacement, replaceFolder } from "./replace_folder.ts";
+
+const STAYING = { ".copy.here": "id", "sub/a.log": "excluded" };
+const OLD = { "db": "old", "sub/gone": "old", "kind/b.log": "in the way", "c.log": "in the way" };
+const NEW = { "db": "new", "sub/new": "new", "kind": "new", "c.log": "new" };
+let root: string;
+eachInFolder((folder) => root = folder);
+
+function make(files: Record<string, string>): string {
+  const folder = fs.mkdtempSync(join(root, "folder-"));
+  for (const [path, text] of Object.entries(files)) {
+    fs.mkdirSync(dirname(join(folder, path)), { recursive: true });
+    fs.writeFileSync(join(folder, path), text);
+  }
+  return folder;
+}
+
+function read(cwd: string): Record<string, string> {
+  const paths = [...new Bun.Glob("**").scanSync({ cwd, dot: true })];
+  return Object.fromEntries(paths.map((path) => [path, fs.readFileSync(join(cwd, path), "utf8")]));
+}
+
+test.each(["renameSync", "rmSync"] as const)("a replacement that stops at any %s is all or nothing", async (call) => {
+  const original = fs[call] as (...args: unknown[]) => void;
+  for (let steps = 0, isDone = false; !isDone; steps++) {
+    const folders = { folder: make({ ...STAYING, ...OLD }), metaFolder: make({}) };
+    let left = steps;
+    const spy = spyOn(fs, call).mockImplementation((...args: unknown[]) => {
+      if (left-- <= 0) throw new Error("stopped");
+      original(...args);
+    });
+    isDone = await replaceFolder(folders, make(NEW), ["*.log"]).then(() => true, () => left >= 0);
+    spy.mockRestore();
+    finishReplacement(folders);
+    const isNew = isDone || read(folders.folder)["db"] === "new";
+    expect(read(folders.folder)).toEqual({ ...STAYING, ...isNew ? NEW : OLD });
+    const kept = fs.readdirSync(folders.metaFolder).find((name) => name.startsWith("replaced-"));
+    if (isNew) expect(read(join(folders.metaFolder, kept!))).toEqual(OLD);
+    else expect(kept).toBeUndefined();
+    if (isDone) expect(steps).toBeGreaterThan(5);
+  }
+});

@@ -1,0 +1,142 @@
+import { CellError, compareText } from "../../base/mod.ts";
+import { BACKUP_KEY_SECRET } from "../../project/package/mod.ts";
+import { BackupKey } from "./backup_key.ts";
+import { FolderStorage } from "./folder_storage.ts";
+import { S3Storage, type Variables } from "./s3_storage.ts";
+import type { Storage } from "./storage.ts";
+
+const KEY_LENGTH_MIN = 16;
+const GENERATION_NAME = /^generations\/((\d+)-(\d+)-(\d+)-([0-9a-f]{32})-([0-9a-f]{8})-[0-9a-f]{8})$/;
+
+/** The data and the owner that write a backup. */
+export interface Author {
+  readonly dataId: string;
+  readonly epoch: number;
+}
+
+/** What a listing tells of a generation. */
+export interface Generation {
+  readonly id: string;
+  readonly number: number;
+  readonly epoch: number;
+  /** The time of its snapshot. */
+  readonly timeMs: number;
+  readonly dataHash: string;
+  readonly keyId: string;
+  readonly storedAtMs: number;
+}
+
+/** The first state of a generation. */
+export interface Snapshot {
+  /** The names of the objects that have its changes, in order. */
+  readonly chunks: readonly string[];
+  readonly checksum: string;
+}
+
+/** The encrypted objects of one backup. */
+export class Repository {
+  constructor(readonly storage: Storage, readonly key: BackupKey) {}
+
+  /** Contacts nobody. Throws FAILED_PRECONDITION if the key or the credentials are missing. */
+  static async open(place: string, variables: Variables): Promise<Repository> {
+    const secret = variables[BACKUP_KEY_SECRET] ?? "";
+    if (secret.trim().length < KEY_LENGTH_MIN) {
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `it needs a key of at least ${KEY_LENGTH_MIN} characters. Set ${BACKUP_KEY_SECRET} with cell secret set`,
+      );
+    }
+    const storage = place.startsWith("s3://") ? new S3Storage(place, variables) : new FolderStorage(place);
+    return new Repository(storage, await BackupKey.derive(secret));
+  }
+
+  async write(name: string, content: Uint8Array): Promise<void> {
+    await this.storage.put(name, await this.key.seal(name, content));
+  }
+
+  /** Throws DATA_LOSS. */
+  async read(name: string): Promise<Uint8Array> {
+    const sealed = await this.storage.get(name);
+    const content = sealed && await this.key.open(name, sealed);
+    if (content === undefined) {
+      throw new CellError("DATA_LOSS", `the backup's object ${name} is ${sealed ? "damaged" : "missing"}`);
+    }
+    return content;
+  }
+
+  /** The oldest comes first. Throws FAILED_PRECONDITION if the newest has another key. */
+  async generations(): Promise<Generation[]> {
+    const all: Generation[] = [];
+    for await (const { name, storedAtMs } of this.storage.list("generations")) {
+      const [, id, number, epoch, time, dataHash = "", keyId = ""] = GENERATION_NAME.exec(name) ?? [];
+      if (id !== undefined) {
+        all.push({
+          id,
+          number: Number(number),
+          epoch: Number(epoch),
+          timeMs: Number(time),
+          dataHash,
+          keyId,
+          storedAtMs,
+        });
+      }
+    }
+    all.sort((one, other) => one.number - other.number || one.epoch - other.epoch || compareText(one.id, other.id));
+    if (all.length === 0 || all.at(-1)!.keyId === this.key.id) return all;
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `the backup was made with another key. Set ${BACKUP_KEY_SECRET} to that key with cell secret set, or name another place in cell.toml`,
+    );
+  }
+
+  /** Publishes a snapshot whose chunks are stored, and returns the id of its generation. */
+  async addGeneration(number: number, { dataId, epoch }: Author, timeMs: number, snapshot: Snapshot): Promise<string> {
+    const id = [number, epoch, timeMs, this.key.hash(dataId), this.key.id, crypto.randomUUID().slice(0, 8)].join("-");
+    await this.write(`generations/${id}`, Buffer.from(JSON.stringify(snapshot)));
+    return id;
+  }
+
+  /** Throws DATA_LOSS. */
+  async snapshot({ id }: Generation): Promise<Snapshot> {
+    return JSON.parse(new TextDecoder().decode(await this.read(`generations/${id}`))) as Snapshot;
+  }
+
+  /** The newest generation. Throws FAILED_PRECONDITION unless `author` may write the one after it. */
+  async newestFor(author: Author): Promise<Generation | undefined> {
+    const newest = (await this.generations()).at(-1);
+    if (
+      newest === undefined || this.#continues(newest, author) || await this.storage.get(this.#adoption(newest, author))
+    ) return newest;
+    const whose = newest.dataHash === this.key.hash(author.dataId) ? "a later owner of this data" : "other data";
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `the place has the backup of ${whose}, which is left as it is. Bring that back with cell data restore, or name another place in cell.toml`,
+    );
+  }
+
+  /** Lets `author` go on with the backup of other data. False if the backup is its own already. */
+  async adopt(author: Author): Promise<boolean> {
+    const newest = (await this.generations()).at(-1);
+    if (newest === undefined || this.#continues(newest, author)) return false;
+    await this.write(this.#adoption(newest, author), new Uint8Array());
+    return true;
+  }
+
+  #continues({ dataHash, epoch }: Generation, author: Author): boolean {
+    return dataHash === this.key.hash(author.dataId) && epoch <= author.epoch;
+  }
+
+  #adoption({ id, dataHash }: Generation, { dataId }: Author): string {
+    return `adoptions/${dataHash}/${this.key.hash(`${id} ${dataId}`)}`;
+  }
+}
+
+/** The folder with the segments of a generation. */
+export function segmentFolder(id: string): string {
+  return `segments/${id.replace("-", "/")}`;
+}
+
+/** For `catch`: rethrows all but a damaged or missing object. */
+export function ignoreDamage(error: unknown): undefined {
+  if (!(error instanceof CellError) || error.code !== "DATA_LOSS") throw error;
+}

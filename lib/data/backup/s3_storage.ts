@@ -1,0 +1,116 @@
+import {
+  answerWithin,
+  backoffMs,
+  CellError,
+  errorCode,
+  KIB,
+  MIB,
+  MS,
+  SECOND,
+  shortened,
+  toCellError,
+} from "../../base/mod.ts";
+import type { Storage, StoredObject } from "./storage.ts";
+
+const ATTEMPTS_MAX = 4;
+const ANSWER_MS_MAX = 20 * SECOND;
+/** A request gets more time for its bytes, at this rate. */
+const SLOWEST_BYTES_PER_MS = 16 * KIB / SECOND;
+const LASTING_ERRORS = ["AccessDenied", "InvalidAccessKeyId", "SignatureDoesNotMatch", "NoSuchBucket"];
+
+/** The variables and secrets of a service. */
+export type Variables = Readonly<Record<string, string | undefined>>;
+
+/** The settings of the client that a service's variables give. Bun would take a missing one from the agent's environment. */
+export function s3Settings(
+  variables: Variables,
+): Record<"accessKeyId" | "secretAccessKey" | "sessionToken" | "region" | "endpoint", string> {
+  const first = (...names: string[]): string => names.map((name) => variables[name]?.trim()).find(Boolean) ?? "";
+  // The parts of two sets of credentials are never mixed.
+  const family = first("S3_ACCESS_KEY_ID") ? "S3" : "AWS";
+  const region = first("S3_REGION", "AWS_REGION", "AWS_DEFAULT_REGION") || "us-east-1";
+  return {
+    accessKeyId: first(`${family}_ACCESS_KEY_ID`),
+    secretAccessKey: first(`${family}_SECRET_ACCESS_KEY`),
+    sessionToken: first(`${family}_SESSION_TOKEN`),
+    region,
+    endpoint: first("S3_ENDPOINT", "AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL", "AWS_ENDPOINT") ||
+      `https://s3.${region}.amazonaws.com`,
+  };
+}
+
+/** A backup below `s3://bucket/prefix`. */
+export class S3Storage implements Storage {
+  readonly #client: Bun.S3Client;
+  readonly #prefix: string;
+
+  /** Contacts nobody. Throws FAILED_PRECONDITION without credentials. */
+  constructor(place: string, variables: Variables) {
+    const [bucket, ...folders] = place.slice("s3://".length).split("/").filter(Boolean);
+    const settings = s3Settings(variables);
+    if (!settings.accessKeyId || !settings.secretAccessKey) {
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        "it has no credentials. Set S3_ACCESS_KEY_ID and S3_SECRET_ACCESS_KEY with cell secret set",
+      );
+    }
+    this.#prefix = folders.map((folder) => `${folder}/`).join("");
+    this.#client = new Bun.S3Client({ ...settings, bucket: bucket!, retry: 0 });
+    // Bun has no way to say "no token".
+    if (!settings.sessionToken && this.#client.presign("probe").includes("X-Amz-Security-Token")) {
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        "the agent's own AWS_SESSION_TOKEN or S3_SESSION_TOKEN would be sent. Start the agent without it",
+      );
+    }
+  }
+
+  async put(name: string, bytes: Uint8Array): Promise<void> {
+    await request(bytes.length, () => this.#client.write(this.#prefix + name, bytes));
+  }
+
+  get(name: string): Promise<Uint8Array | undefined> {
+    return request(2 * MIB, () => this.#client.file(this.#prefix + name).bytes().catch(ignoreMissing));
+  }
+
+  async *list(folder: string): AsyncGenerator<StoredObject> {
+    for (const query: Bun.S3ListObjectsOptions = { prefix: `${this.#prefix}${folder}/` };;) {
+      const page = await request(0, async () => {
+        const answer = await this.#client.list(query);
+        // The page of a proxy must not pass for an empty bucket.
+        if (answer.isTruncated === false || answer.nextContinuationToken) return answer;
+        throw new Error("its answer is no listing of a bucket");
+      });
+      for (const { key, lastModified = "" } of page.contents ?? []) {
+        yield { name: key.slice(this.#prefix.length), storedAtMs: Date.parse(lastModified) };
+      }
+      if (page.isTruncated === false) return;
+      query.continuationToken = page.nextContinuationToken!;
+    }
+  }
+
+  async remove(name: string): Promise<void> {
+    await request(0, () => this.#client.delete(this.#prefix + name).catch(ignoreMissing));
+  }
+}
+
+async function request<T>(bytes: number, send: () => Promise<T>): Promise<T> {
+  for (let attempt = 1;; attempt++) {
+    try {
+      return await answerWithin(send(), ANSWER_MS_MAX + bytes / SLOWEST_BYTES_PER_MS, () => {
+        throw new CellError("UNAVAILABLE", "S3 does not answer");
+      });
+    } catch (error) {
+      if (error instanceof CellError) throw error;
+      const code = errorCode(error) ?? "an error";
+      if (attempt === ATTEMPTS_MAX || LASTING_ERRORS.includes(code)) {
+        throw new CellError("UNAVAILABLE", `S3 fails with ${code}: ${shortened(toCellError(error).message, 200)}`);
+      }
+      await Bun.sleep(backoffMs(attempt, 100 * MS, SECOND));
+    }
+  }
+}
+
+function ignoreMissing(error: unknown): undefined {
+  if (errorCode(error) !== "NoSuchKey") throw error;
+}

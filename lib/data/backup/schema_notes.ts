@@ -1,0 +1,67 @@
+/** Notes SQLite's schema cookies whenever one release follows another, so that a rollback can tell of later migrations. */
+import { join } from "node:path";
+import { MS, orElse } from "../../base/mod.ts";
+import { jsonIfReadable, replaceFile } from "../../host/sys/mod.ts";
+import { blockBytesOf } from "../changes/mod.ts";
+import { bytesAt, findDatabases, openToRead } from "./find_databases.ts";
+import type { CopyFolders } from "./replace_folder.ts";
+
+const NOTES_FILE = "schemas.json";
+const NOTES_MAX = 16;
+/** The agent does nothing else meanwhile. Of very many databases, the first ones stand for all. */
+const SEARCH_MS_MAX = 100 * MS;
+/** https://sqlite.org/fileformat.html */
+const [COOKIE_AT, LOG_HEADER_BYTES, FRAME_HEADER_BYTES] = [40, 32, 24];
+
+interface Notes {
+  /** Of the last start on this node. */
+  readonly release: number;
+  readonly epoch: number;
+  readonly ends: readonly { readonly release: number; readonly atMs: number; readonly cookies: [string, number][] }[];
+}
+
+/** To be called before a worker starts. */
+export function noteReleaseStart({ folder, metaFolder }: CopyFolders, release: number, epoch: number): void {
+  const last = jsonIfReadable(join(metaFolder, NOTES_FILE), (notes: Notes) => notes);
+  if (last?.release === release && last.epoch === epoch) return;
+  const ends = last?.ends.filter((end) => end.release !== release) ?? [];
+  // In another epoch, the new release may have run on another node first.
+  if (last?.epoch === epoch) ends.push({ release: last.release, atMs: Date.now(), cookies: [...readCookies(folder)] });
+  replaceFile(join(metaFolder, NOTES_FILE), JSON.stringify({ release, epoch, ends: ends.slice(-NOTES_MAX) }));
+}
+
+/** The databases whose schema has changed since a release ended; null if it did not end on this node. */
+export function schemaChangesSince(
+  { folder, metaFolder }: CopyFolders,
+  release: number,
+): { endedAt: Date; databases: string[] } | null {
+  const end = (jsonIfReadable(join(metaFolder, NOTES_FILE), (notes: Notes) => notes))?.ends.find((one) =>
+    one.release === release
+  );
+  if (end === undefined) return null;
+  const now = readCookies(folder);
+  const changed = end.cookies.filter(([path, cookie]) => (now.get(path) ?? cookie) !== cookie);
+  return { endedAt: new Date(end.atMs), databases: changed.map(([path]) => path).sort() };
+}
+
+function readCookies(folder: string): Map<string, number> {
+  return new Map(
+    findDatabases(folder, performance.now() + SEARCH_MS_MAX).map(({ path, header }) => {
+      const logged = orElse(() => loggedCookie(join(folder, `${path}-wal`), blockBytesOf(header)), undefined);
+      return [path, logged ?? header.readUInt32BE(COOKIE_AT)];
+    }),
+  );
+}
+
+/** The cookie of the last committed first page in a write-ahead log. */
+function loggedCookie(path: string, pageBytes: number): number | undefined {
+  using log = openToRead(path);
+  const salts = bytesAt(log.fd, 16, 8);
+  for (let offset = LOG_HEADER_BYTES, latest, committed;; offset += FRAME_HEADER_BYTES + pageBytes) {
+    const frame = bytesAt(log.fd, offset, FRAME_HEADER_BYTES + COOKIE_AT + 4);
+    const [page, isCommit] = [frame.readUInt32BE(0), frame.readUInt32BE(4) !== 0];
+    if (page === 0 || !salts.equals(frame.subarray(8, 16))) return committed;
+    if (page === 1) latest = frame.readUInt32BE(FRAME_HEADER_BYTES + COOKIE_AT);
+    if (isCommit) committed = latest;
+  }
+}

@@ -1,0 +1,77 @@
+import { MIB } from "../../base/mod.ts";
+import type { ChangeReader } from "../capture/mod.ts";
+import { encodeFrames, type Frame, readFrames } from "./frames.ts";
+import { type Repository, segmentFolder } from "./repository.ts";
+import type { WrittenSnapshot } from "./write_snapshot.ts";
+
+const SEGMENT_BYTES = 2 * MIB;
+
+/** Appends batches to a generation. It holds two segments at most: one that it uploads, and one that it fills. */
+export class SegmentWriter implements Disposable {
+  /** The size of the changes since the snapshot. */
+  bytes = 0;
+  /** The times of the last marks that were read, and that are stored. */
+  markedMs: number;
+  storedMs: number;
+  #frames: Frame[] = [];
+  #frameBytes = 0;
+  #count = 0;
+  /** A request that has failed may still arrive, so a segment is only ever sent again unchanged. */
+  #closed: readonly Frame[] | undefined;
+  #upload: Promise<void> | undefined;
+
+  /** It takes over the reader that has made the snapshot. */
+  constructor(
+    private readonly repository: Repository,
+    private readonly reader: ChangeReader,
+    readonly snapshot: WrittenSnapshot,
+  ) {
+    this.markedMs = this.storedMs = snapshot.timeMs;
+  }
+
+  get isFull(): boolean {
+    return this.#frameBytes >= SEGMENT_BYTES;
+  }
+
+  get hasUnstored(): boolean {
+    return this.#closed !== undefined || this.#frames.length > 0;
+  }
+
+  /** Reads one batch. Only a large one waits for the storage. After a failure the writer cannot be used again. */
+  async read(signal: AbortSignal): Promise<void> {
+    const bytesBefore = this.bytes;
+    for await (const { changes, mark } of readFrames(this.reader)) {
+      signal.throwIfAborted();
+      if (mark !== null && this.bytes === bytesBefore) return;
+      while (mark === null && this.isFull) await this.#uploadNext();
+      if (mark !== null) this.markedMs = Math.max(this.markedMs + 1, mark.timeMs);
+      this.#frames.push({ changes, mark: mark && { ...mark, timeMs: this.markedMs } });
+      this.#frameBytes += changes.length;
+      this.bytes += changes.length;
+    }
+  }
+
+  /** Stores the batches that have been read. It can be called again after a failure. */
+  async store(): Promise<void> {
+    for (const untilMs = this.markedMs; this.storedMs < untilMs;) await this.#uploadNext();
+  }
+
+  [Symbol.dispose](): void {
+    this.reader[Symbol.dispose]();
+  }
+
+  #uploadNext(): Promise<void> {
+    return this.#upload ??= this.#writeSegment().finally(() => this.#upload = undefined);
+  }
+
+  async #writeSegment(): Promise<void> {
+    if (this.#closed === undefined) [this.#closed, this.#frames, this.#frameBytes] = [this.#frames, [], 0];
+    const times = this.#closed.flatMap(({ mark }) => mark?.timeMs ?? []);
+    await this.repository.write(
+      `${segmentFolder(this.snapshot.id)}/${this.#count}-${times[0] ?? "part"}`,
+      encodeFrames(this.#closed),
+    );
+    [this.#closed, this.storedMs] = [undefined, times.at(-1) ?? this.storedMs];
+    this.#count++;
+  }
+}

@@ -1,0 +1,33 @@
+import { expect, test } from "bun:test";
+import { existsSync, mkdirSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { eachInHome } from "../../base/testing/mod.ts";
+import { FolderStorage } from "./folder_storage.ts";
+import { S3Storage } from "./s3_storage.ts";
+import { MemoryStorage } from "./testing/memory_storage.ts";
+import { expectStorageContract } from "./testing/storage_contract.ts";
+
+let root: string;
+eachInHome((folder) => root = folder);
+
+test("a folder is a storage", () => expectStorageContract(new FolderStorage(root)));
+test("the tests' memory is a storage", () => expectStorageContract(new MemoryStorage()));
+
+test("a missing folder is not made, and does not pass for an empty one", async () => {
+  const storage = new FolderStorage(join(root, "usb"));
+  await expect(storage.put("a/b", new Uint8Array(1))).rejects.toThrow("Mount its disk");
+  await expect(Array.fromAsync(storage.list("a"))).rejects.toThrow("Mount its disk");
+  expect(existsSync(join(root, "usb"))).toBe(false);
+});
+
+test("a folder in the home is refused, also through a link", async () => {
+  mkdirSync(join(root, "home/backup"), { recursive: true });
+  symlinkSync("home/backup", join(root, "link"));
+  await expect(new FolderStorage(join(root, "link")).get("a/b")).rejects.toThrow("in Cell's home");
+});
+
+test("without a whole set of credentials there is no client", () => {
+  expect(() => new S3Storage("s3://bucket", { S3_ACCESS_KEY_ID: "a", AWS_SECRET_ACCESS_KEY: "b" })).toThrow(
+    "no credentials",
+  );
+});

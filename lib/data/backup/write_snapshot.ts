@@ -1,0 +1,92 @@
+import { basename } from "node:path";
+import { CellError, hashText, KIB, MIB } from "../../base/mod.ts";
+import type { ChangeReader } from "../capture/mod.ts";
+import { encodeChanges } from "../changes/mod.ts";
+import { mapAhead } from "./map_ahead.ts";
+import { type Author, type Generation, ignoreDamage, type Repository } from "./repository.ts";
+
+const CHUNK_BYTES_MEAN = 512 * KIB;
+const CHUNK_BYTES_MAX = 2 * MIB;
+
+/** A generation that has just begun. */
+export interface WrittenSnapshot {
+  readonly id: string;
+  readonly timeMs: number;
+  /** Before compression, with the chunks that were stored already. */
+  readonly bytes: number;
+}
+
+/** Begins a generation with all that a new reader has. Without `reusesChunks` it relies on no stored object. */
+export async function writeSnapshot(
+  repository: Repository,
+  author: Author,
+  reader: ChangeReader,
+  { reusesChunks, signal }: { reusesChunks: boolean; signal: AbortSignal },
+): Promise<WrittenSnapshot> {
+  const before = await repository.newestFor(author);
+  const number = (before?.number ?? 0) + 1;
+  const stored = reusesChunks ? await reusableChunks(repository, before, number) : undefined;
+  let [bytes, timeMs] = [0, 0];
+  const store = async (content: Uint8Array): Promise<string> => {
+    signal.throwIfAborted();
+    bytes += content.length;
+    const hash = repository.key.hash(content);
+    const name = stored?.get(hash) ?? `chunks/${number}/${hash}`;
+    await (stored?.has(hash) ? new Promise(setImmediate) : repository.write(name, content));
+    return name;
+  };
+  async function* contents(): AsyncGenerator<Uint8Array> {
+    yield* readChunks(reader);
+    // The first batch may have taken hours. The second has what was written meanwhile.
+    yield* readChunks(reader);
+    timeMs = Date.now();
+  }
+  const chunks = await Array.fromAsync(mapAhead(contents(), store));
+  if ((await repository.newestFor(author))?.id !== before?.id) {
+    throw new CellError("ABORTED", "another node has written to it meanwhile");
+  }
+  signal.throwIfAborted();
+  return {
+    id: await repository.addGeneration(number, author, timeMs, { chunks, checksum: reader.table.checksum }),
+    timeMs,
+    bytes,
+  };
+}
+
+/** The chunks that no pruning removes, by their hashes: those of the newest generation, and of interrupted attempts at the next. */
+async function reusableChunks(
+  repository: Repository,
+  newest: Generation | undefined,
+  number: number,
+): Promise<Map<string, string>> {
+  const needed = new Set(newest && (await repository.snapshot(newest).catch(ignoreDamage))?.chunks);
+  const stored = new Map<string, string>();
+  for await (const { name } of repository.storage.list("chunks")) {
+    if (needed.has(name) || name.startsWith(`chunks/${number}/`)) stored.set(basename(name), name);
+  }
+  return stored;
+}
+
+/** Cuts a batch at places that depend on paths and offsets, so that a change in one chunk does not shift the others. */
+async function* readChunks(reader: ChangeReader): AsyncGenerator<Uint8Array> {
+  const pieces: Uint8Array[] = [];
+  let [bytes, lastEntry] = [0, ""];
+  for await (const group of reader.read()) {
+    for (const change of group) {
+      if (change.kind !== "write") {
+        // A reader repeats a large file's size and time, which would make all its chunks differ from the last snapshot's.
+        const entry = JSON.stringify({ ...change, modifiedMs: 0 });
+        if (entry === lastEntry) continue;
+        lastEntry = entry;
+      }
+      const piece = encodeChanges([change]);
+      pieces.push(piece);
+      bytes += piece.length;
+      const place = hashText(`${change.path} ${change.kind === "write" ? change.offset : ""}`) >>> 0;
+      if (bytes < CHUNK_BYTES_MAX && place % CHUNK_BYTES_MEAN >= piece.length) continue;
+      yield Buffer.concat(pieces.splice(0));
+      bytes = 0;
+    }
+  }
+  if (bytes > 0) yield Buffer.concat(pieces);
+}

@@ -1,0 +1,89 @@
+/** The backup in S3. */
+import { afterAll, beforeAll, expect, test } from "bun:test";
+import { expectStorageContract, S3Storage } from "../../lib/data/backup/testing/mod.ts";
+import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
+import { lacksSeaweed, Seaweed } from "./fixtures/seaweed.ts";
+import { SQL_SERVICE } from "./fixtures/sql_service.ts";
+
+const isSkipped = process.platform !== "linux" || lacksSeaweed();
+const story = test.skipIf(isSkipped);
+let s3: Seaweed;
+beforeAll(() => isSkipped ? undefined : (s3 = new Seaweed()).ready());
+afterAll(() => s3?.[Symbol.asyncDispose]());
+
+story("S3 is a storage, also with errors, slow answers and listings of several pages", async () => {
+  let [requests, laterPages] = [0, 0];
+  await using front = Bun.serve({
+    hostname: "127.0.0.1",
+    port: 0,
+    async fetch(request) {
+      const [{ pathname, search }, { method, headers }, turn] = [new URL(request.url), request, requests++ % 7];
+      const [url, body] = [
+        s3.variables.S3_ENDPOINT + pathname + search,
+        method === "PUT" ? await request.bytes() : null,
+      ];
+      if (turn === 0) return new Response("<Error><Code>SlowDown</Code></Error>", { status: 503 });
+      if (search.includes("continuation-token")) laterPages++;
+      const answer =
+        await (search.includes("list-type") ? fetch(`${url}&max-keys=2`) : fetch(url, { method, headers, body }));
+      if (turn === 2) await Bun.sleep(100);
+      return turn === 4
+        ? new Response("the answer is lost", { status: 502 })
+        : new Response(await answer.bytes(), { status: answer.status });
+    },
+  });
+  await expectStorageContract(
+    new S3Storage("s3://bucket/a/prefix/", { ...s3.variables, S3_ENDPOINT: front.url.origin }),
+  );
+  expect(laterPages).toBeGreaterThan(2);
+});
+
+story("neither wrong credentials nor a web page pass for an empty backup", async () => {
+  await using page = Bun.serve({ hostname: "127.0.0.1", port: 0, fetch: () => new Response("<html></html>") });
+  for (const wrong of [{ S3_SECRET_ACCESS_KEY: "wrong" }, { S3_ENDPOINT: page.url.origin }]) {
+    await expect(Array.fromAsync(new S3Storage("s3://bucket", { ...s3.variables, ...wrong }).list("a"))).rejects
+      .toThrow("S3 fails");
+  }
+});
+
+story("a dropped table comes back by cell data restore --at, on a new cluster", async () => {
+  await using homes = TestCluster.ofHomes({ lost: {}, fresh: {} });
+  const [lost, fresh] = homes.nodes as [ClusterNode, ClusterNode];
+  const key = /CELL_BACKUP_KEY=(\w+)/.exec(await deploy(lost))![1]!;
+  await lost.call("orders", "sql", "CREATE TABLE orders AS SELECT 'tea' AS item");
+  await untilBackedUp(lost);
+  const at = new Date().toISOString();
+  await lost.call("orders", "sql", "DROP TABLE orders");
+  await untilBackedUp(lost);
+  await lost.kill();
+
+  await deploy(fresh);
+  expect((await fresh.cell(["data", "restore", "orders"])).stderr).toContain("made with another key");
+  await fresh.ok(["secret", "set", "orders", "CELL_BACKUP_KEY"], { stdin: key });
+  await until(async () => {
+    const { stdout, stderr } = await fresh.cell(["health"]);
+    return (stdout + stderr).includes("backup of other data");
+  }, "the warning of cell health");
+  expect((await fresh.ok(["data", "restore", "orders", "--at", at])).stderr).toContain("has adopted this backup");
+  expect(await fresh.call<string>("orders", "sql", "SELECT item FROM orders")).toBe("tea");
+  await untilBackedUp(fresh);
+});
+
+async function deploy(node: ClusterNode): Promise<string> {
+  await node.up();
+  await node.token();
+  node.write("orders/orders.ts", SQL_SERVICE);
+  node.write("orders/cell.toml", '[cell.data]\ncopies = 1\nbackup = "s3://bucket/shop"\n');
+  node.write("s3.env", Object.entries(s3.variables).map((pair) => pair.join("=")).join("\n"));
+  await node.ok(["secret", "set", "orders", "--new", "--env-file", "s3.env"]);
+  return (await node.ok(["deploy", "orders/orders.ts"])).stderr;
+}
+
+async function untilBackedUp(node: ClusterNode): Promise<void> {
+  const nowMs = Date.now();
+  let status: { backup?: { completeAt: string | null } } = {};
+  await until(async () => {
+    status = await node.json<typeof status>(["data", "orders", "--json"]);
+    return Date.parse(status.backup?.completeAt ?? "") > nowMs;
+  }, () => `the backup: ${JSON.stringify(status)}`);
+}
