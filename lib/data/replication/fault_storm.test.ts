@@ -39,7 +39,7 @@ const FAULTS: Record<string, (world: World, node: SimulatedNode) => void> = {
 function whileAllAreInSync(world: World, fault: () => unknown): void {
   const isWhole = ({ id, node }: { id: string; node: string }): boolean =>
     world.node(node).platter.state?.id === id && !world.node(node).platter.isDamaged;
-  const isSettled = world.misplaced.length === 0 && world.owner?.replica!.mayRun &&
+  const isSettled = world.misplaced.length === 0 && world.owner?.replica?.mayRun &&
     world.nodes.filter(({ replica }) => replica?.wantsLease).length === 1;
   if (isSettled && world.stored.record?.inSync.filter(isWhole).length === 3) fault();
 }
