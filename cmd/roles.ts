@@ -33,10 +33,7 @@ export const ROLES: readonly RoleEntry[] = [{
       remaining,
     ),
   schema: async () => (await import("../lib/store/role_schema.json")).default as never,
-  load: async () =>
-    new (await import("../lib/store/mod.ts")).ConsensusRole(async (agent, sha256) => {
-      await agent.storePackage(sha256, (await import("../lib/project/package/mod.ts")).readArchive(sha256));
-    }),
+  load: async () => (await import("./store/consensus/load_role.ts")).consensusRole(),
 }, {
   name: "dht",
   summary: "signed values and services, across the internet",

@@ -1,5 +1,5 @@
 /**
- * Where a service's files are, and what that means for its placement. Cell copies no files between nodes. A service with one
+ * Where a service's files are, and what that means for its placement. Without `[cell.data]` no file is copied. A service with one
  * replica that started on another node would acknowledge writes into a second set of files, so it stays with the first set.
  */
 import { unmetCondition } from "../../../base/mod.ts";
