@@ -38,7 +38,9 @@ export const calls: Case = {
       defaults: await start("defaults", rowsSource("")),
     };
     const alone = await start("alone", rowsSource(FULL), false);
-    const workerd = await startCaller(cluster.homes[0]!, await startWorkerd(context), "http_client.ts");
+    const port = await startWorkerd(context);
+    // workerd closes idle connections, so each round has a new client.
+    const workerd = (): Promise<LoadClient> => startCaller(cluster.homes[0]!, port, "http_client.ts");
     const reading = rowsSource(NORMAL, false);
     return [
       await readCost(await start("gated", reading), await start("plain", reading, false)),
@@ -55,13 +57,17 @@ async function readCost(gated: LoadClient, plain: LoadClient): Promise<Measureme
   return compare(samples, { metric: "p50 of a call that writes nothing", unit: "us", reference: "no copies", target });
 }
 
-async function rates({ normal, defaults }: Writers, alone: LoadClient, workerd: LoadClient): Promise<Measurement[]> {
+async function rates(
+  { normal, defaults }: Writers,
+  alone: LoadClient,
+  workerd: () => Promise<LoadClient>,
+): Promise<Measurement[]> {
   const rate = (client: LoadClient) => () => client.callsPerSecond(64, SECOND);
   const got = await takeTurns(ROUNDS, {
     normal: rate(normal),
     defaults: rate(defaults),
     alone: rate(alone),
-    workerd: rate(workerd),
+    workerd: async () => await rate(await workerd())(),
   });
   const about = { metric: "64 callers, NORMAL", unit: "writes/s", reference: "no copies, FULL" };
   return [

@@ -22,10 +22,11 @@ export const outages: Case = {
     const first = await cluster.deploy("rows", rowsSource(NORMAL));
     const [second, third] = cluster.homes.filter((home) => home !== first) as [ClusterHome, ClusterHome];
     const caller = await startCaller(third, "rows");
-    await until(
-      "three members of the store",
-      async () => (await third.cell("consensus", "members")).match(/\b(leader|follower)\b/g)?.[2],
-    );
+    let members = "";
+    await until("three members of the store", async () => {
+      members = await third.cell("consensus", "members").catch(String);
+      return members.match(/\b(leader|voter)\b/g)?.[2];
+    }).catch((error) => Promise.reject(new Error(`${error.message}, found:\n${members}`)));
 
     await Bun.sleep(SETTLE_MS + REST_MS);
     const written = cluster.homes.flatMap(({ home }) => writtenSince(home, Date.now() - REST_MS));
