@@ -1,0 +1,112 @@
+import { expect } from "bun:test";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { MINUTE, SECOND } from "../../../lib/base/mod.ts";
+import { until } from "../../harness/mod.ts";
+import { Book, type Call } from "./book.ts";
+import { type DataStage, type Machine, MACHINES } from "./data_stage.ts";
+import { expectEqualCopies } from "./equal_copies.ts";
+import { type Service, SERVICES } from "./services.ts";
+
+const CALL_MS_MAX = 30 * SECOND;
+/** Readers do not wait for their answers, so a former owner that holds writes back still gets reads. */
+const READ_PAUSE_MS = 400;
+const RETRY_PAUSE_MS = 250;
+/** The check of a longer history takes too long. */
+const TRANSFERS_PER_BOOK = 500;
+const CHORES = ["VACUUM", ...["PASSIVE", "RESTART", "TRUNCATE"].map((mode) => `PRAGMA wal_checkpoint(${mode})`)];
+const TURNS_PER_CHORE = 10;
+/** No fault excuses these errors of SQLite. */
+const FORBIDDEN = /is locked|locking protocol|malformed|not a database/;
+
+/** On each machine and for each service, a client that writes without a pause and one that reads. */
+export class Clients {
+  /** Why calls of this round have failed. */
+  readonly errors: string[] = [];
+  readonly #books: Record<Service, Book[]> = { plain: [], drizzle: [], python: [] };
+  readonly #turns = new Map<string, number>();
+  #isRunning = false;
+
+  constructor(private readonly stage: DataStage) {}
+
+  /** Runs `round` under load. Then checks the histories of all rounds so far, the uploads and the copies. */
+  during(round: () => Promise<void>): Promise<void> {
+    return this.stage.explaining(async () => {
+      [this.#isRunning, this.errors.length] = [true, 0];
+      const running = SERVICES.flatMap((service) =>
+        MACHINES.flatMap((machine) => [this.#write(machine, service), this.#read(machine, service)])
+      );
+      try {
+        await this.untilAnswered();
+        await round();
+        await this.untilAnswered();
+        await this.stage.untilInSync();
+      } finally {
+        this.#isRunning = false;
+        await Promise.all(running);
+      }
+      expect(this.errors.filter((error) => FORBIDDEN.test(error))).toEqual([]);
+      for (const service of SERVICES) await this.#check(service);
+    });
+  }
+
+  /** Waits until each service has answered new writes from each of these machines. */
+  async untilAnswered(machines: readonly Machine[] = MACHINES): Promise<void> {
+    const before = new Map(this.#turns);
+    const waiting = (): string[] =>
+      SERVICES.flatMap((service) => machines.map((machine) => `${service} at ${machine}`))
+        .filter((client) => (this.#turns.get(client) ?? 0) < (before.get(client) ?? 0) + 3);
+    const describe = (): string => `answers of ${waiting()}:\n${[...new Set(this.errors.slice(-100))].join("\n")}`;
+    await until(() => waiting().length === 0, describe, 1.5 * MINUTE);
+  }
+
+  async #write(machine: Machine, service: Service): Promise<void> {
+    const [call, client] = [this.#caller(machine, service), `${service} at ${machine}`];
+    while (this.#isRunning) {
+      const [book, turn] = [this.#book(service), (this.#turns.get(client) ?? 0) + 1];
+      try {
+        await book.transfer(call);
+        await book.write(call);
+        await book.read(call);
+        this.#turns.set(client, turn);
+        const statement = CHORES[turn / TURNS_PER_CHORE % CHORES.length];
+        if (statement !== undefined) await call("maintain", { statement });
+      } catch {
+        await Bun.sleep(RETRY_PAUSE_MS);
+      }
+    }
+  }
+
+  async #read(machine: Machine, service: Service): Promise<void> {
+    const call = this.#caller(machine, service);
+    for (let turn = 0; this.#isRunning; turn++) {
+      this.#book(service)[turn % 2 === 0 ? "balances" : "read"](call).catch(() => {});
+      await Bun.sleep(READ_PAUSE_MS);
+    }
+  }
+
+  #caller(machine: Machine, service: Service): Call {
+    return <T>(method: string, args: object) =>
+      this.stage.call<T>(machine, service, method, args, CALL_MS_MAX).catch((error: Error) => {
+        this.errors.push(error.message);
+        throw error;
+      });
+  }
+
+  #book(service: Service): Book {
+    const books = this.#books[service];
+    if ((books.at(-1)?.answered.length ?? Infinity) >= TRANSFERS_PER_BOOK) books.push(new Book(books.length));
+    return books.at(-1)!;
+  }
+
+  async #check(service: Service): Promise<void> {
+    for (const book of this.#books[service]) {
+      expect(await book.findViolation(this.#caller("vps", service)), service).toBeUndefined();
+      if (service !== "python") continue;
+      const uploads = join(this.stage.folder("vps", service), `uploads/${book.number}`);
+      const isWhole = (id: number): boolean => readFileSync(`${uploads}/${id}`, "utf8") === `${id}\n`.repeat(1000);
+      expect(book.answered.filter((id) => !isWhole(id)), "damaged uploads").toEqual([]);
+    }
+    await expectEqualCopies(MACHINES.map((machine) => this.stage.folder(machine, service)));
+  }
+}

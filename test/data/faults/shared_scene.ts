@@ -1,0 +1,28 @@
+import { afterAll, test } from "bun:test";
+import { MINUTE } from "../../../lib/base/mod.ts";
+import { Clients } from "./clients.ts";
+import { DataStage, lacksDataStage } from "./data_stage.ts";
+import type { Scene } from "./faults.ts";
+
+/**
+ * Returns a `test` whose body runs under load, followed by the checks of `Clients.during`. The tests share a stage. After a
+ * failure, the next test gets a new one.
+ */
+export function testsOnOneStage(): (title: string, round: (scene: Scene) => Promise<void>) => void {
+  let scene: Scene | undefined;
+  const end = async (): Promise<void> => {
+    await using _stage = scene?.stage;
+    scene = undefined;
+  };
+  afterAll(end, MINUTE);
+  return (title, round) =>
+    test.skipIf(lacksDataStage())(title, async () => {
+      const current = scene ??= await DataStage.start().then((stage) => ({ stage, clients: new Clients(stage) }));
+      try {
+        await current.clients.during(() => round(current));
+      } catch (error) {
+        await end();
+        throw error;
+      }
+    }, 8 * MINUTE);
+}
