@@ -11,15 +11,16 @@ import { type Service, SERVICES } from "./services.ts";
 const CALL_MS_MAX = 30 * SECOND;
 /** Readers do not wait for their answers, so a former owner that holds writes back still gets reads. */
 const READ_PAUSE_MS = 400;
-const RETRY_PAUSE_MS = 250;
+/** A writer's turn takes at least so long. Three machines that share two cores would otherwise lose their leases. */
+const TURN_MS_MIN = 250;
 /** The check of a longer history takes too long. */
 const TRANSFERS_PER_BOOK = 500;
 const CHORES = ["VACUUM", ...["PASSIVE", "RESTART", "TRUNCATE"].map((mode) => `PRAGMA wal_checkpoint(${mode})`)];
-const TURNS_PER_CHORE = 10;
+const TURNS_PER_CHORE = 4;
 /** No fault excuses these errors of SQLite. */
 const FORBIDDEN = /is locked|locking protocol|malformed|not a database/;
 
-/** On each machine and for each service, a client that writes without a pause and one that reads. */
+/** On each machine and for each service, a client that writes and one that reads. */
 export class Clients {
   /** Why calls of this round have failed. */
   readonly errors: string[] = [];
@@ -64,6 +65,7 @@ export class Clients {
     const [call, client] = [this.#caller(machine, service), `${service} at ${machine}`];
     while (this.#isRunning) {
       const [book, turn] = [this.#book(service), (this.#turns.get(client) ?? 0) + 1];
+      const paced = Bun.sleep(TURN_MS_MIN);
       try {
         await book.transfer(call);
         await book.write(call);
@@ -72,8 +74,9 @@ export class Clients {
         const statement = CHORES[turn / TURNS_PER_CHORE % CHORES.length];
         if (statement !== undefined) await call("maintain", { statement });
       } catch {
-        await Bun.sleep(RETRY_PAUSE_MS);
+        // The history and `errors` have the failure.
       }
+      await paced;
     }
   }
 

@@ -61,7 +61,7 @@ export class DataStage implements AsyncDisposable {
       signal: AbortSignal.timeout(timeoutMs),
     });
     const text = await response.text();
-    if (!response.ok) throw new Error(`${service}.${method} at ${machine}: ${response.status} ${text}`);
+    if (!response.ok) throw new Error(`${service}.${method} at ${machine}: ${response.status} ${text.trim()}`);
     return JSON.parse(text || "null") as T;
   }
 
@@ -91,7 +91,7 @@ export class DataStage implements AsyncDisposable {
   /** Makes a machine the owner of these services. */
   async moveTo(machine: Machine, services: readonly Service[] = SERVICES): Promise<void> {
     await Promise.all(services.map(async (service) => {
-      const owner = async () => (await this.status(service))?.copies[0]!.node;
+      const owner = async () => (await this.status(service))?.copies[0]?.node;
       const from = await until(owner, `an owner of ${service}`);
       if (from !== machine) await this.node("vps").ok(["move", service, from, machine]);
       await until(async () => await owner() === machine, `${machine} to own ${service}`);

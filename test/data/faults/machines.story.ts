@@ -1,8 +1,9 @@
 /** After each fault the histories are linearizable, no answered upload is lost, and all copies are whole and equal. */
+import { IS_SOAK } from "../../../lib/base/testing/mod.ts";
 import * as faults from "./faults.ts";
 import { testsOnOneStage } from "./shared_scene.ts";
 
-const test = testsOnOneStage();
+const test = testsOnOneStage(IS_SOAK);
 
 test("the owner's agent restarts, and then it and the workers are killed", async (scene) => {
   await scene.stage.moveTo("ann");

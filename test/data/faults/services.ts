@@ -99,7 +99,7 @@ export function remove(file: string): void {
 export function writeForever(): void {
   db.run("CREATE TABLE IF NOT EXISTS noise (id INTEGER PRIMARY KEY, bytes BLOB)");
   db.run("REPLACE INTO noise VALUES (random() % 500, randomblob(3000))");
-  setImmediate(writeForever);
+  setTimeout(writeForever, 5);
 }
 `;
 }

@@ -6,9 +6,9 @@ import type { Scene } from "./faults.ts";
 
 /**
  * Returns a `test` whose body runs under load, followed by the checks of `Clients.during`. The tests share a stage. After a
- * failure, the next test gets a new one.
+ * failure, the next test gets a new one. Without `isWanted` they are skipped.
  */
-export function testsOnOneStage(): (title: string, round: (scene: Scene) => Promise<void>) => void {
+export function testsOnOneStage(isWanted = true): (title: string, round: (scene: Scene) => Promise<void>) => void {
   let scene: Scene | undefined;
   const end = async (): Promise<void> => {
     await using _stage = scene?.stage;
@@ -16,7 +16,7 @@ export function testsOnOneStage(): (title: string, round: (scene: Scene) => Prom
   };
   afterAll(end, MINUTE);
   return (title, round) =>
-    test.skipIf(lacksDataStage())(title, async () => {
+    test.skipIf(!isWanted || lacksDataStage())(title, async () => {
       const current = scene ??= await DataStage.start().then((stage) => ({ stage, clients: new Clients(stage) }));
       try {
         await current.clients.during(() => round(current));

@@ -1,0 +1,44 @@
+/** Seeded storms of all faults, with the owners spread over the machines. CELL_SEED repeats the choices of one seed. */
+import { describe } from "bun:test";
+import { Random } from "../../../lib/base/sim/mod.ts";
+import { soakSize } from "../../../lib/base/testing/mod.ts";
+import { MACHINES } from "./data_stage.ts";
+import * as faults from "./faults.ts";
+import { SERVICES } from "./services.ts";
+import { testsOnOneStage } from "./shared_scene.ts";
+
+const { CELL_SEED } = process.env;
+const SEEDS = CELL_SEED === undefined
+  ? Array.from({ length: soakSize(0, 1) }, (_, index) => index + 1)
+  : [Number(CELL_SEED)];
+/** The VPS keeps its home, because it admits the new nodes. */
+const OF_BOARDS = [faults.deleteHome, faults.destroy];
+const FAULTS = [
+  ...OF_BOARDS,
+  faults.kill,
+  faults.killAgent,
+  faults.killWorkers,
+  faults.restartAgent,
+  faults.freeze,
+  faults.partition,
+  faults.cutPower,
+  faults.cutPowerBriefly,
+  faults.cutAllPower,
+  faults.fillDisk,
+  faults.damageWhileOff,
+];
+
+for (const seed of SEEDS) {
+  describe(`no answered write is lost in a storm (seed ${seed})`, () => {
+    const [random, test] = [new Random(seed), testsOnOneStage()];
+    for (const left = [...FAULTS]; left.length > 0;) {
+      const fault = left.splice(random.integer(0, left.length - 1), 1)[0]!;
+      const machine = random.pick(OF_BOARDS.includes(fault) ? MACHINES.slice(1) : MACHINES);
+      const service = random.pick(SERVICES);
+      test(`${fault.name} on ${machine}, which owns ${service}`, async (scene) => {
+        await scene.stage.moveTo(machine, [service]);
+        await fault(scene, machine);
+      });
+    }
+  });
+}
