@@ -150,6 +150,7 @@ export class DatabaseImage extends FileImage {
   #mayBeInTransaction(): boolean {
     const { file } = this;
     if (lockOn(file.fd(), DATABASE_LOCK) !== "exclusive") return false;
+    file.isUsedBySqlite = true;
     file.drain();
     if (file.logFd("-journal") === undefined) return file.logFd("-wal") === undefined;
     return JournalReader.open(() => file.logFd("-journal")) !== undefined;

@@ -16,6 +16,8 @@ export interface FileContext {
   /** The files that have descriptors, the oldest first. */
   readonly opened: Set<FileAccess>;
   readonly hasProgramEnded: boolean;
+  /** The sum of the files' `blocks`. */
+  blocks: number;
   /** Delivers the waiting events. */
   drain(): void;
   /** Makes the readers and the next poll look at a path. */
@@ -31,6 +33,10 @@ export class FileAccess {
   isReplaced = false;
   /** SQLite in WebAssembly locks by making NAME.lock, and cannot open a database with WAL. */
   locksByFolder = false;
+  /** A journal or a lock has been seen. Otherwise the program may only store the bytes of a database here. */
+  isUsedBySqlite = false;
+  /** The number of hashes that its image has memory for. */
+  blocks = 0;
   writes = 0;
   walWrites = 0;
   walRemovals = 0;
@@ -62,6 +68,7 @@ export class FileAccess {
 
   /** Takes an event of a file beside this one. Returns whether it can be part of a commit. */
   onSideEvent(suffix: string, mask: number): boolean {
+    if (suffix === "-journal") this.isUsedBySqlite = true;
     if (suffix === "-journal" && mask & NAME_EVENTS) this.#close(suffix);
     if (suffix !== "-wal") return suffix === "-journal";
     if (mask & (IN.DELETE | IN.MOVED_FROM | IN.MOVED_TO)) {
@@ -71,6 +78,13 @@ export class FileAccess {
     if (!(mask & (IN.MODIFY | IN.MOVED_TO))) return false;
     this.walWrites++;
     return true;
+  }
+
+  /** Sets its share of the folder's blocks. A replaced file has none. */
+  charge(blocks: number): void {
+    this.context.blocks -= this.blocks;
+    this.blocks = this.isReplaced ? 0 : blocks;
+    this.context.blocks += this.blocks;
   }
 
   forgetWal(): void {

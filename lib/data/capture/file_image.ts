@@ -2,8 +2,9 @@ import { type FileEntry, hashBlock, type TableEntry, WRITE_BYTES_MAX } from "../
 import { readAt } from "./confined_folder.ts";
 import type { FileAccess } from "./file_access.ts";
 
-/** As many as a table takes. */
-const BLOCKS_MAX = 2 ** 26;
+/** Of all files together: as many as a table takes. */
+const BLOCKS_MAX = 2 ** 25;
+const GROWTH = 1.125;
 /** A reader that is further behind compares all hashes. */
 const RECENT_MAX = 4096;
 const scratch = Buffer.allocUnsafeSlow(WRITE_BYTES_MAX);
@@ -14,7 +15,7 @@ export const UNKNOWN = 0n;
 /** The hashes of a file's blocks. */
 export type Contents = Pick<FileEntry, "size" | "blockBytes" | "hashes">;
 
-/** A file has more blocks than a table takes. */
+/** With this file the folder has more blocks than a table takes. */
 export class FileTooLarge extends Error {}
 
 /** One state of a file, as hashes. The bytes stay in the file, where the program may overwrite them. */
@@ -40,9 +41,12 @@ export class FileImage implements Contents {
   /** New blocks are `UNKNOWN`. Throws FileTooLarge. */
   resize(size: number): void {
     const count = Math.ceil(size / this.blockBytes);
-    if (count > BLOCKS_MAX) throw new FileTooLarge();
+    // A file that shrinks keeps its memory.
+    const charged = Math.max(count, Math.floor(this.hashes.length / GROWTH));
+    if (this.file.context.blocks - this.file.blocks + charged > BLOCKS_MAX) throw new FileTooLarge();
+    this.file.charge(charged);
     const before = this.hashes.fill(UNKNOWN, count, this.blockCount);
-    if (count > before.length) (this.hashes = new BigUint64Array(Math.floor(count * 1.125))).set(before);
+    if (count > before.length) (this.hashes = new BigUint64Array(Math.floor(count * GROWTH))).set(before);
     this.size = size;
   }
 

@@ -22,6 +22,8 @@ export class FolderReader implements ChangeReader, PathListener {
   #round = new Set<string>();
   /** Their new names. */
   readonly #renamed = new Set<string>();
+  /** The old names of what was renamed during this batch. */
+  readonly #sources = new Set<string>();
   #overflows = -1;
   #state: "idle" | "reading" | "closed" = "idle";
 
@@ -55,10 +57,11 @@ export class FolderReader implements ChangeReader, PathListener {
   }
 
   onRename(from: string, to: string, isFolder: boolean): void {
+    if (this.table.entries.has(from) || this.#round.has(from)) this.#sources.add(from);
     const prefix = `${from}/`;
     const hasPathsBelow = isFolder &&
       [this.#round, this.#renamed].some((paths) => paths.values().some((path) => path.startsWith(prefix)));
-    if (hasPathsBelow || this.#round.has(from) || this.#isRenamed(from)) this.#renamed.add(to);
+    if (hasPathsBelow || this.#round.has(from) || isWithin(this.#renamed, from)) this.#renamed.add(to);
   }
 
   [Symbol.dispose](): void {
@@ -69,6 +72,7 @@ export class FolderReader implements ChangeReader, PathListener {
 
   *#batch(): Steps {
     const { tracked } = this;
+    this.#sources.clear();
     for (let round = 0;; round++) {
       if (round === ROUNDS_MAX) {
         throw new CellError(
@@ -83,7 +87,9 @@ export class FolderReader implements ChangeReader, PathListener {
       this.#renamed.clear();
       if (this.#round.size === 0 && this.#overflows === tracked.overflows) break;
       for (const path of this.#round) {
-        yield* this.#copier.copy(path);
+        // No database is read after these rounds, so a row of the copy may still name a deleted file.
+        if (round >= FULL_ROUNDS - 1 && !hasOverflowed && this.#isDeleted(path)) this.#changed.add(path);
+        else yield* this.#copier.copy(path);
         yield;
       }
     }
@@ -109,15 +115,13 @@ export class FolderReader implements ChangeReader, PathListener {
       return changed;
     }
     const isDue = (path: string): boolean =>
-      this.#isRenamed(path) || (round === FULL_ROUNDS && !this.tracked.files.get(path)?.isDatabase);
+      isWithin(this.#renamed, path) || (round === FULL_ROUNDS && !this.tracked.files.get(path)?.isDatabase);
     return new Set(changed.values().filter((path) => isDue(path) && changed.delete(path)));
   }
 
-  #isRenamed(path: string): boolean {
-    for (let end = path.length; end > 0; end = path.lastIndexOf("/", end - 1)) {
-      if (this.#renamed.has(path.slice(0, end))) return true;
-    }
-    return false;
+  #isDeleted(path: string): boolean {
+    this.tracked.drain();
+    return !this.tracked.files.has(path) && !isWithin(this.#sources, path);
   }
 
   #expect(state: "idle" | "reading"): void {
@@ -127,4 +131,11 @@ export class FolderReader implements ChangeReader, PathListener {
       `reading ${this.tracked.folder.path}: the reader is closed, or its last batch is unfinished`,
     );
   }
+}
+
+function isWithin(paths: ReadonlySet<string>, path: string): boolean {
+  for (let end = path.length; end > 0; end = path.lastIndexOf("/", end - 1)) {
+    if (paths.has(path.slice(0, end))) return true;
+  }
+  return false;
 }

@@ -1,4 +1,4 @@
-import { closeSync, constants, openSync, writeSync } from "node:fs";
+import { closeSync, constants, openSync, type Stats, unlinkSync, writeSync } from "node:fs";
 import { KIB, MIB, SECOND, tolerating } from "../../base/mod.ts";
 import { type ByteRange, lockOn, tryLockShared } from "../../host/sys/file_events/mod.ts";
 import { readAt } from "./confined_folder.ts";
@@ -35,6 +35,9 @@ export class GapControl {
   /** The program sets the journal mode back, which fails beside another connection. */
   #hasLeftWal = false;
   readonly #locks = new Map<ByteRange, number>();
+  /** The log as it was last seen while the database was kept open. */
+  #keptLog: Stats | undefined;
+  #keptAtRemovals = 0;
   #walWrites = 0;
   #writtenAtMs = 0;
   #hashedAtMs = 0;
@@ -57,7 +60,8 @@ export class GapControl {
     const isStarved = failures >= STARVED_ATTEMPTS;
     if (!isWal) {
       const isCostly = size >= SWITCH_BYTES_MIN && cost.gaps >= GAPS_MIN && cost.bytes >= SWITCH_AFTER_BYTES;
-      if (isCostly || isStarved) yield* this.#switchToWal(isStarved);
+      file.isUsedBySqlite ||= lockOn(file.fd(), DATABASE_LOCK) !== undefined;
+      if (file.isUsedBySqlite && ((isCostly && !this.#hasLeftWal) || isStarved)) yield* this.#switchToWal(isStarved);
     } else if (file.walRemovals - cost.walRemovals >= GAPS_MIN) {
       const isCostly = size >= KEEP_OPEN_BYTES_MIN && cost.gaps >= GAPS_MIN && cost.bytes >= KEEP_OPEN_AFTER_BYTES;
       if ((isCostly || isStarved) && !this.#hasLeftWal) this.#keepOpen();
@@ -77,6 +81,7 @@ export class GapControl {
   tick(): boolean {
     const nowMs = performance.now();
     if (this.file.walWrites !== this.#walWrites) [this.#walWrites, this.#writtenAtMs] = [this.file.walWrites, nowMs];
+    if (this.#locks.has(DATABASE_LOCK)) this.#keptLog = this.file.context.folder.stat(`${this.file.path}-wal`);
     if (nowMs - this.#hashedAtMs > CHECKPOINT_DELAY_MS) this.#unlock(BACKFILL_LOCK);
     if (nowMs - this.#writtenAtMs > KEEP_OPEN_IDLE_MS) this.release();
     // Without this lock each connection would rebuild `-shm`, and the log would never restart.
@@ -88,7 +93,28 @@ export class GapControl {
     for (const range of [BACKFILL_LOCK, CONNECTION_LOCK, DATABASE_LOCK]) this.#unlock(range);
   }
 
+  /**
+   * The main file was deleted or replaced. SQLite would apply the log that was kept to the next file of this name. A log stays if it
+   * may belong to that file: if it has changed, or the file is in use.
+   */
+  removeKeptLog(): void {
+    const [{ path, walRemovals, context: { folder } }, kept] = [this.file, this.#keptLog];
+    if (kept === undefined || walRemovals !== this.#keptAtRemovals) return;
+    const fd = folder.openFile(path);
+    try {
+      const log = folder.stat(`${path}-wal`);
+      if (log?.ino !== kept.ino || log.ctimeMs !== kept.ctimeMs) return;
+      if (fd !== undefined && lockOn(fd, DATABASE_LOCK) !== undefined) return;
+      // The next connection rebuilds `-shm`.
+      this.release();
+      folder.at(`${path}-wal`, unlinkSync);
+    } finally {
+      if (fd !== undefined) closeSync(fd);
+    }
+  }
+
   #keepOpen(): void {
+    this.#keptAtRemovals = this.file.walRemovals;
     this.#writtenAtMs = performance.now();
     if (this.#lock("", DATABASE_LOCK)) this.#resetCost();
   }

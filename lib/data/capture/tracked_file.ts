@@ -53,6 +53,7 @@ export class TrackedFile extends FileAccess {
     this.#image = this.isDatabase
       ? DatabaseImage.ofKnown(this, known)
       : Object.assign(new FileImage(this, blockBytes), { size, hashes });
+    this.charge(this.#image.blockCount);
     this.#hashed.atMs = Date.now();
   }
 
@@ -105,6 +106,7 @@ export class TrackedFile extends FileAccess {
       return step.done ? this.#job = undefined : step.value;
     } catch (error) {
       this.#job = this.#image = this.#outcome = undefined;
+      this.charge(0);
       this.gapControl?.release();
       throw error;
     }

@@ -32,6 +32,7 @@ export class TrackedFolder implements FileContext, Disposable {
   readonly unsettled = new Set<TrackedFile>();
   readonly watch: FolderWatch;
   hasProgramEnded = false;
+  blocks = 0;
   events = 0;
   /** Counts the calls of `startOver`. Paths that vanished before one are not announced. */
   overflows = 0;
@@ -126,6 +127,7 @@ export class TrackedFolder implements FileContext, Disposable {
     if (file.isReplaced) return;
     file.isReplaced = true;
     file.gapControl?.release();
+    file.charge(0);
     this.files.delete(file.path);
     this.unsettled.delete(file);
     const links = this.#byInode.get(file.inode ?? -1);
@@ -189,6 +191,7 @@ export class TrackedFolder implements FileContext, Disposable {
 
   #onNameEvent(path: string, mask: number, cookie: number): void {
     const before = this.files.get(path);
+    if (mask & (IN.DELETE | IN.MOVED_TO)) orElse(() => before?.gapControl?.removeKeptLog(), undefined);
     const gone = before === undefined ? [] : [before];
     if (mask & IN.ISDIR && mask & (IN.MOVED_FROM | IN.MOVED_TO)) {
       // The files of a renamed folder keep their times.

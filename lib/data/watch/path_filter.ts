@@ -9,6 +9,8 @@ export const CACHE_TAG = "CACHEDIR.TAG";
 const CACHE_SIGNATURE = "Signature: 8a477f597d28d172789f06886806bc55";
 const CELL_FILE_OR_CACHE =
   /(?:^|\/)(?:(?:(?:\.[^/]*)?\.here|\.draft-\d+|__pycache__)(?:\/|$)|\.cache\/)|^\.bun\/install\/cache\//;
+/** The gate's journal of events, which no pattern of the user excludes. */
+const EVENT_JOURNAL = /^\.cell-events(?:-wal|-journal|-shm)?$/;
 /** The matcher remembers each path, so it is made anew after so many. */
 const MATCHES_MAX = 10_000;
 
@@ -31,7 +33,7 @@ export class PathFilter {
     for (let end = 0; this.#taggedFolders.size > 0 && (end = path.indexOf("/", end + 1)) > 0;) {
       if (this.#taggedFolders.has(path.slice(0, end))) return true;
     }
-    if (this.exclude.length === 0) return false;
+    if (this.exclude.length === 0 || EVENT_JOURNAL.test(text)) return false;
     if (this.#matches++ % MATCHES_MAX === 0) {
       const ignore = require("ignore") as (options: Options) => Ignore;
       this.#matcher = ignore({ ignorecase: false, allowRelativePaths: true }).add(this.exclude);
