@@ -214,6 +214,13 @@ declare module "cell" {
   /** Declares an event: `const placed = event<Order>("order-placed"); await placed(order)`. Exported, it is no method. */
   export function event<T = unknown>(name: string): Publisher<T>;
 
+  /**
+   * Resolves when all writes so far are on the copies of `[cell.data]`. Answers, calls and events wait for that by themselves:
+   * await it before other output, such as a `fetch`. Rejects with UNAVAILABLE if the writes may not last. Without the table, and
+   * under `cell run` and `cell test`, it resolves at once.
+   */
+  export function durable(): Promise<void>;
+
   /** Decorates a method or a function-valued field of the default class, with or without `experimentalDecorators`. */
   export type HandlerDecorator = (target: unknown, context: unknown, descriptor?: unknown) => void;
 

@@ -1,9 +1,7 @@
-import { type FileEntry, hashBlock, type TableEntry, WRITE_BYTES_MAX } from "../changes/mod.ts";
+import { BLOCKS_MAX, type FileEntry, hashBlock, type TableEntry, WRITE_BYTES_MAX } from "../changes/mod.ts";
 import { readAt } from "./confined_folder.ts";
 import type { FileAccess } from "./file_access.ts";
 
-/** Of all files together: as many as a table takes. */
-const BLOCKS_MAX = 2 ** 25;
 const GROWTH = 1.125;
 /** A reader that is further behind compares all hashes. */
 const RECENT_MAX = 4096;

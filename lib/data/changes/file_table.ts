@@ -4,7 +4,7 @@ import { type Change, decodeChanges, encodeChanges } from "./change.ts";
 /** The block of a file that is no database. It is larger than any page, so the size of its blocks tells a database. */
 export const PLAIN_BLOCK_BYTES = 128 * KIB;
 /** Of one table: 128 GiB of databases with the usual pages, and 256 MiB of memory. */
-const BLOCKS_MAX = 2 ** 25;
+export const BLOCKS_MAX = 2 ** 25;
 const PIECE_BYTES = 256 * KIB;
 const SQLITE_MAGIC = "SQLite format 3\0";
 

@@ -7,6 +7,7 @@
 export { type Change, decodeChanges, encodeChanges, isInnerPath, WRITE_BYTES_MAX } from "./change.ts";
 export {
   blockBytesOf,
+  BLOCKS_MAX,
   type FileEntry,
   FileTable,
   hashBlock,

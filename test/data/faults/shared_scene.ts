@@ -17,7 +17,9 @@ export function testsOnOneStage(isWanted = true): (title: string, round: (scene:
   afterAll(end, MINUTE);
   return (title, round) =>
     test.skipIf(!isWanted || lacksDataStage())(title, async () => {
-      const current = scene ??= await DataStage.start().then((stage) => ({ stage, clients: new Clients(stage) }));
+      const stage = scene?.stage ?? await DataStage.start();
+      const current: Scene = scene ?? { stage, clients: new Clients(stage) };
+      scene = current;
       try {
         await current.clients.during(() => round(current));
       } catch (error) {
