@@ -101,7 +101,7 @@ test.skipIf(isSkipped || lacksLevel("bubblewrap"))(
       // The kernel hides the gateway's descriptors from a worker with fewer capabilities. Shared memory works all the same.
       expect(await Bun.$`${machine.inNamespace} curl -s --noproxy '*' -d '{}' 127.0.0.1:8080/${round}-bare/pid`.text())
         .toMatch(/^\d+/);
-      await machine.ok(["health"]);
+      await until(async () => (await machine.cell(["health"])).exit === 0, "a healthy node");
       machine.installBinary();
       await machine.ok(["restart", "nucleus"]);
     }
