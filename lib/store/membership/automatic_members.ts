@@ -81,10 +81,13 @@ export class AutomaticMembers {
       this.#pausedUntilMs = nowMs + PAUSE_MS;
       return;
     }
+    // A user's member that is restarting is not among the hosts.
+    const removedFrom = "remove" in change ? nodeOf(change.remove, live)?.id : undefined;
+    if (removedFrom !== undefined && !await isAutomaticOn(removedFrom, service)) return;
     const request = await deploymentOn(agent, service);
     if (request === undefined || !this.#isLeading) return;
     if ("add" in change) await this.#add(change.add, { ...request, env: this.env });
-    else await this.#remove(change.remove, nodeOf(change.remove, live)?.id, members);
+    else await this.#remove(change.remove, removedFrom, members);
   }
 
   /** All nodes are asked before the first gets a member: a store of two is worse than one of one. */
