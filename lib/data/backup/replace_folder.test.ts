@@ -44,3 +44,13 @@ test.each(["renameSync", "rmSync"] as const)("a replacement that stops at any %s
     if (isDone) expect(steps).toBeGreaterThan(5);
   }
 });
+
+test("read-only and unreadable folders do not stop a replacement", async () => {
+  const folders = { folder: make(OLD), metaFolder: make({}) };
+  fs.chmodSync(join(folders.folder, "sub"), 0o555);
+  fs.mkdirSync(join(folders.folder, "lost+found"), 0);
+  await replaceFolder(folders, make(NEW), []);
+  // Root can read it, and has replaced it like any other.
+  if (process.getuid?.() !== 0) fs.rmdirSync(join(folders.folder, "lost+found"));
+  expect(read(folders.folder)).toEqual(NEW);
+});

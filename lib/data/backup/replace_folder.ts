@@ -4,6 +4,9 @@
  * is deletions and renames, which `finishReplacement` repeats after a crash.
  */
 import {
+  accessSync,
+  chmodSync,
+  constants,
   existsSync,
   lstatSync,
   mkdirSync,
@@ -14,11 +17,12 @@ import {
   rmdirSync,
   rmSync,
   type Stats,
+  statSync,
   symlinkSync,
 } from "node:fs";
 import { copyFile, link, open, rm, utimes } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { tolerating } from "../../base/mod.ts";
+import { CellError, succeeds, tolerating } from "../../base/mod.ts";
 import { replaceFile, syncPath } from "../../host/sys/mod.ts";
 import { isCellFile } from "../changes/mod.ts";
 import { databaseOf, PathFilter } from "../watch/mod.ts";
@@ -60,6 +64,7 @@ export async function replaceFolder(
       !filter.ignores(path, isFolder) || found(join(staged, path)) !== undefined ||
       isInTheWay(databaseOf(path) ?? path),
   );
+  makeDeletable(folder, old);
   try {
     await duplicate(staged, await listPaths(staged, () => true), incoming);
     if (old.length > 0) await duplicate(folder, old, draft);
@@ -72,6 +77,24 @@ export async function replaceFolder(
   let count = 0;
   for (const _ of followPlan(folders)) if (++count % 100 === 0) await new Promise(setImmediate);
   return old.length > 0 ? join(metaFolder, keptName) : null;
+}
+
+/** A plan that fails after its first deletion would leave the folder unusable, so what would stop it is found first. */
+function makeDeletable(folder: string, paths: readonly string[]): void {
+  const disk = statSync(folder).dev;
+  for (const path of paths) {
+    const entry = found(join(folder, path));
+    if (!entry?.isDirectory()) continue;
+    if (entry.dev !== disk) {
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `another disk is mounted at ${path} in the data folder. Unmount it first`,
+      );
+    }
+    if (!succeeds(() => accessSync(join(folder, path), constants.W_OK))) {
+      chmodSync(join(folder, path), entry.mode | 0o700);
+    }
+  }
 }
 
 /** Completes a replacement that was interrupted. To be called before anything else uses the folder. */
@@ -113,14 +136,17 @@ function* moveInto(source: string, target: string): Generator<void> {
   rmdirSync(source);
 }
 
-/** Without Cell's own files. A folder comes before its contents. */
+/** Without Cell's own files, and without unreadable folders such as `lost+found`. A folder comes before its contents. */
 async function listPaths(root: string, includes: (path: string, isFolder: boolean) => boolean): Promise<string[]> {
   const [paths, parents] = [[] as string[], [""]];
   for (const parent of parents) {
     for (const entry of readdirSync(join(root, parent), { withFileTypes: true })) {
       const path = join(parent, entry.name);
       if (isCellFile(join(root, path), entry.isSymbolicLink()) || !includes(path, entry.isDirectory())) continue;
-      if (entry.isDirectory()) parents.push(path);
+      if (entry.isDirectory()) {
+        if (!succeeds(() => accessSync(join(root, path), constants.R_OK | constants.X_OK))) continue;
+        parents.push(path);
+      }
       if (paths.push(path) % 100 === 0) await new Promise(setImmediate);
     }
   }
