@@ -2,6 +2,7 @@ import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
+import { confirm } from "./confirm.ts";
 import { connectToOwner } from "./data_nodes.ts";
 import { reportReplacement } from "./restore_report.ts";
 import { localTime, parsePastTime, TIME_FORMS } from "./restore_time.ts";
@@ -18,13 +19,24 @@ export function restoreCommand(): AnyCommand {
   })
     .argument("<service>", "a service with a backup in [cell.data]", parseDeployedName)
     .option("--at <time>", TIME_FORMS)
+    .option("--yes", "do not ask, even if the backup is behind or is another service's")
     .option("--json", "print { service, node, time, replaced, isAdopted, ... }")
     .action(async (service, options, command) => {
       const at = options.at === undefined ? undefined : parsePastTime(options.at);
       await using agent = await connectToOwner(service);
+      const backup = async () => (await agent.dataStatus(service)).owned?.backup;
+      const before = await backup();
+      if (before && (before.problem || before.completeAt === null)) {
+        await confirm(
+          `The backup of ${service} ${before.problem ?? "has none of its present data yet"}.\n` +
+            "The restored state may be older than you expect. If another service writes this backup, it can no longer do so.\n" +
+            `To only look at the backup: cell data pull ${service} FOLDER --at 1s`,
+          options.yes,
+        );
+      }
       say(`${service}: restoring the last state${at === undefined ? " of its backup" : ` up to ${localTime(at)}`}`);
       await reportReplacement(service, agent.restoreData(service, at), "json" in command.optsWithGlobals());
-      const problem = (await agent.dataStatus(service)).owned?.backup?.problem;
+      const problem = (await backup())?.problem;
       if (problem) warn([`its backup ${problem}`]);
     });
 }

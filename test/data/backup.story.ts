@@ -58,13 +58,18 @@ story("a dropped table comes back by cell data restore --at, on a new cluster", 
   await lost.kill();
 
   await deploy(fresh);
-  expect((await fresh.cell(["data", "restore", "orders"])).stderr).toContain("made with another key");
+  const withVariable = await fresh.cell(["deploy", "orders/orders.ts", "--env", "CELL_BACKUP_KEY=sixteen-characters"]);
+  expect(withVariable.stderr).toContain("is a secret, not a variable");
+  expect((await fresh.cell(["data", "restore", "orders", "--yes"])).stderr).toContain("made with another key");
   await fresh.ok(["secret", "set", "orders", "CELL_BACKUP_KEY"], { stdin: key });
   await until(async () => {
     const { stdout, stderr } = await fresh.cell(["health"]);
     return (stdout + stderr).includes("backup of other data");
   }, "the warning of cell health");
-  expect((await fresh.ok(["data", "restore", "orders", "--at", at])).stderr).toContain("has adopted this backup");
+  expect((await fresh.cell(["data", "restore", "orders", "--at", at])).stderr).toContain("--yes");
+  expect((await fresh.ok(["data", "restore", "orders", "--at", at, "--yes"])).stderr).toContain(
+    "has adopted this backup",
+  );
   expect(await fresh.call<string>("orders", "sql", "SELECT item FROM orders")).toBe("tea");
   await untilBackedUp(fresh);
 });

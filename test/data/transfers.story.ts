@@ -77,6 +77,6 @@ story("a restore repairs a service that cannot start", async () => {
   );
   await other.ok(["data", "pull", "orders", "then", "--at", at]);
   expect(existsSync(join(other.folder, "then/photo"))).toBe(true);
-  await other.ok(["data", "restore", "orders", "--at", at]);
+  await other.ok(["data", "restore", "orders", "--at", at, "--yes"]);
   expect(await sql("SELECT item FROM orders")).toBe("tea,cake");
 });

@@ -2,6 +2,7 @@ import type { DeployChange, KeepRequest } from "../../../lib/service/agent_api/m
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
 import { CellError, COPIES_TEXT, orElse, toCellError } from "../../../lib/base/mod.ts";
 import {
+  BACKUP_KEY_SECRET,
   dataSettings,
   packageManifest,
   programSettings,
@@ -77,6 +78,12 @@ export function clusterTarget(release: Release, options: ClusterOptions): Source
     connect: () => connectFleet(),
     async preview(agent, prepared) {
       const request = requestOf(prepared);
+      // The deploy would make a random key, and a secret wins over a variable.
+      if (dataSettings(prepared.built.config)?.backup !== undefined && request.env?.[BACKUP_KEY_SECRET] !== undefined) {
+        throw new UsageError(
+          `${BACKUP_KEY_SECRET} is a secret, not a variable. Set it with: cell secret set ${request.service} ${BACKUP_KEY_SECRET}`,
+        );
+      }
       await ableMembers((await agent.members()).filter(({ state }) => state === "alive"), request);
       const preview = await namingBreaks(request.service, () => unlessTooOld(agent.previewKeep(request)), ADVICE);
       const before = await findKept(agent, request.service);

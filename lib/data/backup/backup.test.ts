@@ -174,3 +174,12 @@ test("pruning keeps backup_keep and shared chunks, also when the clock jumps", a
     ]);
   }
 });
+
+test("a service whose backup was adopted is not told to restore it", async () => {
+  const first = owner();
+  await first.write("one");
+  await repository.adopt({ dataId: "new", epoch: 1 });
+  await owner({ node: "bob", dataId: "new" }).write("two");
+  await first.live(HOUR);
+  expect(first.backup.problem).toContain("Another service has adopted it. Name another place");
+});

@@ -103,14 +103,20 @@ export class Repository {
 
   /** The newest generation. Throws FAILED_PRECONDITION unless `author` may write the one after it. */
   async newestFor(author: Author): Promise<Generation | undefined> {
-    const newest = (await this.generations()).at(-1);
+    const generations = await this.generations();
+    const newest = generations.at(-1);
     if (
       newest === undefined || this.#continues(newest, author) || await this.storage.get(this.#adoption(newest, author))
     ) return newest;
-    const whose = newest.dataHash === this.key.hash(author.dataId) ? "a later owner of this data" : "other data";
+    const isOwn = ({ dataHash }: Generation): boolean => dataHash === this.key.hash(author.dataId);
+    const whose = isOwn(newest) ? "a later owner of this data" : "other data";
+    // A restore would give this service the data of the one that adopted its backup.
+    const advice = !isOwn(newest) && generations.some(isOwn)
+      ? "Another service has adopted it. Name"
+      : "Bring that back with cell data restore, or name";
     throw new CellError(
       "FAILED_PRECONDITION",
-      `the place has the backup of ${whose}, which is left as it is. Bring that back with cell data restore, or name another place in cell.toml`,
+      `the place has the backup of ${whose}, which is left as it is. ${advice} another place in cell.toml`,
     );
   }
 
