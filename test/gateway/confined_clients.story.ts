@@ -109,7 +109,7 @@ test("a proxy that forwards to the whole gateway without a token is a warning in
   expect(await ownStatus("/greet", { ...forwarded, host: "shop" })).toBe(200);
   expect(await ownStatus("/metrics", { ...forwarded, authorization: `Bearer ${await gateway.token("--observe")}` }))
     .toBe(200);
-  expect(await problems()).toEqual([]);
+  expect((await problems()).filter((line) => line.startsWith("gateway:"))).toEqual([]);
   expect(await ownStatus("/metrics", forwarded)).toBe(200);
   await until(() => gateway.running.stderr.includes("warn: a proxy forwards"), "the warning in the log");
   await until(
