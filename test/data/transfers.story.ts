@@ -60,7 +60,7 @@ story("a rollback tells of a migration, and the command that it prints undoes it
   );
   const { stderr } = await other.ok(["rollback", "orders"]);
   expect(stderr).toContain("the schema of orders.db has changed");
-  await other.ok(/cell (data restore \S+ --at \S+)/.exec(stderr)![1]!.split(" "));
+  await other.ok([.../cell (data restore \S+ --at \S+)/.exec(stderr)![1]!.split(" "), "--yes"]);
   expect(await sql("SELECT item FROM orders")).toBe("tea,cake");
 });
 

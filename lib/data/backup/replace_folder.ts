@@ -58,10 +58,13 @@ export async function replaceFolder(
   const filter = new PathFilter(exclude);
   const isInTheWay = (path: string): boolean =>
     path !== "." && (found(join(staged, path))?.isDirectory() === false || isInTheWay(dirname(path)));
+  // An unreadable folder, such as `lost+found`, stays like an excluded one. If it is in the way, listing it throws.
+  const stays = (path: string, isFolder: boolean): boolean =>
+    filter.ignores(path, isFolder) || (isFolder && !succeeds(() => accessSync(join(folder, path), constants.R_OK)));
   const old = await listPaths(
     folder,
     (path, isFolder) =>
-      !filter.ignores(path, isFolder) || found(join(staged, path)) !== undefined ||
+      !stays(path, isFolder) || found(join(staged, path)) !== undefined ||
       isInTheWay(databaseOf(path) ?? path),
   );
   makeDeletable(folder, old);
@@ -136,17 +139,14 @@ function* moveInto(source: string, target: string): Generator<void> {
   rmdirSync(source);
 }
 
-/** Without Cell's own files, and without unreadable folders such as `lost+found`. A folder comes before its contents. */
+/** Without Cell's own files. A folder comes before its contents. */
 async function listPaths(root: string, includes: (path: string, isFolder: boolean) => boolean): Promise<string[]> {
   const [paths, parents] = [[] as string[], [""]];
   for (const parent of parents) {
     for (const entry of readdirSync(join(root, parent), { withFileTypes: true })) {
       const path = join(parent, entry.name);
       if (isCellFile(join(root, path), entry.isSymbolicLink()) || !includes(path, entry.isDirectory())) continue;
-      if (entry.isDirectory()) {
-        if (!succeeds(() => accessSync(join(root, path), constants.R_OK | constants.X_OK))) continue;
-        parents.push(path);
-      }
+      if (entry.isDirectory()) parents.push(path);
       if (paths.push(path) % 100 === 0) await new Promise(setImmediate);
     }
   }
