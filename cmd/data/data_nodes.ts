@@ -6,7 +6,7 @@ import { requireKept } from "../deploy/kept/fleet_queries.ts";
 const ANSWER_MS_MAX = 10 * SECOND;
 const NODES_AT_ONCE = 16;
 
-/** What the nodes say of a service's data. */
+/** The nodes' reports on a service's data. */
 export interface DataSurvey {
   /** The furthest copy comes first. */
   readonly nodes: readonly (NodeDataStatus & { readonly nodeId: string })[];
@@ -43,7 +43,7 @@ export async function connectToOwner(service: string): Promise<AgentClient> {
   throw new CellError("FAILED_PRECONDITION", noOwnerText(service));
 }
 
-/** What to do about data without an owner. */
+/** Advice for data without an owner. */
 export function noOwnerText(service: string): string {
   return `no node owns the data of ${service} now. If it is stopped: cell restart ${service}. Otherwise cell status --all says why`;
 }

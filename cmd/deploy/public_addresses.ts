@@ -57,7 +57,7 @@ async function awaitCertificates(nodes: PublicNodes, hosts: readonly string[]): 
   const missing = nodes.domains.filter(({ host, certificate, renewsAt }) =>
     hosts.includes(host) && certificate === "none" && renewsAt
   );
-  // Whoever deploys again has probably repaired the cause, unless the order has failed during this command.
+  // A user who deploys again has probably repaired the cause, unless the order has failed during this command.
   // If a limit forbids the retry, the old error is shown.
   await Promise.allSettled(
     missing.filter(({ error }) => error).map(({ host }) => nodes.first.agent.renewCertificate(host, performance.now())),

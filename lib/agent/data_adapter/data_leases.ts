@@ -27,7 +27,7 @@ export class DataLeases {
   readonly manager: LeaseManager;
   /** Undefined until a service needs it. */
   node: DataNode | undefined;
-  /** What placement has said last. */
+  /** The latest instruction from placement. */
   readonly #chosen = new Map<string, boolean>();
   #isEnding = false;
 

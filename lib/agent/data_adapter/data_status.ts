@@ -63,7 +63,7 @@ export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<Nod
   };
 }
 
-/** What an operator should know of this node's copy, a sentence each. */
+/** Warnings about this node's copy, a sentence each. */
 export function dataWarnings(copy: LocalCopy): string[] {
   const { disk, replica: { owner } } = copy;
   const warnings = disk.setAside.map((folder) =>

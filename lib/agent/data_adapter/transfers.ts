@@ -139,7 +139,7 @@ export class Transfers implements DataTransferApi {
     return entry;
   }
 
-  /** Those of the newest release, or the last ones after the service has left this node. */
+  /** The variables of the newest release, or the last ones after the service has left this node. */
   #variablesOf(service: string): () => Variables {
     let read: { number?: number; variables: Variables } = { variables: {} };
     return () => {

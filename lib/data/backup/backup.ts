@@ -51,7 +51,7 @@ export class Backup implements Disposable {
     this.#jobs.prune.dueMs = Infinity;
   }
 
-  /** What an operator should know, in words that follow "its backup". */
+  /** A warning for the operator, in words that follow "its backup". */
   get problem(): string | undefined {
     const { snapshot, upload, read, check, trial, prune } = this.#jobs;
     const error = snapshot.error ?? upload.error ?? read.error ?? check.error;

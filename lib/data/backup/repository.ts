@@ -14,7 +14,7 @@ export interface Author {
   readonly epoch: number;
 }
 
-/** What a listing tells of a generation. */
+/** A generation, as the storage lists it. */
 export interface Generation {
   readonly id: string;
   readonly number: number;
