@@ -40,7 +40,7 @@ await() {
 }
 can_lose_a_machine() {
   [ "$(on vps cell data orders 2>/dev/null | grep -c ' in sync ')" = 2 ] &&
-    [ "$(on vps cell consensus members 2>/dev/null | grep -cE ' (leader|voter) +answers ')" = 3 ]
+    [ "$(on vps cell consensus members 2>/dev/null | awk '$2 ~ /leader|voter/ { print $3 }' | xargs)" = "answers answers answers" ]
 }
 has_answered() {
   [ "$(wc -l <"$work/answered")" -ge "$1" ]

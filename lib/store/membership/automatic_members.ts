@@ -86,8 +86,10 @@ export class AutomaticMembers {
     if (removedFrom !== undefined && !await isAutomaticOn(removedFrom, service)) return;
     const request = await deploymentOn(agent, service);
     if (request === undefined || !this.#isLeading) return;
-    if ("add" in change) await this.#add(change.add, { ...request, env: this.env });
-    else await this.#remove(change.remove, removedFrom, members);
+    if ("remove" in change) return await this.#remove(change.remove, removedFrom, members);
+    await this.#add(change.add, { ...request, env: this.env });
+    // Until the replaced member is removed, the store needs all three of the others.
+    await this.#check();
   }
 
   /** All nodes are asked before the first gets a member: a store of two is worse than one of one. */
