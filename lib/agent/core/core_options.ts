@@ -27,8 +27,10 @@ export const SETTLE_MS = 100 * MS;
 export const PING_TIMEOUT_MS = 5 * SECOND;
 /** A worker ends by itself after its `drainTimeoutMs`. One that runs for this much longer hangs, and is killed. */
 export const EXIT_MS_MAX = 4 * SECOND;
-/** How long the event loop of an instance may be blocked before it counts as degraded. */
+/** An instance is degraded if two heartbeats in a row are later than this. */
 export const EVENT_LOOP_LAG_MS_MAX = 1 * SECOND;
+/** The limit for a single heartbeat. It is higher, because hosts pause their virtual machines for a second or two. */
+export const SINGLE_LAG_MS_MAX = 4 * SECOND;
 
 /** The timing options of a supervisor. The defaults suit one machine, from a small board up. */
 export interface CoreOptions {

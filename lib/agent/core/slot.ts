@@ -3,7 +3,14 @@ import { restartWaitMs } from "./backoff.ts";
 import { failuresAfter, isCrashLoop } from "./crash_loop.ts";
 import type { InstanceId } from "./effect.ts";
 import type { CallCounts } from "./error_rate.ts";
-import { type CoreOptions, DEFAULT_TIMEOUTS, EVENT_LOOP_LAG_MS_MAX, EXIT_MS_MAX, SETTLE_MS } from "./core_options.ts";
+import {
+  type CoreOptions,
+  DEFAULT_TIMEOUTS,
+  EVENT_LOOP_LAG_MS_MAX,
+  EXIT_MS_MAX,
+  SETTLE_MS,
+  SINGLE_LAG_MS_MAX,
+} from "./core_options.ts";
 import { Liveness } from "./liveness.ts";
 import type { SlotPhase } from "./slot_phase.ts";
 import type { StepContext } from "./step_context.ts";
@@ -237,10 +244,11 @@ export class Slot {
   }
 
   onHeartbeat(load: LoadReport, ageMs: number, { now }: StepContext): void {
+    const wasLate = (this.load?.eventLoopLagMs ?? 0) > EVENT_LOOP_LAG_MS_MAX;
     this.#onLoad(load, now);
     this.#liveness.onHeartbeat(now - ageMs);
     if (this.phase !== "up") return;
-    const isLate = load.eventLoopLagMs > EVENT_LOOP_LAG_MS_MAX;
+    const isLate = load.eventLoopLagMs > (wasLate ? EVENT_LOOP_LAG_MS_MAX : SINGLE_LAG_MS_MAX);
     this.reason = isLate ? `its event loop was blocked for ${Math.round(load.eventLoopLagMs)} ms` : undefined;
   }
 

@@ -219,10 +219,22 @@ test("an agent that was suspended just before a deadline hears what was said mea
   expect(harness.instances).toEqual(["1 up"]);
 });
 
-test("an instance whose event loop is blocked is degraded until it is not", () => {
+test("one late heartbeat degrades an instance only if it is very late", () => {
   const harness = new CoreHarness();
   harness.spec({});
   harness.up(1);
+  harness.beat(1, { eventLoopLagMs: 2_000 });
+  expect(harness.instances).toEqual(["1 up"]);
+  harness.beat(1);
+  harness.beat(1, { eventLoopLagMs: 5_000 });
+  expect(harness.instances).toEqual(["1 degraded: its event loop was blocked for 5000 ms"]);
+});
+
+test("an instance whose event loop is blocked twice in a row is degraded until it is not", () => {
+  const harness = new CoreHarness();
+  harness.spec({});
+  harness.up(1);
+  harness.beat(1, { eventLoopLagMs: 1_200 });
   harness.beat(1, { eventLoopLagMs: 1_500 });
   expect(harness.instances).toEqual(["1 degraded: its event loop was blocked for 1500 ms"]);
   expect(harness.core.service("hello")?.state).toBe("degraded");

@@ -11,6 +11,7 @@ import { EchoClient, QuicWorld } from "./quic_world.ts";
 const LOST = "127.0.0.2";
 /** Long enough for QUIC to send several refused packets again. */
 const CALLING_MS = 3 * SECOND;
+const TICK_MS = 20;
 
 function loseRoute(): void {
   const { success, stderr } = Bun.spawnSync(["ip", "route", "replace", "unreachable", `${LOST}/32`, "table", "local"]);
@@ -52,12 +53,14 @@ const CASES: { [name: string]: (world: QuicWorld) => Promise<EchoClient> } = {
 
 const world = await QuicWorld.create();
 const client = await CASES[process.argv[2]!]!(world);
+// Unlike the clock, a count of ticks leaves out the pauses of the whole machine.
+let elapsedMs = 0;
+setInterval(() => elapsedMs += TICK_MS, TICK_MS);
 let longestMs = 0;
-const startedAt = performance.now();
-for (let callId = 2; performance.now() - startedAt < CALLING_MS; callId++) {
-  const askedAt = performance.now();
+for (let callId = 2; elapsedMs < CALLING_MS; callId++) {
+  const askedAt = elapsedMs;
   await client.ask(callId);
-  longestMs = Math.max(longestMs, performance.now() - askedAt);
+  longestMs = Math.max(longestMs, elapsedMs - askedAt);
 }
 console.log(longestMs.toFixed(0));
 process.exit(0);
