@@ -46,10 +46,19 @@ test.each([...STEPS])("another node finishes the order of one that is lost after
   expect(world.orders).toHaveLength(fatal === "create" ? 2 : 1);
 });
 
+test("only one node orders when the authority is back", async () => {
+  const { world } = worldOf("ann", "bob", "cid");
+  world.isAuthorityAway = true;
+  await world.run(MINUTE);
+  world.isAuthorityAway = false;
+  await world.run(2 * HOUR, HOUR);
+  expect(world.orders).toHaveLength(1);
+});
+
 test("two orders at once do not spoil each other's challenge", async () => {
   const { world, ann, bob } = worldOf("ann", "bob");
   world.isAuthorityAway = true;
-  await world.run(MINUTE);
+  await world.run(10 * SECOND);
   world.isAuthorityAway = false;
   await world.run(2 * HOUR, HOUR);
   expect(world.orders.map(({ chain }) => chain !== undefined)).toEqual([true, true]);

@@ -137,6 +137,8 @@ export class Renewer {
     try {
       const accountKey = resumed?.accountKey ?? await this.#accountKey();
       orders = await this.options.authority.signIn(accountKey);
+      // The turns of all nodes have come during an outage, so they begin again.
+      if (this.#outage !== undefined) this.#waiting.sinceMs = this.options.steadyMs();
       // The authority's answer has corrected a wrong clock.
       if (!this.#isOwnTurn()) return void (this.#outage = undefined);
       const certificate = await this.#complete(orders, attempt, resumed ?? await this.#create(orders, accountKey));
