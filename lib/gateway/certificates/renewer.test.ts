@@ -58,8 +58,9 @@ test("only one node orders when the authority is back", async () => {
 test("two orders at once do not spoil each other's challenge", async () => {
   const { world, ann, bob } = worldOf("ann", "bob");
   world.isAuthorityAway = true;
-  await world.run(10 * SECOND);
-  world.isAuthorityAway = false;
+  await world.run(MINUTE);
+  [world.isAuthorityAway, world.isPartitioned] = [false, true];
+  world.onStep = () => world.isPartitioned = world.orders.length < 2;
   await world.run(2 * HOUR, HOUR);
   expect(world.orders.map(({ chain }) => chain !== undefined)).toEqual([true, true]);
   expect(ann.served).toEqual(bob.served);

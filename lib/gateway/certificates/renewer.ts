@@ -137,10 +137,8 @@ export class Renewer {
     try {
       const accountKey = resumed?.accountKey ?? await this.#accountKey();
       orders = await this.options.authority.signIn(accountKey);
-      // The turns of all nodes have come during an outage, so they begin again.
-      if (this.#outage !== undefined) this.#waiting.sinceMs = this.options.steadyMs();
       // The authority's answer has corrected a wrong clock.
-      if (!this.#isOwnTurn()) return void (this.#outage = undefined);
+      if (!this.#isOwnTurn() || (resumed === undefined && !await this.#claim())) return void (this.#outage = undefined);
       const certificate = await this.#complete(orders, attempt, resumed ?? await this.#create(orders, accountKey));
       await this.#share("issued", certificate);
       log(`${host} has a new certificate until ${timeText(certificate.notAfterMs)}`);
@@ -159,6 +157,14 @@ export class Renewer {
       log(`warn: ordering a certificate for ${host}: ${text}`);
     }
     this.#outage = undefined;
+  }
+
+  /** During an outage the turns of all nodes come. So a node rewrites the attempt, and orders only if its version stays the latest. */
+  async #claim(): Promise<boolean> {
+    const shared = this.#share("attempt", this.#attempt);
+    const version = this.#record("attempt")?.version;
+    await shared;
+    return this.#record("attempt")?.version === version;
   }
 
   async #create(orders: Orders, accountKey: string): Promise<Omit<OpenOrder, "node">> {
