@@ -1,11 +1,13 @@
-import { closeSync, constants, fdatasync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
+import { closeSync, constants, fdatasync, fstatSync, ftruncateSync, openSync, readSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
-import { MIB } from "../../base/mod.ts";
+import { KIB, MIB } from "../../base/mod.ts";
 import { syncPath } from "../../host/sys/mod.ts";
 import type { Position } from "../replication/mod.ts";
 
 /** A journal is emptied when it has reached this size. Its file stays, because overwriting syncs faster than appending. */
 const JOURNAL_BYTES = 16 * MIB;
+/** For the same reason, zeros are written ahead of the frames. */
+const GROWTH_BYTES = 256 * KIB;
 /** A frame begins with three u32: its CRC-32, and the lengths of its changes and of its position in JSON. */
 const HEAD_BYTES = 12;
 const FRAME_BYTES_MAX = 4 * MIB;
@@ -64,6 +66,9 @@ export class Journal implements Disposable {
     for (let at = 0; at < frame.length;) at += writeSync(this.#fd, frame, at, frame.length - at, this.#end.offset + at);
     this.#end = { offset: this.#end.offset + frame.length, crc };
     if (position === undefined) return;
+    if (fstatSync(this.#fd).size === this.#end.offset) {
+      writeSync(this.#fd, Buffer.alloc(GROWTH_BYTES), 0, GROWTH_BYTES, this.#end.offset);
+    }
     await this.#sync();
     this.#committed = this.#end;
   }
