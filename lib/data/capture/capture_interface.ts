@@ -25,6 +25,8 @@ export interface CaptureOptions {
   readonly known?: FileTable | undefined;
   /** Called within about a second of a change. */
   onChange(): void;
+  /** Hears what the capture does to the program's databases. */
+  readonly log?: (line: string) => void;
 }
 
 /** The changes that a program makes to its folder. */

@@ -1,23 +1,13 @@
 import { fstatSync } from "node:fs";
-import { GIB } from "../../base/mod.ts";
-import { type ByteRange, lockOn } from "../../host/sys/file_events/mod.ts";
+import { lockOn } from "../../host/sys/file_events/mod.ts";
 import { blockBytesOf, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
 import { readAt } from "./confined_folder.ts";
-import type { FileAccess } from "./file_access.ts";
+import { DATABASE_LOCK, HEADER, usesWal } from "./database_file.ts";
+import type { FileAccess, WalRemoval } from "./file_access.ts";
 import { type Contents, FileImage, UNKNOWN } from "./file_image.ts";
 import { JournalReader } from "./journal_reader.ts";
 import type { Steps } from "./steps.ts";
 import { WalReader } from "./wal_reader.ts";
-
-/** https://sqlite.org/fileformat.html#the_database_header */
-export const HEADER = { versions: 18, changeCounter: 24, pageCount: 28, validFor: 92, length: 100 } as const;
-/** The bytes of SQLite's SHARED and EXCLUSIVE locks. */
-export const DATABASE_LOCK: ByteRange = [GIB + 2, 510];
-
-/** Whether a file begins like a database. */
-export function isDatabase(fd: number | undefined): boolean {
-  return blockBytesOf(readAt(fd, 0, HEADER.length)) !== PLAIN_BLOCK_BYTES;
-}
 
 /** The committed pages of a database, from one gap to the next. */
 export class DatabaseImage extends FileImage {
@@ -116,6 +106,7 @@ export class DatabaseImage extends FileImage {
         [this.#explainedWrites, this.#readWalWrites] = [writes, walWrites];
         return true;
       }
+      if (wal === undefined) file.openWalEarly();
       const next = this.#openWal();
       const restarts = wal && next?.restartsSince(wal);
       const isFinished = restarts === 1 && (yield* wal!.finish(this));
@@ -129,8 +120,11 @@ export class DatabaseImage extends FileImage {
   }
 
   /** The last connection has closed. Only the log's pages are hashed again, in case it was deleted without a checkpoint. */
-  *#finishRemovedWal({ writes, walWrites }: NonNullable<FileAccess["atWalRemoval"]>): Steps<boolean> {
-    const wal = this.#wal;
+  *#finishRemovedWal({ writes, walWrites, writesBeforeWal }: WalRemoval): Steps<boolean> {
+    // A log that was never read has all commits if no checkpoint came before its last write.
+    const isWhole = this.file.hasEarlyWal && writesBeforeWal === this.#explainedWrites;
+    if (this.#wal === undefined) this.#readWalWrites = -1;
+    const wal = this.#wal ?? (isWhole ? this.#openWal() : undefined);
     if (wal !== undefined) {
       if (walWrites !== this.#readWalWrites && !(yield* wal.follow(this))) return false;
       [this.#wal, this.#explainedWrites, this.#knownBlocks] = [undefined, writes, 0];
@@ -152,7 +146,7 @@ export class DatabaseImage extends FileImage {
     if (lockOn(file.fd(), DATABASE_LOCK) !== "exclusive") return false;
     file.isUsedBySqlite = true;
     file.drain();
-    if (file.logFd("-journal") === undefined) return file.logFd("-wal") === undefined;
+    if (file.logFd("-journal") === undefined) return file.logFd("-wal") === undefined || !usesWal(file.fd());
     return JournalReader.open(() => file.logFd("-journal")) !== undefined;
   }
 }

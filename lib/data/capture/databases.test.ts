@@ -116,6 +116,30 @@ describe.skipIf(process.platform !== "linux")("capturing databases", () => {
     await folder.expectEqual(copy);
   });
 
+  test("with a connection for each request only the logs are read, and a checkpoint within one is noticed", async () => {
+    using folder = new CapturedFolder();
+    await using program = new SqlProcess(folder.at("a.db"));
+    await program.run(WAL, CREATE, "CREATE TABLE u(a)", rows(1100), "close");
+    const copy = folder.newCopy();
+    // Blocking keeps the capture from polling during the connection.
+    const request = async (sql: string): Promise<void> => {
+      const script = `const db = new (require("bun:sqlite").Database)("a.db"); db.run("${WAL}; ${sql}"); db.close()`;
+      expect(Bun.spawnSync([process.execPath, "-e", script], { cwd: folder.path }).success).toBe(true);
+      await copy.pull();
+    };
+    for (let count = 0; count < 7; count++) await request(ROW);
+    const before = bytesRead();
+    for (const sql of [ROW, COUNT, ROW]) await request(sql);
+    expect(bytesRead() - before).toBeLessThan(MIB);
+    for (const mode of ["PASSIVE", "TRUNCATE"]) {
+      await request(`INSERT INTO u VALUES (1); PRAGMA wal_checkpoint(${mode}); ${ROW}`);
+    }
+    expect(copy.query(`SELECT count(*), (${COUNT}) FROM u`)).toEqual([2, 1111]);
+    fs.renameSync(folder.at("a.db"), folder.at("b.db"));
+    await folder.expectEqual(copy);
+    expect(copy.paths).toEqual(["b.db"]);
+  });
+
   test("a reader that is slower than the program ends with a committed state", async () => {
     using folder = new CapturedFolder();
     await using program = new SqlProcess(folder.at("a.db"));

@@ -1,7 +1,8 @@
-import { close, closeSync, fstatSync } from "node:fs";
-import { MIB } from "../../base/mod.ts";
+import { close, closeSync, constants, fstatSync, openSync, unlinkSync } from "node:fs";
+import { MIB, tolerating } from "../../base/mod.ts";
 import { IN } from "../../host/sys/file_events/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
+import { usesWal } from "./database_file.ts";
 
 /** The events after which a name stands for another file, or for none. */
 export const NAME_EVENTS: number = IN.CREATE | IN.DELETE | IN.MOVED_FROM | IN.MOVED_TO;
@@ -22,6 +23,15 @@ export interface FileContext {
   drain(): void;
   /** Makes the readers and the next poll look at a path. */
   announce(path: string): void;
+  log(line: string): void;
+}
+
+/** A file's counts at the removal of its log. */
+export interface WalRemoval {
+  readonly writes: number;
+  readonly walWrites: number;
+  /** The writes to the main file that came before the last write to the log. */
+  readonly writesBeforeWal: number;
 }
 
 /** The path no longer leads to the file that was being read. */
@@ -41,7 +51,12 @@ export class FileAccess {
   walWrites = 0;
   walRemovals = 0;
   /** The counts when the log was first removed. The descriptor of that log stays until `forgetWal`. */
-  atWalRemoval: { readonly writes: number; readonly walWrites: number } | undefined;
+  atWalRemoval: WalRemoval | undefined;
+  /** Whether `openWalEarly` creates a missing log. SQLite ignores an empty one, and then uses it. */
+  createsWal = false;
+  /** Whether the log's descriptor is known to be from before `atWalRemoval`. */
+  hasEarlyWal = false;
+  #writesBeforeWal = -1;
   #fds: { [suffix in Suffix]?: number | undefined } = {};
 
   constructor(readonly context: FileContext, readonly path: string) {}
@@ -60,23 +75,40 @@ export class FileAccess {
     return this.#fds[suffix] ?? this.#open(suffix);
   }
 
+  /** Opens the log before it has commits, so that they can be read after the program has removed it. Throws FileReplaced. */
+  openWalEarly(): void {
+    if (this.hasEarlyWal) return;
+    if (this.createsWal && !this.context.hasProgramEnded) this.#createWal();
+    if (this.logFd("-wal") === undefined) return;
+    this.drain();
+    this.hasEarlyWal = this.atWalRemoval === undefined;
+  }
+
+  /** Removes the log that `openWalEarly` has created, if the database is gone. */
+  removeEmptyWal(): void {
+    const { path, context: { folder } } = this;
+    if (!this.createsWal || folder.stat(`${path}-wal`)?.size !== 0 || folder.stat(path) !== undefined) return;
+    folder.at(`${path}-wal`, unlinkSync);
+  }
+
   /** Brings the counts up to date. Throws FileReplaced. */
   drain(): void {
     this.context.drain();
     if (this.isReplaced) throw new FileReplaced();
   }
 
-  /** Takes an event of a file beside this one. Returns whether it can be part of a commit. */
+  /** Takes an event of a file beside this one. Returns whether the database has to be looked at. */
   onSideEvent(suffix: string, mask: number): boolean {
     if (suffix === "-journal") this.isUsedBySqlite = true;
     if (suffix === "-journal" && mask & NAME_EVENTS) this.#close(suffix);
     if (suffix !== "-wal") return suffix === "-journal";
     if (mask & (IN.DELETE | IN.MOVED_FROM | IN.MOVED_TO)) {
-      this.atWalRemoval ??= { writes: this.writes, walWrites: this.walWrites };
+      this.atWalRemoval ??= { writes: this.writes, walWrites: this.walWrites, writesBeforeWal: this.#writesBeforeWal };
       this.walRemovals++;
     }
-    if (!(mask & (IN.MODIFY | IN.MOVED_TO))) return false;
+    if (!(mask & (IN.MODIFY | IN.MOVED_TO))) return this.createsWal && (mask & IN.DELETE) !== 0;
     this.walWrites++;
+    this.#writesBeforeWal = this.writes;
     return true;
   }
 
@@ -97,6 +129,17 @@ export class FileAccess {
     this.context.opened.delete(this);
   }
 
+  #createWal(): void {
+    const { uid, mode } = fstatSync(this.fd());
+    if (uid !== process.getuid!() || !usesWal(this.fd())) return;
+    const create = (location: string): void =>
+      closeSync(openSync(location, constants.O_CREAT | constants.O_EXCL, mode & 0o666));
+    tolerating(
+      ["EEXIST", "EACCES", "ENOSPC", "EDQUOT", "EROFS"],
+      () => this.context.folder.at(`${this.path}-wal`, create),
+    );
+  }
+
   #open(suffix: Suffix): number | undefined {
     const { opened, folder } = this.context;
     opened.delete(this);
@@ -108,6 +151,7 @@ export class FileAccess {
     const fd = this.#fds[suffix];
     if (fd === undefined) return;
     this.#fds[suffix] = undefined;
+    if (suffix === "-wal") this.hasEarlyWal = false;
     // The last close of a deleted file frees its blocks, which takes long.
     const { nlink, size } = fstatSync(fd);
     if (nlink === 0 && size > MIB) close(fd, () => {});

@@ -6,7 +6,7 @@ import { folderEntries, lockOn } from "../../host/sys/file_events/mod.ts";
 import { blockBytesOf } from "../changes/mod.ts";
 import { databaseOf, SIDE_SUFFIXES } from "../watch/mod.ts";
 import { ConfinedFolder, readAt } from "./confined_folder.ts";
-import { DATABASE_LOCK, HEADER, isDatabase } from "./database_image.ts";
+import { DATABASE_LOCK, HEADER, isDatabase } from "./database_file.ts";
 import { syncWithin } from "./disk_sync.ts";
 import { JournalReader } from "./journal_reader.ts";
 import { runSteps, type Steps } from "./steps.ts";

@@ -1,46 +1,51 @@
-import { closeSync, constants, openSync, type Stats, unlinkSync, writeSync } from "node:fs";
+import { closeSync, constants, openSync, writeSync } from "node:fs";
 import { KIB, MIB, SECOND, tolerating } from "../../base/mod.ts";
-import { type ByteRange, lockOn, tryLockShared } from "../../host/sys/file_events/mod.ts";
+import { type ByteRange, lockOn, tryLeaseShared, tryLockShared } from "../../host/sys/file_events/mod.ts";
 import { readAt } from "./confined_folder.ts";
-import { DATABASE_LOCK, HEADER, isDatabase } from "./database_image.ts";
+import { DATABASE_LOCK, HEADER, isDatabase, RESERVED_LOCK, usesWal, WAL_VERSION } from "./database_file.ts";
 import type { FileAccess } from "./file_access.ts";
+import { OrphanedLog } from "./orphaned_log.ts";
 import type { Steps } from "./steps.ts";
 
 /** https://sqlite.org/walformat.html#wal_locks */
 const BACKFILL_LOCK: ByteRange = [123, 1];
-const CONNECTION_LOCK: ByteRange = [128, 1];
-const WAL_VERSION = 2;
+const LEASE = "lease";
 /** Hashing a smaller database takes less time than a commit. */
-const SWITCH_BYTES_MIN = 256 * KIB;
-const SWITCH_AFTER_BYTES = 16 * MIB;
-const KEEP_OPEN_BYTES_MIN = 16 * MIB;
-const KEEP_OPEN_AFTER_BYTES = 512 * MIB;
-const KEEP_OPEN_IDLE_MS = 2 * SECOND;
+const COSTLY_BYTES_MIN = 256 * KIB;
+const COSTLY_TOTAL_BYTES = 16 * MIB;
 const GAPS_MIN = 4;
 /** After so many failed attempts in a row, the program writes faster than the file can be hashed. */
 const STARVED_ATTEMPTS = 16;
-const CHECKPOINT_DELAY_MS = 50;
+/** The time for the readers to copy the pages that have been hashed. */
+const HOLD_AFTER_HASH_MS = 50;
+const LEASE_TRY_MS = 20;
+/** A worker that blocks for much longer counts as hung. */
+const LEASE_MS_MAX = 3 * SECOND;
+const GUARD_MS = 10 * SECOND;
+/** After a connection has closed, the next one is expected for this long. */
+const RECONNECT_MS = 2 * SECOND;
 
 /**
- * Acts on a database whose gaps cost too much. Others are never touched, and no measure takes a write lock.
+ * Acts on a database whose gaps cost too much. No measure takes a write lock, or keeps the last connection from moving its log into
+ * the main file: a program may rename or replace that file at once.
  * - With a rollback journal each commit is a gap, so the database is switched to WAL.
- * - With a connection for each request, each close deletes the log. So the locks of an idle connection are held while that goes on.
- * - If the log restarts faster than it is read, checkpoints are held off like by a reader, until the file has been hashed.
+ * - With a connection for each request, each close deletes the log. So the next log is created and opened ahead of the program.
+ * - If logs still end before they are read, checkpoints and new connections wait until the file has been hashed.
  */
 export class GapControl {
-  /** Of the gaps since the last measure. With WAL, a pause also resets them. */
+  /** Defined once Cell has switched the database to WAL. */
+  orphanedLog: OrphanedLog | undefined;
+  /** Of the gaps in the present journal mode. */
   #cost = { gaps: 0, bytes: 0, walRemovals: 0 };
-  #lastGapMs = 0;
   #wasWal = false;
   /** The program sets the journal mode back, which fails beside another connection. */
   #hasLeftWal = false;
-  readonly #locks = new Map<ByteRange, number>();
-  /** The log as it was last seen while the database was kept open. */
-  #keptLog: Stats | undefined;
-  #keptAtRemovals = 0;
-  #walWrites = 0;
-  #writtenAtMs = 0;
+  readonly #locks = new Map<ByteRange | typeof LEASE, number>();
+  #walRemovals = 0;
+  #walRemovedAtMs = -Infinity;
   #hashedAtMs = 0;
+  #leasedAtMs = 0;
+  #guard: { readonly walRemovals: number; readonly untilMs: number } | undefined;
 
   constructor(private readonly file: FileAccess) {}
 
@@ -48,27 +53,26 @@ export class GapControl {
   *onGap(size: number, failures: number): Steps {
     const { file } = this;
     if (file.context.hasProgramEnded || !isDatabase(file.fd())) return;
-    const isWal = readAt(file.fd(), HEADER.versions, 1)[0] === WAL_VERSION;
-    if (isWal !== this.#wasWal || (isWal && failures === 0 && performance.now() - this.#lastGapMs > 10 * SECOND)) {
-      this.#resetCost();
-    }
+    const isWal = usesWal(file.fd());
+    if (isWal !== this.#wasWal) this.#cost = { gaps: 0, bytes: 0, walRemovals: file.walRemovals };
     this.#hasLeftWal ||= this.#wasWal && !isWal && file.walRemovals > 0;
-    [this.#wasWal, this.#lastGapMs] = [isWal, performance.now()];
+    this.#wasWal = isWal;
     const cost = this.#cost;
     cost.gaps++;
     cost.bytes += size;
+    const isCostly = size >= COSTLY_BYTES_MIN && cost.gaps >= GAPS_MIN && cost.bytes >= COSTLY_TOTAL_BYTES;
     const isStarved = failures >= STARVED_ATTEMPTS;
+    const reconnects = isWal && file.walRemovals - cost.walRemovals >= GAPS_MIN;
+    file.createsWal = reconnects && isCostly && !this.#hasLeftWal;
     if (!isWal) {
-      const isCostly = size >= SWITCH_BYTES_MIN && cost.gaps >= GAPS_MIN && cost.bytes >= SWITCH_AFTER_BYTES;
+      this.release();
       file.isUsedBySqlite ||= lockOn(file.fd(), DATABASE_LOCK) !== undefined;
       if (file.isUsedBySqlite && ((isCostly && !this.#hasLeftWal) || isStarved)) yield* this.#switchToWal(isStarved);
-    } else if (file.walRemovals - cost.walRemovals >= GAPS_MIN) {
-      const isCostly = size >= KEEP_OPEN_BYTES_MIN && cost.gaps >= GAPS_MIN && cost.bytes >= KEEP_OPEN_AFTER_BYTES;
-      if ((isCostly || isStarved) && !this.#hasLeftWal) this.#keepOpen();
     } else if (failures >= GAPS_MIN) {
+      this.#hashedAtMs = Infinity;
       this.#unlock(BACKFILL_LOCK);
       this.#lock("-shm", BACKFILL_LOCK);
-      this.#hashedAtMs = Infinity;
+      if (reconnects) yield* this.#delayConnections();
     }
   }
 
@@ -77,46 +81,28 @@ export class GapControl {
     this.#hashedAtMs = Math.min(this.#hashedAtMs, performance.now());
   }
 
-  /** Releases the locks that are no longer needed. Returns whether any is left. */
+  /** Releases the locks that are no longer needed. Returns whether the database has to be polled again soon. */
   tick(): boolean {
-    const nowMs = performance.now();
-    if (this.file.walWrites !== this.#walWrites) [this.#walWrites, this.#writtenAtMs] = [this.file.walWrites, nowMs];
-    if (this.#locks.has(DATABASE_LOCK)) this.#keptLog = this.file.context.folder.stat(`${this.file.path}-wal`);
-    if (nowMs - this.#hashedAtMs > CHECKPOINT_DELAY_MS) this.#unlock(BACKFILL_LOCK);
-    if (nowMs - this.#writtenAtMs > KEEP_OPEN_IDLE_MS) this.release();
-    // Without this lock each connection would rebuild `-shm`, and the log would never restart.
-    if (this.#locks.has(DATABASE_LOCK)) this.#lock("-shm", CONNECTION_LOCK);
-    return this.#locks.size > 0;
+    const [{ walRemovals, createsWal }, nowMs] = [this.file, performance.now()];
+    if (walRemovals !== this.#walRemovals) [this.#walRemovals, this.#walRemovedAtMs] = [walRemovals, nowMs];
+    const isHashed = nowMs - this.#hashedAtMs > HOLD_AFTER_HASH_MS;
+    if (isHashed) this.#unlock(BACKFILL_LOCK);
+    if (isHashed || nowMs - this.#leasedAtMs > LEASE_MS_MAX) this.#unlock(LEASE);
+    this.#guardSwitch();
+    this.orphanedLog?.observe();
+    return this.#locks.size > 0 || (createsWal && nowMs - this.#walRemovedAtMs < RECONNECT_MS);
   }
 
   release(): void {
-    for (const range of [BACKFILL_LOCK, CONNECTION_LOCK, DATABASE_LOCK]) this.#unlock(range);
+    this.#guard = undefined;
+    for (const lock of this.#locks.keys()) this.#unlock(lock);
   }
 
-  /**
-   * The main file was deleted or replaced. SQLite would apply the log that was kept to the next file of this name. A log stays if it
-   * may belong to that file: if it has changed, or the file is in use.
-   */
-  removeKeptLog(): void {
-    const [{ path, walRemovals, context: { folder } }, kept] = [this.file, this.#keptLog];
-    if (kept === undefined || walRemovals !== this.#keptAtRemovals) return;
-    const fd = folder.openFile(path);
-    try {
-      const log = folder.stat(`${path}-wal`);
-      if (log?.ino !== kept.ino || log.ctimeMs !== kept.ctimeMs) return;
-      if (fd !== undefined && lockOn(fd, DATABASE_LOCK) !== undefined) return;
-      // The next connection rebuilds `-shm`.
-      this.release();
-      folder.at(`${path}-wal`, unlinkSync);
-    } finally {
-      if (fd !== undefined) closeSync(fd);
-    }
-  }
-
-  #keepOpen(): void {
-    this.#keptAtRemovals = this.file.walRemovals;
-    this.#writtenAtMs = performance.now();
-    if (this.#lock("", DATABASE_LOCK)) this.#resetCost();
+  /** The kernel grants the lease between two connections. The next one then waits in `open`, and gets no SQLITE_BUSY. */
+  *#delayConnections(): Steps {
+    if (this.#locks.has(LEASE)) return;
+    this.#leasedAtMs = performance.now();
+    while (!this.#lock("", LEASE) && performance.now() - this.#leasedAtMs < LEASE_TRY_MS) yield;
   }
 
   /** Changes the header as `PRAGMA journal_mode=WAL` does. A transaction that overwrites it only undoes the switch. */
@@ -142,32 +128,41 @@ export class GapControl {
     } finally {
       closeSync(fd);
     }
-    // A transaction may have read the old header just now. It must not write to the main file once another one uses a log.
-    for (
-      const endMs = performance.now() + SECOND;
-      performance.now() < endMs && lockOn(file.fd(), DATABASE_LOCK) === "shared";
-      yield
-    ) {
-      if (file.context.folder.stat(`${file.path}-wal`) !== undefined) return this.#keepOpen();
+    const isFirst = this.orphanedLog === undefined;
+    this.orphanedLog ??= new OrphanedLog(file.context.folder, file.path);
+    const [{ walRemovals }, endMs] = [file, performance.now() + SECOND];
+    for (; !this.#guard && performance.now() < endMs && lockOn(file.fd(), DATABASE_LOCK) === "shared"; yield) {
+      if (file.context.folder.stat(`${file.path}-shm`) === undefined) continue;
+      this.#guard = { walRemovals, untilMs: performance.now() + GUARD_MS };
+      this.#guardSwitch();
     }
+    if (isFirst) file.context.log(`switching ${JSON.stringify(file.path)} to WAL, so that only its changes are read`);
   }
 
-  #resetCost(): void {
-    this.#cost = { gaps: 0, bytes: 0, walRemovals: this.file.walRemovals };
+  /**
+   * A transaction may have read the old header just before the switch. It must not write to the main file once another one uses a log.
+   * Only such a transaction needs the RESERVED lock. If it has that already, a SHARED lock stops its commit.
+   */
+  #guardSwitch(): void {
+    if (this.#guard === undefined) return;
+    // A log is removed only when no other transaction is open.
+    if (this.file.walRemovals !== this.#guard.walRemovals || performance.now() > this.#guard.untilMs) this.release();
+    else if (this.#lock("", RESERVED_LOCK)) this.#unlock(DATABASE_LOCK);
+    else this.#lock("", DATABASE_LOCK);
   }
 
-  #lock(suffix: string, range: ByteRange): boolean {
-    if (this.#locks.has(range)) return true;
+  #lock(suffix: string, lock: ByteRange | typeof LEASE): boolean {
+    if (this.#locks.has(lock)) return true;
     const fd = this.file.isReplaced ? undefined : this.file.context.folder.openFile(this.file.path + suffix);
     if (fd === undefined) return false;
-    if (tryLockShared(fd, range)) this.#locks.set(range, fd);
+    if (lock === LEASE ? tryLeaseShared(fd) : tryLockShared(fd, lock)) this.#locks.set(lock, fd);
     else closeSync(fd);
     this.file.context.announce(this.file.path);
-    return this.#locks.has(range);
+    return this.#locks.has(lock);
   }
 
-  #unlock(range: ByteRange): void {
-    const fd = this.#locks.get(range);
-    if (this.#locks.delete(range)) closeSync(fd!);
+  #unlock(lock: ByteRange | typeof LEASE): void {
+    const fd = this.#locks.get(lock);
+    if (this.#locks.delete(lock)) closeSync(fd!);
   }
 }

@@ -3,7 +3,7 @@ import { orElse, SECOND } from "../../base/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import type { Capture, CaptureOptions, ChangeReader, UnprotectedFile } from "./capture_interface.ts";
 import { ConfinedFolder } from "./confined_folder.ts";
-import { isDatabase } from "./database_image.ts";
+import { isDatabase } from "./database_file.ts";
 import { DiskSync } from "./disk_sync.ts";
 import { FolderReader } from "./folder_reader.ts";
 import { runSteps, type Steps } from "./steps.ts";
@@ -21,7 +21,7 @@ const REWATCH_MS = 60 * SECOND;
 export function openCapture(folder: string, options: CaptureOptions): Capture {
   const confined = new ConfinedFolder(folder);
   try {
-    return new FolderCapture(new TrackedFolder(confined, () => options.exclude(), options.known), options);
+    return new FolderCapture(new TrackedFolder(confined, () => options.exclude(), options.known, options.log), options);
   } catch (error) {
     confined[Symbol.dispose]();
     throw error;
@@ -100,7 +100,7 @@ class FolderCapture implements Capture, PathListener {
     // The next read meets the same error, and has a caller to tell.
     await runSteps(this.#keepUp()).catch(() => this.#hasChanged = true);
     if (this.#isClosed) return;
-    this.#schedule(this.#events === tracked.events ? 1.5 * this.#pollMs : POLL_MS_MIN);
+    this.#schedule(this.#events === tracked.events && this.#active.size === 0 ? 1.5 * this.#pollMs : POLL_MS_MIN);
     this.#events = tracked.events;
     if ((!this.#hasChanged && this.#overflows === tracked.overflows) || !this.#isDue("notify", NOTIFY_MS)) return;
     [this.#hasChanged, this.#overflows] = [false, tracked.overflows];
@@ -123,7 +123,9 @@ class FolderCapture implements Capture, PathListener {
     if (!this.#isDue("review", REVIEW_MS)) return;
     for (const file of [...tracked.unsettled]) yield orElse(() => void this.#review(file), undefined);
     // A deleted file takes up space for as long as it is open.
-    for (const file of tracked.opened) if (file.isReplaced || file.atWalRemoval !== undefined) file.close();
+    for (const file of tracked.opened) {
+      if (file.isReplaced || (file.atWalRemoval !== undefined && !file.createsWal)) file.close();
+    }
   }
 
   /** The end of a lock has no event, and a close may have one under another name. */

@@ -3,7 +3,7 @@ import { CellError, errorCode, MIB, SECOND, tolerating } from "../../base/mod.ts
 import { type Change, isCellFile, isInnerPath, PLAIN_BLOCK_BYTES, type TableEntry } from "../changes/mod.ts";
 import { databaseOf, SIDE_SUFFIXES } from "../watch/mod.ts";
 import type { ChangeQueue } from "./change_queue.ts";
-import { isDatabase } from "./database_image.ts";
+import { isDatabase } from "./database_file.ts";
 import { FileReplaced } from "./file_access.ts";
 import { type FileImage, FileTooLarge } from "./file_image.ts";
 import { PAUSE, type Steps } from "./steps.ts";

@@ -33,7 +33,7 @@ describe.skipIf(process.platform !== "linux")("the capture's safeguards", () => 
     expect(fs.readFileSync(folder.at("a.db")).equals(serialized())).toBe(true);
   });
 
-  test.each(["replaced", "deleted", "renamed"])("a kept log is removed only with its database: %s", async (how) => {
+  test("after each close the main file has all commits, however costly the gaps are", async () => {
     using folder = new CapturedFolder();
     await using program = new SqlProcess(folder.at("a.db"));
     await program.run("PRAGMA synchronous=OFF; PRAGMA journal_mode=WAL; CREATE TABLE t(a)");
@@ -42,18 +42,38 @@ describe.skipIf(process.platform !== "linux")("the capture's safeguards", () => 
     const control = file.gapControl = new GapControl(file);
     await costlyGaps(control);
     file.walRemovals += 4;
-    await costlyGaps(control);
+    await runSteps(control.onGap(GIB, 100));
     await program.run("close");
-    control.tick();
-    expect(fs.existsSync(folder.at("a.db-wal"))).toBe(true);
-    folder.write("b.db", serialized());
-    if (how === "replaced") fs.renameSync(folder.at("b.db"), folder.at("a.db"));
-    else if (how === "renamed") fs.renameSync(folder.at("a.db"), folder.at("b.db"));
-    else fs.rmSync(folder.at("a.db"));
-    tracked.drain();
-    expect(fs.existsSync(folder.at("a.db-wal"))).toBe(how === "renamed");
-    if (how === "replaced") await program.run("SELECT * FROM fresh");
+    fs.renameSync(folder.at("a.db"), folder.at("b.db"));
+    await using reader = new SqlProcess(folder.at("b.db"));
+    await reader.run("SELECT * FROM t");
   });
+
+  test.each(["replaced", "deleted", "renamed"])(
+    "the log of a switched database that was never closed is %s with it",
+    async (how) => {
+      using folder = new CapturedFolder();
+      folder.write("a.db", serialized());
+      using tracked = track(folder);
+      const file = Object.assign(tracked.track("a.db"), { isUsedBySqlite: true });
+      const control = file.gapControl = new GapControl(file);
+      await costlyGaps(control);
+      {
+        await using program = new SqlProcess(folder.at("a.db"));
+        await program.run("PRAGMA synchronous=OFF; ALTER TABLE fresh RENAME TO t");
+      }
+      control.tick();
+      expect(fs.existsSync(folder.at("a.db-wal"))).toBe(true);
+      folder.write("b.db", serialized());
+      if (how === "replaced") fs.renameSync(folder.at("b.db"), folder.at("a.db"));
+      else if (how === "renamed") fs.renameSync(folder.at("a.db"), folder.at("b.db"));
+      else fs.rmSync(folder.at("a.db"));
+      tracked.drain();
+      expect(fs.existsSync(folder.at("a.db-wal"))).toBe(false);
+      await using next = new SqlProcess(folder.at(how === "replaced" ? "a.db" : "b.db"));
+      await next.run(`SELECT * FROM ${how === "renamed" ? "t" : "fresh"}`);
+    },
+  );
 
   test("a database that has left WAL is not switched again for its cost", async () => {
     using folder = new CapturedFolder();

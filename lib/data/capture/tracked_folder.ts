@@ -1,4 +1,4 @@
-import { CellError, orElse, setBounded } from "../../base/mod.ts";
+import { CellError, orElse, setBounded, toCellError } from "../../base/mod.ts";
 import { IN } from "../../host/sys/file_events/mod.ts";
 import { type FileTable, isInnerPath } from "../changes/mod.ts";
 import { databaseOf, FolderWatch, FOUND, PathFilter, SIDE_SUFFIXES } from "../watch/mod.ts";
@@ -7,7 +7,6 @@ import { type FileAccess, type FileContext, NAME_EVENTS } from "./file_access.ts
 import type { Contents } from "./file_image.ts";
 import type { Steps } from "./steps.ts";
 import { TrackedFile } from "./tracked_file.ts";
-import type { WriterState } from "./writer_state.ts";
 
 /** The times of files lag behind the clock by up to one tick of the kernel. */
 const CLOCK_TICK_MS = 10;
@@ -41,13 +40,14 @@ export class TrackedFolder implements FileContext, Disposable {
   readonly #known = new Map<string, Contents & { readonly atMs: number; readonly inode?: number | undefined }>();
   readonly #byInode = new Map<number, TrackedFile[]>();
   /** The first halves of renames, by cookie. */
-  readonly #renamed = new Map<number, { readonly path: string; readonly writer: WriterState | undefined }>();
+  readonly #renamed = new Map<number, { readonly path: string; readonly file: TrackedFile | undefined }>();
   #isStarting = true;
 
   constructor(
     readonly folder: ConfinedFolder,
     private readonly exclude: () => readonly string[],
     known: FileTable | undefined,
+    readonly log: (line: string) => void = () => {},
   ) {
     const atMs = Date.now();
     for (const entry of known?.entries.values() ?? []) {
@@ -191,7 +191,15 @@ export class TrackedFolder implements FileContext, Disposable {
 
   #onNameEvent(path: string, mask: number, cookie: number): void {
     const before = this.files.get(path);
-    if (mask & (IN.DELETE | IN.MOVED_TO)) orElse(() => before?.gapControl?.removeKeptLog(), undefined);
+    const source = mask & IN.MOVED_TO ? this.#renamed.get(cookie) : undefined;
+    if (source !== undefined) this.#renamed.delete(cookie);
+    try {
+      if (mask & (IN.DELETE | IN.MOVED_TO)) before?.gapControl?.orphanedLog?.remove();
+      source?.file?.gapControl?.orphanedLog?.moveTo(path);
+      before?.removeEmptyWal();
+    } catch (error) {
+      this.log(`warn: ${JSON.stringify(path)} was renamed or replaced without its log: ${toCellError(error).message}`);
+    }
     const gone = before === undefined ? [] : [before];
     if (mask & IN.ISDIR && mask & (IN.MOVED_FROM | IN.MOVED_TO)) {
       // The files of a renamed folder keep their times.
@@ -205,11 +213,10 @@ export class TrackedFolder implements FileContext, Disposable {
     }
     if (mask & IN.DELETE) this.deletedAtMs = performance.now();
     if (mask & IN.MOVED_FROM) {
-      setBounded(this.#renamed, cookie, { path, writer: before?.writer }, CONCURRENT_RENAMES_MAX);
+      setBounded(this.#renamed, cookie, { path, file: before }, CONCURRENT_RENAMES_MAX);
     }
     if (mask & (IN.CREATE | IN.MOVED_TO)) this.track(path).onEvent(mask);
-    const source = mask & IN.MOVED_TO ? this.#renamed.get(cookie) : undefined;
-    if (source?.writer !== undefined) this.track(path).writer = source.writer;
+    if (source?.file !== undefined) this.track(path).writer = source.file.writer;
     if (source !== undefined) {
       for (const listener of this.listeners) listener.onRename?.(source.path, path, (mask & IN.ISDIR) !== 0);
     }

@@ -153,8 +153,8 @@ export class FolderCopy implements CopyDisk {
       if (!this.isIntact() || this.#stored!.id !== state.id) throw new CellError("DATA_LOSS", "its copy is damaged");
       this.#write(state);
       rmSync(join(this.options.metaFolder, "journal"), { force: true });
-      const { folder, exclude } = this.options;
-      return { checksum: known?.checksum ?? "", capture: openCapture(folder, { exclude, known, onChange }) };
+      const { folder, exclude, log } = this.options;
+      return { checksum: known?.checksum ?? "", capture: openCapture(folder, { exclude, known, onChange, log }) };
     });
   }
 

@@ -1,4 +1,11 @@
 /** What other processes do to files, on Linux: their changes, their locks, and whether they have a file open for writing. */
 export { folderEntries, type FolderEntry } from "./folder_entries.ts";
 export { IN, Inotify } from "./inotify.ts";
-export { awaitRunningWrite, type ByteRange, isOpenForWriting, lockOn, tryLockShared } from "./other_writers.ts";
+export {
+  awaitRunningWrite,
+  type ByteRange,
+  isOpenForWriting,
+  lockOn,
+  tryLeaseShared,
+  tryLockShared,
+} from "./other_writers.ts";

@@ -24,6 +24,14 @@ export function tryLockShared(fd: number, range: ByteRange): boolean {
   return fileFunctions().fcntl(fd, F_OFD_SETLK, flock(F_RDLCK, range)) === 0;
 }
 
+/** Takes a read lease, unless the file is open for writing. Until `fd` is closed, a process that opens it for writing waits. */
+export function tryLeaseShared(fd: number): boolean {
+  const { fcntl } = fileFunctions();
+  // A broken lease sends SIGIO, which would end this process. SIGURG is ignored.
+  fcntl(fd, F_SETSIG, SIGURG);
+  return fcntl(fd, F_SETLEASE, F_RDLCK) === 0;
+}
+
 /**
  * Whether any process has the file open or mapped for writing; undefined if the kernel does not tell, as for another user's file.
  * If none has, this call holds a lease for a microsecond, in which an open for writing with O_NONBLOCK fails. So do not ask about
@@ -31,9 +39,7 @@ export function tryLockShared(fd: number, range: ByteRange): boolean {
  */
 export function isOpenForWriting(fd: number): boolean | undefined {
   const { fcntl, errno } = fileFunctions();
-  // A broken lease sends SIGIO, which would end this process. SIGURG is ignored.
-  fcntl(fd, F_SETSIG, SIGURG);
-  if (fcntl(fd, F_SETLEASE, F_RDLCK) < 0) return errno() === EAGAIN ? true : undefined;
+  if (!tryLeaseShared(fd)) return errno() === EAGAIN ? true : undefined;
   fcntl(fd, F_SETLEASE, F_UNLCK);
   return false;
 }
