@@ -1,5 +1,5 @@
 import { expect } from "bun:test";
-import type { ClusterNode } from "../../../harness/mod.ts";
+import { type ClusterNode, until } from "../../../harness/mod.ts";
 import type { StoredThing } from "./check_interface.ts";
 
 const NOTES = `
@@ -18,8 +18,12 @@ export function read(): { owner: string; city: string; rows: string[]; last: str
 `;
 const READ = { owner: "Ada = 1 ü", city: "Bern", rows: ["one", "two"], last: "two" };
 
-async function statusOf(node: ClusterNode): Promise<unknown> {
-  return (await node.status()).services.find(({ name }) => name === "notes");
+/** A released agent calls a service degraded for some seconds after a pause of the machine. */
+function statusOf(node: ClusterNode): Promise<unknown> {
+  return until(async () => {
+    const { services } = await node.status();
+    return services.find(({ name, state }) => name === "notes" && state !== "degraded");
+  }, "notes not to be degraded");
 }
 
 /** `state.db`, `packages/` and `data/`. */
