@@ -11,7 +11,7 @@ const OPEN_FILES_MAX = 64;
 
 type Suffix = "" | "-wal" | "-journal";
 
-/** What the files of a capture share. */
+/** The state that the files of a capture share. */
 export interface FileContext {
   readonly folder: ConfinedFolder;
   /** The files that have descriptors, the oldest first. */

@@ -9,7 +9,7 @@ const SLICE_MS = 2;
 export class TimeSlice {
   #endMs = performance.now() + SLICE_MS;
 
-  /** What to wait for after a step, if anything. */
+  /** The promise to await after a step; undefined while the slice lasts. */
   after(step: typeof PAUSE | undefined | void): Promise<unknown> | undefined {
     if (step !== PAUSE && performance.now() < this.#endMs) return undefined;
     return (step === PAUSE ? Bun.sleep(1) : new Promise(setImmediate)).then(() =>

@@ -16,7 +16,7 @@ export interface FileEntry extends Extract<Change, { kind: "file" }> {
   sum: bigint;
 }
 
-/** What a table knows of a path. */
+/** A table's entry for one path. */
 export type TableEntry = FileEntry | Extract<Change, { kind: "link" }> | {
   readonly kind: "folder";
   readonly path: string;

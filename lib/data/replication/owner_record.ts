@@ -43,7 +43,7 @@ export interface Position {
   readonly checksum: string;
 }
 
-/** What a node stores about its own copy. */
+/** The stored state of a node's own copy. */
 export interface CopyState extends Pick<OwnerRecord, "dataId" | "history" | "epoch"> {
   readonly id: string;
   /** The highest fence of the lease that it knows. */

@@ -16,7 +16,7 @@ const VERIFY_MS = 1 * DAY;
 /** Sending a whole folder may take so long. */
 const TRANSFER_MS_MAX = 1 * HOUR;
 
-/** What placement says of a service on this node. "unused": no release has the table any more. */
+/** The placement of a service on this node. "unused": no release has the table any more. */
 export type Placement = "chosen" | "elsewhere" | "unused";
 
 /**
@@ -62,7 +62,7 @@ export class Replica {
     return this.#placement === "chosen" && !this.#isVerified;
   }
 
-  /** What gossip tells placement. It may be outdated, so it decides nothing. */
+  /** The hint that gossip carries for placement. It may be outdated, so it decides nothing. */
   get hint(): { epoch: number; state: "owner" | "ready" | "behind" | "detached" } | undefined {
     const { id, role, epoch = 0 } = this.ports.disk.state ?? {};
     if (role === undefined) return undefined;

@@ -36,7 +36,7 @@ export interface PublicNodeOptions extends Pick<RenewerOptions, "nodeId" | "remo
   wallMs(): number;
 }
 
-/** What follows from the sites and the records. `inputs` changes with either. */
+/** The state derived from the sites and the records. `inputs` changes with either. */
 interface View {
   readonly inputs: string;
   readonly hosts: readonly HostCertificate[];

@@ -8,7 +8,7 @@ import { scoreOf } from "./placement.ts";
 import type { SizeRecord } from "./record_types.ts";
 import type { DesiredState, Plan, PlanContext, Report } from "./service_plan.ts";
 
-/** What the hints say of a service whose data is copied. */
+/** The placement of a service with `[cell.data]`, computed from the nodes' hints. */
 export interface CopyPlan {
   /** The live nodes whose copies may run the service, the best first. Without one, the service waits. */
   readonly candidates: readonly MemberNode[];

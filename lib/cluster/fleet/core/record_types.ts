@@ -125,7 +125,7 @@ export interface Attempt {
   readonly reason: string;
 }
 
-/** What a node believes of its copy of a service's data. It guides placement; the store decides. */
+/** A node's report on its copy of a service's data. Placement uses it, but only the store decides ownership. */
 export interface CopyHint {
   /** A whole number up to 2^53. */
   readonly epoch: number;

@@ -4,7 +4,7 @@ import type { CopyState, Position } from "../owner_record.ts";
 import type { CopyDisk } from "../ports.ts";
 import type { World } from "./world.ts";
 
-/** What a machine has on its disk. A row is an empty folder, so that tables and checksums are the real ones. */
+/** The contents of a machine's disk. A row is an empty folder, so that tables and checksums are the real ones. */
 export class Platter {
   state: CopyState | undefined;
   /** As a program sees them. */
