@@ -25,7 +25,7 @@ export interface CaptureOptions {
   readonly known?: FileTable | undefined;
   /** Called within about a second of a change. */
   onChange(): void;
-  /** Hears what the capture does to the program's databases. */
+  /** Logs the capture's changes to databases. */
   readonly log?: (line: string) => void;
 }
 

@@ -21,6 +21,8 @@ const HOLD_AFTER_HASH_MS = 50;
 const LEASE_TRY_MS = 20;
 /** A worker that blocks for much longer counts as hung. */
 const LEASE_MS_MAX = 3 * SECOND;
+/** After a lease that was too short, the program runs undisturbed for this long. */
+const LEASE_PAUSE_MS = 30 * SECOND;
 const GUARD_MS = 10 * SECOND;
 /** After a connection has closed, the next one is expected for this long. */
 const RECONNECT_MS = 2 * SECOND;
@@ -45,6 +47,7 @@ export class GapControl {
   #walRemovedAtMs = -Infinity;
   #hashedAtMs = 0;
   #leasedAtMs = 0;
+  #leaseExpiredAtMs = -Infinity;
   #guard: { readonly walRemovals: number; readonly untilMs: number } | undefined;
 
   constructor(private readonly file: FileAccess) {}
@@ -87,7 +90,9 @@ export class GapControl {
     if (walRemovals !== this.#walRemovals) [this.#walRemovals, this.#walRemovedAtMs] = [walRemovals, nowMs];
     const isHashed = nowMs - this.#hashedAtMs > HOLD_AFTER_HASH_MS;
     if (isHashed) this.#unlock(BACKFILL_LOCK);
-    if (isHashed || nowMs - this.#leasedAtMs > LEASE_MS_MAX) this.#unlock(LEASE);
+    const isExpired = this.#locks.has(LEASE) && nowMs - this.#leasedAtMs > LEASE_MS_MAX;
+    if (isExpired && this.#hashedAtMs === Infinity) this.#leaseExpiredAtMs = nowMs;
+    if (isHashed || isExpired) this.#unlock(LEASE);
     this.#guardSwitch();
     this.orphanedLog?.observe();
     return this.#locks.size > 0 || (createsWal && nowMs - this.#walRemovedAtMs < RECONNECT_MS);
@@ -100,7 +105,7 @@ export class GapControl {
 
   /** The kernel grants the lease between two connections. The next one then waits in `open`, and gets no SQLITE_BUSY. */
   *#delayConnections(): Steps {
-    if (this.#locks.has(LEASE)) return;
+    if (this.#locks.has(LEASE) || performance.now() - this.#leaseExpiredAtMs < LEASE_PAUSE_MS) return;
     this.#leasedAtMs = performance.now();
     while (!this.#lock("", LEASE) && performance.now() - this.#leasedAtMs < LEASE_TRY_MS) yield;
   }
@@ -141,7 +146,7 @@ export class GapControl {
 
   /**
    * A transaction may have read the old header just before the switch. It must not write to the main file once another one uses a log.
-   * Only such a transaction needs the RESERVED lock. If it has that already, a SHARED lock stops its commit.
+   * Only such a transaction needs the RESERVED lock. If it already holds that lock, a SHARED lock stops its commit.
    */
   #guardSwitch(): void {
     if (this.#guard === undefined) return;

@@ -49,7 +49,7 @@ describe.skipIf(process.platform !== "linux")("the capture's safeguards", () => 
     await reader.run("SELECT * FROM t");
   });
 
-  test.each(["replaced", "deleted", "renamed"])(
+  test.each(["replaced", "deleted", "renamed", "swapped"])(
     "the log of a switched database that was never closed is %s with it",
     async (how) => {
       using folder = new CapturedFolder();
@@ -65,13 +65,14 @@ describe.skipIf(process.platform !== "linux")("the capture's safeguards", () => 
       control.tick();
       expect(fs.existsSync(folder.at("a.db-wal"))).toBe(true);
       folder.write("b.db", serialized());
-      if (how === "replaced") fs.renameSync(folder.at("b.db"), folder.at("a.db"));
+      if (how === "swapped") fs.renameSync(folder.at("a.db"), folder.at("old.db"));
+      if (how === "replaced" || how === "swapped") fs.renameSync(folder.at("b.db"), folder.at("a.db"));
       else if (how === "renamed") fs.renameSync(folder.at("a.db"), folder.at("b.db"));
       else fs.rmSync(folder.at("a.db"));
       tracked.drain();
       expect(fs.existsSync(folder.at("a.db-wal"))).toBe(false);
-      await using next = new SqlProcess(folder.at(how === "replaced" ? "a.db" : "b.db"));
-      await next.run(`SELECT * FROM ${how === "renamed" ? "t" : "fresh"}`);
+      await using next = new SqlProcess(folder.at(how === "replaced" ? "a.db" : how === "swapped" ? "old.db" : "b.db"));
+      await next.run(`SELECT * FROM ${how === "renamed" || how === "swapped" ? "t" : "fresh"}`);
     },
   );
 

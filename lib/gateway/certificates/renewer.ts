@@ -159,7 +159,7 @@ export class Renewer {
     this.#outage = undefined;
   }
 
-  /** During an outage the turns of all nodes come. So a node rewrites the attempt, and orders only if its version stays the latest. */
+  /** After an outage, every node is due to order. So a node rewrites the attempt, and orders only if its version stays the latest. */
   async #claim(): Promise<boolean> {
     const shared = this.#share("attempt", this.#attempt);
     const version = this.#record("attempt")?.version;
