@@ -7,36 +7,36 @@ from contextlib import closing
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 
-def transfer(db, book, id, source, target, amount):
-    os.makedirs(f"uploads/{book}", exist_ok=True)
-    path = f"uploads/{book}/{id}"
+def transfer(db, bank, id, source, target, amount):
+    os.makedirs(f"uploads/{bank}", exist_ok=True)
+    path = f"uploads/{bank}/{id}"
     with open(path + ".part", "w") as file:
         file.write(f"{id}\n" * 1000)
     os.rename(path + ".part", path)
-    db.execute("INSERT INTO transfers (book, id, note) VALUES (?, ?, randomblob(500))", (book, id))
+    db.execute("INSERT INTO transfers (bank, id, note) VALUES (?, ?, randomblob(500))", (bank, id))
     for account, change in (source, -amount), (target, amount):
         db.execute(
             "INSERT INTO accounts VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET balance = balance + excluded.balance",
-            (book, account, change),
+            (bank, account, change),
         )
-    return len(ledger(db, book))
+    return len(ledger(db, bank))
 
 
-def ledger(db, book):
-    return [id for (id,) in db.execute("SELECT id FROM transfers WHERE book = ? ORDER BY number", (book,))]
+def ledger(db, bank):
+    return [id for (id,) in db.execute("SELECT id FROM transfers WHERE bank = ? ORDER BY number", (bank,))]
 
 
-def balances(db, book):
-    found = dict(db.execute("SELECT account, balance FROM accounts WHERE book = ?", (book,)))
+def balances(db, bank):
+    found = dict(db.execute("SELECT account, balance FROM accounts WHERE bank = ?", (bank,)))
     return [found.get(account, 0) for account in range(4)]
 
 
-def write(db, book, value):
-    db.execute("REPLACE INTO registers VALUES (?, ?)", (book, value))
+def write(db, bank, value):
+    db.execute("REPLACE INTO registers VALUES (?, ?)", (bank, value))
 
 
-def read(db, book):
-    return (db.execute("SELECT value FROM registers WHERE book = ?", (book,)).fetchone() or [0])[0]
+def read(db, bank):
+    return (db.execute("SELECT value FROM registers WHERE bank = ?", (bank,)).fetchone() or [0])[0]
 
 
 def maintain(db, statement):

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE, SECOND } from "../../../lib/base/mod.ts";
 import { until } from "../../harness/mod.ts";
-import { Book, type Call } from "./book.ts";
+import { BankHistory, type Call } from "./bank_history.ts";
 import { type DataStage, type Machine, MACHINES } from "./data_stage.ts";
 import { expectEqualCopies } from "./equal_copies.ts";
 import { type Service, SERVICES } from "./services.ts";
@@ -14,7 +14,7 @@ const READ_PAUSE_MS = 400;
 /** A writer's turn takes at least so long. Three machines that share two cores would otherwise lose their leases. */
 const TURN_MS_MIN = 250;
 /** The check of a longer history takes too long. */
-const TRANSFERS_PER_BOOK = 500;
+const TRANSFERS_PER_BANK = 500;
 const CHORES = ["VACUUM", ...["PASSIVE", "RESTART", "TRUNCATE"].map((mode) => `PRAGMA wal_checkpoint(${mode})`)];
 const TURNS_PER_CHORE = 4;
 /** No fault excuses these errors of SQLite. */
@@ -24,7 +24,7 @@ const FORBIDDEN = /is locked|locking protocol|malformed|not a database/;
 export class Clients {
   /** Why calls of this round have failed. */
   readonly errors: string[] = [];
-  readonly #books: Record<Service, Book[]> = { plain: [], drizzle: [], python: [] };
+  readonly #histories: Record<Service, BankHistory[]> = { plain: [], drizzle: [], python: [] };
   readonly #turns = new Map<string, number>();
   #isRunning = false;
 
@@ -64,12 +64,12 @@ export class Clients {
   async #write(machine: Machine, service: Service): Promise<void> {
     const [call, client] = [this.#caller(machine, service), `${service} at ${machine}`];
     while (this.#isRunning) {
-      const [book, turn] = [this.#book(service), (this.#turns.get(client) ?? 0) + 1];
+      const [history, turn] = [this.#history(service), (this.#turns.get(client) ?? 0) + 1];
       const paced = Bun.sleep(TURN_MS_MIN);
       try {
-        await book.transfer(call);
-        await book.write(call);
-        await book.read(call);
+        await history.transfer(call);
+        await history.write(call);
+        await history.read(call);
         this.#turns.set(client, turn);
         const statement = CHORES[turn / TURNS_PER_CHORE % CHORES.length];
         if (statement !== undefined) await call("maintain", { statement });
@@ -83,7 +83,7 @@ export class Clients {
   async #read(machine: Machine, service: Service): Promise<void> {
     const call = this.#caller(machine, service);
     for (let turn = 0; this.#isRunning; turn++) {
-      this.#book(service)[turn % 2 === 0 ? "balances" : "read"](call).catch(() => {});
+      this.#history(service)[turn % 2 === 0 ? "balances" : "read"](call).catch(() => {});
       await Bun.sleep(READ_PAUSE_MS);
     }
   }
@@ -96,19 +96,19 @@ export class Clients {
       });
   }
 
-  #book(service: Service): Book {
-    const books = this.#books[service];
-    if ((books.at(-1)?.answered.length ?? Infinity) >= TRANSFERS_PER_BOOK) books.push(new Book(books.length));
-    return books.at(-1)!;
+  #history(service: Service): BankHistory {
+    const histories = this.#histories[service];
+    if ((histories.at(-1)?.answered.length ?? Infinity) >= TRANSFERS_PER_BANK) histories.push(new BankHistory(histories.length));
+    return histories.at(-1)!;
   }
 
   async #check(service: Service): Promise<void> {
-    for (const book of this.#books[service]) {
-      expect(await book.findViolation(this.#caller("vps", service)), service).toBeUndefined();
+    for (const history of this.#histories[service]) {
+      expect(await history.findViolation(this.#caller("vps", service)), service).toBeUndefined();
       if (service !== "python") continue;
-      const uploads = join(this.stage.folder("vps", service), `uploads/${book.number}`);
+      const uploads = join(this.stage.folder("vps", service), `uploads/${history.number}`);
       const isWhole = (id: number): boolean => readFileSync(`${uploads}/${id}`, "utf8") === `${id}\n`.repeat(1000);
-      expect(book.answered.filter((id) => !isWhole(id)), "damaged uploads").toEqual([]);
+      expect(history.answered.filter((id) => !isWhole(id)), "damaged uploads").toEqual([]);
     }
     await expectEqualCopies(MACHINES.map((machine) => this.stage.folder(machine, service)));
   }

@@ -2,7 +2,7 @@
 import { expect, test } from "bun:test";
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { Machine } from "../../harness/mod.ts";
-import { Book, type Call } from "./book.ts";
+import { BankHistory, type Call } from "./bank_history.ts";
 import { lacksDataStage } from "./data_stage.ts";
 import { LoopDisk } from "./loop_disk.ts";
 
@@ -27,10 +27,10 @@ test.each([
 ])("the check finds: %s", async (violation, wrong) => {
   const answers: Record<string, unknown> = { transfer: 1, ledger: [1], balances: [0, -1, 0, 1], read: 2 };
   const call: Call = async <T>(method: string) => answers[method] as T;
-  const book = new Book(0);
-  await book.transfer(call);
-  await book.write(call);
-  expect(await book.findViolation(call)).toBeUndefined();
+  const history = new BankHistory(0);
+  await history.transfer(call);
+  await history.write(call);
+  expect(await history.findViolation(call)).toBeUndefined();
   Object.assign(answers, wrong);
-  expect(await book.findViolation(call)).toContain(violation);
+  expect(await history.findViolation(call)).toContain(violation);
 });

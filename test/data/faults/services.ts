@@ -1,4 +1,4 @@
-/** One bank in three kinds of programs. A *book* is four accounts, their transfers, and a register. */
+/** The same service in three kinds of programs. It keeps numbered banks, each with four accounts, their transfers, and a register. */
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ClusterNode } from "../../harness/mod.ts";
@@ -11,33 +11,33 @@ export type Service = (typeof SERVICES)[number];
 export const DRIZZLE_FOLDER: string = join(import.meta.dir, "../../../node_modules/.cache/cell-data-faults");
 
 const SCHEMA = `
-CREATE TABLE IF NOT EXISTS accounts (book INT, account INT, balance INT, PRIMARY KEY (book, account));
-CREATE TABLE IF NOT EXISTS transfers (number INTEGER PRIMARY KEY, book INT, id INT, note BLOB);
-CREATE INDEX IF NOT EXISTS by_book ON transfers (book);
-CREATE TABLE IF NOT EXISTS registers (book INTEGER PRIMARY KEY, value INT);`;
+CREATE TABLE IF NOT EXISTS accounts (bank INT, account INT, balance INT, PRIMARY KEY (bank, account));
+CREATE TABLE IF NOT EXISTS transfers (number INTEGER PRIMARY KEY, bank INT, id INT, note BLOB);
+CREATE INDEX IF NOT EXISTS by_bank ON transfers (bank);
+CREATE TABLE IF NOT EXISTS registers (bank INTEGER PRIMARY KEY, value INT);`;
 
 /** Rebuilds a table, as the migrations of most libraries do. It may run at each start. */
 export const MIGRATION = `BEGIN;
-CREATE TABLE next (number INTEGER PRIMARY KEY, book INT, id INT, note BLOB, currency TEXT DEFAULT 'EUR');
-INSERT INTO next (number, book, id, note) SELECT number, book, id, note FROM transfers;
+CREATE TABLE next (number INTEGER PRIMARY KEY, bank INT, id INT, note BLOB, currency TEXT DEFAULT 'EUR');
+INSERT INTO next (number, bank, id, note) SELECT number, bank, id, note FROM transfers;
 DROP TABLE transfers;
 ALTER TABLE next RENAME TO transfers;
-CREATE INDEX by_book ON transfers (book);
+CREATE INDEX by_bank ON transfers (bank);
 COMMIT;`;
 
 const PLAIN = `
 const PRAGMAS = "SELECT 1";
-export function transfer(book: number, id: number, source: number, target: number, amount: number): number {
+export function transfer(bank: number, id: number, source: number, target: number, amount: number): number {
   const add = db.query("INSERT INTO accounts VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET balance = balance + ?3");
   db.transaction(() => {
-    add.run(book, source, -amount);
-    db.run("INSERT INTO transfers (book, id, note) VALUES (?, ?, randomblob(500))", [book, id]);
-    add.run(book, target, amount);
+    add.run(bank, source, -amount);
+    db.run("INSERT INTO transfers (bank, id, note) VALUES (?, ?, randomblob(500))", [bank, id]);
+    add.run(bank, target, amount);
   })();
-  return ledger(book).length;
+  return ledger(bank).length;
 }
-export function write(book: number, value: number): void {
-  db.run("REPLACE INTO registers VALUES (?, ?)", [book, value]);
+export function write(bank: number, value: number): void {
+  db.run("REPLACE INTO registers VALUES (?, ?)", [bank, value]);
 }`;
 
 const DRIZZLE = `
@@ -45,21 +45,21 @@ import { sql } from "drizzle-orm";
 import { drizzle } from "drizzle-orm/bun-sqlite";
 import { blob, int, sqliteTable } from "drizzle-orm/sqlite-core";
 const PRAGMAS = "PRAGMA journal_mode = WAL; PRAGMA synchronous = OFF";
-const accounts = sqliteTable("accounts", { book: int(), account: int(), balance: int() });
-const transfers = sqliteTable("transfers", { book: int(), id: int(), note: blob() });
-const registers = sqliteTable("registers", { book: int(), value: int() });
+const accounts = sqliteTable("accounts", { bank: int(), account: int(), balance: int() });
+const transfers = sqliteTable("transfers", { bank: int(), id: int(), note: blob() });
+const registers = sqliteTable("registers", { bank: int(), value: int() });
 const orm = drizzle(db);
-export function transfer(book: number, id: number, source: number, target: number, amount: number): number {
+export function transfer(bank: number, id: number, source: number, target: number, amount: number): number {
   orm.transaction((tx) => {
-    tx.insert(transfers).values({ book, id, note: sql.raw("randomblob(500)") }).run();
-    tx.insert(accounts).values([{ book, account: source, balance: -amount }, { book, account: target, balance: amount }])
-      .onConflictDoUpdate({ target: [accounts.book, accounts.account], set: { balance: sql.raw("balance + excluded.balance") } })
+    tx.insert(transfers).values({ bank, id, note: sql.raw("randomblob(500)") }).run();
+    tx.insert(accounts).values([{ bank, account: source, balance: -amount }, { bank, account: target, balance: amount }])
+      .onConflictDoUpdate({ target: [accounts.bank, accounts.account], set: { balance: sql.raw("balance + excluded.balance") } })
       .run();
   });
-  return ledger(book).length;
+  return ledger(bank).length;
 }
-export function write(book: number, value: number): void {
-  orm.insert(registers).values({ book, value }).onConflictDoUpdate({ target: registers.book, set: { value } }).run();
+export function write(bank: number, value: number): void {
+  orm.insert(registers).values({ bank, value }).onConflictDoUpdate({ target: registers.bank, set: { value } }).run();
 }`;
 
 function typeScriptSource(writers: string, schema: string): string {
@@ -70,24 +70,24 @@ ${writers}
 db.run(PRAGMAS);
 db.run(${JSON.stringify(schema)});
 
-export function ledger(book: number): number[] {
-  return db.query("SELECT id FROM transfers WHERE book = ? ORDER BY number").values(book).flat();
+export function ledger(bank: number): number[] {
+  return db.query("SELECT id FROM transfers WHERE bank = ? ORDER BY number").values(bank).flat().map(Number);
 }
-export function balances(book: number): number[] {
-  const found = new Map(db.query("SELECT account, balance FROM accounts WHERE book = ?").values(book));
+export function balances(bank: number): number[] {
+  const found = new Map(db.query("SELECT account, balance FROM accounts WHERE bank = ?").values(bank) as [number, number][]);
   return [0, 1, 2, 3].map((account) => found.get(account) ?? 0);
 }
-export function read(book: number): number {
-  return db.query("SELECT value FROM registers WHERE book = ?").get(book)?.value ?? 0;
+export function read(bank: number): number {
+  return db.query<{ value: number }, number>("SELECT value FROM registers WHERE bank = ?").get(bank)?.value ?? 0;
 }
 export function maintain(statement: string): void { db.run(statement); }
 
-const others = new Map();
+const others = new Map<string, Database>();
 export function runIn(files: string[], statement: string): number[] {
   return files.flatMap((file) => {
-    if (!others.has(file)) others.set(file, new Database(file)).get(file).run(PRAGMAS);
-    using prepared = others.get(file).prepare(statement);
-    return prepared.values()?.flat() ?? [];
+    if (!others.has(file)) others.set(file, new Database(file)).get(file)!.run(PRAGMAS);
+    using prepared = others.get(file)!.prepare(statement);
+    return prepared.values()?.flat().map(Number) ?? [];
   });
 }
 export function remove(file: string): void {

@@ -26,7 +26,7 @@ const BANK: Model<{ count: number; balances: number[] }, BankInput, number | num
 };
 
 /** The histories of one bank and one register. Each operation throws if its call fails. */
-export class Book {
+export class BankHistory {
   readonly #bank: Operation<BankInput, number | number[]>[] = [];
   readonly #register: Operation<RegisterInput, number | "none" | "done">[] = [];
   /** The ids of the answered transfers. */
@@ -38,28 +38,28 @@ export class Book {
   async transfer(call: Call): Promise<void> {
     const id = ++this.#lastId;
     const input = { id, source: id % 4, target: (id + 1 + id % 3) % 4, amount: id };
-    await record(this.#bank, input, () => call<number>("transfer", { book: this.number, ...input }));
+    await record(this.#bank, input, () => call<number>("transfer", { bank: this.number, ...input }));
     this.answered.push(id);
   }
 
   balances(call: Call): Promise<void> {
-    return record(this.#bank, "balances", () => call<number[]>("balances", { book: this.number }));
+    return record(this.#bank, "balances", () => call<number[]>("balances", { bank: this.number }));
   }
 
   write(call: Call): Promise<void> {
     const value = ++this.#lastId;
-    const write = () => call("write", { book: this.number, value }).then(() => "done" as const);
+    const write = () => call("write", { bank: this.number, value }).then(() => "done" as const);
     return record(this.#register, { write: value }, write);
   }
 
   read(call: Call): Promise<void> {
-    return record(this.#register, "read", async () => await call<number>("read", { book: this.number }) || "none");
+    return record(this.#register, "read", async () => await call<number>("read", { bank: this.number }) || "none");
   }
 
   /** Reads the present state, and says what is wrong with the histories; undefined if nothing is. */
   async findViolation(call: Call): Promise<string | undefined> {
     await Promise.all([this.balances(call), this.read(call)]);
-    const ledger = await call<number[]>("ledger", { book: this.number });
+    const ledger = await call<number[]>("ledger", { bank: this.number });
     const lost = this.answered.filter((id) => !ledger.includes(id));
     if (lost.length > 0) return `answered transfers are lost: ${lost}`;
     if (new Set(ledger).size < ledger.length) return `a transfer was made twice: ${ledger}`;
