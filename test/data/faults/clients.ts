@@ -98,7 +98,9 @@ export class Clients {
 
   #history(service: Service): BankHistory {
     const histories = this.#histories[service];
-    if ((histories.at(-1)?.answered.length ?? Infinity) >= TRANSFERS_PER_BANK) histories.push(new BankHistory(histories.length));
+    if ((histories.at(-1)?.answered.length ?? Infinity) >= TRANSFERS_PER_BANK) {
+      histories.push(new BankHistory(histories.length));
+    }
     return histories.at(-1)!;
   }
 

@@ -83,6 +83,8 @@ export async function deleteHome({ stage, clients }: Scene, board: Machine): Pro
   await stage.deleteHome(board);
   await vps.ok(["members", "remove", board]);
   node.configure();
+  // The test has written this file, and a later power cut must not drop it.
+  await Bun.$`sync ${node.home}/node.toml`;
   await node.up();
   await node.join(await vps.token());
 }
@@ -108,10 +110,10 @@ export async function fillDisk({ stage, clients }: Scene, machine: Machine): Pro
   stage.disk(machine).free();
 }
 
-/** Overwrites a part of each database. No later transfer repairs all of it by chance. */
-export function damageDatabases({ stage }: Scene, machine: Machine): void {
+/** Overwrites a part of a database of each service. */
+export function damageDatabases({ stage }: Scene, machine: Machine, file = "bank.db"): void {
   for (const service of SERVICES) {
-    const fd = openSync(join(stage.folder(machine, service), "bank.db"), "r+");
+    const fd = openSync(join(stage.folder(machine, service), file), "r+");
     writeSync(fd, Buffer.alloc(30_000, "damage"), 0, 30_000, 5000);
     fsyncSync(fd);
     closeSync(fd);

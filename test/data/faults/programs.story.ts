@@ -24,15 +24,21 @@ test("no call fails during a move, or during a deploy with a migration", async (
 
 test("a damaged copy does not take over from an owner that never stops writing", async (scene) => {
   const { stage, clients } = scene;
+  // A follower's journal repairs the pages that it has received. So bob makes the damaged file itself, as the owner.
+  await stage.moveTo("bob");
+  for (const service of SERVICES) await stage.call("vps", service, "maintain", { statement: "VACUUM INTO 'old.db'" });
   await stage.moveTo("ann");
   for (const service of BUN_SERVICES) await stage.call("vps", service, "writeForever", {});
   await clients.untilAnswered();
   expect([...new Set(clients.errors)]).toEqual([]);
-  faults.damageDatabases(scene, "bob");
+  await stage.untilInSync();
+  faults.damageDatabases(scene, "bob", "old.db");
   await faults.cutPower(scene, "ann");
   // A copy is verified when it is chosen.
   await stage.untilInSync();
   await stage.moveTo("bob");
+  const log = await Bun.file(`${stage.node("bob").home}/logs/nucleus.log`).text();
+  for (const service of SERVICES) expect(log).toContain(`${service}: its copy on this node is damaged`);
 });
 
 test("1,000 databases, 200 MB in one transaction and a database that was made again survive a power cut", async (scene) => {
