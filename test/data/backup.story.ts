@@ -46,6 +46,14 @@ story("neither wrong credentials nor a web page pass for an empty backup", async
   }
 });
 
+test("a download outlasts an outage, and the 404 of a proxy does not pass for a missing object", async () => {
+  const statuses = [503, 503, 502, 502, 404, 404];
+  const fetch = (): Response => new Response("content", { status: statuses.shift() ?? 200 });
+  await using proxy = Bun.serve({ hostname: "127.0.0.1", port: 0, fetch });
+  const variables = { S3_ENDPOINT: proxy.url.origin, S3_ACCESS_KEY_ID: "id", S3_SECRET_ACCESS_KEY: "secret" };
+  expect(new TextDecoder().decode(await new S3Storage("s3://bucket", variables).get("a"))).toBe("content");
+});
+
 story("a dropped table comes back by cell data restore --at, on a new cluster", async () => {
   await using homes = TestCluster.ofHomes({ lost: {}, fresh: {} });
   const [lost, fresh] = homes.nodes as [ClusterNode, ClusterNode];

@@ -13,6 +13,8 @@ import {
 import type { Storage, StoredObject } from "./storage.ts";
 
 const ATTEMPTS_MAX = 4;
+/** These take about a minute. A failed upload is resumed later, but one failed download ends a restore that may have run for hours. */
+const DOWNLOAD_ATTEMPTS_MAX = 13;
 const ANSWER_MS_MAX = 20 * SECOND;
 /** A request gets more time for its bytes, at this rate. */
 const SLOWEST_BYTES_PER_MS = 16 * KIB / SECOND;
@@ -70,17 +72,15 @@ export class S3Storage implements Storage {
   }
 
   get(name: string): Promise<Uint8Array | undefined> {
-    return request(2 * MIB, () => this.#client.file(this.#prefix + name).bytes().catch(ignoreMissing));
+    const download = () => this.#client.file(this.#prefix + name).bytes().catch(ignoreMissing);
+    // A proxy may answer 404 while the storage is away. So an object is missing only if a listing has just succeeded.
+    const confirmMissing = () => this.#listPage({ prefix: this.#prefix + name }).then(download);
+    return request(2 * MIB, async () => await download() ?? await confirmMissing(), DOWNLOAD_ATTEMPTS_MAX);
   }
 
   async *list(folder: string): AsyncGenerator<StoredObject> {
     for (const query: Bun.S3ListObjectsOptions = { prefix: `${this.#prefix}${folder}/` };;) {
-      const page = await request(0, async () => {
-        const answer = await this.#client.list(query);
-        // The page of a proxy must not pass for an empty bucket.
-        if (answer.isTruncated === false || answer.nextContinuationToken) return answer;
-        throw new Error("its answer is no listing of a bucket");
-      });
+      const page = await request(0, () => this.#listPage(query));
       for (const { key, lastModified = "" } of page.contents ?? []) {
         yield { name: key.slice(this.#prefix.length), storedAtMs: Date.parse(lastModified) };
       }
@@ -92,21 +92,29 @@ export class S3Storage implements Storage {
   async remove(name: string): Promise<void> {
     await request(0, () => this.#client.delete(this.#prefix + name).catch(ignoreMissing));
   }
+
+  async #listPage(query: Bun.S3ListObjectsOptions): Promise<Bun.S3ListObjectsResponse> {
+    const answer = await this.#client.list(query);
+    // The page of a proxy must not pass for an empty bucket.
+    if (answer.isTruncated === false || answer.nextContinuationToken) return answer;
+    throw new Error("its answer is no listing of a bucket");
+  }
 }
 
-async function request<T>(bytes: number, send: () => Promise<T>): Promise<T> {
+async function request<T>(bytes: number, send: () => Promise<T>, attemptsMax = ATTEMPTS_MAX): Promise<T> {
   for (let attempt = 1;; attempt++) {
     try {
       return await answerWithin(send(), ANSWER_MS_MAX + bytes / SLOWEST_BYTES_PER_MS, () => {
         throw new CellError("UNAVAILABLE", "S3 does not answer");
       });
     } catch (error) {
-      if (error instanceof CellError) throw error;
+      // One connection may have died silently, so only a later time-out is final.
+      if (error instanceof CellError && attempt > 1) throw error;
       const code = errorCode(error) ?? "an error";
-      if (attempt === ATTEMPTS_MAX || LASTING_ERRORS.includes(code)) {
+      if (attempt === attemptsMax || LASTING_ERRORS.includes(code)) {
         throw new CellError("UNAVAILABLE", `S3 fails with ${code}: ${shortened(toCellError(error).message, 200)}`);
       }
-      await Bun.sleep(backoffMs(attempt, 100 * MS, SECOND));
+      await Bun.sleep(backoffMs(attempt, 100 * MS, 10 * SECOND));
     }
   }
 }
