@@ -1,6 +1,7 @@
 import { ByteReader, ByteWriter, CellError, MIB } from "../../base/mod.ts";
 import type { ChangeReader } from "../capture/mod.ts";
 import { decodeChanges, encodeChanges, FileTable, FolderWriter } from "../changes/mod.ts";
+import { countGarbage } from "./garbage.ts";
 
 /** The end of a batch. The state has no write from after `timeMs`. */
 export interface Mark {
@@ -21,7 +22,11 @@ export function endFrame({ checksum }: FileTable): Frame {
 
 /** A reader's next batch. */
 export async function* readFrames(reader: ChangeReader): AsyncGenerator<Frame, void, void> {
-  for await (const group of reader.read()) yield { changes: encodeChanges(group), mark: null };
+  for await (const group of reader.read()) {
+    const changes = encodeChanges(group);
+    countGarbage(changes);
+    yield { changes, mark: null };
+  }
   yield endFrame(reader.table);
 }
 
@@ -65,6 +70,7 @@ export async function replayFrames(
       table.apply(change);
       writer?.apply(change);
     }
+    countGarbage(changes);
     last = mark;
     if (mark === null) await new Promise(setImmediate);
     else if (mark.checksum === table.checksum) writer?.endBatch();

@@ -2,6 +2,7 @@ import { basename } from "node:path";
 import { CellError, hashText, KIB, MIB } from "../../base/mod.ts";
 import type { ChangeReader } from "../capture/mod.ts";
 import { encodeChanges } from "../changes/mod.ts";
+import { countGarbage } from "./garbage.ts";
 import { mapAhead } from "./map_ahead.ts";
 import { type Author, type Generation, ignoreDamage, type Repository } from "./repository.ts";
 
@@ -30,6 +31,7 @@ export async function writeSnapshot(
   const store = async (content: Uint8Array): Promise<string> => {
     signal.throwIfAborted();
     bytes += content.length;
+    countGarbage(content);
     const hash = repository.key.hash(content);
     const name = stored?.get(hash) ?? `chunks/${number}/${hash}`;
     await (stored?.has(hash) ? new Promise(setImmediate) : repository.write(name, content));
