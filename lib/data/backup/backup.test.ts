@@ -40,7 +40,7 @@ function owner({ node = "ann", dataId = "shop", epoch = 1, key = KEY } = {}) {
   const live = async (ms: number): Promise<void> => {
     for (const step of [ms, SECOND, SECOND]) await (pass(step), backup.tick());
   };
-  return { folder, backup, write, live };
+  return { folder, source, backup, write, live };
 }
 
 async function restored(atMs?: number, name = "word"): Promise<string> {
@@ -183,3 +183,46 @@ test("a service whose backup was adopted is not told to restore it", async () =>
   await first.live(HOUR);
   expect(first.backup.problem).toContain("Another service has adopted it. Name another place");
 });
+
+test("a clock that was ahead for a while does not hide the states after it", async () => {
+  const { write, live } = owner();
+  await write("one");
+  for (const stepMs of [HOUR, -HOUR]) {
+    wall.nowMs += stepMs;
+    await write(`after ${stepMs}`);
+    await live(MINUTE);
+  }
+  await live(2 * HOUR);
+  expect(await restored(await write("two"))).toBe("two");
+});
+
+test("an owner that boots with an old time does not hide the states before it", async () => {
+  const { write, live } = owner();
+  await write("one");
+  await live(2 * HOUR);
+  const timeMs = await write("two");
+  await write("dropped");
+  wall.nowMs -= HOUR;
+  await owner({ epoch: 2 }).write("three");
+  expect([await restored(timeMs), await restored(timeMs + HOUR)]).toEqual(["two", "three"]);
+});
+
+test.each([["the same", 1], ["the next", 2]])(
+  "a lower backup_keep frees a full place under %s owner",
+  async (_, epoch) => {
+    const first = owner();
+    for (const word of ["one", "two", "three", "four"]) {
+      await first.write(word);
+      await first.live(DAY + HOUR);
+    }
+    const objectsMax = storage.objects.size;
+    storage.beforePut = () => storage.objects.size >= objectsMax && Promise.reject(new Error("full"));
+    const { backup, source, write, live } = epoch === 1 ? first : owner({ epoch });
+    await write("five");
+    await live(MINUTE);
+    expect(backup.problem).toBe("fails: full");
+    source.keepMs = () => HOUR;
+    for (let minute = 0; minute < 2; minute++) await live(MINUTE);
+    expect([backup.problem, await restored()]).toEqual([undefined, "five"]);
+  },
+);

@@ -36,6 +36,7 @@ export class Backup implements Disposable {
   /** When the writer's last whole read began. */
   #readAtMs = 0;
   #clockOffsetMs = 0;
+  #keepMs = 0;
   #damage: { readonly message: string; isRepaired: boolean; readonly untilMs: number } | undefined;
   readonly #closed = new AbortController();
   readonly #jobs = {
@@ -68,7 +69,13 @@ export class Backup implements Disposable {
     const { snapshot, read, upload, check, trial, prune } = this.#jobs;
     const before = Object.values(this.#jobs).map((job) => job.running);
     if (this.#needsGeneration()) snapshot.startIfDue();
-    if (this.#writer !== undefined) { for (const job of [upload, read, check, trial, prune]) job.startIfDue(); }
+    if (this.source.keepMs() < this.#keepMs) trial.dueMs = 0;
+    this.#keepMs = this.source.keepMs();
+    // A full place takes no snapshot until it is pruned.
+    const withoutWriter = snapshot.error === undefined ? [] : [trial, prune];
+    for (const job of this.#writer === undefined ? withoutWriter : [upload, read, check, trial, prune]) {
+      job.startIfDue();
+    }
     await Promise.all(Object.values(this.#jobs).map((job) => job.running).filter((run) => !before.includes(run)));
   }
 
@@ -122,8 +129,9 @@ export class Backup implements Disposable {
     this.#drop(this.#writer);
     this.#writer = new SegmentWriter(this.repository, reader, snapshot);
     if (damage !== undefined) damage.isRepaired = true;
-    if (this.completeAtMs === undefined && snapshot.bytes > SMALL_BYTES) {
-      this.#jobs.trial.dueMs = performance.now() + FIRST_TRIAL_MS;
+    if (this.completeAtMs === undefined || this.#jobs.trial.error !== undefined) {
+      this.#jobs.trial.error = undefined;
+      this.#jobs.trial.dueMs = snapshot.bytes > SMALL_BYTES ? performance.now() + FIRST_TRIAL_MS : 0;
     }
     this.completeAtMs = this.#readAtMs = Math.max(startMs, Math.min(this.completeAtMs ?? 0, snapshot.timeMs));
     this.#clockOffsetMs = Date.now() - performance.now();
@@ -160,10 +168,14 @@ export class Backup implements Disposable {
   }
 
   async #tryRestore(): Promise<void> {
-    const { storedMs, snapshot } = this.#writer!;
+    const { storedMs = 0, snapshot } = this.#writer ?? {};
+    if (snapshot === undefined) {
+      const newest = (await this.repository.generations()).at(-1);
+      if (newest === undefined || !this.repository.continues(newest, this.source)) return;
+    }
     try {
       const { time } = await replayFrames(readBackup(this.repository), undefined, this.#closed.signal);
-      if (time.getTime() < storedMs && (await this.repository.generations()).at(-1)?.id === snapshot.id) {
+      if (time.getTime() < storedMs && (await this.repository.generations()).at(-1)?.id === snapshot?.id) {
         throw new CellError("DATA_LOSS", "the backup's last objects are missing");
       }
       [this.verifiedAtMs, this.#jobs.prune.dueMs] = [Date.now(), 0];

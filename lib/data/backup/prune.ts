@@ -15,10 +15,10 @@ export async function prune(
   keepMs: number,
   signal: AbortSignal,
 ): Promise<void> {
-  const { storage, key } = repository;
+  const { storage } = repository;
   const generations = await repository.generations();
   const newest = generations.at(-1);
-  if (newest?.dataHash !== key.hash(author.dataId) || newest.epoch !== author.epoch) return;
+  if (newest === undefined || !repository.continues(newest, author)) return;
   const ownData = [
     newest.dataHash,
     ...await Array.fromAsync(storage.list("adoptions"), ({ name }) => name.split("/")[1]),

@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { CellError, DAY } from "../../base/mod.ts";
 import { decodeFrames, type Frame } from "./frames.ts";
 import { mapAhead } from "./map_ahead.ts";
 import { type Generation, ignoreDamage, type Repository, segmentFolder } from "./repository.ts";
@@ -18,7 +18,7 @@ export async function* readBackup(repository: Repository, atMs = Infinity): Asyn
   const generations = await repository.generations();
   if (generations.length === 0) throw new CellError("NOT_FOUND", "the place has no backup");
   const byTime = generations.toSorted((one, other) => one.timeMs - other.timeMs);
-  const generation = atMs === Infinity ? generations.at(-1) : byTime.findLast(({ timeMs }) => timeMs <= atMs);
+  const generation = atMs === Infinity ? generations.at(-1) : await generationAt(repository, byTime, atMs);
   if (generation === undefined) {
     throw new CellError("NOT_FOUND", `the backup reaches back only to ${isoTime(byTime[0]!.timeMs)}`);
   }
@@ -38,6 +38,28 @@ export async function* readBackup(repository: Repository, atMs = Infinity): Asyn
     const advice = earlierMs === undefined ? "" : `. For the state before it: --at ${isoTime(earlierMs)}`;
     throw new CellError("DATA_LOSS", (error as Error).message + advice);
   }
+}
+
+/**
+ * The generation with the last state up to a time. That is usually the last one that had begun by then. But after a clock was set
+ * back, generations overlap, and one that seems to have begun earlier may have a later state. A generation lasts about a day at most.
+ */
+async function generationAt(
+  repository: Repository,
+  byTime: readonly Generation[],
+  atMs: number,
+): Promise<Generation | undefined> {
+  const begun = byTime.filter(({ timeMs }) => timeMs <= atMs).reverse();
+  let best: { generation: Generation; stateMs: number } | undefined;
+  for (const generation of begun) {
+    if (best !== undefined && generation.timeMs < best.stateMs - DAY) break;
+    const times = (await listSegments(repository, generation)).map(({ firstMarkMs }) => firstMarkMs);
+    const stateMs = times.findLast((timeMs) => timeMs <= atMs) ?? generation.timeMs;
+    // Whatever the clocks say, the end of a generation is older than any state of a generation with a higher number.
+    const isSuperseded = generation.number <= (best?.generation.number ?? 0) && !times.some((timeMs) => timeMs > atMs);
+    if (best === undefined || (stateMs > best.stateMs && !isSuperseded)) best = { generation, stateMs };
+  }
+  return best?.generation;
 }
 
 async function* readGeneration(repository: Repository, generation: Generation, atMs: number): AsyncGenerator<Frame> {

@@ -106,7 +106,7 @@ export class Repository {
     const generations = await this.generations();
     const newest = generations.at(-1);
     if (
-      newest === undefined || this.#continues(newest, author) || await this.storage.get(this.#adoption(newest, author))
+      newest === undefined || this.continues(newest, author) || await this.storage.get(this.#adoption(newest, author))
     ) return newest;
     const isOwn = ({ dataHash }: Generation): boolean => dataHash === this.key.hash(author.dataId);
     const whose = isOwn(newest) ? "a later owner of this data" : "other data";
@@ -123,12 +123,13 @@ export class Repository {
   /** Lets `author` go on with the backup of other data. False if the backup is its own already. */
   async adopt(author: Author): Promise<boolean> {
     const newest = (await this.generations()).at(-1);
-    if (newest === undefined || this.#continues(newest, author)) return false;
+    if (newest === undefined || this.continues(newest, author)) return false;
     await this.write(this.#adoption(newest, author), new Uint8Array());
     return true;
   }
 
-  #continues({ dataHash, epoch }: Generation, author: Author): boolean {
+  /** Whether a generation is of the author's data, and not of a later owner. */
+  continues({ dataHash, epoch }: Generation, author: Author): boolean {
     return dataHash === this.key.hash(author.dataId) && epoch <= author.epoch;
   }
 
