@@ -7,6 +7,8 @@ import type { CopyPeer, ReplicaPorts, SessionHeader } from "./ports.ts";
 export const SLOW_MS = 2 * SECOND;
 /** An idle link is tested this often. */
 export const HEARTBEAT_MS = 4 * SECOND;
+/** A write waits so long for a copy that makes no progress. */
+export const SYNC_MS_MAX = 10 * SECOND;
 const PIECE_BYTES = 256 * KIB;
 /** A batch with removals waits so long. It goes on waiting while each such time brings many more, up to a limit. */
 const REMOVAL_DELAY_MS = 20 * MS;
@@ -40,6 +42,7 @@ export class CopyLink {
   /** Since when the follower owes an answer to the current batch. */
   #owesSinceMs: number | undefined;
   #lastBatchMs = Infinity;
+  #progressUntilMs = -Infinity;
   #failures = 0;
   #toldInSync = false;
   #reader: ChangeReader | undefined;
@@ -59,6 +62,11 @@ export class CopyLink {
   /** Whether the follower fails, or does not answer. One that receives a long batch only lags. */
   get isSilent(): boolean {
     return this.lagMs >= SLOW_MS && this.#nowMs() - this.answeredAtMs >= SLOW_MS;
+  }
+
+  /** Whether the follower has lately taken a piece of a large batch. After an error that proves nothing: its disk may be full. */
+  get isProgressing(): boolean {
+    return this.error === undefined && this.#nowMs() < this.#progressUntilMs;
   }
 
   /** Whether the follower is so near that writes can wait for it. */
@@ -144,7 +152,10 @@ export class CopyLink {
           pieces.push(encodeChanges(changes));
           hasChanges = true;
           removals += changes.filter(({ kind }) => kind === "remove").length;
-          if ((bytes += pieces.at(-1)!.length) >= PIECE_BYTES) await send("");
+          if ((bytes += pieces.at(-1)!.length) < PIECE_BYTES) continue;
+          await send("");
+          // After the last piece the follower syncs and applies the whole batch, so a long batch gets more time.
+          this.#progressUntilMs = this.answeredAtMs + SYNC_MS_MAX + (this.answeredAtMs - beganAtMs);
         }
         if (removals > 0) await this.#assertFolderStays();
         // A second read shows whether the removals go on.
@@ -155,6 +166,7 @@ export class CopyLink {
       if (!isSending) this.#owesSinceMs = undefined;
     }
     [this.#synced, this.#lastBatchMs, this.#failures, this.error] = [counter, this.#nowMs() - beganAtMs, 0, undefined];
+    this.#progressUntilMs = Math.min(this.#progressUntilMs, this.#nowMs() + SYNC_MS_MAX);
     owner.onSynced(this.id!, counter);
   }
 

@@ -1,12 +1,12 @@
 import { CellError, KeyedMutex } from "../../base/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
-import { HEARTBEAT_MS } from "./copy_link.ts";
+import { HEARTBEAT_MS, SLOW_MS } from "./copy_link.ts";
 import type { CopyMessage, CopyPeer, ReplicaPorts, SessionHeader } from "./ports.ts";
 
 /** Answers the owner. */
 export class Follower implements CopyPeer {
   /** Whether the owner has said in this session that the copy is in sync. */
-  isInSync = false;
+  #isInSync = false;
   #header: SessionHeader | undefined;
   #heardAtMs = -Infinity;
   #isPaused = false;
@@ -22,6 +22,11 @@ export class Follower implements CopyPeer {
   /** Whether an owner has called lately. */
   get hasOwner(): boolean {
     return this.ports.clock.steadyMs() - this.#heardAtMs < 3 * HEARTBEAT_MS;
+  }
+
+  /** Whether the owner's last message has called the copy in sync, and no heartbeat is overdue. */
+  get isInSync(): boolean {
+    return this.#isInSync && this.ports.clock.steadyMs() - this.#heardAtMs < HEARTBEAT_MS + SLOW_MS;
   }
 
   open(header: SessionHeader): Promise<{ id: string; table: FileTable }> {
@@ -43,7 +48,7 @@ export class Follower implements CopyPeer {
       const mayDiverge = before?.role !== "follower" || before.history !== history;
       // Files that may lack confirmed writes must not pass for the copy that was in sync.
       const id = before?.role === "follower" || before?.role === "released" ? before.id : randomId();
-      [this.#header, this.isInSync] = [undefined, false];
+      [this.#header, this.#isInSync] = [undefined, false];
       const table = await disk.follow(
         { id, dataId, history, epoch, fence, role: "follower", isForced: false },
         mayDiverge ? startChecksum : undefined,
@@ -60,8 +65,8 @@ export class Follower implements CopyPeer {
       if (header?.session !== session) throw new CellError("FAILED_PRECONDITION", "the session is over");
       this.#heardAtMs = this.ports.clock.steadyMs();
       await this.ports.disk.receive(changes, checksum === "" ? undefined : { epoch: header.epoch, counter, checksum });
-      if (isInSync === this.isInSync) return;
-      this.isInSync = isInSync;
+      if (isInSync === this.#isInSync) return;
+      this.#isInSync = isInSync;
       this.onStatus();
     });
   }
@@ -69,7 +74,7 @@ export class Follower implements CopyPeer {
   /** Ends the session, and refuses new ones until the result is disposed of. The old owner can then confirm no write. */
   pause(): Promise<Disposable> {
     return this.#mutex.run("", () => {
-      [this.#header, this.#heardAtMs, this.#isPaused, this.isInSync] = [undefined, -Infinity, true, false];
+      [this.#header, this.#heardAtMs, this.#isPaused, this.#isInSync] = [undefined, -Infinity, true, false];
       return Promise.resolve({ [Symbol.dispose]: () => void (this.#isPaused = false) });
     });
   }

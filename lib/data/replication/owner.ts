@@ -1,13 +1,11 @@
-import { CellError, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, MINUTE, MS, Notifier, toCellError } from "../../base/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
-import { CopyLink, type LinkOwner, SLOW_MS } from "./copy_link.ts";
+import { CopyLink, type LinkOwner, SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
 import { nextInSync } from "./in_sync_set.ts";
 import { isIrreplaceable, minCopiesOf, needsOwnSync, type OwnerRecord } from "./owner_record.ts";
 import type { RecordStore, ReplicaPorts } from "./ports.ts";
 
-/** A write waits so long for its copies. */
-export const SYNC_MS_MAX = 10 * SECOND;
 const REVIEW_MS = 500 * MS;
 /** A capture needs some time to find that a file stays open. Until then the finding of the owner before counts. */
 const UNPROTECTED_KEPT_MS = 2 * MINUTE;
@@ -54,7 +52,10 @@ export class Owner implements LinkOwner {
     void this.#run();
   }
 
-  /** Resolves when every write from before this call counts. Throws FAILED_PRECONDITION after `timeoutMs`. */
+  /**
+   * Resolves when every write from before this call counts. Throws FAILED_PRECONDITION after `timeoutMs`, or later
+   * if a copy is still taking a large batch.
+   */
   sync(timeoutMs: number = SYNC_MS_MAX): Promise<void> {
     return new Promise((resolve, reject) => {
       if (this.#isClosed) return reject(notOwner());
@@ -136,14 +137,24 @@ export class Owner implements LinkOwner {
     return Math.min(...needed.map(({ id }) => this.#synced.get(id) ?? 0));
   }
 
+  #linksBehind(ticket: number): CopyLink[] {
+    return [...this.links.values()].filter(({ id = "" }) => (this.#synced.get(id) ?? 0) < ticket);
+  }
+
+  /** Whether a copy that is in sync lacks a ticket only because its batch is large. */
+  #isOnItsWay(ticket: number): boolean {
+    return this.#linksBehind(ticket).some(({ id = "", isProgressing }) => isProgressing && this.isInSync(id));
+  }
+
   #failOverdue(): void {
     const { overdue = [], waiting = [] } = Object.groupBy(
       this.#waiters,
-      ({ untilMs }) => untilMs <= this.ports.clock.steadyMs() ? "overdue" : "waiting",
+      ({ untilMs, ticket }) =>
+        untilMs <= this.ports.clock.steadyMs() && !this.#isOnItsWay(ticket) ? "overdue" : "waiting",
     );
     this.#waiters = waiting;
     for (const { ticket, reject } of overdue) {
-      const behind = [...this.links.values()].filter(({ id = "" }) => (this.#synced.get(id) ?? 0) < ticket);
+      const behind = this.#linksBehind(ticket);
       const why = this.#ownError ??
         (behind.length === 0
           ? "too few copies are in sync"

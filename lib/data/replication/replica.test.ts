@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { SECOND } from "../../base/mod.ts";
+import { LARGE_ROW } from "./testing/simulated_disk.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
 import { World } from "./testing/world.ts";
 
@@ -100,4 +101,27 @@ test("no write is answered before the store knows of unprotected files", async (
   ann.cutFrom.add("store");
   Object.assign(ann.replica!.owner!.capture, { unprotected: [{ path: "pg", reason: "open" }] });
   expect(await world.run(5 * SECOND)).toBe(0);
+});
+
+test.each([["stays", "answered"], ["dies", "it has not reached bob"]])(
+  "a large write on a slow line to a follower that %s",
+  async (fate, expected) => {
+    const { world, ann, bob } = await started(2);
+    world.delayMs = SECOND;
+    ann.platter.rows.add(LARGE_ROW);
+    let outcome = "waiting";
+    ann.replica!.sync(ann.worker!.fence).then(() => outcome = "answered", (error: Error) => outcome = error.message);
+    await world.run(15 * SECOND);
+    expect(outcome).toBe("waiting");
+    if (fate === "dies") bob.cutPower();
+    await world.run(10 * SECOND);
+    expect(outcome).toBe(expected);
+  },
+);
+
+test("a follower that has missed a heartbeat asks the store whether it is still in sync", async () => {
+  const { world, ann, bob } = await started(3);
+  ann.cutFrom.add("bob");
+  await world.run(9 * SECOND);
+  expect(bob.replica!.hint?.state).toBe("behind");
 });

@@ -1,8 +1,8 @@
 import { CellError, DAY, HOUR, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import { type Claim, claim, force, forcedClaim, recordDetachment, recordTakeover } from "./claim.ts";
-import { SLOW_MS } from "./copy_link.ts";
+import { SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
 import { Follower } from "./follower.ts";
-import { notOwner, Owner, SYNC_MS_MAX } from "./owner.ts";
+import { notOwner, Owner } from "./owner.ts";
 import { type CopyState, isIrreplaceable, type StoredRecord, whyNoOwner } from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
 
@@ -67,7 +67,7 @@ export class Replica {
     const { id, role, epoch = 0 } = this.ports.disk.state ?? {};
     if (role === undefined) return undefined;
     if (role === "detached") return { epoch, state: role };
-    if (role === "follower" && this.follower.hasOwner && this.follower.isInSync) return { epoch, state: "ready" };
+    if (role === "follower" && this.follower.isInSync) return { epoch, state: "ready" };
     if (this.problem !== undefined || (role === "follower" && id !== this.#judgedId)) return { epoch, state: "behind" };
     return { epoch, state: role === "follower" ? "ready" : "owner" };
   }
@@ -175,7 +175,7 @@ export class Replica {
   async #stepUnchosen(): Promise<void> {
     const { disk, store } = this.ports;
     if (disk.state === undefined) return;
-    if (this.follower.hasOwner && this.follower.isInSync) {
+    if (this.follower.isInSync) {
       return void ([this.problem, this.#judgedId] = [undefined, disk.state.id]);
     }
     const stored = await store.read();

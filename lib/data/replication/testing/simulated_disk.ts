@@ -4,6 +4,10 @@ import type { CopyState, Position } from "../owner_record.ts";
 import type { CopyDisk } from "../ports.ts";
 import type { World } from "./world.ts";
 
+/** A row whose batch has many pieces. */
+export const LARGE_ROW: string = "x".repeat(3000);
+const LARGE_GROUPS = 20;
+
 /** The contents of a machine's disk. A row is an empty folder, so that tables and checksums are the real ones. */
 export class Platter {
   state: CopyState | undefined;
@@ -118,6 +122,9 @@ export class SimulatedDisk implements CopyDisk {
       ];
       await pause();
       for (const change of changes) table.apply(change);
+      // A repeated change is harmless.
+      const repeated = changes.find(({ path }) => path === LARGE_ROW);
+      for (let group = 0; repeated && group < LARGE_GROUPS; group++) yield Array<Change>(100).fill(repeated);
       if (changes.length > 0) yield changes;
     }
     return { table, read, [Symbol.dispose]() {} };

@@ -94,7 +94,7 @@ export class SimulatedNode {
     /** A request or its answer may be lost, and a request may arrive after its caller has given up. */
     const request = async <T>(to: string, handle: () => T | Promise<T>): Promise<T> => {
       const isLost = (): boolean => this.cutFrom.has(to) || random.withProbability(world.lossRate);
-      const delayMs = random.integer(1, random.withProbability(world.lossRate) ? 3 * TIMEOUT_MS : 20);
+      const delayMs = world.delayMs + random.integer(1, random.withProbability(world.lossRate) ? 3 * TIMEOUT_MS : 20);
       const answer = new Promise<T>((resolve) =>
         isLost() || timeline.after(delayMs, () => resolve(Promise.try(handle)))
       );

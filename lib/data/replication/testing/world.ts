@@ -29,6 +29,8 @@ export class World {
   answered = new Set<string>();
   /** The share of messages that are lost, and that of those that are very late. */
   lossRate = 0;
+  /** Each request takes so much longer. */
+  delayMs = 0;
   /** The nodes that take themselves for chosen, whatever the hints say. Empty for a placement that works. */
   misplaced: readonly SimulatedNode[] = [];
   /** Called before and after each operation of a disk, and for each answer of the network. */
