@@ -4,7 +4,7 @@ import { type AgentClient, connectToAgent } from "../../service/agent_client/mod
 import { nodeOfMember } from "../identity/mod.ts";
 import type { StoreMember } from "../member/mod.ts";
 import type { MemberStatus } from "../role_api.ts";
-import { MEMBERS_WANTED, nextChange, nodeOf, storeNodesOf } from "./automatic_plan.ts";
+import { hasUsersMember, MEMBERS_WANTED, nextChange, nodeOf, storeNodesOf } from "./automatic_plan.ts";
 import { AUTOMATIC } from "./bootstrap_store.ts";
 import type { GroupMembership } from "./group_membership.ts";
 
@@ -74,19 +74,13 @@ export class AutomaticMembers {
     if (change === undefined) return;
     const { service } = this.member;
     const live = nodes.filter(({ isLive }) => isLive);
-    const hosts = members.flatMap(({ member, is_reachable }) => is_reachable ? nodeOf(member, live)?.id ?? [] : []);
-    // Only `cell scale` gives a node two members.
-    const isScaled = new Set(hosts).size < hosts.length;
-    if (isScaled || (await Promise.all(hosts.map((node) => isAutomaticOn(node, service)))).includes(false)) {
+    if (await hasUsersMember(members, live, change, (node) => isAutomaticOn(node, service))) {
       this.#pausedUntilMs = nowMs + PAUSE_MS;
       return;
     }
-    // A user's member that is restarting is not among the hosts.
-    const removedFrom = "remove" in change ? nodeOf(change.remove, live)?.id : undefined;
-    if (removedFrom !== undefined && !await isAutomaticOn(removedFrom, service)) return;
     const request = await deploymentOn(agent, service);
     if (request === undefined || !this.#isLeading) return;
-    if ("remove" in change) return await this.#remove(change.remove, removedFrom, members);
+    if ("remove" in change) return await this.#remove(change.remove, nodeOf(change.remove, live)?.id, members);
     await this.#add(change.add, { ...request, env: this.env });
     // Until the replaced member is removed, the store needs all three of the others.
     await this.#check();

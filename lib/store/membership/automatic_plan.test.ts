@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import type { MemberStatus } from "../role_api.ts";
-import { GONE_MS, type MemberChange, nextChange } from "./automatic_plan.ts";
+import { GONE_MS, hasUsersMember, type MemberChange, nextChange } from "./automatic_plan.ts";
 
 /** Members: the first leads, "?" is silent, "!" long silent, "+" learns. Nodes: "*" owns, "!" is away, "'" is in another zone. */
 const CASES: [what: string, members: string, nodes: string, change: MemberChange | undefined][] = [
@@ -23,16 +23,30 @@ const CASES: [what: string, members: string, nodes: string, change: MemberChange
   ["nothing changes without a service with [cell.data]", "a b", "", undefined],
 ];
 
-test.each(CASES)("%s", (_, members, nodes, change) => {
-  const statuses = members.split(" ").map((word, index): MemberStatus => ({
+function statusesOf(members: string): MemberStatus[] {
+  return members.split(" ").map((word, index): MemberStatus => ({
     member: `${word[0]}.1`,
     role: index === 0 ? "leader" : word.includes("+") ? "learner" : "voter",
     is_reachable: !/[?!]/.test(word),
   }));
+}
+
+test.each(CASES)("%s", (_, members, nodes, change) => {
   const known = nodes.split(" ").filter(Boolean).map((word) => {
     const isLive = !word.includes("!");
     return { id: word[0]!, isLive, isAble: isLive, isOwner: word.includes("*"), place: String(word.includes("'")) };
   });
   const silentMsOf = (member: string) => new RegExp(`${member[0]}\\+?!`).test(members) ? GONE_MS : 0;
-  expect(nextChange(statuses, known, silentMsOf)).toEqual(change);
+  expect(nextChange(statusesOf(members), known, silentMsOf)).toEqual(change);
+});
+
+test.each([
+  ["a user's member that is restarting is not removed", "a b c d?", "d", true],
+  ["a user's member that answers stops the removal of another", "a b c d?", "b", true],
+  ["two members on one node are a user's", "a a c d?", "", true],
+  ["a silent member that Cell has deployed is removed", "a b c d?", "", false],
+])("%s", async (_, members, usersNode, expected) => {
+  const nodes = [..."abcd"].map((id) => ({ id }));
+  const isAutomaticOn = (node: string) => Promise.resolve(node !== usersNode);
+  expect(await hasUsersMember(statusesOf(members), nodes, { remove: "d.1" }, isAutomaticOn)).toBe(expected);
 });

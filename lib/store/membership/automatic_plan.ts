@@ -88,3 +88,17 @@ export function nextChange(
   const other = kept.find((one) => one !== staying);
   return other && { remove: other.member };
 }
+
+/** Whether a user has deployed a member that answers, or the one that `change` removes, which may only be restarting. */
+export async function hasUsersMember(
+  members: readonly MemberStatus[],
+  liveNodes: readonly Pick<StoreNode, "id">[],
+  change: MemberChange,
+  isAutomaticOn: (node: string) => Promise<boolean>,
+): Promise<boolean> {
+  const hosts = members.flatMap(({ member, is_reachable }) => is_reachable ? nodeOf(member, liveNodes)?.id ?? [] : []);
+  // Only `cell scale` gives a node two members.
+  if (new Set(hosts).size < hosts.length) return true;
+  const removedFrom = "remove" in change ? nodeOf(change.remove, liveNodes)?.id ?? [] : [];
+  return (await Promise.all([...new Set(hosts.concat(removedFrom))].map(isAutomaticOn))).includes(false);
+}
