@@ -1,7 +1,9 @@
 import { expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
+import { MIB } from "../../base/mod.ts";
 import { eachInFolder } from "../../base/testing/mod.ts";
+import { FullDisk } from "../../project/package/testing/full_disk.ts";
 import { finishReplacement, replaceFolder } from "./replace_folder.ts";
 
 const STAYING = { ".copy.here": "id", "sub/a.log": "excluded" };
@@ -53,4 +55,17 @@ test("read-only and unreadable folders do not stop a replacement", async () => {
   // Root can read it, and has replaced it like any other.
   if (process.getuid?.() !== 0) fs.rmdirSync(join(folders.folder, "lost+found"));
   expect(read(folders.folder)).toEqual(NEW);
+});
+
+test("a disk that is mounted inside the folder stops a replacement before any change, unless it is excluded", async () => {
+  const folders = { folder: make({ db: "old" }), metaFolder: make({}) };
+  using disk = FullDisk.at(join(folders.folder, "sub/usb"), 1 * MIB);
+  // Only root can mount one.
+  if (disk === undefined) return;
+  fs.writeFileSync(join(folders.folder, "sub/usb/photo"), "old");
+  await expect(replaceFolder(folders, make(NEW), [])).rejects.toThrow("another disk is mounted at sub/usb");
+  finishReplacement(folders);
+  expect(read(folders.folder)).toEqual({ "db": "old", "sub/usb/photo": "old" });
+  await replaceFolder(folders, make(NEW), ["usb/"]);
+  expect(read(folders.folder)).toEqual({ ...NEW, "sub/usb/photo": "old" });
 });
