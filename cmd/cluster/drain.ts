@@ -10,6 +10,7 @@ import { warn } from "../terminal/warn.ts";
 import { neededCopyWarnings } from "../deploy/kept/copy_warnings.ts";
 import { connectFleet } from "../deploy/kept/fleet_queries.ts";
 import { STORE } from "../store/kv/open_store.ts";
+import { askForAdvice } from "../deploy/advice_query.ts";
 
 const OFF_ADVICE = "\nA node that is off needs no drain: other nodes take its replicas after their replace_after. " +
   "cell status --all names the services that wait for its files.";
@@ -41,7 +42,7 @@ export function command(): AnyCommand {
         await agent.undrain();
         return say(`${name} takes kept services again`);
       }
-      const wasPublic = await agent.publicNode().catch(() => null) !== null;
+      const wasPublic = await askForAdvice(`whether ${name} is public`, agent.publicNode()) !== null;
       const { remaining, byHand } = await drain(agent, name, leaveData === true, detach === true);
       const copied = remaining.length > 0 ? [] : (await agent.fleet()).services.filter(({ copies }) => copies);
       if (copied.length > 0) await (await import("../deploy/kept/data_store.ts")).settleStoreMembers(agent, name);

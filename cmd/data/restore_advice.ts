@@ -1,20 +1,29 @@
+import { CellError, toCellError } from "../../lib/base/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { nameList } from "../terminal/name_list.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { connectToOwner } from "./data_nodes.ts";
+import { surveyData } from "./data_nodes.ts";
 
-/** Tells of migrations that the release of a rollback does not know. Never throws. */
+/** Tells of migrations that the release of a rollback does not know. Never throws, and does not wait for an owner. */
 export async function sayIfSchemaChanged(service: string, release: number): Promise<void> {
-  await using agent = await connectToOwner(service).catch(() => undefined);
-  const changes = await agent?.schemaChanges(service, release).catch(() => null);
-  if (changes?.databases.length === 0) return;
-  const status = await agent?.dataStatus(service).catch(() => undefined);
-  const advice = status?.owned?.backup === null
-    ? "There is no backup to restore"
-    : `To rewind the data too, and lose all later writes: cell data restore ${service} --at ${
-      changes?.endedAt.toISOString() ?? "TIME"
-    }`;
-  if (changes) {
-    warn([`the schema of ${nameList(changes.databases)} has changed since release ${release} ran. ${advice}`]);
-  } else say(`${service}: it is not known whether a schema has changed since release ${release} ran. ${advice}`);
+  let hasBackup = true;
+  const advice = (time: string): string =>
+    hasBackup
+      ? `To rewind the data too, and lose all later writes: cell data restore ${service} --at ${time}`
+      : "There is no backup to restore";
+  try {
+    const owner = (await surveyData(service)).nodes.find(({ role }) => role === "owner");
+    if (owner === undefined) throw new CellError("UNAVAILABLE", "no node owns the data now");
+    hasBackup = owner.owned?.backup !== null;
+    await using agent = await connectToAgent({ node: owner.nodeId });
+    const changes = await agent.schemaChanges(service, release);
+    if (changes === null) throw new CellError("NOT_FOUND", `${owner.node} has no record of that release's end`);
+    if (changes.databases.length === 0) return;
+    const changed = `the schema of ${nameList(changes.databases)} has changed since release ${release} ran`;
+    warn([`${changed}. ${advice(changes.endedAt.toISOString())}`]);
+  } catch (error) {
+    const unknown = `it is not known whether a schema has changed since release ${release} ran`;
+    say(`${service}: ${unknown}: ${toCellError(error).message}. ${advice("TIME")}`);
+  }
 }

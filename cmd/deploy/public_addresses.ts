@@ -6,6 +6,7 @@ import { dayText, GO_PUBLIC, PublicNodes } from "../domains/public_nodes.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
+import { askForAdvice } from "./advice_query.ts";
 
 /** A claim of a host reaches the other nodes within a second or two. */
 const CLAIM_MS_MAX = 5 * SECOND;
@@ -41,7 +42,7 @@ export async function sayPublicAddresses(
 
 /** Says the ports of a gateway that was deployed with `--public`. `isHere` is whether it runs on this machine. */
 export async function sayPublicPorts(agent: AgentClient, isHere: boolean): Promise<void> {
-  const status = await agent.publicNode().catch(() => null);
+  const status = await askForAdvice("which ports are public", agent.publicNode());
   if (status === null) return;
   const { httpPort, httpsPort, acmeCa } = status.gateway;
   if (httpPort === null || httpsPort === null) warn(["the gateway could not open a public port. cell health says why"]);

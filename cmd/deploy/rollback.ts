@@ -72,8 +72,9 @@ export function command({ roles }: Program): AnyCommand {
       }
       if ("copies" in before && before.copies !== undefined && answer.action !== "unchanged") {
         say(`${service}: the data is not rewound`);
-        await (await import("../data/restore_advice.ts")).sayIfSchemaChanged(service, answer.again ?? answer.release);
+        const { sayIfSchemaChanged } = await import("../data/restore_advice.ts");
         if ((await agent.kept(service))?.copies === undefined) answer.warnings.push(droppedTableWarning(service));
+        else await sayIfSchemaChanged(service, answer.again ?? answer.release);
       }
       const up = isKept
         ? await settleRelease(agent, answer, options).then((kept) => kept && upText(kept))

@@ -5,6 +5,7 @@ import { onOption } from "../options/on_node_option.ts";
 import { boundsText } from "./scaling_explanation.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
+import { askForAdvice } from "./advice_query.ts";
 
 /** Runs a deploy, and says where the service's scaling does something that its author may not expect. */
 export async function withScalingWarnings<Answer>(
@@ -13,13 +14,12 @@ export async function withScalingWarnings<Answer>(
   on: string | undefined,
   deploy: () => Promise<Answer>,
 ): Promise<Answer> {
-  // A new service has no report, and neither has an agent of an earlier version.
-  const report = () => agent.scaling(service).catch(() => undefined);
-  const before = scaling === undefined && replicas === undefined ? undefined : await report();
+  const report = () => askForAdvice(`how ${service} scales`, agent.scaling(service));
+  const before = scaling === undefined && replicas === undefined ? null : await report();
   const answer = await deploy();
-  const after = scaling === undefined && before === undefined ? undefined : await report();
-  if (after === undefined) return answer;
-  if (before !== undefined && isScaling(before.rules) && !isScaling(after.rules)) {
+  const after = scaling === undefined && before === null ? null : await report();
+  if (after === null) return answer;
+  if (before !== null && isScaling(before.rules) && !isScaling(after.rules)) {
     say(`${service} no longer follows its load: cell.toml has no target`);
   }
   if (after.mode === "auto" && replicas !== undefined && after.wanted > replicas) {

@@ -3,9 +3,10 @@ import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/m
 import { openService } from "../../lib/service/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { sayPublicAddresses } from "./public_addresses.ts";
+import { askForAdvice } from "./advice_query.ts";
 
 const GATEWAY = "gateway";
-const ANSWER_MS_MAX = 2 * SECOND;
+const ANSWER_MS_MAX = 5 * SECOND;
 
 /** Says where a service with `[cell.http]` answers, or how to start the gateway that it needs. */
 export async function saySiteAddresses(agent: AgentClient, service: string, isDetached: boolean): Promise<void> {
@@ -14,7 +15,9 @@ export async function saySiteAddresses(agent: AgentClient, service: string, isDe
   const hasHosts = sites.some(({ hosts }) => hosts.length > 0);
   if (hasHosts && await sayPublicAddresses(service, sites, isDetached)) return;
   const gateways = await agent.discover(GATEWAY);
-  const port = gateways.length === 0 ? undefined : await gatewayPort();
+  const status = gateways.length === 0 ? { http: null } : await askForAdvice("the gateway's port", gatewayStatus());
+  if (status === null) return;
+  const port = status.http?.split(":").at(-1);
   const suffix = port === undefined || port === "80" ? "" : `:${port}`;
   const urls = new Set(
     sites.flatMap(({ hosts, path }) =>
@@ -30,15 +33,11 @@ export async function saySiteAddresses(agent: AgentClient, service: string, isDe
   say(`${service} answers at ${[...urls].join(", ")} (gateway on ${nodes})`);
 }
 
-/** The HTTP port of the nearest gateway; undefined if it has none, or does not answer. */
-async function gatewayPort(): Promise<string | undefined> {
+/** Asks the nearest gateway for its HTTP address. */
+async function gatewayStatus(): Promise<{ http: string | null }> {
   const client = openService(GATEWAY, { timeoutMs: ANSWER_MS_MAX });
   try {
-    const { http } = await client.call("status", []) as { http: string | null };
-    return http?.split(":").at(-1);
-  } catch {
-    // The deploy has worked, whatever the gateway says.
-    return undefined;
+    return await client.call("status", []) as { http: string | null };
   } finally {
     await client.close();
   }
