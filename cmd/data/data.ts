@@ -40,8 +40,9 @@ export function command(): AnyCommand {
 async function showData(service: string, isJson: boolean): Promise<void> {
   const survey = await surveyData(service);
   const owner = survey.nodes.find(({ owned }) => owned !== null);
+  const stopped = `${service} is stopped, so a lost copy is not replaced. cell restart ${service} starts it`;
   const warnings = [
-    ...owner ? [] : [noOwnerText(service)],
+    ...owner ? [] : [survey.kept.isStopped ? stopped : noOwnerText(survey.kept)],
     ...survey.nodes.flatMap(({ node, warnings }) => warnings.map((line) => `${node}: ${line}`)),
   ];
   const copies = (owner?.owned?.copies ?? copiesWithoutOwner(survey))

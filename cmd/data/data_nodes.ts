@@ -1,5 +1,5 @@
 import { CellError, mapConcurrent, SECOND, toCellError } from "../../lib/base/mod.ts";
-import type { NodeDataStatus } from "../../lib/service/agent_api/mod.ts";
+import type { KeptService, NodeDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { requireKept } from "../deploy/kept/fleet_queries.ts";
 
@@ -8,6 +8,7 @@ const NODES_AT_ONCE = 16;
 
 /** The nodes' reports on a service's data. */
 export interface DataSurvey {
+  readonly kept: KeptService;
   /** The furthest copy comes first. */
   readonly nodes: readonly (NodeDataStatus & { readonly nodeId: string })[];
   /** The nodes that are off or have not answered. */
@@ -17,7 +18,7 @@ export interface DataSurvey {
 /** Asks all nodes. Throws NOT_FOUND for a service without `[cell.data]`. */
 export async function surveyData(service: string): Promise<DataSurvey> {
   await using own = await connectToAgent();
-  await requireKept(own, service);
+  const kept = await requireKept(own, service);
   const members = (await own.members()).filter(({ state }) => state !== "left");
   const nodes: DataSurvey["nodes"][number][] = [];
   const silent: DataSurvey["silent"][number][] = [];
@@ -33,19 +34,37 @@ export async function surveyData(service: string): Promise<DataSurvey> {
       else if (isSelf) throw error;
     }
   });
-  return { nodes: nodes.sort(furthestFirst), silent: silent.sort((one, other) => one.node.localeCompare(other.node)) };
+  return {
+    kept,
+    nodes: nodes.sort(furthestFirst),
+    silent: silent.sort((one, other) => one.node.localeCompare(other.node)),
+  };
 }
 
-/** The agent of the node that owns a service's data. Throws FAILED_PRECONDITION if none does. */
+/**
+ * The agent of the node that owns a service's data. The data of a stopped service has an owner until the result is closed. Throws
+ * FAILED_PRECONDITION if no node can own it.
+ */
 export async function connectToOwner(service: string): Promise<AgentClient> {
-  const owner = (await surveyData(service)).nodes.find(({ role }) => role === "owner");
-  if (owner !== undefined) return await connectToAgent({ node: owner.nodeId });
-  throw new CellError("FAILED_PRECONDITION", noOwnerText(service));
+  const { kept, nodes } = await surveyData(service);
+  const owner = kept.isStopped ? undefined : nodes.find(({ role }) => role === "owner");
+  const placed = kept.holders.filter(({ wanted, state }) => wanted > 0 && state !== "missing");
+  const chosen = owner ?? placed.find(({ state }) => state !== "failed") ?? placed[0];
+  if (chosen === undefined) throw new CellError("FAILED_PRECONDITION", noOwnerText(kept));
+  const agent = await connectToAgent({ node: chosen.nodeId });
+  try {
+    if ((await agent.holdData(service).next()).value) return agent;
+    throw new CellError("FAILED_PRECONDITION", noOwnerText(await requireKept(agent, service)));
+  } catch (error) {
+    await agent.close();
+    throw error;
+  }
 }
 
-/** Advice for data without an owner. */
-export function noOwnerText(service: string): string {
-  return `no node owns the data of ${service} now. If it is stopped: cell restart ${service}. Otherwise cell status --all says why`;
+/** Says that the data has no owner, and why. */
+export function noOwnerText({ name, problems }: KeptService): string {
+  const why = problems.length > 0 ? `: ${problems.join("; ")}` : ". See cell health --all";
+  return `no node owns the data of ${name} now${why}`;
 }
 
 function furthestFirst(one: NodeDataStatus, other: NodeDataStatus): number {

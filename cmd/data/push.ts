@@ -12,7 +12,7 @@ import { reportReplacement } from "./restore_report.ts";
 export function pushCommand(): AnyCommand {
   return createSubcommand("push", "replace the data with a folder from here", {
     description:
-      "Replace all data of a service with the files of a folder. The service restarts, and the files from before are kept.",
+      "Replace all data of a service with the files of a folder. A running service restarts, and the files from before are kept.",
     examples: [["cell data push orders ./here", "the first data, or a repair; asks first"]],
   })
     .argument("<service>", "a service with [cell.data]", parseDeployedName)
@@ -30,10 +30,11 @@ export function pushCommand(): AnyCommand {
       await using agent = await connectToOwner(service);
       const content = names.length === 0 ? "which is EMPTY" : `which has ${nameList(names)}`;
       await confirm(
-        `All data of ${service} will be replaced with ${folder}, ${content}.\nThe service will restart, and its present files will be kept aside.`,
+        `All data of ${service} will be replaced with ${folder}, ${content}.\nIts present files will be kept aside. If it runs, it will restart.`,
         yes,
       );
       await reportReplacement(
+        agent,
         service,
         agent.pushData(service, readSourceFolder(realpathSync(folder))),
         "json" in command.optsWithGlobals(),

@@ -1,3 +1,5 @@
+import { CellError, MS } from "../../lib/base/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
@@ -7,11 +9,13 @@ import { connectToOwner } from "./data_nodes.ts";
 import { reportReplacement } from "./restore_report.ts";
 import { localTime, parsePastTime, TIME_FORMS } from "./restore_time.ts";
 
+const POLL_MS = 200 * MS;
+
 /** `cell data restore` */
 export function restoreCommand(): AnyCommand {
   return createSubcommand("restore", "bring the data back from its backup", {
     description:
-      "Replace a service's data with a state from its backup. The service restarts, and the files from before are kept.",
+      "Replace a service's data with a state from its backup. A running service restarts, and the files from before are kept.",
     examples: [
       ["cell data restore orders --at 10:42", "as it was then, in local time"],
       ["cell data restore orders", "the newest state, for a new cluster"],
@@ -24,19 +28,30 @@ export function restoreCommand(): AnyCommand {
     .action(async (service, options, command) => {
       const at = options.at === undefined ? undefined : parsePastTime(options.at);
       await using agent = await connectToOwner(service);
-      const backup = async () => (await agent.dataStatus(service)).owned?.backup;
-      const before = await backup();
-      if (before && (before.problem || before.completeAt === null)) {
+      const before = await backupProblem(agent, service);
+      if (before !== null) {
         await confirm(
-          `The backup of ${service} ${before.problem ?? "has none of its present data yet"}.\n` +
+          `The backup of ${service} ${before}.\n` +
             "The restored state may be older than you expect. If another service writes this backup, it can no longer do so.\n" +
             `To only look at the backup: cell data pull ${service} FOLDER --at 1s`,
           options.yes,
         );
       }
       say(`${service}: restoring the last state${at === undefined ? " of its backup" : ` up to ${localTime(at)}`}`);
-      await reportReplacement(service, agent.restoreData(service, at), "json" in command.optsWithGlobals());
-      const problem = (await backup())?.problem;
+      await reportReplacement(agent, service, agent.restoreData(service, at), "json" in command.optsWithGlobals());
+      const problem = (await agent.dataStatus(service)).owned?.backup?.problem;
       if (problem) warn([`its backup ${problem}`]);
     });
+}
+
+/** Waits for the first snapshot of a new owner. The owner reports a snapshot that takes long as a problem. */
+async function backupProblem(agent: AgentClient, service: string): Promise<string | null> {
+  for (;; await Bun.sleep(POLL_MS)) {
+    const { node, owned } = await agent.dataStatus(service);
+    if (owned === null) throw new CellError("ABORTED", `${node} no longer owns the data of ${service}. Try again`);
+    if (owned.backup === null) {
+      throw new CellError("FAILED_PRECONDITION", `the cell.toml of ${service} names no backup in [cell.data]`);
+    }
+    if (owned.backup.problem !== null || owned.backup.completeAt !== null) return owned.backup.problem;
+  }
 }

@@ -1,6 +1,8 @@
 import { counted } from "../../lib/base/mod.ts";
 import type { BackupStatus, ReplacedData } from "../../lib/service/agent_api/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { formatSize } from "../node/backup.ts";
+import { nameList } from "../terminal/name_list.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { localTime } from "./restore_time.ts";
@@ -12,6 +14,7 @@ export function stateText({ fileCount, bytes, time }: Pick<ReplacedData, "fileCo
 
 /** Waits for a push or a restore, and reports it. */
 export async function reportReplacement(
+  agent: AgentClient,
   service: string,
   outcomes: AsyncIterable<ReplacedData>,
   isJson: boolean,
@@ -25,6 +28,12 @@ export async function reportReplacement(
     if (outcome.isAdopted) {
       say(`${service} has adopted this backup and continues it. The service that made it can no longer write to it`);
     }
+  }
+  const [kept, { node: owner }] = await Promise.all([agent.kept(service), agent.cluster()]);
+  const failed = kept?.holders.filter(({ node, state }) => state === "failed" && node !== owner) ?? [];
+  if (kept?.isStopped) say(`${service} stays stopped. cell restart ${service} starts it`);
+  else if (failed.length > 0) {
+    say(`${service} has failed on ${nameList(failed.map(({ node }) => node))}. For a new try: cell restart ${service}`);
   }
 }
 

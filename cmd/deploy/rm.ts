@@ -2,6 +2,7 @@ import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { SPECIES_PATTERN } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { decommissionRole } from "./decommission_role.ts";
+import { confirmKeyRemoval } from "./kept/backup_key.ts";
 import { meansCluster, whereaboutsOf } from "./kept/fleet_queries.ts";
 import { removeKept } from "./kept/lifecycle_commands.ts";
 import { ON_NODE, onNode } from "../options/on_node_option.ts";
@@ -25,9 +26,13 @@ export function command(program: Program): AnyCommand {
     .argument("<service>", "a deployed service", parseDeployedName)
     .option("--species <species>", "only the releases of this species, see `cell status`", parseSpecies)
     .option("--on <node>", ON_NODE)
-    .action(async (service, { species, on }) => {
+    .option("--yes", "do not ask before deleting the key of a backup")
+    .action(async (service, { species, on, yes }) => {
       await using agent = await connectToAgent({ node: on });
-      if (await meansCluster(agent, service, on)) return await removeKept(agent, service, species);
+      if (await meansCluster(agent, service, on)) {
+        if (species === undefined) await confirmKeyRemoval(agent, service, yes);
+        return await removeKept(agent, service, species);
+      }
       if (species === undefined) await decommissionRole(program, agent, service, on);
       await sayingWhere(service, on, () => agent.remove(service, species));
       say(`${service}: ${species === undefined ? "" : `species ${species} `}removed${onNode(on)}`);

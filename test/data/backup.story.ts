@@ -57,7 +57,8 @@ test("a download outlasts an outage, and the 404 of a proxy does not pass for a 
 story("a dropped table comes back by cell data restore --at, on a new cluster", async () => {
   await using homes = TestCluster.ofHomes({ lost: {}, fresh: {} });
   const [lost, fresh] = homes.nodes as [ClusterNode, ClusterNode];
-  const key = /CELL_BACKUP_KEY=(\w+)/.exec(await deploy(lost))![1]!;
+  const key = "the key of the lost cluster";
+  await deploy(lost, key);
   await lost.call("orders", "sql", "CREATE TABLE orders AS SELECT 'tea' AS item");
   await untilBackedUp(lost);
   const at = new Date().toISOString();
@@ -65,7 +66,7 @@ story("a dropped table comes back by cell data restore --at, on a new cluster", 
   await untilBackedUp(lost);
   await lost.kill();
 
-  await deploy(fresh);
+  await deploy(fresh, "the key of another backup");
   const withVariable = await fresh.cell(["deploy", "orders/orders.ts", "--env", "CELL_BACKUP_KEY=sixteen-characters"]);
   expect(withVariable.stderr).toContain("is a secret, not a variable");
   expect((await fresh.cell(["data", "restore", "orders", "--yes"])).stderr).toContain("made with another key");
@@ -82,14 +83,17 @@ story("a dropped table comes back by cell data restore --at, on a new cluster", 
   await untilBackedUp(fresh);
 });
 
-async function deploy(node: ClusterNode): Promise<string> {
+async function deploy(node: ClusterNode, key: string): Promise<void> {
   await node.up();
   await node.token();
   node.write("orders/orders.ts", SQL_SERVICE);
   node.write("orders/cell.toml", '[cell.data]\ncopies = 1\nbackup = "s3://bucket/shop"\n');
-  node.write("s3.env", Object.entries(s3.variables).map((pair) => pair.join("=")).join("\n"));
+  node.write(
+    "s3.env",
+    Object.entries({ ...s3.variables, CELL_BACKUP_KEY: key }).map((pair) => pair.join("=")).join("\n"),
+  );
   await node.ok(["secret", "set", "orders", "--new", "--env-file", "s3.env"]);
-  return (await node.ok(["deploy", "orders/orders.ts"])).stderr;
+  await node.ok(["deploy", "orders/orders.ts"]);
 }
 
 async function untilBackedUp(node: ClusterNode): Promise<void> {

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { PtyCommand } from "../../cmd/testing/pty_command.ts";
 import { MIB } from "../../lib/base/mod.ts";
 import { PATIENT, untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
@@ -11,6 +12,7 @@ import { SQL_SERVICE } from "./fixtures/sql_service.ts";
 
 const story = test.skipIf(process.platform !== "linux");
 const PHOTO = randomBytes(6 * MIB);
+const DEPLOY = ["deploy", "orders/orders.ts", "--observe", "0"];
 let cluster: TestCluster, ann: ClusterNode, other: ClusterNode;
 
 beforeAll(async () => {
@@ -28,7 +30,7 @@ const status = () => ann.json<{ owner: string; copies: { state: string }[] }>(["
 async function deploy(settings: string, source = SQL_SERVICE): Promise<string> {
   ann.write("orders/orders.ts", source);
   ann.write("orders/cell.toml", `[cell.data]\ncopies = 2\n${settings}\n`);
-  return (await ann.ok(["deploy", "orders/orders.ts", "--observe", "0"])).stderr;
+  return (await ann.ok(DEPLOY)).stderr;
 }
 
 story("a pulled folder is repaired and pushed back to all copies", async () => {
@@ -53,7 +55,13 @@ story("a pulled folder is repaired and pushed back to all copies", async () => {
 story("a rollback tells of a migration, and the command that it prints undoes it", async () => {
   mkdirSync(join(ann.folder, "usb"));
   const settings = `backup = "${ann.folder}/usb"`;
-  expect(await deploy(settings)).toContain("CELL_BACKUP_KEY=");
+  await expect(deploy(settings)).rejects.toThrow("cell secret set orders CELL_BACKUP_KEY < backup.key");
+  await using inCi = new PtyCommand(ann, DEPLOY, { env: { CI: "true" } });
+  await inCi.shows("needs a key");
+  await using atTerminal = new PtyCommand(ann, DEPLOY);
+  expect(await atTerminal.exited()).toBe(0);
+  await atTerminal.shows("Keep it outside");
+  expect(atTerminal.sent).toMatch(/CELL_BACKUP_KEY=\w{48}/);
   await until(async () => (await other.ok(["data", "orders"])).stdout.includes("last trial restore"), "the backup");
   expect(await deploy(settings, `${SQL_SERVICE}db.run("DROP TABLE IF EXISTS orders");`)).not.toContain(
     "CELL_BACKUP_KEY=",

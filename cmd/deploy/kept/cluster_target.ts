@@ -20,9 +20,10 @@ import { withScalingWarnings } from "../scaling_warnings.ts";
 import { ableMembers } from "../unfit_nodes.ts";
 import { sayIfUnvisited } from "../unvisited_trial.ts";
 import { say } from "../../terminal/stderr.ts";
+import { OutcomeError } from "../../cli/negative_outcome_error.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 import { warn } from "../../terminal/warn.ts";
-import { withBackupKey } from "./backup_key.ts";
+import { assertKeyCanBeShown, withBackupKey } from "./backup_key.ts";
 import { droppedTableWarning, fewNodesWarnings } from "./copy_warnings.ts";
 import { connectFleet, findKept, meansCluster } from "./fleet_queries.ts";
 import { warnOfFiles, warnOfSeparateFiles } from "./file_warnings.ts";
@@ -30,6 +31,8 @@ import { settleRelease } from "./follow_rollout.ts";
 import { type KeepOptions, sizeOf } from "./keep_options.ts";
 import { upText } from "./status_text.ts";
 
+const FIRST_DATA_ADVICE =
+  "\nIf it needs other data to start: deploy with --instances 0, then cell data push or cell data restore";
 const ADVICE = "--force replaces it all the same";
 
 type ClusterOptions = KeepOptions & ReleaseOptions & { leaveData?: true };
@@ -62,7 +65,7 @@ export function clusterTarget(release: Release, options: ClusterOptions): Source
     throw new UsageError(`${source.name} chooses its members itself, and cannot be kept. Give --instances COUNT`);
   }
   const config = entryOf(release)?.config;
-  const size = sizeOf(options, config?.cluster);
+  const size = sizeOf(options, config?.cluster, config !== undefined && dataSettings(config) !== undefined);
   assertWithinBounds(
     size.keep ?? size.replicas,
     options.minReplicas ?? config?.minReplicas,
@@ -84,6 +87,7 @@ export function clusterTarget(release: Release, options: ClusterOptions): Source
           `${BACKUP_KEY_SECRET} is a secret, not a variable. Set it with: cell secret set ${request.service} ${BACKUP_KEY_SECRET}`,
         );
       }
+      await assertKeyCanBeShown(agent, prepared.built);
       await ableMembers((await agent.members()).filter(({ state }) => state === "alive"), request);
       const preview = await namingBreaks(request.service, () => unlessTooOld(agent.previewKeep(request)), ADVICE);
       const before = await findKept(agent, request.service);
@@ -132,11 +136,18 @@ async function keep(
   await warnOfFiles(agent, service, before);
   const recorded = data && await findKept(agent, service);
   if (recorded) warn(fewNodesWarnings(recorded, (await agent.fleet()).nodes, data));
-  const kept = await settleRelease(agent, answer, options, before);
+  const kept = await settleRelease(agent, answer, options, before).catch((error: unknown) => {
+    if (data && action === "created" && error instanceof OutcomeError) error.message += FIRST_DATA_ADVICE;
+    throw error;
+  });
   if (!options.detach) await store?.settleStoreMembers(agent);
   const holders = options.detach ? [] : (kept ?? await findKept(agent, service))?.holders ?? [];
   await warnOfNodes(agent, service, holders.filter(({ state }) => state === "up"));
   if (kept === undefined) return false;
+  if (kept.isStopped) {
+    say(`${service} is kept: release ${release}, stopped. cell restart ${service} starts it`);
+    return false;
+  }
   // Such a service gets more replicas only once its release has passed.
   if (action === "swapping" && before?.keep === "exactly-one") warnOfSeparateFiles(before, kept);
   if (action === "swapping" && options.observe !== 0 && programSettings(packageManifest(request.package)).http) {

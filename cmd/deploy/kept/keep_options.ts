@@ -29,8 +29,9 @@ export function assertNoKeepOptions({ where, replaceAfterMs }: KeepOptions): voi
 export function sizeOf(
   options: KeepOptions & ReleaseOptions,
   config: ClusterConfig = {},
+  hasData = false,
 ): Pick<KeepRequest, "keep" | "replicas" | "spread" | "where" | "replaceAfterMs"> {
-  if (options.instances === 0) {
+  if (options.instances === 0 && !hasData) {
     throw new UsageError(
       "--instances 0: a kept service has at least 1 replica. To run none for now: cell stop SERVICE",
     );

@@ -50,7 +50,8 @@ export async function removeKept(agent: AgentClient, service: string, species?: 
   await agent.remove(service, species);
   await followRollout(agent, service);
   say(`${service}: removed from all nodes${await lateNote(agent)}`);
-  const nodes = before?.holders.filter(({ hasData }) => hasData).map(({ node }) => node) ?? [];
+  const withFiles = [...before?.holders.filter(({ hasData }) => hasData) ?? [], ...before?.copies ?? []];
+  const nodes = [...new Set(withFiles.map(({ node }) => node))].sort();
   if (nodes.length > 0) say(`its files stay on ${nameList(nodes)}, in data/${service}`);
 }
 

@@ -140,7 +140,8 @@ export class DataLeases {
 
   /** Passes placement on to the replica, and the result to the leases. */
   #apply(service: string): void {
-    const [isChosen, isCopied, replica] = [this.#chosen.get(service), this.#hasCopies(service), this.#replica(service)];
+    const [isCopied, replica] = [this.#hasCopies(service), this.#replica(service)];
+    const isChosen = (isCopied && this.node?.holds.has(service)) || this.#chosen.get(service);
     if (isCopied && isChosen && replica === undefined) {
       return void this.load().then((node) => (node.add(service), this.#apply(service)));
     }

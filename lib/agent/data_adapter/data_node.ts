@@ -8,9 +8,10 @@ import { type OwnerRecord, Replica, type ReplicaPorts } from "../../data/replica
 import { checkDataDisk, copiesFolder, dataDirectory, home, isServiceName, PermitFile } from "../../host/home/mod.ts";
 import { namesIfReadable } from "../../host/sys/mod.ts";
 import { type DataSettings, dataSettings, packageManifest } from "../../project/package/mod.ts";
-import { outsideCalls } from "../../rpc/mod.ts";
+import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import type { DataApi, NodeDataStatus } from "../../service/agent_api/mod.ts";
 import { CopyPeers } from "./copy_peers.ts";
+import { DataHolds } from "./data_holds.ts";
 import type { DataOptions } from "./data_leases.ts";
 import { dataWarnings, type LocalCopy, nodeDataStatus } from "./data_status.ts";
 import { RaftRecords } from "./raft_records.ts";
@@ -37,6 +38,7 @@ export interface OwnedData extends Pick<OwnerRecord, "dataId" | "epoch"> {
 export class DataNode implements DataApi {
   readonly peers: CopyPeers;
   readonly transfers: Transfers;
+  readonly holds: DataHolds;
   readonly #copies = new Map<string, LocalCopy>();
   readonly #records = new RaftRecords();
 
@@ -47,6 +49,7 @@ export class DataNode implements DataApi {
     private readonly onChange: (service: string) => void,
   ) {
     this.transfers = new Transfers(options);
+    this.holds = new DataHolds(options.fleet, (service) => this.transfers.isReplacing(service), onChange);
     this.peers = new CopyPeers(
       options.cluster,
       (service) => (this.#copies.get(service) ?? this.#required(service)).replica.follower,
@@ -98,7 +101,10 @@ export class DataNode implements DataApi {
     if (
       disk?.state === undefined || disk.state.role === "detached" || dataSettings(packageManifest(sha256)) !== undefined
     ) return;
-    if (replica!.owner !== undefined) throw new CellError("FAILED_PRECONDITION", "its data is still being copied");
+    if (replica!.owner !== undefined) {
+      const why = "its data is still being copied, and this release has no [cell.data]";
+      throw new CellError("FAILED_PRECONDITION", `${why}. If an older cell has deployed it: cell rollback ${service}`);
+    }
     if (disk.state.role !== "released" && disk.isIntact() && namesIfReadable(folder!).length > 1) {
       const advice =
         `Deploy it with [cell.data], or on the node that owned the data. To start without files here, move ${folder} away`;
@@ -111,6 +117,10 @@ export class DataNode implements DataApi {
   async dataStatus(service: string): Promise<NodeDataStatus> {
     await this.options.fleet().informed();
     return await nodeDataStatus(this.options.cluster.name, this.#required(service));
+  }
+
+  holdData(service: string): AsyncGenerator<boolean, void, void> {
+    return this.holds.hold(service, this.#required(service).replica, currentCall()!.signal);
   }
 
   takeOverData(service: string, epoch: number, fence: number): Promise<void> {

@@ -1,9 +1,9 @@
 import { lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { counted, orElse } from "../../base/mod.ts";
-import { isCellFile } from "../../data/changes/mod.ts";
 import type { FolderCopy } from "../../data/copy/mod.ts";
 import { counterOfOwner, minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
+import { PathFilter } from "../../data/watch/mod.ts";
 import type { DataSettings } from "../../project/package/mod.ts";
 import type {
   BackupStatus,
@@ -33,7 +33,7 @@ export interface LocalCopy {
 export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<NodeDataStatus> {
   const { disk, replica } = copy;
   const followed = await disk.position();
-  const files = followed === undefined ? await listFiles(copy.folder) : [];
+  const files = followed === undefined ? await listFiles(copy) : [];
   const { epoch = 0, fence = 0, role } = disk.state ?? {};
   const wasOwner = role !== "follower" && disk.isIntact();
 
@@ -125,17 +125,20 @@ function ownedStatus(
   };
 }
 
-/** The service may change the folder meanwhile. */
-async function listFiles(folder: string): Promise<DataFile[]> {
+/** Leaves out excluded files and caches. The service may change the folder meanwhile. */
+async function listFiles({ folder, settings }: LocalCopy): Promise<DataFile[]> {
+  const filter = new PathFilter(settings()?.exclude ?? []);
   const sizes = new Map<string, number>();
   for (let paths: string[] = orElse(() => readdirSync(folder), []), count = 1; paths.length > 0; count++) {
+    if (count % ENTRIES_PER_TURN === 0) await new Promise(setImmediate);
     const path = paths.pop()!;
     const found = orElse(() => lstatSync(join(folder, path)), undefined);
-    if (found?.isFile() && !isCellFile(path, false)) sizes.set(path, found.size);
-    for (const name of found?.isDirectory() ? orElse(() => readdirSync(join(folder, path)), []) : []) {
+    if (found === undefined || filter.ignores(path, found.isDirectory())) continue;
+    if (found.isFile()) sizes.set(path, found.size);
+    if (found.isDirectory()) filter.readTag(path, join(folder, path));
+    for (const name of found.isDirectory() ? orElse(() => readdirSync(join(folder, path)), []) : []) {
       paths.push(`${path}/${name}`);
     }
-    if (count % ENTRIES_PER_TURN === 0) await new Promise(setImmediate);
   }
   return [...sizes].filter(([path]) => !sizes.has(/^(.*)-(?:wal|shm|journal)$/.exec(path)?.[1] ?? ""))
     .map(([path, bytes]) => ({ path, bytes: bytes + (sizes.get(`${path}-wal`) ?? 0) }));

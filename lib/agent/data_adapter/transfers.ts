@@ -62,6 +62,11 @@ export class Transfers implements DataTransferApi {
     if (entry !== undefined && release !== undefined) succeeds(() => noteReleaseStart(entry, release, entry.epoch));
   }
 
+  /** Whether a push or a restore is under way. */
+  isReplacing(service: string): boolean {
+    return this.#replacing.has(service);
+  }
+
   backupStatus(service: string): BackupStatus | null {
     return this.#entries.get(service)?.backup.status ?? null;
   }

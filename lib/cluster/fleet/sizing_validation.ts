@@ -30,7 +30,8 @@ export function sizingOf(request: KeepRequest, keptAs?: Keep): Partial<Sizing> {
     minReplicas,
     maxReplicas,
     idleMs,
-    isStopped: false,
+    // A program may be unable to start before its data is pushed or restored.
+    isStopped: keep === "exactly-one" && request.replicas === 0,
   };
   return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
 }
@@ -47,7 +48,7 @@ export function asExactlyOne(request: KeepRequest): KeepRequest {
 /** A number of instances counts as `keep`. It never ends `exactly-one`, because an old deploy script may give one. */
 function keepOf({ service, keep, replicas }: KeepRequest, keptAs: Keep | undefined): Keep | undefined {
   if (replicas === undefined || (keep ?? keptAs) !== "exactly-one") return keep ?? replicas;
-  if (replicas === 1) return "exactly-one";
+  if (replicas === 1 || (replicas === 0 && keep !== undefined)) return "exactly-one";
   throw invalid(
     service,
     `it is kept as exactly-one, and cannot have ${replicas} instances. --keep ${replicas} gives the promise up`,

@@ -49,9 +49,14 @@ export interface NodeDataStatus {
   owned: OwnedDataStatus | null;
 }
 
-/** Both throw NOT_FOUND for a service without `[cell.data]`. */
+/** All throw NOT_FOUND for a service without `[cell.data]`. */
 export interface DataApi {
   dataStatus(service: string): Promise<NodeDataStatus>; // @remote @idempotent
+  /**
+   * Has the chosen node own the data until the caller ends the stream, even if the service is stopped. The only item says whether
+   * the node has become the owner in time.
+   */
+  holdData(service: string): AsyncGenerator<boolean, void, void>; // @remote
   /** Makes this node's files the service's data. `epoch` and `fence` are the highest of all nodes that answer. */
   takeOverData(service: string, epoch: number, fence: number): Promise<void>; // @remote
 }

@@ -1,0 +1,57 @@
+import { once } from "node:events";
+import { MS, SECOND } from "../../base/mod.ts";
+import type { Replica } from "../../data/replication/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import type { DataOptions } from "./data_leases.ts";
+
+/** The lease of a lost owner may have to end first. The time for verifying the copy does not count. */
+const OWN_MS_MAX = 25 * SECOND;
+const POLL_MS = 20 * MS;
+
+/**
+ * The commands that need this node to own a service's data. The data of a stopped service has an owner only for them. A hold only
+ * makes the node ask: the store and the lease decide, as for a start.
+ */
+export class DataHolds {
+  readonly #holds = new Set<{ readonly service: string; readonly wasFailing: boolean }>();
+
+  constructor(
+    private readonly fleet: DataOptions["fleet"],
+    private readonly isReplacing: (service: string) => boolean,
+    private readonly onChange: (service: string) => void,
+  ) {}
+
+  /**
+   * Whether this node is to own the data for a command. A hold gives way to a move, unless files are being replaced, or the service
+   * fails: placement would then try one node after the other, and no repair could finish.
+   */
+  has(service: string): boolean {
+    const holds = [...this.#holds].filter((hold) => hold.service === service);
+    if (holds.length === 0) return false;
+    return this.isReplacing(service) || holds.some(({ wasFailing }) => wasFailing) ||
+      this.fleet().plan(service)?.shares.has(this.fleet().session?.core.self.id ?? "") === true;
+  }
+
+  /** See `DataApi.holdData`. */
+  async *hold(service: string, replica: Replica, ended: AbortSignal): AsyncGenerator<boolean, void, void> {
+    const reports = [...this.fleet().plan(service)?.reports.values() ?? []].filter(({ isFresh }) => isFresh);
+    const wasFailing = reports.some(({ status }) => status.attempt?.state === "failed") &&
+      reports.every(({ status }) => status.up === 0);
+    const hold = { service, wasFailing };
+    const isOwner = (): boolean => replica.mayRun && replica.owner !== undefined;
+    this.#holds.add(hold);
+    try {
+      outsideCalls(() => this.onChange(service));
+      let untilMs = performance.now() + OWN_MS_MAX;
+      while (!isOwner() && !ended.aborted && performance.now() < untilMs) {
+        if (replica.isPreparing && replica.problem === undefined) untilMs = performance.now() + OWN_MS_MAX;
+        await Bun.sleep(POLL_MS);
+      }
+      yield isOwner();
+      if (!ended.aborted) await once(ended, "abort");
+    } finally {
+      this.#holds.delete(hold);
+      outsideCalls(() => this.onChange(service));
+    }
+  }
+}

@@ -1,0 +1,72 @@
+/** The data of a service that does not run. Each test goes on where the one before has ended. */
+import { afterAll, beforeAll, expect, test } from "bun:test";
+import { mkdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
+import { PATIENT, untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
+import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
+
+const SOURCE = `const word = await Bun.file("word").text();
+for (const path of ["a.log", ".cache/a"]) await Bun.write(path, "");
+export function greet(): string {
+  return word;
+}
+`;
+const story = test.skipIf(process.platform !== "linux");
+let cluster: TestCluster, ann: ClusterNode, bob: ClusterNode;
+
+beforeAll(async () => {
+  cluster = await TestCluster.start({ ann: { network: PATIENT }, bob: { network: PATIENT } });
+  [ann, bob] = cluster.nodes as [ClusterNode, ClusterNode];
+  await untilNodeSpecsKnown([ann, bob]);
+  mkdirSync(join(ann.folder, "usb"));
+  ann.write("hello/hello.ts", SOURCE);
+  ann.write("hello/cell.toml", `[cell.data]\ncopies = 2\nexclude = ["*.log"]\nbackup = "${ann.folder}/usb"\n`);
+});
+afterAll(() => cluster?.[Symbol.asyncDispose]());
+
+const said = async (...args: string[]) => (await ann.ok(args)).stderr;
+const status = () => ann.json<OwnedDataStatus & { owner: string | null }>(["data", "hello", "--json"]);
+const untilReleased = () => until(async () => (await status()).owner === null, "the owner to release the data");
+
+story("a program that cannot start without its data is deployed stopped, and gets it by a push", async () => {
+  await expect(said("deploy", "hello")).rejects.toThrow("CELL_BACKUP_KEY --new");
+  await ann.ok(["secret", "set", "hello", "CELL_BACKUP_KEY", "--new"], { stdin: "sixteen-characters" });
+  await expect(said("deploy", "hello")).rejects.toThrow("--instances 0");
+  expect(await said("deploy", "hello", "--instances", "0")).toContain("stopped. cell restart hello");
+  ann.write("first/word", "first");
+  expect(await said("data", "push", "hello", "first", "--yes")).toContain("stays stopped");
+  await said("restart", "hello");
+  expect(await ann.call<string>("hello", "greet")).toBe("first");
+});
+
+story("cell data lists neither excluded files nor caches", async () => {
+  await until(async () => {
+    const { copies, backup } = await status();
+    return copies.some(({ state }) => state === "in sync") && Boolean(backup?.completeAt);
+  }, "the second copy and the backup");
+  expect((await status()).files).toEqual([{ path: "word", bytes: 5 }]);
+});
+
+story("the data of a stopped service is pulled, pushed to all copies and restored, from any node", async () => {
+  await said("stop", "hello");
+  const at = new Date().toISOString();
+  for (const node of [ann, bob]) {
+    await untilReleased();
+    await node.ok(["data", "pull", "hello", "here"]);
+    expect(readFileSync(join(node.folder, "here/word"), "utf8")).toBe("first");
+  }
+  await untilReleased();
+  ann.write("here/word", "second");
+  await said("data", "push", "hello", "here", "--yes");
+  for (const { home } of [ann, bob]) expect(readFileSync(join(home, "data/hello/word"), "utf8")).toBe("second");
+  await said("data", "restore", "hello", "--at", at, "--yes");
+  await expect(ann.call("hello", "greet")).rejects.toThrow("stopped");
+  await said("restart", "hello");
+  expect(await ann.call<string>("hello", "greet")).toBe("first");
+});
+
+story("cell rm asks before it deletes the backup's key, and names all nodes with a copy", async () => {
+  await expect(said("rm", "hello")).rejects.toThrow("CELL_BACKUP_KEY of hello will be deleted");
+  expect(await said("rm", "hello", "--yes")).toContain("its files stay on ann and bob");
+});
