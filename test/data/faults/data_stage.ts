@@ -75,10 +75,10 @@ export class DataStage implements AsyncDisposable {
   }
 
   /** Waits until any one machine may be lost. */
-  async untilInSync(): Promise<void> {
+  async untilInSync(copyMsMax = 1.5 * MINUTE): Promise<void> {
     for (const service of SERVICES) {
       const states = async () => (await this.status(service))?.copies.map(({ state }) => state).join();
-      await until(async () => await states() === "owner,in sync,in sync", `three copies of ${service}`, 1.5 * MINUTE);
+      await until(async () => await states() === "owner,in sync,in sync", `three copies of ${service}`, copyMsMax);
     }
     let members: MemberStatus[] = [];
     const hasThreeVoters = async (): Promise<boolean> => {

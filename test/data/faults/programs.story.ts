@@ -2,14 +2,14 @@
 import { expect } from "bun:test";
 import { IS_SOAK } from "../../../lib/base/testing/mod.ts";
 import * as faults from "./faults.ts";
-import { deployService, MIGRATION, type Service, SERVICES } from "./services.ts";
+import { deployService, MIGRATION, RUN_MS_MAX, type Service, SERVICES } from "./services.ts";
 import { testsOnOneStage } from "./shared_scene.ts";
 
 const test = testsOnOneStage(IS_SOAK);
 const BUN_SERVICES = ["plain", "drizzle"] as const;
 
 function runIn({ stage }: faults.Scene, service: Service, files: string[], statement: string): Promise<number[]> {
-  return stage.call("vps", service, "runIn", { files, statement });
+  return stage.call("vps", service, "runIn", { files, statement }, RUN_MS_MAX);
 }
 
 test("no call fails during a move, or during a deploy with a migration", async ({ stage, clients }) => {
@@ -51,6 +51,8 @@ test("1,000 databases, 200 MB in one transaction and a database that was made ag
   const rows =
     "WITH RECURSIVE n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n LIMIT 2000) SELECT randomblob(1e5) AS b FROM n";
   await runIn(scene, "plain", ["large.db"], `CREATE TABLE t AS ${rows}`);
+  // The far copy takes much longer, and the next owner answers no write without it.
+  await scene.stage.untilInSync(RUN_MS_MAX);
   await Promise.all(BUN_SERVICES.map(async (service) => {
     for (const life of [1, 2, 3]) {
       await scene.stage.call("vps", service, "remove", { file: "again.db" });

@@ -1,6 +1,7 @@
 /** The same service in three kinds of programs. It keeps numbered banks, each with four accounts, their transfers, and a register. */
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { MINUTE } from "../../../lib/base/mod.ts";
 import type { ClusterNode } from "../../harness/mod.ts";
 
 /** bun:sqlite with its defaults; Drizzle with WAL and without syncs; and `bank.py`. */
@@ -9,6 +10,9 @@ export type Service = (typeof SERVICES)[number];
 
 /** Where `install_tools.ts` puts Drizzle. */
 export const DRIZZLE_FOLDER: string = join(import.meta.dir, "../../../node_modules/.cache/cell-data-faults");
+
+/** The deadline of `runIn`. Copying 200 MB can take longer than the default. */
+export const RUN_MS_MAX: number = 3 * MINUTE;
 
 const SCHEMA = `
 CREATE TABLE IF NOT EXISTS accounts (bank INT, account INT, balance INT, PRIMARY KEY (bank, account));
@@ -65,6 +69,7 @@ export function write(bank: number, value: number): void {
 function typeScriptSource(writers: string, schema: string): string {
   return `import { Database } from "bun:sqlite";
 import { rmSync } from "node:fs";
+import { method } from "cell";
 const db = new Database("bank.db");
 ${writers}
 db.run(PRAGMAS);
@@ -83,13 +88,13 @@ export function read(bank: number): number {
 export function maintain(statement: string): void { db.run(statement); }
 
 const others = new Map<string, Database>();
-export function runIn(files: string[], statement: string): number[] {
+export const runIn = method({ timeoutMs: ${RUN_MS_MAX} }, (files: string[], statement: string): number[] => {
   return files.flatMap((file) => {
     if (!others.has(file)) others.set(file, new Database(file)).get(file)!.run(PRAGMAS);
     using prepared = others.get(file)!.prepare(statement);
     return prepared.values()?.flat().map(Number) ?? [];
   });
-}
+});
 export function remove(file: string): void {
   others.get(file)?.close();
   others.delete(file);
