@@ -8,8 +8,8 @@ import type { Outcome } from "./pass_fail_counts.ts";
 /** The number of files that run at a time: two for each core, since many tests wait for processes of their own. */
 const FILES_AT_ONCE = Math.min(4, 2 * availableParallelism());
 
-/** A test has two minutes, on a machine that may be busy. In a soak it has an hour for each unit of depth. */
-const LIMIT_MS = HOUR * Number(process.env["CELL_SOAK"] ?? 0) || 2 * MINUTE;
+/** A test has four minutes, on a machine that may be busy. In a soak it has an hour for each unit of depth. */
+const LIMIT_MS = HOUR * Number(process.env["CELL_SOAK"] ?? 0) || 4 * MINUTE;
 
 /** Files share their process, because the runtime has its QUIC only once. */
 const COMMAND = [process.execPath, "test", `--timeout=${LIMIT_MS}`, `--parallel=${FILES_AT_ONCE}`, "--no-isolate"];

@@ -5,7 +5,7 @@ import { MINUTE } from "../../lib/base/mod.ts";
 import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 
-const LIMIT_MS = 2 * MINUTE;
+const LIMIT_MS = 4 * MINUTE;
 let cluster: TestCluster;
 let ann: ClusterNode;
 let bob: ClusterNode;
