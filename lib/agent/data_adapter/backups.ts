@@ -52,6 +52,12 @@ export class OwnedBackup {
     return backup.repository;
   }
 
+  /** Tries once to store the latest writes, however long that takes. A failure shows in `status` and in the log. */
+  async flush(): Promise<void> {
+    await this.#tick();
+    await this.#backup?.flush();
+  }
+
   /** To be awaited before the `OwnedData` ends. */
   async end(): Promise<void> {
     clearInterval(this.#timer);

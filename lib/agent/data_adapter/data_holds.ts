@@ -1,11 +1,14 @@
 import { once } from "node:events";
-import { MS, SECOND } from "../../base/mod.ts";
+import { MINUTE, MS, SECOND } from "../../base/mod.ts";
 import type { Replica } from "../../data/replication/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { DataOptions } from "./data_leases.ts";
+import type { Transfers } from "./transfers.ts";
 
 /** The lease of a lost owner may have to end first. The time for verifying the copy does not count. */
 const OWN_MS_MAX = 25 * SECOND;
+/** A command that waits at its question keeps a failing service from moving for no longer than this. */
+const PINNED_MS_MAX = 5 * MINUTE;
 const POLL_MS = 20 * MS;
 
 /**
@@ -13,11 +16,11 @@ const POLL_MS = 20 * MS;
  * makes the node ask: the store and the lease decide, as for a start.
  */
 export class DataHolds {
-  readonly #holds = new Set<{ readonly service: string; readonly wasFailing: boolean }>();
+  readonly #holds = new Set<{ readonly service: string; wasFailing: boolean }>();
 
   constructor(
     private readonly fleet: DataOptions["fleet"],
-    private readonly isReplacing: (service: string) => boolean,
+    private readonly transfers: Pick<Transfers, "isReplacing" | "backedUp">,
     private readonly onChange: (service: string) => void,
   ) {}
 
@@ -28,7 +31,7 @@ export class DataHolds {
   has(service: string): boolean {
     const holds = [...this.#holds].filter((hold) => hold.service === service);
     if (holds.length === 0) return false;
-    return this.isReplacing(service) || holds.some(({ wasFailing }) => wasFailing) ||
+    return this.transfers.isReplacing(service) || holds.some(({ wasFailing }) => wasFailing) ||
       this.fleet().plan(service)?.shares.has(this.fleet().session?.core.self.id ?? "") === true;
   }
 
@@ -40,6 +43,10 @@ export class DataHolds {
     const hold = { service, wasFailing };
     const isOwner = (): boolean => replica.mayRun && replica.owner !== undefined;
     this.#holds.add(hold);
+    const timer = setTimeout(() => {
+      hold.wasFailing = false;
+      outsideCalls(() => this.onChange(service));
+    }, PINNED_MS_MAX).unref();
     try {
       outsideCalls(() => this.onChange(service));
       let untilMs = performance.now() + OWN_MS_MAX;
@@ -50,8 +57,15 @@ export class DataHolds {
       yield isOwner();
       if (!ended.aborted) await once(ended, "abort");
     } finally {
-      this.#holds.delete(hold);
-      outsideCalls(() => this.onChange(service));
+      clearTimeout(timer);
+      hold.wasFailing = false;
+      // A stopped service has no other owner that would back up the pushed files.
+      outsideCalls(() =>
+        void this.transfers.backedUp(service).then(() => {
+          this.#holds.delete(hold);
+          this.onChange(service);
+        })
+      );
     }
   }
 }

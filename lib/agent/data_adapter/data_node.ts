@@ -30,6 +30,8 @@ export interface OwnedData extends Pick<OwnerRecord, "dataId" | "epoch"> {
   readonly capture: Capture;
   readonly ended: AbortSignal;
   settings(): DataSettings;
+  /** See `BackupSource`. */
+  mayPrune(): boolean;
   /** See `Replica.replaceFiles`. It ends this object; the folder has no `-wal` when `work` runs. */
   replaceFiles(work: () => Promise<void>): Promise<void>;
 }
@@ -49,7 +51,7 @@ export class DataNode implements DataApi {
     private readonly onChange: (service: string) => void,
   ) {
     this.transfers = new Transfers(options);
-    this.holds = new DataHolds(options.fleet, (service) => this.transfers.isReplacing(service), onChange);
+    this.holds = new DataHolds(options.fleet, this.transfers, onChange);
     this.peers = new CopyPeers(
       options.cluster,
       (service) => (this.#copies.get(service) ?? this.#required(service)).replica.follower,
@@ -195,6 +197,7 @@ export class DataNode implements DataApi {
     const ending = new AbortController();
     const replaceFiles = (work: () => Promise<void>): Promise<void> => replica.replaceFiles(work);
     const endBackup = this.transfers.onOwner({
+      mayPrune: () => !this.holds.has(service),
       service,
       folder,
       capture,

@@ -67,6 +67,11 @@ export class Transfers implements DataTransferApi {
     return this.#replacing.has(service);
   }
 
+  /** Resolves after one attempt to back up the present files. */
+  async backedUp(service: string): Promise<void> {
+    await this.#entries.get(service)?.backup.flush();
+  }
+
   backupStatus(service: string): BackupStatus | null {
     return this.#entries.get(service)?.backup.status ?? null;
   }

@@ -29,7 +29,14 @@ function owner({ node = "ann", dataId = "shop", epoch = 1, key = KEY } = {}) {
   const folder = join(root, node);
   mkdirSync(folder, { recursive: true });
   const capture = opened.use(openCapture(folder, { exclude: () => [], onChange: () => {} }));
-  const source = { dataId, epoch, capture, ended: new AbortController().signal, keepMs: () => 3 * DAY };
+  const source = {
+    dataId,
+    epoch,
+    capture,
+    ended: new AbortController().signal,
+    keepMs: () => 3 * DAY,
+    mayPrune: () => true,
+  };
   const backup = opened.use(new Backup(new Repository(storage, key), source));
   const write = async (word: string | Buffer, then: "flush" | "tick" = "flush"): Promise<number> => {
     pass(SECOND);
@@ -192,6 +199,7 @@ test("a clock that was ahead for a while does not hide the states after it", asy
     await write(`after ${stepMs}`);
     await live(MINUTE);
   }
+  expect(await restored(await write("soon") + 2 * HOUR)).toBe("soon");
   await live(2 * HOUR);
   expect(await restored(await write("two"))).toBe("two");
 });
@@ -226,3 +234,16 @@ test.each([["the same", 1], ["the next", 2]])(
     expect([backup.problem, await restored()]).toEqual([undefined, "five"]);
   },
 );
+
+test("an expired state stays while a command may read it", async () => {
+  const timeMs = await owner().write("one");
+  await owner({ epoch: 2 }).write("two");
+  pass(10 * DAY);
+  const { source, live } = owner({ epoch: 3 });
+  source.mayPrune = () => false;
+  for (let minute = 0; minute < 2; minute++) await live(MINUTE);
+  expect(await restored(timeMs)).toBe("one");
+  source.mayPrune = () => true;
+  await live(MINUTE);
+  await expect(restored(timeMs)).rejects.toThrow("reaches back only");
+});

@@ -24,6 +24,8 @@ export interface BackupSource extends Author {
   /** From then on the folder is not read. What has been read can still be stored. */
   readonly ended: AbortSignal;
   keepMs(): number;
+  /** False while a command may be reading an old state. */
+  mayPrune(): boolean;
 }
 
 /** One owner's continuous backup to one place. No method throws: `problem` tells of failures. */
@@ -69,12 +71,12 @@ export class Backup implements Disposable {
     const { snapshot, read, upload, check, trial, prune } = this.#jobs;
     const before = Object.values(this.#jobs).map((job) => job.running);
     if (this.#needsGeneration()) snapshot.startIfDue();
-    if (this.source.keepMs() < this.#keepMs) trial.dueMs = 0;
+    if (this.source.keepMs() < this.#keepMs && (snapshot.error ?? upload.error) !== undefined) trial.dueMs = 0;
     this.#keepMs = this.source.keepMs();
     // A full place takes no snapshot until it is pruned.
     const withoutWriter = snapshot.error === undefined ? [] : [trial, prune];
     for (const job of this.#writer === undefined ? withoutWriter : [upload, read, check, trial, prune]) {
-      job.startIfDue();
+      if (job !== prune || this.source.mayPrune()) job.startIfDue();
     }
     await Promise.all(Object.values(this.#jobs).map((job) => job.running).filter((run) => !before.includes(run)));
   }

@@ -10,6 +10,13 @@ interface Segment {
   readonly firstMarkMs: number;
 }
 
+/** A generation, and its last state up to the wanted time. */
+interface Candidate {
+  readonly generation: Generation;
+  readonly stateMs: number;
+  readonly hasEnded: boolean;
+}
+
 /**
  * The frames of the last state at or before `atMs`; by default, of the newest state. It never gives an earlier state in the place of a
  * damaged one: it throws DATA_LOSS, and names a time to try. Throws NOT_FOUND if there is no such state.
@@ -50,14 +57,18 @@ async function generationAt(
   atMs: number,
 ): Promise<Generation | undefined> {
   const begun = byTime.filter(({ timeMs }) => timeMs <= atMs).reverse();
-  let best: { generation: Generation; stateMs: number } | undefined;
+  let best: Candidate | undefined;
   for (const generation of begun) {
     if (best !== undefined && generation.timeMs < best.stateMs - DAY) break;
     const times = (await listSegments(repository, generation)).map(({ firstMarkMs }) => firstMarkMs);
     const stateMs = times.findLast((timeMs) => timeMs <= atMs) ?? generation.timeMs;
     // Whatever the clocks say, the end of a generation is older than any state of a generation with a higher number.
-    const isSuperseded = generation.number <= (best?.generation.number ?? 0) && !times.some((timeMs) => timeMs > atMs);
-    if (best === undefined || (stateMs > best.stateMs && !isSuperseded)) best = { generation, stateMs };
+    const found = { generation, stateMs, hasEnded: !times.some((timeMs) => timeMs > atMs) };
+    best ??= found;
+    const [older, newer]: [Candidate, Candidate] = generation.number > best.generation.number
+      ? [best, found]
+      : [found, best];
+    best = older.hasEnded || newer.stateMs >= older.stateMs ? newer : older;
   }
   return best?.generation;
 }

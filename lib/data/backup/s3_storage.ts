@@ -13,7 +13,7 @@ import {
 import type { Storage, StoredObject } from "./storage.ts";
 
 const ATTEMPTS_MAX = 4;
-/** These take about a minute. A failed upload is resumed later, but one failed download ends a restore that may have run for hours. */
+/** All attempts together take about a minute. A failed upload is resumed later, but one failed download ends a restore that may have run for hours. */
 const DOWNLOAD_ATTEMPTS_MAX = 13;
 const ANSWER_MS_MAX = 20 * SECOND;
 /** A request gets more time for its bytes, at this rate. */

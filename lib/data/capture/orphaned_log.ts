@@ -1,6 +1,7 @@
 import { closeSync, linkSync, type Stats, unlinkSync } from "node:fs";
-import { tryLeaseShared } from "../../host/sys/file_events/mod.ts";
+import { lockOn, tryLeaseShared } from "../../host/sys/file_events/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
+import { DATABASE_LOCK } from "./database_file.ts";
 
 const SUFFIXES = ["-wal", "-shm"];
 
@@ -50,7 +51,8 @@ export class OrphanedLog {
     const fd = folder.openFile(path);
     if (fd === undefined) return work(log);
     try {
-      const now = tryLeaseShared(fd) ? folder.stat(`${path}-wal`) : undefined;
+      const isUnused = tryLeaseShared(fd) || lockOn(fd, DATABASE_LOCK) === undefined;
+      const now = isUnused ? folder.stat(`${path}-wal`) : undefined;
       if (seen !== undefined && now?.ino === seen.ino && now.ctimeMs === seen.ctimeMs) work(now);
     } finally {
       closeSync(fd);

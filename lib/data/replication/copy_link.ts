@@ -64,7 +64,7 @@ export class CopyLink {
     return this.lagMs >= SLOW_MS && this.#nowMs() - this.answeredAtMs >= SLOW_MS;
   }
 
-  /** Whether the follower has lately taken a piece of a large batch. After an error that proves nothing: its disk may be full. */
+  /** Whether the follower has lately taken a piece of a large batch. Progress does not count after an error: its disk may be full. */
   get isProgressing(): boolean {
     return this.error === undefined && this.#nowMs() < this.#progressUntilMs;
   }

@@ -53,7 +53,7 @@ export interface NodeDataStatus {
 export interface DataApi {
   dataStatus(service: string): Promise<NodeDataStatus>; // @remote @idempotent
   /**
-   * Has the chosen node own the data until the caller ends the stream, even if the service is stopped. The only item says whether
+   * Makes this node the owner until the caller ends the stream, even if the service is stopped. The only item says whether
    * the node has become the owner in time.
    */
   holdData(service: string): AsyncGenerator<boolean, void, void>; // @remote
