@@ -204,9 +204,19 @@ declare module "cell" {
     readonly handlers: number;
   }
 
+  /**
+   * When an event is due: `after` a duration such as "10m" or milliseconds, or `at` a time. With a `key`, it replaces the event
+   * of the same name and key that still waits.
+   */
+  export type LaterOptions = ({ after: string | number; at?: never } | { at: Date; after?: never }) & {
+    key?: string | number | bigint;
+  };
+
   /** Publishes one event. Rejects with INVALID_ARGUMENT if it does not fit, and RESOURCE_EXHAUSTED if too many wait. */
   export interface Publisher<T> {
     (event: T): Promise<Published>;
+    /** Stores the event now, and delivers it when it is due: within a year. */
+    later(event: T, options: LaterOptions): Promise<Published>;
     /** The event's name. */
     readonly event: string;
   }

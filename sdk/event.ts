@@ -4,5 +4,5 @@ import { publisherOf } from "./event_publisher.ts";
 
 /** Declares an event, and returns the function that publishes it. Throws INVALID_ARGUMENT for a name that cannot be. */
 export function event<T = unknown>(name: string): Publisher<T> {
-  return publisherOf(name, (value) => publishEvent(name, value));
+  return publisherOf(name, (value, delay) => publishEvent(name, value, delay));
 }

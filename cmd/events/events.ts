@@ -7,6 +7,7 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 import { askEvents } from "./agent_query.ts";
+import { delayedCommand, delayedLine, noneIfOld } from "./delayed.ts";
 import { deadLines, letterJson, letterLines, statusLines } from "./status_format.ts";
 import { withReasons } from "./backlog_reasons.ts";
 
@@ -20,28 +21,32 @@ export function command(): AnyCommand {
       ["cell events retry ID", "give one to its handler again"],
     ],
     notes: "A method handles an event by method({ on: NAME }, fn); see docs/events.md.",
-  }).helpCommand(false).allowExcessArguments().option("--json", "print { handlers, unhandled, silent }");
-  return events.addCommand(deadCommand()).addCommand(settleCommand("retry")).addCommand(settleCommand("drop"))
+  }).helpCommand(false).allowExcessArguments().option("--json", "print { handlers, unhandled, delayed, silent }");
+  return events.addCommand(deadCommand()).addCommand(delayedCommand()).addCommand(settleCommand("retry")).addCommand(
+    settleCommand("drop"),
+  )
     .action(({ json }) => {
       const [action] = events.args;
       if (action === undefined) return showStatus(json === true);
       const names = events.commands.map((one) => one.name());
       throw new UsageError(
-        `there is no action "${action}".${didYouMean(action, names) || " Expected dead, retry or drop."}`,
+        `there is no action "${action}".${didYouMean(action, names) || " Expected dead, delayed, retry or drop."}`,
       );
     });
 }
 
 async function showStatus(json: boolean): Promise<void> {
-  const { handlers, silent, parties } = await askEvents("listing events", async (agent) => {
+  const { handlers, silent, parties, delayed } = await askEvents("listing events", async (agent) => {
     const [{ handlers, silent }, parties] = await Promise.all([agent.eventsStatus(), agent.eventParties()]);
-    return { handlers: await withReasons(agent, handlers, parties), silent, parties };
+    const delayed = await agent.delayedStatus().catch(noneIfOld);
+    return { handlers: await withReasons(agent, handlers, parties), silent, parties, delayed };
   });
   const published = new Set(readParties(parties).flatMap(({ publishes }) => Object.keys(publishes)));
   const unhandled = [...published].filter((name) => !handlers.some(({ event }) => event === name)).sort();
-  if (json) return await printJson({ handlers, unhandled, silent });
-  if (handlers.length + unhandled.length === 0) say("no service handles or publishes events: see docs/events.md");
-  else await printLines(statusLines(handlers, unhandled));
+  if (json) return await printJson({ handlers, unhandled, delayed, silent });
+  if (handlers.length + unhandled.length + delayed.length === 0) {
+    say("no service handles or publishes events: see docs/events.md");
+  } else await printLines([...statusLines(handlers, unhandled), ...delayed.map(delayedLine)]);
   if (silent.length > 0) warn([`the events of ${silent.join(", ")} are not counted: no answer came`]);
 }
 
@@ -75,8 +80,8 @@ const SETTLE = {
     done: "goes again to",
   },
   drop: {
-    summary: "delete a dead event",
-    description: "Delete dead events for good, or events that wait.",
+    summary: "delete a dead, waiting or delayed event",
+    description: "Delete dead events for good, or events that wait or are delayed.",
     done: "is dropped for",
   },
 };

@@ -1,9 +1,17 @@
-import type { Published } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, didYouMean, jsonText } from "../../lib/base/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
-import { assertEventName, EventPublisher, openService, PUBLISHING, readParties } from "../../lib/service/mod.ts";
+import {
+  assertEventName,
+  DELAY_MS_MAX,
+  delayOf,
+  EventPublisher,
+  openService,
+  PUBLISHING,
+  readParties,
+} from "../../lib/service/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { durationWithin } from "../options/duration.ts";
 import { say } from "../terminal/stderr.ts";
 import { stdinJson } from "../terminal/stdin_json.ts";
 import { printLines } from "../terminal/stdout.ts";
@@ -19,14 +27,16 @@ export function command(): AnyCommand {
       ["cell publish yield-found protocol=aave amountUsd:=5", "fields, as for cell call"],
       [`cell publish yield-found '{"protocol":"aave","amountUsd":5}'`, "the same as JSON"],
       ["cell publish yield-found - < found.jsonl", "an event for each value, in order"],
+      ["cell publish reminder user=ada --after 10m", "deliver it in ten minutes"],
     ],
     notes: "The event is checked against the types of its publishers and handlers. An event\n" +
       "without handlers is no error, and is not kept. See docs/events.md.",
   })
     .argument("<event>", "the event's name")
     .argument("[fields...]", "key=text, key:=json, JSON, or - for stdin")
+    .option("--after <duration>", "deliver it after this time, at most 366d", durationWithin(0, DELAY_MS_MAX))
     .option("--json", "print { id, event, handlers } on a line")
-    .action(async (name, words, { json }) => {
+    .action(async (name, words, { json, after }) => {
       assertEventName(name);
       const isStdin = words.includes("-");
       if (isStdin && words.length > 1) {
@@ -36,16 +46,16 @@ export function command(): AnyCommand {
       const publishingService = openService(NUCLEUS, PUBLISHING);
       const publisher = new EventPublisher(publishingService);
       let handlersMax: number | undefined;
-      const show = ({ id, handlers }: Published): Promise<void> => {
+      const publish = async (value: unknown): Promise<void> => {
+        const delay = after === undefined ? undefined : delayOf(name, { after });
+        const { id, handlers } = await publisher.publish(name, value, delay);
         handlersMax = Math.max(handlersMax ?? 0, handlers.length);
         const count = `${handlers.length} ${handlers.length === 1 ? "handler" : "handlers"}`;
-        return printLines([json ? jsonText({ id, event: name, handlers }) : `${id}  ${count}`]);
+        await printLines([json ? jsonText({ id, event: name, handlers }) : `${id}  ${count}`]);
       };
       try {
-        if (isStdin) await publishStdin(publisher, name, show);
-        else {await show(
-            await publisher.publish(name, eventOfArguments(name, words, await publisher.known(name), warnOnce)),
-          );}
+        if (isStdin) await publishStdin(publisher, name, publish);
+        else await publish(eventOfArguments(name, words, await publisher.known(name), warnOnce));
       } finally {
         await publishingService.close();
       }
@@ -64,11 +74,11 @@ export function command(): AnyCommand {
 async function publishStdin(
   publisher: EventPublisher,
   name: string,
-  show: (published: Published) => Promise<void>,
+  publish: (value: unknown) => Promise<void>,
 ): Promise<void> {
   for await (const { line, value } of stdinJson()) {
     try {
-      await show(await publisher.publish(name, eventOfJson(value, await publisher.known(name), warnOnce)));
+      await publish(eventOfJson(value, await publisher.known(name), warnOnce));
     } catch (error) {
       if (!(error instanceof CellError)) throw error;
       throw new CellError(error.code, `stdin, line ${line}: ${error.message}`, { cause: error });

@@ -78,6 +78,9 @@ export {
 export {
   assertEventName,
   type DeclaredEvents,
+  type Delay,
+  DELAY_MS_MAX,
+  delayOf,
   eventIncompatibilities,
   EventPublisher,
   incompatibilitiesOfReleases,

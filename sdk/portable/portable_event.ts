@@ -10,14 +10,14 @@ let publisher: EventPublisher | undefined;
 
 /** Declares an event. Its type is not known here, so values are checked against the types that the cluster knows. */
 export function event<T = unknown>(name: string): Publisher<T> {
-  return publisherOf(name, async (value) => {
+  return publisherOf(name, async (value, delay) => {
     const mocked = mocks.get(name)?.at(-1);
     if (mocked !== undefined) {
       mocked.push(structuredClone(value));
       return { id: newEventId(), handlers: [] };
     }
     publisher ??= new EventPublisher(openPortably(NUCLEUS, PUBLISHING));
-    return await publisher.publish(name, value);
+    return await publisher.publish(name, value, delay);
   });
 }
 

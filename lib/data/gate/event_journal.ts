@@ -6,8 +6,9 @@ import type { EventsApi, OutgoingEvent, PublishOutcome } from "../../service/age
 /** Handled events are deleted this often, and less often while many wait. */
 const SWEEP_MS = 250 * MS;
 const SWEEP_MS_PER_EVENT = 0.1 * MS;
-const PAGE_EVENTS_MAX = 1024;
-const PAGE_BYTES_MAX = 4 * MIB;
+/** One call to the agent has at most this many inherited events, and bytes of them. */
+export const PAGE_EVENTS_MAX = 1024;
+export const PAGE_BYTES_MAX = 4 * MIB;
 /** Other threads of the worker may be writing. */
 const BUSY_MS_MAX = 5 * SECOND;
 
@@ -112,16 +113,21 @@ export class EventJournal {
   }
 
   #open(): Database {
-    if (this.#database !== undefined) return this.#database;
-    const database = new (require("bun:sqlite") as typeof import("bun:sqlite")).Database(this.path);
-    try {
-      database.run(`PRAGMA busy_timeout = ${BUSY_MS_MAX}; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL`);
-      // AUTOINCREMENT, so that two sweeps at once cannot delete a newer event in a reused row.
-      database.run("CREATE TABLE IF NOT EXISTS events (row INTEGER PRIMARY KEY AUTOINCREMENT, event, id, payload)");
-    } catch (error) {
-      database.close();
-      throw new CellError("UNAVAILABLE", `opening ${this.path}: ${toCellError(error).message}`, { cause: error });
-    }
-    return this.#database = database;
+    // AUTOINCREMENT, so that two sweeps at once cannot delete a newer event in a reused row.
+    const table = "CREATE TABLE IF NOT EXISTS events (row INTEGER PRIMARY KEY AUTOINCREMENT, event, id, payload)";
+    return this.#database ??= openJournal(this.path, table);
   }
+}
+
+/** Opens the file of a service's events, and runs `statements`. Throws UNAVAILABLE. */
+export function openJournal(path: string, statements: string): Database {
+  const database = new (require("bun:sqlite") as typeof import("bun:sqlite")).Database(path);
+  try {
+    database.run(`PRAGMA busy_timeout = ${BUSY_MS_MAX}; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL`);
+    database.run(statements);
+  } catch (error) {
+    database.close();
+    throw new CellError("UNAVAILABLE", `opening ${path}: ${toCellError(error).message}`, { cause: error });
+  }
+  return database;
 }

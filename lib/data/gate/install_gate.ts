@@ -7,7 +7,8 @@ import { type DataOwner, setDataOwner } from "../../service/process/mod.ts";
 import { sendEventsThrough } from "../../service/publishing/mod.ts";
 import { WriteWatch } from "../watch/mod.ts";
 import { AgentConnection } from "./agent_connection.ts";
-import { EventJournal } from "./event_journal.ts";
+import { DelayedJournal, type DelayedPorts } from "./delayed_journal.ts";
+import { EventJournal, type JournalPorts } from "./event_journal.ts";
 import { type GatePorts, OutputGate } from "./output_gate.ts";
 
 /** It has no extension, so that an `exclude` of "*.db" does not match it. */
@@ -33,11 +34,11 @@ export async function installGate(
   const folder = dataDirectory(service);
   const watch = new WriteWatch(folder, exclude);
   const hasChanged = (): boolean => watch.hasChanged();
-  const { gate, journal } = await install({ service, fence, folder }, { hasChanged, hasLease }, log);
-  journal.resume();
+  const { gate, journals } = await install({ service, fence, folder }, { hasChanged, hasLease }, log);
+  for (const journal of journals) journal.resume();
   return async () => {
     await gate.released();
-    await answerWithin(journal.sweep().catch(() => {}), LAST_SWEEP_MS_MAX);
+    await answerWithin(Promise.allSettled(journals.map((journal) => journal.sweep())), LAST_SWEEP_MS_MAX);
   };
 }
 
@@ -53,7 +54,7 @@ async function install(
   owner: DataOwner,
   checks: Pick<GatePorts, "hasChanged" | "hasLease">,
   log: (line: string) => void,
-): Promise<{ gate: OutputGate; journal: EventJournal }> {
+): Promise<{ gate: OutputGate; journals: (EventJournal | DelayedJournal)[] }> {
   const { service, fence, folder } = owner;
   const agent = new AgentConnection(service);
   const gate = new OutputGate(service, {
@@ -61,15 +62,22 @@ async function install(
     sync: () => agent.call("syncData", [service, fence]) as Promise<void>,
     syncBlocking: () => agent.callSync("syncData", [service, fence]),
   });
-  const journal = new EventJournal(join(folder, EVENTS_FILE), {
+  const ports: JournalPorts & DelayedPorts = {
     durable: () => gate.durable(),
     publishEvents: (events) => agent.call("publishEvents", [events]) as Promise<PublishOutcome[]>,
     waitingEvents: (ids) => agent.call("waitingEvents", [ids]) as Promise<string[]>,
+    delayEvents: (events) => agent.call("delayEvents", [events]) as Promise<PublishOutcome[]>,
+    droppedEvents: () => agent.call("droppedEvents", []) as Promise<string[]>,
     log,
-  });
+  };
+  const journal = new EventJournal(join(folder, EVENTS_FILE), ports);
+  const delayed = new DelayedJournal(join(folder, EVENTS_FILE), ports);
   setDataOwner(owner);
   setOutputHold(gate);
-  sendEventsThrough((events) => journal.publish(events));
+  sendEventsThrough({
+    publishEvents: (events) => journal.publish(events),
+    delayEvents: (events) => delayed.publish(events),
+  });
   await agent.connect();
-  return { gate, journal };
+  return { gate, journals: [journal, delayed] };
 }

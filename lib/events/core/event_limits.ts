@@ -1,4 +1,4 @@
-import { MIB, MINUTE, SECOND } from "../../base/mod.ts";
+import { CellError, MIB, MINUTE, SECOND } from "../../base/mod.ts";
 
 /** The keys of a handler are hashed into this many shards. All nodes must agree on it. */
 export const SHARDS = 1024;
@@ -35,3 +35,13 @@ export const ORPHAN_MS = 1 * MINUTE;
 export const REPORT_MS = 1 * SECOND;
 /** A channel without a report for this long is lost, and its events go elsewhere. */
 export const SILENCE_MS_MAX = 10 * SECOND;
+
+/** Throws INVALID_ARGUMENT for an id or a value that no event may have. */
+export function assertPublishable(id: string, payload: Uint8Array): void {
+  if (!/^[\w-]{8,64}$/.test(id)) {
+    throw new CellError("INVALID_ARGUMENT", `its id must be 8 to 64 letters, digits, "-" or "_"`);
+  }
+  if (payload.length > PAYLOAD_BYTES_MAX) {
+    throw new CellError("INVALID_ARGUMENT", `it has ${payload.length} bytes, and may have 1 MiB`);
+  }
+}

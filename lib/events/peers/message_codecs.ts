@@ -11,7 +11,7 @@ import {
   SHARDS,
   type SyncMessage,
 } from "../core/mod.ts";
-import type { DeadRow } from "../storage/mod.ts";
+import type { Comparison, DeadRow, DelayedCount, DelayedHead } from "../storage/mod.ts";
 
 /** Values of one type to bytes and back. Both directions throw INVALID_ARGUMENT. */
 export interface MessageCodec<T> {
@@ -28,6 +28,9 @@ export interface NodeCounts extends BacklogCounts {
 export interface Questions {
   news: [SyncMessage, SyncMessage];
   counts: [null, NodeCounts[]];
+  delayedCounts: [null, DelayedCount[]];
+  delayed: [event: string | null, DelayedHead[]];
+  compareDelayed: [Comparison, replacedIds: string[]];
   dead: [id: string | null, DeadRow[]];
   retry: [id: string, handlers: string[]];
   drop: [id: string, handlers: string[]];
@@ -84,6 +87,8 @@ export const SYNC_MESSAGE: MessageCodec<SyncMessage> = codecOf(object({
   declarations: listOf(object({ node: name, version: number, parties: listOf(party) })),
 }));
 
+const delayedHead = { id: name, event: name, key, dueAtMs: number, publishedAtMs: number };
+const keeper: Type = { kind: "union", members: ["asker", "answerer", "both"].map(literal) };
 const counts = object({ handler: name, waiting: number, running: number, oldestMs: orNull(number), dead: number });
 const deadRow = object({
   ...{ id: name, handler: name, key, publishedAtMs: number, diedAtMs: number, attempts: number },
@@ -95,6 +100,9 @@ export const QUESTIONS: {
   readonly [Name in keyof Questions]: [MessageCodec<Questions[Name][0]>, MessageCodec<Questions[Name][1]>];
 } = {
   news: [SYNC_MESSAGE, SYNC_MESSAGE],
+  delayedCounts: [codecOf({ kind: "null" }), codecOf(listOf(object({ event: name, count: number, nextAtMs: number })))],
+  delayed: [codecOf(orNull(name)), codecOf(listOf(object(delayedHead)))],
+  compareDelayed: [codecOf(object({ heads: listOf(object(delayedHead)), keeper })), codecOf(listOf(name))],
   counts: [codecOf({ kind: "null" }), codecOf(listOf(counts))],
   dead: [codecOf(orNull(name)), codecOf(listOf(deadRow))],
   retry: [codecOf(name), codecOf(listOf(name))],

@@ -9,3 +9,4 @@
 export { type EventCluster, HandlerSyncer } from "./handler_syncer.ts";
 export { type MessageCodec, type NodeCounts, QUESTIONS, type Questions } from "./message_codecs.ts";
 export { PeerChannels } from "./peer_channels.ts";
+export { askPeer } from "./ask_peer.ts";

@@ -4,6 +4,7 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import { parseServiceEvents } from "../../schema/mod.ts";
 import { EventCore, type EventHost, type NewEvent, type Party } from "../core/mod.ts";
 import { EventStore } from "../storage/mod.ts";
+import { DelayedEvents } from "./delayed_events.ts";
 import { CpuMemoryMeter } from "./cpu_memory_meter.ts";
 import { HandlerConnectionPool, type InstanceSupervisor, type LocalParty } from "../instances/mod.ts";
 import { type EventCluster, HandlerSyncer, PeerChannels } from "../peers/mod.ts";
@@ -29,6 +30,7 @@ export class EventHub {
   readonly store: EventStore;
   readonly syncer: HandlerSyncer;
   readonly channels: PeerChannels;
+  readonly delayed: DelayedEvents;
   #core!: EventCore;
   readonly #handlers: HandlerConnectionPool;
   readonly #offered = new Set<LocalParty>();
@@ -45,6 +47,7 @@ export class EventHub {
     this.store = new EventStore(join(folder, "events.db"), log, () => this.#advanceSoon());
     this.syncer = new HandlerSyncer(join(folder, "handlers"), cluster, () => this.#advanceSoon(), log);
     this.channels = new PeerChannels({ link: () => this.syncer.link, tell, log });
+    this.delayed = new DelayedEvents(this, log);
     this.#handlers = new HandlerConnectionPool({ tell, onChange: () => this.refresh(), supervisor: options });
   }
 
@@ -61,6 +64,7 @@ export class EventHub {
     }, OFFER_AGAIN_MS).unref();
     hub.refresh();
     hub.#advanceSoon();
+    hub.delayed.begin();
     void hub.#followCluster();
     return hub;
   }
@@ -131,6 +135,7 @@ export class EventHub {
   async close(): Promise<void> {
     this.#ending.abort();
     this.#timer.stop();
+    this.delayed.close();
     this.syncer.close();
     this.channels.close();
     await answerWithin(this.store.close(), CLOSE_MS_MAX);

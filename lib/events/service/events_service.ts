@@ -1,9 +1,12 @@
 import type {
   DeadLetter,
+  DelayedEvent,
+  DelayedStatus,
   EventParty,
   EventsApi,
   EventsStatus,
   HandlerStatus,
+  OutgoingDelayedEvent,
   OutgoingEvent,
   Published,
   PublishOutcome,
@@ -12,12 +15,11 @@ import { CellError, mapConcurrent, Notifier, toCellError } from "../../base/mod.
 import { parseInstanceId } from "../../host/home/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import { type ServiceEvents, unknownCodec } from "../../schema/mod.ts";
-import { handlerParts, jobsFor, LOCAL, PAYLOAD_BYTES_MAX } from "../core/mod.ts";
+import { assertPublishable, handlerParts, jobsFor, LOCAL } from "../core/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 import { type EventCluster, QUESTIONS, type Questions } from "../peers/mod.ts";
 import { StoredEventQueries, type StoreQuestion } from "./stored_event_queries.ts";
 
-const ID_PATTERN = /^[\w-]{8,64}$/;
 /** Members that are asked at the same time. */
 const ASKED_AT_ONCE = 16;
 const ANY_VALUE = unknownCodec("event");
@@ -44,8 +46,7 @@ export class EventsService implements EventsApi {
 
   async publishEvent(event: string, id: string, payload: Uint8Array): Promise<Published> {
     try {
-      if (!ID_PATTERN.test(id)) throw invalid(`its id must be 8 to 64 letters, digits, "-" or "_"`);
-      if (payload.length > PAYLOAD_BYTES_MAX) throw invalid(`it has ${payload.length} bytes, and may have 1 MiB`);
+      assertPublishable(id, payload);
       await this.#inform();
       let value: { readonly decoded: unknown } | undefined;
       const valueOf = () => (value ??= { decoded: ANY_VALUE.decode(payload, 0, payload.length) }).decoded;
@@ -61,9 +62,35 @@ export class EventsService implements EventsApi {
     }
   }
 
-  waitingEvents(ids: string[]): Promise<string[]> {
-    this.hub.store.assertLoaded();
-    return Promise.resolve(ids.filter((id) => this.hub.core.has(id)));
+  async delayEvents(events: OutgoingDelayedEvent[]): Promise<PublishOutcome[]> {
+    await this.#inform();
+    return await this.hub.delayed.publish(events, currentCall()?.caller.service ?? "");
+  }
+
+  async delayedStatus(): Promise<DelayedStatus[]> {
+    const counts = (await this.#askAll("delayedCounts", null)).answers.flatMap(({ answer }) => answer);
+    counts.sort((a, b) => a.nextAtMs - b.nextAtMs);
+    return [...Map.groupBy(counts, ({ event }) => event)].map(([event, some]) => (
+      { event, count: some.reduce((total, { count }) => total + count, 0), nextAt: new Date(some[0]!.nextAtMs) }
+    ));
+  }
+
+  async delayedEvents(event?: string): Promise<{ events: DelayedEvent[]; silent: string[] }> {
+    const { answers, silent } = await this.#askAll("delayed", event ?? null);
+    const events = answers.flatMap(({ node, answer }) =>
+      answer.map(({ id, event, key, dueAtMs }) => ({ id, event, key, node, dueAt: new Date(dueAtMs) }))
+    );
+    return { events: events.sort((a, b) => a.dueAt.getTime() - b.dueAt.getTime()), silent };
+  }
+
+  async droppedEvents(): Promise<string[]> {
+    return await this.hub.store.delayed("dropped") ?? [];
+  }
+
+  async waitingEvents(ids: string[]): Promise<string[]> {
+    // The core is asked last, because a due event moves there.
+    const delayed = new Set(await this.hub.store.delayed("among", ids.filter((id) => !this.hub.core.has(id))));
+    return ids.filter((id) => delayed.has(id) || this.hub.core.has(id));
   }
 
   async eventParties(event?: string): Promise<EventParty[]> {

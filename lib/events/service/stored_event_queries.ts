@@ -7,6 +7,9 @@ import { type MessageCodec, type NodeCounts, QUESTIONS, type Questions } from ".
 /** The questions about this node's stored events. */
 export type StoreQuestion = Exclude<keyof Questions, "news">;
 
+/** The questions that any member may ask. */
+const FOR_MEMBERS = ["counts", "delayedCounts", "compareDelayed"];
+
 type Answers = { [Name in StoreQuestion]: (argument: Questions[Name][0]) => Promise<Questions[Name][1]> };
 
 /** Answers for the events that this node stores: to its own commands, and to other agents. */
@@ -23,6 +26,18 @@ export class StoredEventQueries implements Answers {
     const open = this.hub.core.counts().map((counts) => ({ ...counts, dead: 0 }));
     const dead = await this.hub.store.deadCounts();
     return [...open, ...dead.map((counts) => ({ ...counts, waiting: 0, running: 0, oldestMs: null }))];
+  }
+
+  async delayedCounts(): Promise<Questions["delayedCounts"][1]> {
+    return await this.hub.store.delayed("counts") ?? [];
+  }
+
+  async delayed(event: string | null): Promise<Questions["delayed"][1]> {
+    return await this.hub.store.delayed("list", event) ?? [];
+  }
+
+  compareDelayed(comparison: Questions["compareDelayed"][0]): Promise<string[]> {
+    return this.hub.delayed.answer(comparison);
   }
 
   dead(id: string | null): Promise<Questions["dead"][1]> {
@@ -51,6 +66,7 @@ export class StoredEventQueries implements Answers {
   /** An event with dead letters loses only these: its other handlers still get it. */
   async drop(id: string): Promise<string[]> {
     let handlers = await this.hub.store.drop(id);
+    if (handlers.length === 0) handlers = await this.hub.delayed.drop(id);
     if (handlers.length === 0) this.hub.tell((core) => handlers = core.drop(id));
     await this.hub.store.flushed();
     return handlers;
@@ -69,7 +85,7 @@ export class StoredEventQueries implements Answers {
       this.hub.tell((core) => core.onHeardOf(requester.node));
       return QUESTIONS.news[1].encode(this.hub.syncer.answer(requester.node, QUESTIONS.news[0].decode(bytes)));
     }
-    if (question !== "counts") requester.assertManager();
+    if (!FOR_MEMBERS.includes(question)) requester.assertManager();
     const [argument, answer] = QUESTIONS[question as StoreQuestion] as [MessageCodec<never>, MessageCodec<unknown>];
     return answer.encode(await this.ask(question as StoreQuestion, argument.decode(bytes)));
   }

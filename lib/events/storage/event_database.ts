@@ -2,6 +2,7 @@ import { Database } from "bun:sqlite";
 import { closeSync, openSync } from "node:fs";
 import { MIB, MINUTE } from "../../base/mod.ts";
 import type { StoreChange, StoredJob, WaitingEvent } from "../core/mod.ts";
+import { DELAYED_TABLES, DelayedTable } from "./delayed_table.ts";
 
 /** A dead letter is kept this long. */
 export const DEAD_MS_MAX = 7 * 24 * 60 * MINUTE;
@@ -26,7 +27,7 @@ const TABLES = `
   CREATE INDEX dead_by_handler ON dead (handler);
 `;
 /** The statements that lead from each format to the next. A job of format 1 gets a key rule that no handler has. */
-const UPGRADES = [TABLES, "ALTER TABLE jobs ADD COLUMN keyRule TEXT NOT NULL DEFAULT '';"];
+const UPGRADES = [TABLES, "ALTER TABLE jobs ADD COLUMN keyRule TEXT NOT NULL DEFAULT '';", DELAYED_TABLES];
 const FORMAT = UPGRADES.length;
 
 /** An event that one handler gave up. */
@@ -112,6 +113,11 @@ export class EventDatabase {
     );
     this.#database.run("PRAGMA incremental_vacuum");
     return early;
+  }
+
+  /** Calls a method of `DelayedTable`. */
+  delayed(method: keyof DelayedTable, args: unknown[]): unknown {
+    return (new DelayedTable(this.#database)[method] as (...args: unknown[]) => unknown)(...args);
   }
 
   close(): void {

@@ -117,10 +117,10 @@ test.each([
     "a later format",
     () => {
       using database = new Database(path);
-      database.run("PRAGMA user_version = 3");
+      database.run("PRAGMA user_version = 99");
     },
     "UNAVAILABLE",
-    "its format is 3",
+    "its format is 99",
   ],
 ])("%s is left as it is, and publishing says why it fails", async (_, make, code, words) => {
   make();
@@ -137,6 +137,7 @@ test("a file of format 1 keeps its events, and stores the key rule of new ones",
   before.commit([add(1)]);
   before.close();
   const database = new Database(path);
+  database.run("DROP TRIGGER delayed_released; DROP TABLE delayed; DROP TABLE delayed_totals; DROP TABLE dropped");
   database.run("ALTER TABLE jobs DROP COLUMN keyRule; PRAGMA user_version = 1");
   database.close();
   const tables = new EventDatabase(path);
@@ -159,12 +160,12 @@ test("a file that cannot be read at the start is read as soon as it can", async 
   tables.commit([add(1)]);
   tables.close();
   using database = new Database(path);
-  database.run("PRAGMA user_version = 3");
+  database.run("PRAGMA user_version = 99");
   const store = new EventStore(path, () => {}, () => {});
   const late = Promise.withResolvers<unknown>();
   expect(await store.load(late.resolve)).toEqual([]);
-  expect(() => store.assertLoaded()).toThrow("its format is 3");
-  database.run("PRAGMA user_version = 2");
+  expect(() => store.assertLoaded()).toThrow("its format is 99");
+  database.run("PRAGMA user_version = 3");
   expect(await late.promise).toMatchObject([{ id: "id-1" }]);
   store.assertHeadroom();
   await store.close();

@@ -3,6 +3,7 @@ import { existsSync, statSync } from "node:fs";
 import { CellError, MIB, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { EventJournal, StoreChange, WaitingEvent } from "../core/mod.ts";
 import type { DeadRow } from "./event_database.ts";
+import type { DelayedTable } from "./delayed_table.ts";
 import { DatabaseThreadClient } from "./database_thread_client.ts";
 
 /** A change that nobody waits for is written after this time, unless a new event takes it along. */
@@ -123,6 +124,17 @@ export class EventStore implements EventJournal {
   /** See `EventDatabase.drop`. */
   async drop(id: string): Promise<string[]> {
     return this.#exists ? await this.#database.ask("drop", id) : [];
+  }
+
+  /** Calls a method of `DelayedTable`. Only `put` makes the file: without one, the others give undefined. */
+  async delayed<Method extends keyof DelayedTable>(
+    method: Method,
+    ...args: Parameters<DelayedTable[Method]>
+  ): Promise<ReturnType<DelayedTable[Method]> | undefined> {
+    this.assertLoaded();
+    if (this.#isClosed) throw new CellError("UNAVAILABLE", "the nucleus is going down");
+    if (method !== "put" && !this.#exists) return undefined;
+    return await this.#database.ask("delayed", method, args) as ReturnType<DelayedTable[Method]>;
   }
 
   /** Resolves when the changes so far are written, or a write has failed. */

@@ -1,7 +1,14 @@
 /**
  * The events and dead letters of this node on its disk. `EventStore` batches the core's changes: one flush for all that came
  * meanwhile. `EventDatabase` has the SQLite tables. Its methods block, so it runs in `database_thread.ts`, and the store calls it
- * through `DatabaseThreadClient`.
+ * through `DatabaseThreadClient`. `DelayedTable` has the events that are not due yet.
  */
 export type { DeadRow } from "./event_database.ts";
+export {
+  type Comparison,
+  DELAYED_EVENTS_MAX,
+  type DelayedCount,
+  type DelayedHead,
+  type DelayedRow,
+} from "./delayed_table.ts";
 export { EventStore } from "./event_store.ts";

@@ -16,6 +16,31 @@ export interface OutgoingEvent {
   payload: Uint8Array;
 }
 
+/** An event that is to be delivered later. */
+export interface OutgoingDelayedEvent extends OutgoingEvent {
+  /** Epoch milliseconds. */
+  dueAtMs: number;
+  /** It replaces the delayed event of the same name and key. */
+  key: string | null;
+}
+
+/** An event that is not due yet. */
+export interface DelayedEvent {
+  id: string;
+  event: string;
+  key: string | null;
+  /** The name of the node that stores it. */
+  node: string;
+  dueAt: Date;
+}
+
+/** The delayed events of one name, summed over the nodes that answered. */
+export interface DelayedStatus {
+  event: string;
+  count: number;
+  nextAt: Date;
+}
+
 /** The agent's answer to one event of a batch. */
 export interface PublishOutcome {
   /** See `Published`. */
@@ -80,6 +105,14 @@ export interface EventsApi {
    * INVALID_ARGUMENT, or with a retryable RESOURCE_EXHAUSTED while 100,000 events or 1 GiB wait on this node.
    */
   publishEvents(events: OutgoingEvent[]): Promise<PublishOutcome[]>; // @remote @process @idempotent
+  /** Like `publishEvents`, for events that wait until they are due. A node keeps a million of them, or 1 GiB. */
+  delayEvents(events: OutgoingDelayedEvent[]): Promise<PublishOutcome[]>; // @remote @process @idempotent
+  /** The ids of the last 1,000 delayed events that were dropped on this node. */
+  droppedEvents(): Promise<string[]>; // @process @idempotent
+  /** Sorted by the next time. */
+  delayedStatus(): Promise<DelayedStatus[]>; // @remote @idempotent
+  /** The next 1,000 delayed events of each node that this one manages: of one name, or of all. */
+  delayedEvents(event?: string): Promise<{ events: DelayedEvent[]; silent: string[] }>; // @remote @idempotent
   /** Those of `ids` that this node still has to deliver to a handler. Throws while its events cannot be read. */
   waitingEvents(ids: string[]): Promise<string[]>; // @process @idempotent
   /** The services of the cluster that handle or publish `event`, or any event. */

@@ -9,22 +9,22 @@ const BATCH_BYTES_MAX = 4 * MIB;
 /** A process holds at most this many events that the agent has not been sent yet. */
 export const UNSENT_EVENTS_MAX = 65_536;
 
-interface Unsent extends PromiseWithResolvers<Published> {
-  readonly event: OutgoingEvent;
+interface Unsent<Event = OutgoingEvent> extends PromiseWithResolvers<Published> {
+  readonly event: Event;
 }
 
 /**
  * Hands the events of a process to the agent in order. One call is in flight, and the next one takes the events that have
  * gathered meanwhile. Concurrent calls would each be retried on their own when the agent restarts, and overtake each other.
  */
-export class EventOutbox {
-  readonly #unsent: Unsent[] = [];
+export class EventOutbox<Event extends OutgoingEvent = OutgoingEvent> {
+  readonly #unsent: Unsent<Event>[] = [];
   #isSending = false;
 
-  constructor(private readonly send: (events: OutgoingEvent[]) => Promise<PublishOutcome[]>) {}
+  constructor(private readonly send: (events: Event[]) => Promise<PublishOutcome[]>) {}
 
   /** Resolves when the event is on disk. Throws RESOURCE_EXHAUSTED, the agent's refusal, and the errors of `send`. */
-  add(event: OutgoingEvent): Promise<Published> {
+  add(event: Event): Promise<Published> {
     if (this.#unsent.length >= UNSENT_EVENTS_MAX) {
       const message =
         `publishing ${event.event}: ${UNSENT_EVENTS_MAX} events of this process wait for the agent already`;
@@ -53,7 +53,7 @@ export class EventOutbox {
     this.#isSending = false;
   }
 
-  #takeBatch(): Unsent[] {
+  #takeBatch(): Unsent<Event>[] {
     let bytes = 0;
     const end = this.#unsent.findIndex(({ event }, index) =>
       (bytes += event.payload.length) > BATCH_BYTES_MAX || index === BATCH_EVENTS_MAX

@@ -1,6 +1,8 @@
 import {
   type EventParty,
   type EventsApi,
+  type OutgoingDelayedEvent,
+  type OutgoingEvent,
   PROCESS_SCHEMA,
   type Published,
   type PublishOutcome,
@@ -9,6 +11,7 @@ import { CellError, GrowableBuffer, jsonText, SECOND, toCellError } from "../../
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { type Codec, EVENT_NAME, EVENT_NAME_RULE, type ServiceEvents, unknownCodec } from "../../schema/mod.ts";
+import type { Delay } from "./event_delay.ts";
 import { EventOutbox } from "./event_outbox.ts";
 import { codecOf, type KnownEvent, knownEvent, readParties, refusal } from "./known_event_types.ts";
 
@@ -41,22 +44,26 @@ export function withoutEvents(attempted: string, error: unknown): CellError | un
   return new CellError("FAILED_PRECONDITION", message, { cause: error });
 }
 
+/** Takes the events of a process. */
+export type EventSender = Pick<EventsApi, "publishEvents" | "delayEvents">;
+
 /** Checks events and hands them to the agent. */
 export class EventPublisher {
   readonly #codecs = new Map<string, Codec>();
   readonly #known = new Map<string, { askedAt: number; event: Promise<KnownEvent> }>();
   readonly #untyped = unknownCodec("event");
-  readonly #outbox = new EventOutbox((events) => {
-    if (this.send !== undefined) return this.send(events);
-    const names = new Set(events.map(({ event }) => event));
-    return this.#ask([...names].join(", "), "publishEvents", [events]) as Promise<PublishOutcome[]>;
-  });
+  readonly #outbox = new EventOutbox((events) =>
+    this.sender?.publishEvents(events) ?? this.#send("publishEvents", events)
+  );
+  readonly #delayedOutbox = new EventOutbox<OutgoingDelayedEvent>((events) =>
+    this.sender?.delayEvents(events) ?? this.#send("delayEvents", events)
+  );
 
-  /** `declared` has the types that this program's source gives its events. `send` replaces the agent's method. */
+  /** `declared` has the types that this program's source gives its events. `sender` replaces the agent. */
   constructor(
     private readonly agent: Pick<RemoteService, "call">,
     declared: ServiceEvents["publishes"] = {},
-    private readonly send?: EventsApi["publishEvents"],
+    private readonly sender?: EventSender,
   ) {
     for (const [name, type] of Object.entries(declared)) this.#codecs.set(name, codecOf(type));
   }
@@ -65,7 +72,7 @@ export class EventPublisher {
    * Resolves when the event is on disk. Events leave in the order of the calls, also when nobody awaits them. Throws
    * INVALID_ARGUMENT for a value that does not fit, UNAVAILABLE without an agent, and the agent's errors.
    */
-  async publish(name: string, value: unknown): Promise<Published> {
+  async publish(name: string, value: unknown, delay?: Delay): Promise<Published> {
     const declared = this.#codecs.get(name);
     const writer = new GrowableBuffer(256);
     try {
@@ -75,7 +82,8 @@ export class EventPublisher {
     }
     const payload = writer.written();
     if (declared === undefined) (await this.known(name)).check(payload);
-    return await this.#outbox.add({ event: name, id: newEventId(), payload });
+    const event = { event: name, id: newEventId(), payload };
+    return await (delay === undefined ? this.#outbox.add(event) : this.#delayedOutbox.add({ ...event, ...delay }));
   }
 
   /** The types that the cluster knows of an event. */
@@ -91,6 +99,11 @@ export class EventPublisher {
     this.#known.set(name, entry);
     event.then(() => entry.askedAt = performance.now(), () => this.#known.delete(name));
     return event;
+  }
+
+  #send(method: keyof EventSender, events: readonly OutgoingEvent[]): Promise<PublishOutcome[]> {
+    const names = new Set(events.map(({ event }) => event));
+    return this.#ask([...names].join(", "), method, [events]) as Promise<PublishOutcome[]>;
   }
 
   async #ask(name: string, method: string, args: readonly unknown[]): Promise<unknown> {

@@ -1,0 +1,33 @@
+import { CellError, DAY, didYouMean, parseDurationMs } from "../../base/mod.ts";
+import type { OutgoingDelayedEvent } from "../agent_api/mod.ts";
+
+/** The longest delay: a leap year. */
+export const DELAY_MS_MAX: number = 366 * DAY;
+const OPTIONS = ["after", "at", "key"];
+
+/** When an event is due, and which one it replaces. */
+export type Delay = Pick<OutgoingDelayedEvent, "dueAtMs" | "key">;
+
+/** Milliseconds of a duration such as "10m", or of a number of them; undefined for anything else. */
+export function durationMsOf(duration: unknown): number | undefined {
+  if (typeof duration === "string") return /^0+\s*(ms|[smhd])?$/.test(duration) ? 0 : parseDurationMs(duration);
+  return Number.isFinite(duration) ? Math.max(0, duration as number) : undefined;
+}
+
+/** Reads the options of `later`. A time in the past is due at once. Throws INVALID_ARGUMENT. */
+export function delayOf(event: string, options: { after?: unknown; at?: unknown; key?: unknown } | undefined): Delay {
+  const invalid = (message: string) => new CellError("INVALID_ARGUMENT", `publishing ${event} later: ${message}`);
+  const { after, at, key } = options ?? {};
+  if ((after === undefined) === (at === undefined)) throw invalid('expected either { after: "10m" } or { at: date }');
+  const unknown = Object.keys(options!).find((name) => !OPTIONS.includes(name));
+  if (unknown !== undefined) throw invalid(`there is no option ${unknown}.${didYouMean(unknown, OPTIONS)}`);
+  if (key !== undefined && !["string", "number", "bigint"].includes(typeof key)) {
+    throw invalid(`key: expected text or a number, found ${typeof key}`);
+  }
+  const nowMs = Date.now();
+  const delayMs = durationMsOf(after ?? (at instanceof Date ? at.getTime() - nowMs : undefined));
+  if (delayMs === undefined && at !== undefined) throw invalid(`at: expected a Date, found ${at}`);
+  if (delayMs === undefined) throw invalid(`after: expected a duration such as "10m", or milliseconds, found ${after}`);
+  if (delayMs > DELAY_MS_MAX) throw invalid(`a delay lasts at most 366 days, and this one ${Math.ceil(delayMs / DAY)}`);
+  return { dueAtMs: Math.ceil(nowMs + delayMs), key: key === undefined ? null : String(key) };
+}
