@@ -1,5 +1,5 @@
 import type { DrainProgress } from "../../lib/service/agent_api/mod.ts";
-import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { nameList } from "../terminal/name_list.ts";
@@ -9,7 +9,9 @@ import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 import { neededCopyWarnings } from "../deploy/kept/copy_warnings.ts";
 import { connectFleet } from "../deploy/kept/fleet_queries.ts";
+import { handOverEvents } from "../events/departing_node.ts";
 import { STORE } from "../store/kv/open_store.ts";
+import { onlyAuthorityWarnings } from "./absence_warnings.ts";
 
 const OFF_ADVICE = "\nA node that is off needs no drain: other nodes take its replicas after their replace_after. " +
   "cell status --all names the services that wait for its files.";
@@ -17,13 +19,15 @@ const OFF_ADVICE = "\nA node that is off needs no drain: other nodes take its re
 /** `cell drain` */
 export function command(): AnyCommand {
   return createCommand("drain", {
-    description: "Move all kept services off a node, without losing a call. The node stays a member, and takes " +
+    description:
+      "Move all kept services and stored events off a node, without losing a call. The node stays a member, and takes " +
       "no kept service until --undo, also after a reboot.",
     examples: [
       ["cell drain pi", "returns when pi may be switched off"],
       ["cell drain pi --undo", "pi takes its share again"],
     ],
     notes: "Exit code 1, and nothing moves, when a service has no other node to go to.\n" +
+      "Exit code 1 also when no other node takes its events, unless --leave-data is given.\n" +
       "Services that were deployed on the node by hand stay there.",
   })
     .argument("<node>", "its name or id")
@@ -45,7 +49,15 @@ export function command(): AnyCommand {
       const { remaining, byHand } = await drain(agent, name, leaveData === true, detach === true);
       const copied = remaining.length > 0 ? [] : (await agent.fleet()).services.filter(({ copies }) => copies);
       if (copied.length > 0) await (await import("../deploy/kept/data_store.ts")).settleStoreMembers(agent, name);
-      warn(neededCopyWarnings(copied, nodeId));
+      warn([...neededCopyWarnings(copied, nodeId), ...await onlyAuthorityWarnings(agent, nodeId)]);
+      const problem = remaining.length > 0
+        ? await unlessTooOld(agent.handOverAfterDrain())
+        : await handOverEvents(agent, name, nodeId);
+      if (problem && !leaveData) {
+        const advice = `Its kept services have moved. Drain it again later, or with --leave-data to leave the events`;
+        throw new CellError("FAILED_PRECONDITION", `draining ${name}: ${problem}.\n${advice}`);
+      }
+      if (problem) warn([problem]);
       say(remaining.length === 0 ? `${name} is drained` : `${name} is being drained; see cell status --all`);
       // The store has been judged above, and its member may have moved.
       const staying = byHand.filter((service) => copied.length === 0 || service !== STORE);

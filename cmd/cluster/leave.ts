@@ -3,8 +3,9 @@ import { shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { decommissionRole } from "../deploy/decommission_role.ts";
-import { neededCopyWarnings } from "../deploy/kept/copy_warnings.ts";
+import { onlyAuthorityWarnings, onlyDataWarnings } from "./absence_warnings.ts";
 import { keptAtOnce } from "../deploy/kept/fleet_queries.ts";
+import { handOverEvents } from "../events/departing_node.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 
@@ -12,7 +13,7 @@ import { warn } from "../terminal/warn.ts";
 export function command(program: Program): AnyCommand {
   return createCommand("leave", {
     description: "Say goodbye to the other nodes and turn the network off. What runs here goes on for " +
-      "callers on this machine.",
+      "callers on this machine. Another node takes over its waiting events and dead letters.",
     examples: [
       ["cell leave", "before a machine is switched off for long"],
       ["cell join", "come back, without a token"],
@@ -38,8 +39,11 @@ export function command(program: Program): AnyCommand {
         );
       }
       for (const { name } of program.roles) await decommissionRole(program, agent, name, undefined);
+      const eventProblem = await handOverEvents(agent, node, nodeId);
+      const warnings = [...onlyDataWarnings(kept, nodeId), ...await onlyAuthorityWarnings(agent, nodeId)];
       await agent.leave();
       say(`node ${node} has left cluster ${shortNodeId(cluster)}; \`cell join\` brings it back`);
-      warn(neededCopyWarnings(kept, nodeId));
+      if (eventProblem !== undefined) warn([eventProblem]);
+      warn(warnings);
     });
 }

@@ -1,12 +1,13 @@
 import { Argument } from "@commander-js/extra-typings";
-import { type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
+import { findMember, type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { SECOND } from "../../lib/base/mod.ts";
+import { orElse, SECOND } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { formatDuration, parseDuration } from "../options/duration.ts";
 import { lostFilesWarnings } from "../deploy/kept/file_warnings.ts";
 import { keptAtOnce } from "../deploy/kept/fleet_queries.ts";
+import { stayingEvents } from "../events/departing_node.ts";
 import { MEMBERS_SUBCOMMANDS } from "./members_subcommands.ts";
 import { networkNotes } from "../node/network_status_notes.ts";
 import { pollValues } from "./agent_watch_loops.ts";
@@ -140,6 +141,10 @@ async function remove(program: Program, node: string, recovery: string | undefin
   await using agent = await connectToAgent();
   const warningsFor = await (await import("../store/consensus/member_loss_warnings.ts")).lossWarnings(program);
   const kept = await keptAtOnce(agent);
+  // A removed node answers no more. One that gossip has forgotten is found only by the removal.
+  const members = await agent.members();
+  const listed = orElse(() => findMember(members, node), undefined);
+  const events = listed && await stayingEvents(agent, listed.name, listed.id);
   const { name, id, isAuthority } =
     await (key === undefined ? agent.removeMember(node) : agent.removeWithKey(node, key));
   say(
@@ -147,7 +152,7 @@ async function remove(program: Program, node: string, recovery: string | undefin
   );
   say("what runs on it goes on there; it can join again with a new token");
   if (isAuthority) say("its key is no holder any more. The holders that it promoted stay: check cell members holders");
-  warn([...warningsFor({ id }), ...lostFilesWarnings(kept, id)]);
+  warn([...warningsFor({ id }), ...lostFilesWarnings(kept, id), ...events ?? await stayingEvents(agent, name, id)]);
 }
 
 /** What `cell members` prints. */

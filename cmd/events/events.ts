@@ -6,6 +6,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
+import { listDeadLetters, retryAll } from "./all_dead_letters.ts";
 import { askEvents } from "./agent_query.ts";
 import { delayedCommand, delayedLine, noneIfOld } from "./delayed.ts";
 import { deadLines, letterJson, letterLines, statusLines } from "./status_format.ts";
@@ -19,6 +20,7 @@ export function command(): AnyCommand {
       ["cell events", "a line for each handler"],
       ["cell events dead", "the events that were given up, with their errors"],
       ["cell events retry ID", "give one to its handler again"],
+      ["cell events retry --all shop.bill", "all of one handler, in order"],
     ],
     notes: "A method handles an event by method({ on: NAME }, fn); see docs/events.md.",
   }).helpCommand(false).allowExcessArguments().option("--json", "print { handlers, unhandled, delayed, silent }");
@@ -62,7 +64,10 @@ function deadCommand(): AnyCommand {
     .argument("[id]", "the id of an event")
     .option("--json", "print [{ id, event, handler, attempts, code, error, ... }]")
     .action(async (id, _, dead) => {
-      const letters = await askEvents("listing dead letters", (agent) => agent.deadLetters(id));
+      const letters = await askEvents(
+        "listing dead letters",
+        (agent) => id === undefined ? listDeadLetters(agent) : agent.deadLetters(id),
+      );
       if (id !== undefined && letters.length === 0) {
         throw new CellError("NOT_FOUND", `there is no dead letter ${id}: cell events dead lists them`);
       }
@@ -88,20 +93,27 @@ const SETTLE = {
 
 function settleCommand(action: keyof typeof SETTLE): AnyCommand {
   const { summary, description, done } = SETTLE[action];
-  return createSubcommand(action, summary, {
+  const command = createSubcommand(action, summary, {
     description,
     examples: [[`cell events ${action} ID`, "an id that cell events dead lists"]],
   })
-    .argument("<ids...>", "the ids of the events")
-    .option("--json", "print [{ id, handlers }]")
-    .action(async (ids, _, settle) => {
-      const { json } = settle.optsWithGlobals();
-      const settled = [];
-      for (const id of new Set(ids)) {
-        const handlers = await askEvents(`cell events ${action}`, (agent) => agent[`${action}Event`](id));
-        settled.push({ id, handlers });
-        if (!json) say(`${id} ${done} ${handlers.join(", ")}`);
-      }
-      if (json) await printJson(settled);
-    });
+    .argument("[ids...]", "the ids of the events")
+    .option("--json", "print [{ id, handlers }]");
+  if (action === "retry") {
+    command.option("--all", "all dead letters, in order; name handlers in place of ids to choose");
+  }
+  return command.action(async (ids, options, settle) => {
+    const { json } = settle.optsWithGlobals();
+    if ("all" in options) {
+      return await askEvents("cell events retry --all", (agent) => retryAll(agent, ids, json === true));
+    }
+    if (ids.length === 0) throw new UsageError(`name the id of an event${action === "retry" ? ", or use --all" : ""}`);
+    const settled = [];
+    for (const id of new Set(ids)) {
+      const handlers = await askEvents(`cell events ${action}`, (agent) => agent[`${action}Event`](id));
+      settled.push({ id, handlers });
+      if (!json) say(`${id} ${done} ${handlers.join(", ")}`);
+    }
+    if (json) await printJson(settled);
+  });
 }

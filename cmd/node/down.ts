@@ -1,14 +1,20 @@
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, counted, MS, SECOND } from "../../lib/base/mod.ts";
+import { answerWithin, CellError, counted, MS, SECOND } from "../../lib/base/mod.ts";
 import { type NameOwner, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { extraDrainMs, isRunning, processEntry } from "../../lib/agent/process/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { isAbsent } from "./agent_status_probe.ts";
 import { say } from "../terminal/stderr.ts";
+import { warn } from "../terminal/warn.ts";
+import { onlyDataWarnings } from "../cluster/absence_warnings.ts";
+import { keptAtOnce } from "../deploy/kept/fleet_queries.ts";
+import { stayingEvents } from "../events/departing_node.ts";
 
 /** How long all of it may take, unless a service has a longer `drain_timeout` than the default. */
 const DOWN_MS_MAX = 30 * SECOND;
+/** The agent has this long to say what stays on its node. */
+const ASK_MS_MAX = 5 * SECOND;
 const POLL_MS = 20 * MS;
 /** More names than this do not help. */
 const LISTED_MAX = 8;
@@ -33,11 +39,20 @@ export function command(): AnyCommand {
       await using _ = agent;
       const hold = (): NameOwner[] =>
         nameOwners().filter(({ service, number }) => number !== undefined || service === NUCLEUS);
+      const staying = await Promise.all([stayingEvents(agent, "this node"), stayingData(agent)]);
       const ending = processesOf(hold());
       await shutDown(agent);
       await untilGone(ending, hold, limitMs);
       say(`nucleus is down${deployed.length === 0 ? "" : `, ${counted(deployed.length, "instance")} drained`}`);
+      warn(staying.flat());
     });
+}
+
+/** The data that other nodes will miss. Nothing keeps an agent from ending, so one that does not tell gives no warning. */
+async function stayingData(agent: AgentClient): Promise<string[]> {
+  const members = await answerWithin(agent.members().catch(() => []), ASK_MS_MAX) ?? [];
+  const self = members.find(({ isSelf }) => isSelf);
+  return self === undefined || members.length < 2 ? [] : onlyDataWarnings(await keptAtOnce(agent), self.id);
 }
 
 async function connectOrAbsent(timeoutMs: number): Promise<AgentClient | undefined> {

@@ -56,7 +56,10 @@ export function titledTable(
 
 function widthsOf(columns: readonly Column[], rows: readonly (readonly string[])[]): number[] {
   return columns.map(({ title, widthMin = 0 }, index) =>
-    Math.max(widthMin, Bun.stringWidth(title), ...rows.map((cells) => Bun.stringWidth(cells[index] ?? "")))
+    rows.reduce(
+      (width, cells) => Math.max(width, Bun.stringWidth(cells[index] ?? "")),
+      Math.max(widthMin, Bun.stringWidth(title)),
+    )
   );
 }
 

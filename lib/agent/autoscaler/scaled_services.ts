@@ -29,6 +29,8 @@ const ABSENT: ScalingView = { target: 0, ceiling: Infinity, isChanging: false, i
 
 /** The autoscalers of this node, one for each service with a target, and their common timer. */
 export class ScaledServices {
+  /** The events that wait for a free place of a service on this node. */
+  waitingEventsOf: (service: string) => number = () => 0;
   readonly #node: Scope;
   #cluster: Scope | undefined;
   readonly #autoscalers = new Map<string, { readonly scope: Scope; readonly autoscaler: Autoscaler }>();
@@ -193,6 +195,7 @@ export class ScaledServices {
     const { serving, isChanging, isCrashLooping } = view;
     const policy = this.#policyOf(service, settings);
     const { isBlocked, ...position } = scope.positionOf(service, view.target);
+    autoscaler.meter.waitingEvents = this.waitingEventsOf(service);
     const outcome = autoscaler.tick({
       policy,
       instances: serving.map(({ pid, release, isStale, upMs }) => (

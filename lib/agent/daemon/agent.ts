@@ -124,7 +124,7 @@ export class Agent implements Role {
     node.fleet = this.#kept.fleet;
     node.answerOn(this.#cluster);
     parts.push(new RegistryInstallService({ ...dependencies, isKept: (service) => this.#kept!.fleet.isKept(service) }));
-    const events = this.#events = new EventHubAdapter(this.services, this.#cluster, log);
+    const events = this.#events = new EventHubAdapter(this.services, this.#cluster, this.#kept.fleet, log);
     this.services.announce = () => events.announce();
     this.#domains = new DomainsAdapter({ ...dependencies, fleet: this.#kept.fleet, log });
     parts.push(
@@ -134,6 +134,7 @@ export class Agent implements Role {
       lazyPart("DataApi", () => this.#kept!.leases.load()),
       events,
       events.methods,
+      events.storedMethods,
       new ClusterService(this.#cluster),
       new ServiceTrustService(this.services.supervisor, this.#cluster, this.#home!.id),
       new SyncService(this.services.supervisor, (service, fence) => this.#kept!.leases.sync(service, fence)),

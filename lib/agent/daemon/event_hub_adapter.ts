@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
-import { toCellError } from "../../base/mod.ts";
+import { SECOND, toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import type { EventCluster, EventHub, EventsService, LocalParty } from "../../events/mod.ts";
+import { type Fleet, obeys } from "../../cluster/fleet/mod.ts";
+import type { EventCluster, EventHub, EventsService, LocalParty, StoredEventsService } from "../../events/mod.ts";
 import { eventsFolder, formatInstanceId, parseInstanceId } from "../../host/home/mod.ts";
 import { packageManifest } from "../../project/package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
@@ -14,6 +15,7 @@ import { lazyPart } from "./lazy_part.ts";
 interface Opened {
   readonly hub: EventHub;
   readonly service: EventsService;
+  readonly stored: StoredEventsService;
 }
 
 /** A release that has events. */
@@ -25,6 +27,8 @@ interface EventRelease extends Omit<LocalParty, "instances"> {
 export class EventHubAdapter {
   /** Answers `EventsApi`. */
   readonly methods = lazyPart("EventsApi", async () => (await this.#open()).service);
+  /** Answers `StoredEventsApi`. */
+  readonly storedMethods = lazyPart("StoredEventsApi", async () => (await this.#open()).stored);
   #opening: Promise<Opened> | undefined;
   #opened: Opened | undefined;
   #releases: { readonly revision: number; readonly all: readonly EventRelease[] } = { revision: -1, all: [] };
@@ -35,8 +39,10 @@ export class EventHubAdapter {
   constructor(
     private readonly local: LocalServices,
     private readonly cluster: Cluster,
+    private readonly fleet: Fleet,
     private readonly log: (line: string) => void,
   ) {
+    local.supervisor.scaled.waitingEventsOf = (service) => this.#opened?.hub.reporter.demandFor(service) ?? 0;
     const open = () => this.#open();
     cluster.answer({
       askEvents: async (caller, question, argument) =>
@@ -88,19 +94,40 @@ export class EventHubAdapter {
 
   #open(): Promise<Opened> {
     return this.#opening ??= outsideCalls(async () => {
-      const { EventHub, EventsService } = await import("../../events/mod.ts");
+      const { EventHub, EventsService, StoredEventsService } = await import("../../events/mod.ts");
       const cluster = this.#eventCluster();
       const hub = await EventHub.open({
         folder: eventsFolder(),
         cluster,
         deployed: () => this.#parties(),
+        drainingPids: () =>
+          this.local.supervisor.core.instances().flatMap(({ state, pid }) => state === "draining" ? pid ?? [] : []),
+        successors: () => this.#successors(),
+        isKept: (service) => this.fleet.plan(service) !== undefined,
         wake: (service) => queueMicrotask(() => this.#wake(service)),
         excuseCrashes: (instance) => this.#supervise(instance, (core, id, now) => core.resetFailures(id, now)),
         renew: (instance, pid) => this.#supervise(instance, (core, id, now) => core.renew(id, pid, now)),
         log: this.log,
       });
-      return this.#opened = { hub, service: new EventsService(hub, cluster) };
+      const service = new EventsService(hub, cluster);
+      const ports = { name: cluster.name, untilDrained: () => this.#untilDrained(), log: this.log };
+      return this.#opened = { hub, service, stored: new StoredEventsService(hub, service.queries, ports) };
     });
+  }
+
+  async #successors(): Promise<string[]> {
+    const { self } = (await this.fleet.opened("handing over events")).core;
+    return this.fleet.nodes().filter((node) =>
+      node.id !== self.id && node.isLive && !node.spec?.isDrained && obeys(self, node)
+    ).map(({ id }) => id);
+  }
+
+  async #untilDrained(): Promise<boolean> {
+    for (const { stepped } = this.fleet;; await stepped.after(stepped.count, undefined, SECOND)) {
+      const { core, changes } = await this.fleet.opened("handing over events");
+      if (!core.self.spec!.isDrained) return false;
+      if (changes.held().length === 0) return true;
+    }
   }
 
   #eventCluster(): EventCluster {

@@ -24,6 +24,8 @@ interface Match {
 
 /** Sends the ready jobs of this node to instances: the most urgent first, and no more than each has headroom for. */
 export class Dispatcher {
+  /** While it is set, no job is sent. */
+  isPaused = false;
   /** By ticket. */
   readonly #sent = new Map<number, { job: Job; consumer: Consumer }>();
   /** By `Consumer.id`, over all handlers. */
@@ -38,6 +40,7 @@ export class Dispatcher {
   ) {}
 
   dispatch(): void {
+    if (this.isPaused) return;
     const open: Backlog[] = [];
     for (const backlog of this.tracker.backlogs.values()) {
       if (backlog.jobs.size > 0 && this.#prepare(backlog)) open.push(backlog);
@@ -170,7 +173,7 @@ export class Dispatcher {
       id,
       key,
       attempt: job.attempts + 1,
-      publishedAtMs,
+      publishedAtMs: Math.floor(publishedAtMs),
       urgency,
       isSuspect: job.crashes >= SUSPECT_CRASHES,
       payload,

@@ -6,6 +6,7 @@ export interface StoredEvent {
   /** Its place in the order of this node. */
   readonly sequence: number;
   readonly id: string;
+  /** Its fraction orders the events of one millisecond. */
   readonly publishedAtMs: number;
   readonly bytes: number;
 }

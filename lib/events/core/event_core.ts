@@ -1,5 +1,7 @@
 import { type CellError, hashText } from "../../base/mod.ts";
 import { eventKey, isForHandler, keyRuleOf } from "../../schema/mod.ts";
+import type { Job } from "./backlog.ts";
+import { type Demand, demandOf } from "./demand.ts";
 import { Dispatcher } from "./dispatcher.ts";
 import type { EventHost, WaitingEvent } from "./driver_interfaces.ts";
 import { KEY_LENGTH_MAX, REPORT_MS } from "./event_limits.ts";
@@ -98,6 +100,28 @@ export class EventCore {
     return this.#tracker.drop(id);
   }
 
+  /** See `JobTracker.release`. */
+  release(job: Job): void {
+    this.#tracker.release(job);
+  }
+
+  /** Stops or resumes the delivery of this node's events. Running ones still get their outcomes. */
+  setPaused(isPaused: boolean): void {
+    this.#dispatcher.isPaused = isPaused;
+  }
+
+  /** The jobs that wait or run. */
+  jobs(): Job[] {
+    return [...this.#tracker.backlogs.values()].flatMap(({ jobs }) => [...jobs]).filter(({ state }) =>
+      state !== "over"
+    );
+  }
+
+  /** Of the events that this node stores, and of those that are queued for its instances. */
+  demand(): Demand[] {
+    return [...this.#tracker.backlogs.values().flatMap(demandOf), ...this.#deliveryQueue.demand()];
+  }
+
   counts(): BacklogCounts[] {
     return [...this.#tracker.backlogs.values()].map(({ handler, jobs }) => {
       let [waiting, running, oldestAtMs] = [0, 0, Infinity];
@@ -110,7 +134,7 @@ export class EventCore {
         handler,
         waiting,
         running,
-        oldestMs: jobs.size === 0 ? null : Math.max(0, this.outer.wallMs() - oldestAtMs),
+        oldestMs: jobs.size === 0 ? null : Math.max(0, this.outer.wallMs() - Math.floor(oldestAtMs)),
       };
     });
   }

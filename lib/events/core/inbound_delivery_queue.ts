@@ -1,4 +1,5 @@
 import { LEVELS } from "../../schema/mod.ts";
+import type { Demand } from "./demand.ts";
 import type { EventHost } from "./driver_interfaces.ts";
 import { AGING_MS, WINDOW } from "./event_limits.ts";
 import type { HandlerRegistry } from "./handler_registry.ts";
@@ -60,6 +61,13 @@ export class InboundDeliveryQueue {
   /** The nodes that have a channel to this one. */
   get sources(): string[] {
     return [...this.#sources.keys()];
+  }
+
+  /** The queued events whose key is free. */
+  demand(): Demand[] {
+    return [...this.#queues.values()].flatMap(({ waiting }) => waiting)
+      .filter(({ lock, delivery }) => !lock?.keys.has(delivery.key!))
+      .map(({ delivery: { handler } }) => ({ node: LOCAL, handler, events: 1 }));
   }
 
   /** Adds an instance, or takes its new share and load. */

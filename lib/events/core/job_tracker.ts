@@ -1,7 +1,7 @@
 import { backoffMs, CellError, MIB, MinHeap } from "../../base/mod.ts";
 import { RETRIES } from "../../schema/mod.ts";
 import { Backlog, type Job, type OpenEvent } from "./backlog.ts";
-import type { EventHost, StoreChange, StoredJob, WaitingEvent } from "./driver_interfaces.ts";
+import type { EventHost, JobProgress, StoreChange, StoredJob, WaitingEvent } from "./driver_interfaces.ts";
 import {
   CRASHES_MAX,
   RETRY_MS_FIRST,
@@ -10,7 +10,7 @@ import {
   WAITING_BYTES_MAX,
   WAITING_EVENTS_MAX,
 } from "./event_limits.ts";
-import type { Outcome } from "./peer_channel_messages.ts";
+import { INTERRUPTED, type Outcome } from "./peer_channel_messages.ts";
 import { PublisherQuota } from "./publisher_quota.ts";
 
 /** An instance without headroom is left alone for this long. */
@@ -23,7 +23,7 @@ export interface NewEvent {
   readonly id: string;
   readonly publishedAtMs: number;
   readonly payload: Uint8Array;
-  readonly jobs: readonly Pick<StoredJob, "handler" | "key" | "keyRule">[];
+  readonly jobs: readonly (Pick<StoredJob, "handler" | "key" | "keyRule"> & Partial<Omit<JobProgress, "dueAtMs">>)[];
   /** It was a dead letter of these handlers. */
   readonly isRevived: boolean;
   /** The publishing service; undefined for a person. */
@@ -85,7 +85,7 @@ export class JobTracker {
       id,
       publishedAtMs,
       bytes: payload.length,
-      jobs: jobs.map(({ handler, key, keyRule }) => ({ handler, key, keyRule, attempts: 0, failures: 0, dueAtMs: 0 })),
+      jobs: jobs.map((job) => ({ attempts: 0, failures: 0, dueAtMs: 0, ...job })),
     };
     const event = this.#open(stored);
     if (publisher) this.#shares.add(publisher, event);
@@ -119,7 +119,7 @@ export class JobTracker {
     }
   }
 
-  /** The channel of a sent job has ended. It may have run, but it is not at fault. */
+  /** The channel of a sent job has ended, or the agent has ended its instance. It may have run, but it is not at fault. */
   onLost(job: Job): void {
     if (job.state !== "sent") return;
     job.attempts++;
@@ -128,6 +128,7 @@ export class JobTracker {
 
   onOutcome(job: Job, { result, code, message }: Outcome): void {
     if (job.state !== "sent") return;
+    if (result === "returned" && code === INTERRUPTED.code) return this.onLost(job);
     if (result === "returned") return job.backlog.resume(job);
     if (result === "refused") return this.#rest(job, REFUSED_MS);
     job.attempts++;
@@ -152,10 +153,14 @@ export class JobTracker {
     const jobs = [...this.backlogs.values()].flatMap(({ jobs }) =>
       [...jobs].filter(({ event, state }) => event.id === id && ["behind", "ready", "resting"].includes(state))
     );
-    for (const job of jobs) {
-      this.#end(job, { kind: "done", sequence: job.event.sequence, handler: job.backlog.handler });
-    }
+    for (const job of jobs) this.release(job);
     return jobs.map(({ backlog }) => backlog.handler);
+  }
+
+  /** Deletes a job. If it is running, its outcome is ignored. */
+  release(job: Job): void {
+    if (job.state === "over") return;
+    this.#end(job, { kind: "done", sequence: job.event.sequence, handler: job.backlog.handler });
   }
 
   /** Makes a dead letter of a job. */

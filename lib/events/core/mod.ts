@@ -20,6 +20,8 @@
  * - An instance never runs two events of one key, more than `WINDOW` events, or more than `maxConcurrency` of a handler.
  * - While all nodes know and reach each other, the whole cluster runs one event of a key at a time.
  */
+export type { Job } from "./backlog.ts";
+export type { Demand } from "./demand.ts";
 export { type BacklogCounts, EventCore, jobsFor } from "./event_core.ts";
 export type { EventHost, EventJournal, StoreChange, StoredJob, WaitingEvent } from "./driver_interfaces.ts";
 export * from "./event_limits.ts";

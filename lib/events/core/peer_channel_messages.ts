@@ -28,7 +28,8 @@ export interface Outcome {
   /**
    * - "failed": the handler threw an error that is retryable; "rejected": one that is not.
    * - "crashed": the instance died with the event.
-   * - "returned": the instance is gone; "refused": it has no headroom now. The handler has not started.
+   * - "returned": the instance is gone; "refused": it has no headroom now. The handler has not started, except
+   *   in `INTERRUPTED`.
    */
   readonly result: "done" | "failed" | "rejected" | "crashed" | "returned" | "refused";
   /** Of the error; both are empty without one. */
@@ -40,6 +41,9 @@ export interface Outcome {
 export function plainOutcome(result: Outcome["result"]): Outcome {
   return { result, code: "", message: "" };
 }
+
+/** The agent ended the instance while the handler ran. An older publisher's node takes this for any "returned". */
+export const INTERRUPTED: Outcome = { result: "returned", code: "ABORTED", message: "the agent ended the instance" };
 
 /** The cores and the memory of a node. */
 export interface NodeResources {

@@ -1,7 +1,7 @@
 import { SECOND, toCellError } from "../../base/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { ServiceEvents } from "../../schema/mod.ts";
-import { type Delivery, type EventCore, type Outcome, type Party, plainOutcome } from "../core/mod.ts";
+import { type Delivery, type EventCore, INTERRUPTED, type Outcome, type Party, plainOutcome } from "../core/mod.ts";
 import { InstanceConnection } from "./instance_connection.ts";
 import { type InstanceSupervisor, PoisonEventGuard } from "./poison_event_guard.ts";
 
@@ -24,6 +24,8 @@ interface TrackedInstance {
   readonly party: Party;
   /** Undefined while it is being opened. */
   client: InstanceConnection | undefined;
+  /** The agent has told the process to end. */
+  isDismissed: boolean;
 }
 
 /** The dependencies of the connections. */
@@ -53,7 +55,11 @@ export class HandlerConnectionPool {
     return [...this.#connections.values()].flatMap(({ party, client }) => (client === undefined ? [] : [party]));
   }
 
-  follow(parties: readonly LocalParty[]): void {
+  /** `drainingPids` are the processes that the agent has told to end. */
+  follow(parties: readonly LocalParty[], drainingPids: readonly number[]): void {
+    for (const connection of this.#connections.values()) {
+      connection.isDismissed ||= drainingPids.includes(connection.pid);
+    }
     const wanted = new Set<TrackedInstance>();
     for (const { party, events, share, instances } of parties) {
       if (Object.keys(events.handles).length === 0) continue;
@@ -76,6 +82,7 @@ export class HandlerConnectionPool {
     if (connection?.client === undefined) return plainOutcome("returned");
     const { outcome, stuckMs } = await connection.client.deliver(delivery);
     if (this.#isClosed) return outcome;
+    if (connection.isDismissed && mayFollowFromEnd(outcome)) return INTERRUPTED;
     if (stuckMs !== undefined) this.#guard.onStuck(connection, delivery, stuckMs);
     this.#guard.onOutcome(connection, delivery, outcome);
     return outcome;
@@ -87,7 +94,7 @@ export class HandlerConnectionPool {
   }
 
   #connect(name: string, pid: number, party: Party, events: ServiceEvents): TrackedInstance {
-    const connection: TrackedInstance = { name, pid, party, client: undefined };
+    const connection: TrackedInstance = { name, pid, party, client: undefined, isDismissed: false };
     this.#connections.set(`${name} ${pid}`, connection);
     void outsideCalls(() => this.#hold(connection, events)).then(() => {
       this.#connections.delete(`${name} ${pid}`);
@@ -123,4 +130,9 @@ export class HandlerConnectionPool {
     this.#taking.delete(connection.name);
     this.options.tell((core) => core.removeInstance(connection.name));
   }
+}
+
+/** An ending process closes its resources, so a handler's error may be a consequence, too. Its timeout is none. */
+function mayFollowFromEnd({ result, code }: Outcome): boolean {
+  return result === "crashed" || (result === "failed" && code !== "DEADLINE_EXCEEDED");
 }

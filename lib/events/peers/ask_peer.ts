@@ -10,13 +10,24 @@ export async function askPeer<Name extends keyof Questions>(
   argument: Questions[Name][0],
   timeoutMs: number,
 ): Promise<Questions[Name][1] | undefined> {
-  const [argumentCodec, answerCodec] = QUESTIONS[question];
-  const asking = link.ask(node, question, argumentCodec.encode(argument));
   try {
-    const bytes = await answerWithin(asking, timeoutMs);
-    return bytes && answerCodec.decode(bytes);
+    return await answerWithin(requireAnswer(link, node, question, argument), timeoutMs);
   } catch (error) {
     if (error instanceof CellError) return undefined;
     throw error;
   }
+}
+
+/** Asks the agent of another node. Throws its error, and UNIMPLEMENTED if it does not know the question. */
+export async function requireAnswer<Name extends keyof Questions>(
+  link: EventTransport | undefined,
+  node: string,
+  question: Name,
+  argument: Questions[Name][0],
+): Promise<Questions[Name][1]> {
+  if (link === undefined) throw new CellError("UNAVAILABLE", "the network of this node is off");
+  const [argumentCodec, answerCodec] = QUESTIONS[question];
+  const bytes = await link.ask(node, question, argumentCodec.encode(argument));
+  if (bytes === undefined) throw new CellError("UNIMPLEMENTED", "its agent is too old for this");
+  return answerCodec.decode(bytes);
 }

@@ -9,9 +9,10 @@ import {
   KEY_LENGTH_MAX,
   PAYLOAD_BYTES_MAX,
   SHARDS,
+  type StoredJob,
   type SyncMessage,
 } from "../core/mod.ts";
-import type { Comparison, DeadRow, DelayedCount, DelayedHead } from "../storage/mod.ts";
+import type { Comparison, DeadPage, DeadRow, DelayedCount, DelayedHead, DelayedRow, StoredTotals } from "../storage/mod.ts";
 
 /** Values of one type to bytes and back. Both directions throw INVALID_ARGUMENT. */
 export interface MessageCodec<T> {
@@ -24,6 +25,14 @@ export interface NodeCounts extends BacklogCounts {
   readonly dead: number;
 }
 
+/** A waiting event on its way to the node that keeps it from now on. */
+export interface MovedEvent {
+  readonly id: string;
+  readonly publishedAtMs: number;
+  readonly payload: Uint8Array;
+  readonly jobs: readonly Omit<StoredJob, "dueAtMs">[];
+}
+
 /** The questions that one agent asks another, each with the type of its argument and of its answer. */
 export interface Questions {
   news: [SyncMessage, SyncMessage];
@@ -34,6 +43,16 @@ export interface Questions {
   dead: [id: string | null, DeadRow[]];
   retry: [id: string, handlers: string[]];
   drop: [id: string, handlers: string[]];
+  totals: [null, StoredTotals];
+  /** The sender's totals, and its events that wait for a place on the receiver. */
+  backlog: [{ totals: StoredTotals; demand: { handler: string; events: number }[] }, null];
+  deadPage: [after: number, DeadPage];
+  /** `sinceMs` is null at first, and then that of the answer. The answer names the handler of each retried letter. */
+  retryPage: [{ handlers: string[]; sinceMs: number | null }, { retried: string[]; sinceMs: number }];
+  /** The receiver refuses unless it has room for `remaining` events, which include these. */
+  adopt: [{ events: MovedEvent[]; remaining: number }, null];
+  adoptDelayed: [DelayedRow[], null];
+  adoptDead: [DeadRow[], null];
 }
 
 const name: Type = { kind: "string", maxLength: 1024 };
@@ -95,6 +114,11 @@ const deadRow = object({
   ...{ code: name, message, payload: orNull(payload) },
 });
 
+const totals = object({ waiting: number, delayed: number, dead: number });
+const movedJob = object({ handler: name, key, keyRule: { kind: "string" }, attempts: number, failures: number });
+const movedEvent = object({ id: name, publishedAtMs: number, payload, jobs: listOf(movedJob) });
+const NOTHING = codecOf<null>({ kind: "null" });
+
 /** The codecs of `Questions`. */
 export const QUESTIONS: {
   readonly [Name in keyof Questions]: [MessageCodec<Questions[Name][0]>, MessageCodec<Questions[Name][1]>];
@@ -103,10 +127,20 @@ export const QUESTIONS: {
   delayedCounts: [codecOf({ kind: "null" }), codecOf(listOf(object({ event: name, count: number, nextAtMs: number })))],
   delayed: [codecOf(orNull(name)), codecOf(listOf(object(delayedHead)))],
   compareDelayed: [codecOf(object({ heads: listOf(object(delayedHead)), keeper })), codecOf(listOf(name))],
-  counts: [codecOf({ kind: "null" }), codecOf(listOf(counts))],
+  counts: [NOTHING, codecOf(listOf(counts))],
   dead: [codecOf(orNull(name)), codecOf(listOf(deadRow))],
   retry: [codecOf(name), codecOf(listOf(name))],
   drop: [codecOf(name), codecOf(listOf(name))],
+  totals: [NOTHING, codecOf(totals)],
+  backlog: [codecOf(object({ totals, demand: listOf(object({ handler: name, events: number })) })), NOTHING],
+  deadPage: [codecOf(number), codecOf(object({ letters: listOf(deadRow), next: orNull(number) }))],
+  retryPage: [
+    codecOf(object({ handlers: listOf(name), sinceMs: orNull(number) })),
+    codecOf(object({ retried: listOf(name), sinceMs: number })),
+  ],
+  adopt: [codecOf(object({ events: listOf(movedEvent), remaining: number })), NOTHING],
+  adoptDelayed: [codecOf(listOf(object({ ...delayedHead, publisher: name, handlers: { kind: "string" }, payload }))), NOTHING],
+  adoptDead: [codecOf(listOf(deadRow)), NOTHING],
 };
 
 function codecOf<T>(type: Type): MessageCodec<T> {

@@ -28,6 +28,7 @@ export class DelayedEvents {
   #nextDueMs = 0;
   #informed: Promise<void> | undefined;
   #isReleasing = false;
+  #isPaused = false;
   #lastProblem = "";
 
   constructor(private readonly hub: EventHub, private readonly log: (line: string) => void) {}
@@ -55,6 +56,7 @@ export class DelayedEvents {
       }
     });
     const refused = new Set(await this.hub.store.delayed("put", rows, false));
+    this.hub.reporter.schedule();
     this.#expect(rows.reduce((first, { dueAtMs }) => Math.min(first, dueAtMs), Infinity));
     await this.#compare(rows.filter(({ id, key }) => key !== null && !refused.has(id)), () => "both");
     return events.map((one, index) => refused.has(one.id) ? refusal(one, fullError()) : outcomes[index]!);
@@ -65,8 +67,17 @@ export class DelayedEvents {
     return await this.#mutex.run("", () => this.hub.store.delayed("drop", id)) ?? [];
   }
 
+  /** Releases no event while `move` runs, and claims none against another node, which may have just got it. */
+  whilePaused(move: () => Promise<void>): Promise<void> {
+    return this.#mutex.run("", () => {
+      this.#isPaused = true;
+      return move().finally(() => this.#isPaused = false);
+    });
+  }
+
   /** See `DelayedTable.compare`. */
   async answer(comparison: Comparison): Promise<string[]> {
+    if (this.#isPaused) return [];
     return await this.hub.store.delayed("compare", comparison) ?? [];
   }
 

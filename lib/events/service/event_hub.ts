@@ -5,6 +5,8 @@ import { parseServiceEvents } from "../../schema/mod.ts";
 import { EventCore, type EventHost, type NewEvent, type Party } from "../core/mod.ts";
 import { EventStore } from "../storage/mod.ts";
 import { DelayedEvents } from "./delayed_events.ts";
+import { BacklogReporter } from "./backlog_reporter.ts";
+import { EventHandOver, type HandOverPorts } from "./event_hand_over.ts";
 import { CpuMemoryMeter } from "./cpu_memory_meter.ts";
 import { HandlerConnectionPool, type InstanceSupervisor, type LocalParty } from "../instances/mod.ts";
 import { type EventCluster, HandlerSyncer, PeerChannels } from "../peers/mod.ts";
@@ -15,12 +17,14 @@ const OFFER_AGAIN_MS = 5 * SECOND;
 const CLOSE_MS_MAX = 5 * SECOND;
 
 /** The agent, as events need it. */
-export interface EventHubOptions extends InstanceSupervisor {
+export interface EventHubOptions extends InstanceSupervisor, HandOverPorts {
   /** Where the events and the handler registry are kept. It is made at the first need. */
   readonly folder: string;
   readonly cluster: EventCluster;
   /** The releases of this node that have events. */
   deployed(): LocalParty[];
+  /** The processes that the agent has told to end. */
+  drainingPids(): number[];
   /** Starts a deployed service that sleeps. */
   wake(service: string): void;
 }
@@ -31,6 +35,8 @@ export class EventHub {
   readonly syncer: HandlerSyncer;
   readonly channels: PeerChannels;
   readonly delayed: DelayedEvents;
+  readonly reporter = new BacklogReporter(this);
+  readonly handOver: EventHandOver;
   #core!: EventCore;
   readonly #handlers: HandlerConnectionPool;
   readonly #offered = new Set<LocalParty>();
@@ -48,6 +54,7 @@ export class EventHub {
     this.syncer = new HandlerSyncer(join(folder, "handlers"), cluster, () => this.#advanceSoon(), log);
     this.channels = new PeerChannels({ link: () => this.syncer.link, tell, log });
     this.delayed = new DelayedEvents(this, log);
+    this.handOver = new EventHandOver(this, options);
     this.#handlers = new HandlerConnectionPool({ tell, onChange: () => this.refresh(), supervisor: options });
   }
 
@@ -69,7 +76,7 @@ export class EventHub {
     return hub;
   }
 
-  get core(): Pick<EventCore, "counts" | "has"> {
+  get core(): Pick<EventCore, "counts" | "demand" | "has" | "jobs"> {
     return this.#core;
   }
 
@@ -77,7 +84,7 @@ export class EventHub {
   refresh(): void {
     if (this.#ending.signal.aborted) return;
     const local = [...this.options.deployed(), ...this.#offered];
-    this.#handlers.follow(local);
+    this.#handlers.follow(local, this.options.drainingPids());
     const all = [...local.map(({ party }) => party), ...this.#handlers.parties, ...this.#expected];
     // The first of each counts: a connection remembers its release as it was before a promotion.
     const parties = [...Map.groupBy(all, (party) => `${party.service} ${party.sinceMs}`).values()].map(([one]) => one!);
@@ -113,6 +120,16 @@ export class EventHub {
     });
   }
 
+  /** Like `add` for each. It adds none after one that is refused, so that they keep their order. */
+  async addAll(events: readonly NewEvent[]): Promise<void> {
+    const writes: Promise<void>[] = [];
+    for (const event of events) {
+      writes.push(this.add(event));
+      if (Bun.peek.status(writes.at(-1)!) === "rejected") break;
+    }
+    await Promise.all(writes);
+  }
+
   /** Tells the core something. It acts once for all that it is told in one turn. */
   tell(action: (core: EventCore) => void): void {
     outsideCalls(() => action(this.#core));
@@ -138,6 +155,7 @@ export class EventHub {
     this.delayed.close();
     this.syncer.close();
     this.channels.close();
+    await this.reporter.close();
     await answerWithin(this.store.close(), CLOSE_MS_MAX);
     await this.#handlers.close();
   }
@@ -179,6 +197,7 @@ export class EventHub {
     } catch (error) {
       this.options.log(`error: delivering events: ${toCellError(error).message}`);
     }
+    this.reporter.schedule();
     if (this.#core.nextDueMs < Infinity) this.#timer.setFor(this.#core.nextDueMs);
   }
 
@@ -187,6 +206,7 @@ export class EventHub {
     for (const { signal } = this.#ending; !signal.aborted;) {
       const seen = changed.count;
       this.syncer.refresh();
+      this.reporter.schedule();
       await changed.after(seen, signal);
     }
   }

@@ -19,9 +19,12 @@ import { assertPublishable, handlerParts, jobsFor, LOCAL } from "../core/mod.ts"
 import type { EventHub } from "./event_hub.ts";
 import { type EventCluster, QUESTIONS, type Questions } from "../peers/mod.ts";
 import { StoredEventQueries, type StoreQuestion } from "./stored_event_queries.ts";
+import { deadLetterOf } from "./stored_events_service.ts";
 
 /** Members that are asked at the same time. */
 const ASKED_AT_ONCE = 16;
+/** Events of one millisecond get times this far apart, so that their dead letters can be put in order. */
+const ORDER_STEP_MS = 1 / 2048;
 const ANY_VALUE = unknownCodec("event");
 
 /** Answers the agent's methods for events. */
@@ -30,6 +33,7 @@ export class EventsService implements EventsApi {
   readonly queries: StoredEventQueries;
   /** The first exchange with the members of the present network. All early events wait for it, so they keep their order. */
   #informed: { readonly link: unknown; readonly done: Promise<void> } | undefined;
+  #publishedAtMs = 0;
 
   constructor(private readonly hub: EventHub, private readonly cluster: EventCluster) {
     this.queries = new StoredEventQueries(hub);
@@ -53,7 +57,14 @@ export class EventsService implements EventsApi {
       const jobs = jobsFor(this.hub.syncer.registry, event, valueOf);
       const publisher = currentCall()?.caller.service;
       if (jobs.length > 0) {
-        await this.hub.add({ id, publishedAtMs: Date.now(), payload, jobs, isRevived: false, publisher });
+        await this.hub.add({
+          id,
+          publishedAtMs: this.#nextPublishedAtMs(),
+          payload,
+          jobs,
+          isRevived: false,
+          publisher,
+        });
       }
       return { id, handlers: jobs.map(({ handler }) => handlerParts(handler).handler) };
     } catch (thrown) {
@@ -140,12 +151,9 @@ export class EventsService implements EventsApi {
 
   async deadLetters(id?: string): Promise<DeadLetter[]> {
     const { answers } = await this.#askAll("dead", id ?? null);
-    return answers.flatMap(({ node, answer }) =>
-      answer.map(({ id, handler, publishedAtMs, diedAtMs, attempts, code, message, payload }) => ({
-        ...{ id, ...handlerParts(handler), node, publishedAt: new Date(publishedAtMs), diedAt: new Date(diedAtMs) },
-        ...{ attempts, code, error: message, payload },
-      })).reverse()
-    ).sort((a, b) => a.diedAt.getTime() - b.diedAt.getTime());
+    return answers.flatMap(({ node, answer }) => answer.map((row) => deadLetterOf(row, node)).reverse()).sort((a, b) =>
+      a.diedAt.getTime() - b.diedAt.getTime()
+    );
   }
 
   async retryEvent(id: string): Promise<string[]> {
@@ -164,6 +172,13 @@ export class EventsService implements EventsApi {
 
   dropEvent(id: string): Promise<string[]> {
     return this.#change("drop", id);
+  }
+
+  #nextPublishedAtMs(): number {
+    const nowMs = Date.now();
+    return this.#publishedAtMs = Math.floor(this.#publishedAtMs) === nowMs
+      ? this.#publishedAtMs + ORDER_STEP_MS
+      : nowMs;
   }
 
   #inform(): Promise<void> {

@@ -1,23 +1,31 @@
-import { CellError } from "../../base/mod.ts";
+import { CellError, orElse } from "../../base/mod.ts";
 import type { PeerCaller } from "../../cluster/mod.ts";
-import { keyRuleOf } from "../../schema/mod.ts";
+import { keyRuleOf, unknownCodec } from "../../schema/mod.ts";
+import { jobsFor, type NewEvent } from "../core/mod.ts";
+import type { DeadPage, DeadRow, DelayedRow, StoredTotals } from "../storage/mod.ts";
+import { EventAdopter } from "./event_adopter.ts";
 import type { EventHub } from "./event_hub.ts";
 import { type MessageCodec, type NodeCounts, QUESTIONS, type Questions } from "../peers/mod.ts";
 
+const ANY_VALUE = unknownCodec("event");
+
 /** The questions about this node's stored events. */
-export type StoreQuestion = Exclude<keyof Questions, "news">;
+export type StoreQuestion = Exclude<keyof Questions, "news" | "backlog">;
 
 /** The questions that any member may ask. */
-const FOR_MEMBERS = ["counts", "delayedCounts", "compareDelayed"];
+const FOR_MEMBERS = ["counts", "totals", "delayedCounts", "compareDelayed"];
 
 type Answers = { [Name in StoreQuestion]: (argument: Questions[Name][0]) => Promise<Questions[Name][1]> };
 
 /** Answers for the events that this node stores: to its own commands, and to other agents. */
 export class StoredEventQueries implements Answers {
-  /** The ids that are being retried now. A second retry must not add them twice. */
-  readonly #reviving = new Set<string>();
+  /** The end of the last retry. Two at once would add a letter twice. */
+  #revived: Promise<unknown> = Promise.resolve();
+  readonly #adopter: EventAdopter;
 
-  constructor(private readonly hub: EventHub) {}
+  constructor(private readonly hub: EventHub) {
+this.#adopter = new EventAdopter(hub);
+}
 
   async counts(): Promise<NodeCounts[]> {
     this.hub.store.assertLoaded();
@@ -44,23 +52,40 @@ export class StoredEventQueries implements Answers {
     return this.hub.store.dead(id);
   }
 
-  /** The letters of a handler that is gone stay dead. */
-  async retry(id: string): Promise<string[]> {
-    if (this.#reviving.has(id)) return [];
-    this.#reviving.add(id);
-    try {
-      const letters = (await this.hub.store.dead(id)).flatMap((letter) => {
-        const handler = this.hub.syncer.registry.handler(letter.handler);
-        // A letter has lost its place in the order, so its old key need not hold up the others.
-        return handler === undefined ? [] : [{ ...letter, keyRule: keyRuleOf(handler.options) }];
-      });
-      if (letters.length === 0) return [];
-      const { publishedAtMs, payload } = letters[0]!;
-      await this.hub.add({ id, publishedAtMs, payload: payload!, jobs: letters, isRevived: true });
-      return letters.map(({ handler }) => handler);
-    } finally {
-      this.#reviving.delete(id);
-    }
+  totals(): Promise<StoredTotals> {
+    return this.hub.store.totals();
+  }
+
+  deadPage(after: number): Promise<DeadPage> {
+    return this.hub.store.deadPage(after);
+  }
+
+  retry(id: string): Promise<string[]> {
+    return this.#revive(() => this.hub.store.dead(id));
+  }
+
+  /** A letter that dies again meanwhile is not retried a second time. */
+  async retryPage(asked: Questions["retryPage"][0]): Promise<Questions["retryPage"][1]> {
+    const sinceMs = asked.sinceMs ?? Date.now();
+    const handlers = asked.handlers.filter((id) => this.hub.syncer.registry.handler(id) !== undefined);
+    return { retried: await this.#revive(() => this.hub.store.earliestDead(handlers, sinceMs)), sinceMs };
+  }
+
+  async adopt(page: Questions["adopt"][0]): Promise<null> {
+    await this.#adopter.adopt(page);
+    // This node may never have asked the others for their handlers.
+    void this.hub.syncer.spread();
+    return null;
+  }
+
+  async adoptDelayed(rows: DelayedRow[]): Promise<null> {
+    await this.#adopter.adoptDelayed(rows);
+    return null;
+  }
+
+  async adoptDead(letters: DeadRow[]): Promise<null> {
+    await this.#adopter.adoptDead(letters);
+    return null;
   }
 
   /** An event with dead letters loses only these: its other handlers still get it. */
@@ -68,6 +93,7 @@ export class StoredEventQueries implements Answers {
     let handlers = await this.hub.store.drop(id);
     if (handlers.length === 0) handlers = await this.hub.delayed.drop(id);
     if (handlers.length === 0) this.hub.tell((core) => handlers = core.drop(id));
+    this.hub.reporter.schedule();
     await this.hub.store.flushed();
     return handlers;
   }
@@ -85,8 +111,37 @@ export class StoredEventQueries implements Answers {
       this.hub.tell((core) => core.onHeardOf(requester.node));
       return QUESTIONS.news[1].encode(this.hub.syncer.answer(requester.node, QUESTIONS.news[0].decode(bytes)));
     }
+    if (question === "backlog") {
+      this.hub.reporter.onReport(requester.node, QUESTIONS.backlog[0].decode(bytes));
+      return QUESTIONS.backlog[1].encode(null);
+    }
     if (!FOR_MEMBERS.includes(question)) requester.assertManager();
     const [argument, answer] = QUESTIONS[question as StoreQuestion] as [MessageCodec<never>, MessageCodec<unknown>];
     return answer.encode(await this.ask(question as StoreQuestion, argument.decode(bytes)));
+  }
+
+  /** Makes waiting events of letters, and returns the handler of each. */
+  #revive(read: () => Promise<DeadRow[]>): Promise<string[]> {
+    const reviving = this.#revived.then(async () => {
+      const events = [...Map.groupBy(await read(), ({ id }) => id)].flatMap(([id, letters]) => {
+        const { publishedAtMs, payload } = letters[0]!;
+        const jobs = letters.flatMap((letter) => this.#jobsOf(letter));
+        return jobs.length === 0 ? [] : [{ id, publishedAtMs, payload: payload!, jobs, isRevived: true }];
+      });
+      await this.hub.addAll(events);
+      return events.flatMap(({ jobs }) => jobs.map(({ handler }) => handler));
+    });
+    this.#revived = Promise.allSettled([reviving]);
+    return reviving;
+  }
+
+  /** A letter gets its key by the handler's present options. That of a handler that is gone stays dead. */
+  #jobsOf({ handler, key, payload }: DeadRow): NewEvent["jobs"] {
+    const { registry } = this.hub.syncer;
+    const options = registry.handler(handler)?.options;
+    if (options === undefined) return [];
+    const valueOf = (): unknown => orElse(() => ANY_VALUE.decode(payload!, 0, payload!.length), undefined);
+    const job = jobsFor(registry, options.on, valueOf).find((one) => one.handler === handler);
+    return [job ?? { handler, key, keyRule: keyRuleOf(options) }];
   }
 }

@@ -84,11 +84,25 @@ export class DelayedTable {
 
   /** The first page of the events that are due at `wallMs`. */
   due(wallMs: number): DelayedRow[] {
-    const from = "FROM delayed WHERE dueAtMs <= ? ORDER BY dueAtMs, rowid LIMIT ?";
+    return this.#page("dueAtMs <= ?", wallMs);
+  }
+
+  /** The distinct values of `DelayedRow.handlers`. */
+  handlerLists(): string[] {
+    return this.#all<{ handlers: string }>("SELECT DISTINCT handlers FROM delayed").map(({ handlers }) => handlers);
+  }
+
+  /** The first page of the events that have one of these `handlerLists`. */
+  ofHandlers(lists: readonly string[]): DelayedRow[] {
+    return this.#page("handlers IN (SELECT value FROM json_each(?))", JSON.stringify(lists));
+  }
+
+  #page(condition: string, value: string | number): DelayedRow[] {
+    const from = `FROM delayed WHERE ${condition} ORDER BY dueAtMs, rowid LIMIT ?`;
     let total = 0;
-    const fitting = this.#all<{ bytes: number }>(`SELECT length(payload) AS bytes ${from}`, wallMs, PAGE_EVENTS_MAX)
+    const fitting = this.#all<{ bytes: number }>(`SELECT length(payload) AS bytes ${from}`, value, PAGE_EVENTS_MAX)
       .filter(({ bytes }) => (total += bytes) <= PAGE_BYTES_MAX);
-    return this.#all(`SELECT * ${from}`, wallMs, fitting.length);
+    return this.#all(`SELECT * ${from}`, value, fitting.length);
   }
 
   /** Those of `ids` that are stored. */

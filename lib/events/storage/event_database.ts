@@ -9,8 +9,9 @@ export const DEAD_MS_MAX = 7 * 24 * 60 * MINUTE;
 /** Beyond this many dead letters, or bytes of their events, the oldest go sooner. */
 export const DEAD_LETTERS_MAX = 1_000_000;
 export const DEAD_BYTES_MAX = 1024 * MIB;
-/** One listing has at most this many dead letters. */
-export const LISTED_MAX = 1000;
+/** One page has at most this many dead letters or events, and ends after this many bytes of payloads. */
+export const PAGE_ROWS_MAX = 1000;
+export const PAGE_BYTES_MAX = 2 * MIB;
 
 const TABLES = `
   CREATE TABLE events (sequence INTEGER PRIMARY KEY, id TEXT NOT NULL, publishedAtMs REAL NOT NULL, payload BLOB NOT NULL);
@@ -41,6 +42,20 @@ export interface DeadRow {
   readonly code: string;
   readonly message: string;
   readonly payload: Uint8Array | null;
+}
+
+/** Some dead letters, without payloads. */
+export interface DeadPage {
+  readonly letters: DeadRow[];
+  /** The argument for the next page; null after the last. */
+  readonly next: number | null;
+}
+
+/** The numbers of a node's unfinished events and dead letters. */
+export interface StoredTotals {
+  readonly waiting: number;
+  readonly delayed: number;
+  readonly dead: number;
 }
 
 const DEAD_COLUMNS = "id, handler, key, publishedAtMs, diedAtMs, attempts, code, message";
@@ -92,8 +107,52 @@ export class EventDatabase {
     if (id !== null) {
       return this.#database.query(`SELECT ${DEAD_COLUMNS}, payload FROM dead WHERE id = ?`).all(id) as DeadRow[];
     }
-    const sql = `SELECT ${DEAD_COLUMNS}, NULL AS payload FROM dead ORDER BY rowid DESC LIMIT ${LISTED_MAX}`;
+    const sql = `SELECT ${DEAD_COLUMNS}, NULL AS payload FROM dead ORDER BY rowid DESC LIMIT ${PAGE_ROWS_MAX}`;
     return this.#database.query(sql).all() as DeadRow[];
+  }
+
+  totals(): StoredTotals {
+    const sql = `SELECT (SELECT count(DISTINCT sequence) FROM jobs) AS waiting, (SELECT count(*) FROM dead) AS dead,
+      (SELECT total(events) FROM delayed_totals) AS delayed`;
+    return this.#database.query(sql).get() as StoredTotals;
+  }
+
+  /** The letters in the order of their arrival. The first page is that after 0. */
+  deadPage(after: number): DeadPage {
+    const sql = `SELECT rowid, ${DEAD_COLUMNS}, NULL AS payload FROM dead WHERE rowid > ? ORDER BY rowid LIMIT ?`;
+    const rows = this.#database.query(sql).all(after, PAGE_ROWS_MAX) as (DeadRow & { rowid: number })[];
+    return { letters: rows.map(({ rowid: _, ...letter }) => letter), next: rows[PAGE_ROWS_MAX - 1]?.rowid ?? null };
+  }
+
+  /** The first page of these handlers' letters in the order of publishing, with payloads. Skips those that died since `sinceMs`. */
+  earliestDead(handlers: readonly string[], sinceMs: number | null): DeadRow[] {
+    // A letter from the future died before the clock was set back.
+    const sql = `SELECT rowid FROM dead WHERE handler IN (SELECT value FROM json_each(?1))
+      AND (?2 IS NULL OR diedAtMs NOT BETWEEN ?2 AND ?3) ORDER BY publishedAtMs, rowid LIMIT ${PAGE_ROWS_MAX}`;
+    const read = this.#database.query(`SELECT ${DEAD_COLUMNS}, payload FROM dead WHERE rowid = ?`);
+    const letters: DeadRow[] = [];
+    let bytes = 0;
+    for (const [rowid] of this.#database.query(sql).values(JSON.stringify(handlers), sinceMs, Date.now())) {
+      letters.push(read.get(rowid!) as DeadRow);
+      if ((bytes += letters.at(-1)!.payload!.length) >= PAGE_BYTES_MAX) break;
+    }
+    return letters;
+  }
+
+  /** Stores the letters of another node, which have payloads. */
+  putDead(letters: readonly DeadRow[]): void {
+    this.#database.transaction(() => {
+      for (const { id, handler, key, publishedAtMs, diedAtMs, attempts, code, message, payload } of letters) {
+        const sql = `INSERT OR REPLACE INTO dead (${DEAD_COLUMNS}, payload) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)`;
+        this.#run(sql, id, handler, key, publishedAtMs, diedAtMs, attempts, code, message, payload);
+      }
+    }).immediate();
+  }
+
+  deleteDead(letters: readonly Pick<DeadRow, "id" | "handler">[]): void {
+    this.#database.transaction(() => {
+      for (const { id, handler } of letters) this.#run("DELETE FROM dead WHERE id = ? AND handler = ?", id, handler);
+    }).immediate();
   }
 
   /** Deletes the letters of one event, and returns their handlers. */
@@ -147,8 +206,8 @@ export class EventDatabase {
 
   #add({ event: { sequence, id, publishedAtMs, jobs }, payload, isRevived }: StoreChange & { kind: "add" }): void {
     this.#run("INSERT INTO events VALUES (?, ?, ?, ?)", sequence, id, publishedAtMs, payload);
-    for (const { handler, key, keyRule } of jobs) {
-      this.#run("INSERT INTO jobs VALUES (?, ?, ?, 0, 0, 0, ?)", sequence, handler, key, keyRule);
+    for (const { handler, key, attempts, failures, keyRule } of jobs) {
+      this.#run("INSERT INTO jobs VALUES (?, ?, ?, ?, ?, 0, ?)", sequence, handler, key, attempts, failures, keyRule);
       if (isRevived) this.#run("DELETE FROM dead WHERE id = ? AND handler = ?", id, handler);
     }
   }

@@ -2,8 +2,8 @@ import { Database } from "bun:sqlite";
 import { existsSync, statSync } from "node:fs";
 import { CellError, MIB, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { EventJournal, StoreChange, WaitingEvent } from "../core/mod.ts";
-import type { DeadRow } from "./event_database.ts";
 import type { DelayedTable } from "./delayed_table.ts";
+import type { DeadPage, DeadRow, StoredTotals } from "./event_database.ts";
 import { DatabaseThreadClient } from "./database_thread_client.ts";
 
 /** A change that nobody waits for is written after this time, unless a new event takes it along. */
@@ -119,6 +119,31 @@ export class EventStore implements EventJournal {
   /** See `EventDatabase.dead`. */
   async dead(id: string | null): Promise<DeadRow[]> {
     return this.#exists ? await this.#database.ask("dead", id) : [];
+  }
+
+  async totals(): Promise<StoredTotals> {
+    return this.#exists ? await this.#database.ask("totals") : { waiting: 0, delayed: 0, dead: 0 };
+  }
+
+  /** See `EventDatabase.deadPage`. */
+  async deadPage(after: number): Promise<DeadPage> {
+    return this.#exists ? await this.#database.ask("deadPage", after) : { letters: [], next: null };
+  }
+
+  /** See `EventDatabase.earliestDead`. */
+  async earliestDead(handlers: readonly string[], sinceMs: number | null): Promise<DeadRow[]> {
+    return this.#exists ? await this.#database.ask("earliestDead", handlers, sinceMs) : [];
+  }
+
+  /** See `EventDatabase.putDead`. */
+  async putDead(letters: readonly DeadRow[]): Promise<void> {
+    await this.#database.ask("putDead", letters);
+    this.onWritten();
+    await this.#sweep();
+  }
+
+  async deleteDead(letters: readonly DeadRow[]): Promise<void> {
+    await this.#database.ask("deleteDead", letters.map(({ id, handler }) => ({ id, handler })));
   }
 
   /** See `EventDatabase.drop`. */

@@ -3,7 +3,6 @@
  * meanwhile. `EventDatabase` has the SQLite tables. Its methods block, so it runs in `database_thread.ts`, and the store calls it
  * through `DatabaseThreadClient`. `DelayedTable` has the events that are not due yet.
  */
-export type { DeadRow } from "./event_database.ts";
 export {
   type Comparison,
   DELAYED_EVENTS_MAX,
@@ -11,4 +10,5 @@ export {
   type DelayedHead,
   type DelayedRow,
 } from "./delayed_table.ts";
+export { type DeadPage, type DeadRow, PAGE_BYTES_MAX, PAGE_ROWS_MAX, type StoredTotals } from "./event_database.ts";
 export { EventStore } from "./event_store.ts";

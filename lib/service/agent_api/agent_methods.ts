@@ -3,6 +3,7 @@ import type { ClusterApi } from "./cluster_api.ts";
 import type { DataGateApi } from "./data_gate_api.ts";
 import type { DomainsApi } from "./domains_api.ts";
 import type { EventsApi } from "./events_api.ts";
+import type { StoredEventsApi } from "./stored_events_api.ts";
 import type { DataApi } from "./data_api.ts";
 import type { DataTransferApi } from "./data_transfer_api.ts";
 import type { FleetApi } from "./fleet_api.ts";
@@ -32,4 +33,5 @@ export type AgentMethods =
   & ReadingsApi
   & SitesApi
   & DomainsApi
-  & EventsApi;
+  & EventsApi
+  & StoredEventsApi;

@@ -26,6 +26,7 @@ export type * from "./data_transfer_api.ts";
 export type * from "./domains_api.ts";
 export type * from "./data_gate_api.ts";
 export type * from "./events_api.ts";
+export type * from "./stored_events_api.ts";
 export type * from "./data_api.ts";
 export type * from "./fleet_api.ts";
 export * from "./preview_api.ts";

@@ -48,6 +48,8 @@ const CUSTOM_MAX = 1e30;
 
 /** Turns the reports of one service's instances on one node into that node's sums over both windows. */
 export class DemandMeter {
+  /** Events wait in the agents, where no instance sees them. They count as calls in flight. */
+  waitingEvents = 0;
   readonly #reports = new Map<string, Reports>();
   /** The newest last. A window counts the ticks from before the meter's start as 0. */
   readonly #ticks: Tick[] = [];
@@ -86,7 +88,7 @@ export class DemandMeter {
     const hasCalls = sums.rps > 0 || sums.inFlight > 0 || this.#ticks.some((tick) => tick.sums.rps > 0);
     this.#ticks.push({
       // Runtimes keep their memory. Without calls it is no demand, or the service would never shrink.
-      sums: { ...sums, memory: hasCalls ? sums.memory : 0 },
+      sums: { ...sums, inFlight: sums.inFlight + this.waitingEvents, memory: hasCalls ? sums.memory : 0 },
       latencies: all.flatMap(({ fresh }) => fresh.flatMap(({ latencies }) => latencies)),
     });
     if (this.#ticks.length > CALM_TICKS) this.#ticks.shift();

@@ -1,0 +1,25 @@
+/** Warnings of what only one node holds, for the commands after which that node is away. */
+import { answerWithin, SECOND } from "../../lib/base/mod.ts";
+import type { KeptService } from "../../lib/service/agent_api/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { neededCopyWarnings } from "../deploy/kept/copy_warnings.ts";
+
+/** A command goes on without the warning after this time. */
+const ASK_MS_MAX = 5 * SECOND;
+
+/** Names the kept services that have their only files on the node, or a copy that they need. */
+export function onlyDataWarnings(kept: readonly KeptService[], nodeId: string): string[] {
+  return kept.filter(({ waitsFor, holders }) => holders.some((one) => one.nodeId === nodeId && one.node === waitsFor))
+    .map(({ name, waitsFor }) => `${name} has its only files on ${waitsFor}, and waits for that node`)
+    .concat(neededCopyWarnings(kept, nodeId));
+}
+
+/** Warns if other nodes depend on this one's key. An agent that does not tell its authorities gives no warning. */
+export async function onlyAuthorityWarnings(agent: AgentClient, nodeId: string): Promise<string[]> {
+  const asking = Promise.all([agent.holders(), agent.members()]).catch(() => undefined);
+  const [[first, ...others], members] = await answerWithin(asking, ASK_MS_MAX) ?? [[], []];
+  if (first?.nodeId !== nodeId || others.length > 0 || members.length < 2) return [];
+  return [
+    `${first.name} is the only holder: without it no node joins, is removed or is renewed. See cell members promote`,
+  ];
+}

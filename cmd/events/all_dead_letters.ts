@@ -1,0 +1,58 @@
+import { CellError, counted, didYouMean } from "../../lib/base/mod.ts";
+import type { DeadLetter } from "../../lib/service/agent_api/mod.ts";
+import { type AgentClient, isTooOld } from "../../lib/service/agent_client/mod.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson } from "../terminal/stdout.ts";
+import { warn } from "../terminal/warn.ts";
+import { waitReason } from "./backlog_reasons.ts";
+
+/** The dead letters of all nodes, oldest first. Warns of those that may be missing. */
+export async function listDeadLetters(agent: AgentClient): Promise<DeadLetter[]> {
+  const all: DeadLetter[] = [];
+  try {
+    for await (const { letters, problem } of agent.allDeadLetters()) {
+      all.push(...letters);
+      if (problem !== null) warn([`the list may lack dead letters of ${problem}`]);
+    }
+    return all.sort((a, b) => a.diedAt.getTime() - b.diedAt.getTime());
+  } catch (error) {
+    if (!isTooOld(error)) throw error;
+    const total = (await agent.eventsStatus()).handlers.reduce((sum, { dead }) => sum + dead, 0);
+    const newest = await agent.deadLetters();
+    if (total > newest.length) warn([`this older agent leaves out ${counted(total - newest.length, "dead letter")}`]);
+    return newest;
+  }
+}
+
+/** `cell events retry --all`, for the `named` handlers or else for all. Throws after the others if some letters stay dead. */
+export async function retryAll(agent: AgentClient, named: readonly string[], json: boolean): Promise<void> {
+  const [{ handlers: rows }, parties] = await Promise.all([agent.eventsStatus(), agent.eventParties()]);
+  const known = rows.map(({ handler }) => handler);
+  const unknown = named.find((name) => !known.includes(name));
+  if (unknown !== undefined) {
+    const advice = didYouMean(unknown, known) || " cell events lists them, as SERVICE.METHOD.";
+    throw new CellError("NOT_FOUND", `there is no handler ${unknown}.${advice}`);
+  }
+  const handlers = named.length === 0 ? known : [...named];
+  const problems = rows.filter((row) =>
+    row.dead > 0 && handlers.includes(row.handler) && waitReason(row, parties, new Map()) === "removed"
+  )
+    .map(({ handler, event }) => `${handler}: it was removed, or handles ${event} no more`);
+  const counts = new Map<string, number>();
+  try {
+    for await (const { retried, problem } of agent.retryDeadLetters(handlers)) {
+      for (const handler of retried) counts.set(handler, (counts.get(handler) ?? 0) + 1);
+      if (problem !== null) problems.push(problem);
+    }
+  } finally {
+    if (json) await printJson([...counts].map(([handler, retried]) => ({ handler, retried })));
+    else for (const [handler, count] of counts) say(`${counted(count, "event goes", "events go")} again to ${handler}`);
+  }
+  if (problems.length > 0) {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      ["the dead letters of these were not retried:", ...problems].join("\n  "),
+    );
+  }
+  if (counts.size === 0 && !json) say("there are no dead letters");
+}

@@ -1,0 +1,46 @@
+/** The events of a node that is drained, leaves, is removed or goes down. */
+import { existsSync } from "node:fs";
+import { answerWithin, counted, SECOND, toCellError } from "../../lib/base/mod.ts";
+import { eventsFolder } from "../../lib/host/home/mod.ts";
+import type { EventTotals } from "../../lib/service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent, isTooOld } from "../../lib/service/agent_client/mod.ts";
+import { nameList } from "../terminal/name_list.ts";
+import { say } from "../terminal/stderr.ts";
+import { warn } from "../terminal/warn.ts";
+
+/** A command goes on without the numbers after this time. */
+const COUNT_MS_MAX = 5 * SECOND;
+
+/** Moves the events of `agent`'s node to another node, and says so. Returns the problem if some could not move. */
+export async function handOverEvents(agent: AgentClient, name: string, nodeId: string): Promise<string | undefined> {
+  try {
+    const { to, moved, left, problem } = (await Array.fromAsync(agent.handOverEvents()))[0]!;
+    if (totalsText(moved) !== "") say(`${name} has handed ${totalsText(moved)} to ${to}`);
+    if (totalsText(left) === "") return undefined;
+    if (problem !== null) return `${onlyCopyText(name, left)}: ${problem}`;
+    warn([`${onlyCopyText(name, left)}: their handlers run only there, or it still publishes`]);
+    return undefined;
+  } catch (error) {
+    if (!isTooOld(error)) return `the events of ${name} were not handed over: ${toCellError(error).message}`;
+    await using own = await connectToAgent();
+    return (await stayingEvents(own, name, nodeId)).map((line) => `${line}: its agent is too old to hand them over`)[0];
+  }
+}
+
+/** A warning if events are, or may be, on this node or on the member `nodeId`. `agent` is that of this node. */
+export async function stayingEvents(agent: AgentClient, name: string, nodeId?: string): Promise<string[]> {
+  const hasEvents = existsSync(eventsFolder());
+  if (nodeId === undefined && !hasEvents) return [];
+  const totals = await answerWithin(agent.eventTotals(nodeId).catch(() => null), COUNT_MS_MAX) ?? null;
+  if (totals === null) return hasEvents ? [`the events on ${name} could not be counted, and stay there`] : [];
+  return totalsText(totals) === "" ? [] : [onlyCopyText(name, totals)];
+}
+
+function onlyCopyText(name: string, totals: EventTotals): string {
+  return `${name} keeps the only copy of ${totalsText(totals)}`;
+}
+
+function totalsText({ waiting, delayed, dead }: EventTotals): string {
+  const counts = Object.entries({ "waiting event": waiting, "delayed event": delayed, "dead letter": dead });
+  return nameList(counts.filter(([, count]) => count > 0).map(([noun, count]) => counted(count, noun)));
+}

@@ -1,0 +1,17 @@
+import type { Backlog } from "./backlog.ts";
+
+/** Events that wait only for a free place of an instance on one node. More instances would run them. */
+export interface Demand {
+  /** The node's id, or `LOCAL`. */
+  readonly node: string;
+  readonly handler: string;
+  readonly events: number;
+}
+
+/** The ready jobs of a backlog, shared equally among its instances. A key has one ready job at most. */
+export function demandOf({ handler, jobs, map: { consumers } }: Backlog): Demand[] {
+  if (consumers.length === 0) return [];
+  let ready = 0;
+  for (const { state } of jobs) if (state === "ready") ready++;
+  return ready === 0 ? [] : consumers.map(({ node }) => ({ node, handler, events: ready / consumers.length }));
+}

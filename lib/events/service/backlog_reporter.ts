@@ -1,0 +1,96 @@
+import { answerWithin, type CellError, SECOND } from "../../base/mod.ts";
+import { LOCAL } from "../core/mod.ts";
+import { requireAnswer, type Questions } from "../peers/mod.ts";
+import type { StoredTotals } from "../storage/mod.ts";
+import type { EventHub } from "./event_hub.ts";
+
+/** The interval of reports while events move, which is that of the autoscaler. */
+const REPORT_MS = 2 * SECOND;
+/** A reported demand counts for this long. */
+const DEMAND_MS_MAX = 3 * REPORT_MS;
+/** One round tells new totals to this many members, besides those that it has demand for. */
+const TOLD_MAX = 8;
+/** An ending agent waits this long for its last report. */
+const CLOSE_MS_MAX = 1 * SECOND;
+
+type Report = Questions["backlog"][0];
+
+/**
+ * Tells the other nodes about this node's events, and keeps their reports. The autoscaler of a handler's node needs the demand.
+ * The totals say what a node holds when it no longer answers.
+ */
+export class BacklogReporter {
+  /** By node, or `LOCAL`. */
+  readonly #heard = new Map<string, Report & { readonly atMs: number }>();
+  /** By node: the totals that it was sent last, with the start of its agent. */
+  readonly #told = new Map<string, { readonly stamp: string; readonly atMs: number }>();
+  #timer: Timer | undefined;
+  #isClosed = false;
+
+  constructor(private readonly hub: EventHub) {}
+
+  /** This node's events or the members may have changed. */
+  schedule(): void {
+    if (this.#isClosed) return;
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined;
+      void this.#report(TOLD_MAX);
+    }, REPORT_MS).unref();
+  }
+
+  onReport(node: string, report: Report): void {
+    this.#heard.set(node, { ...report, atMs: performance.now() });
+  }
+
+  lastTotalsOf(node: string): StoredTotals | undefined {
+    return this.#heard.get(node)?.totals;
+  }
+
+  /** The events of all nodes that wait for a place of this service on this node. */
+  demandFor(service: string): number {
+    return this.#heard.values().filter(({ atMs }) => performance.now() - atMs < DEMAND_MS_MAX)
+      .flatMap(({ demand }) => demand).filter(({ handler }) =>
+        this.hub.syncer.registry.handler(handler)?.service === service
+      )
+      .reduce((sum, { events }) => sum + events, 0);
+  }
+
+  /** Tells all members now, before this node goes away. */
+  async flush(): Promise<void> {
+    await answerWithin(this.hub.store.flushed().then(() => this.#report(Infinity)), CLOSE_MS_MAX);
+  }
+
+  async close(): Promise<void> {
+    await this.flush();
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+  }
+
+  async #report(toldMax: number): Promise<void> {
+    if (this.#isClosed) return;
+    // The store logs a database that it cannot read.
+    const totals = await this.hub.store.totals().catch(() => undefined);
+    if (totals === undefined) return;
+    const { link } = this.hub.syncer;
+    const demands = Map.groupBy(this.hub.core.demand(), ({ node }) => node);
+    const reportFor = (node: string): Report => (
+      { totals, demand: demands.get(node)?.map(({ handler, events }) => ({ handler, events })) ?? [] }
+    );
+    this.onReport(LOCAL, reportFor(LOCAL));
+    // A cluster without events must not load this module on every node.
+    const isUnused = this.#told.size + totals.waiting + totals.dead + this.hub.syncer.registry.handlers().length === 0;
+    const outdated = (isUnused ? [] : link?.liveMembers() ?? [])
+      .map(({ id, startedAtMs }) => ({ id, stamp: JSON.stringify([startedAtMs, totals]), last: this.#told.get(id) }))
+      .filter(({ id, stamp, last }) => demands.has(id) || last?.stamp !== stamp)
+      .sort((a, b) => (a.last?.atMs ?? 0) - (b.last?.atMs ?? 0));
+    if (outdated.length > toldMax) this.schedule();
+    await Promise.all(
+      outdated.filter(({ id }, index) => index < toldMax || demands.has(id)).map(({ id, stamp }) => {
+        this.#told.set(id, { stamp, atMs: performance.now() });
+        return requireAnswer(link, id, "backlog", reportFor(id)).catch(({ code }: CellError) => {
+          if (code !== "UNIMPLEMENTED") this.#told.set(id, { stamp: "", atMs: performance.now() });
+        });
+      }),
+    );
+  }
+}

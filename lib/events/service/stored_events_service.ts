@@ -1,0 +1,152 @@
+import { answerWithin, CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import type {
+  DeadLetter,
+  DeadLetterPage,
+  EventTotals,
+  HandOverResult,
+  RetriedPage,
+  StoredEventsApi,
+} from "../../service/agent_api/mod.ts";
+import { handlerParts, LOCAL } from "../core/mod.ts";
+import { requireAnswer, type Questions } from "../peers/mod.ts";
+import { type DeadRow, PAGE_ROWS_MAX } from "../storage/mod.ts";
+import type { EventHub } from "./event_hub.ts";
+import type { StoredEventQueries, StoreQuestion } from "./stored_event_queries.ts";
+
+/** The removal of a stolen node waits no longer for its totals. */
+const TOTALS_MS_MAX = 2 * SECOND;
+
+/** The agent, as `StoredEventsService` needs it. */
+export interface StoredEventsPorts {
+  /** The name of this node. */
+  name(): string;
+  /** True once the kept services have left this drained node; false if it is not drained. */
+  untilDrained(): Promise<boolean>;
+  log(line: string): void;
+}
+
+/** Answers the agent's methods that count, list, retry or move all events of a node. */
+export class StoredEventsService implements StoredEventsApi {
+  constructor(
+    private readonly hub: EventHub,
+    private readonly queries: StoredEventQueries,
+    private readonly ports: StoredEventsPorts,
+  ) {}
+
+  async eventTotals(node?: string): Promise<EventTotals | null> {
+    if (node === undefined || node === this.hub.syncer.link?.selfId) return await this.queries.totals();
+    const asking = this.#ask(node, "totals", null).catch((error) => this.#totalsOfOlder(node, error));
+    return await answerWithin(asking.catch(() => undefined), TOTALS_MS_MAX) ?? this.hub.reporter.lastTotalsOf(node) ??
+      null;
+  }
+
+  async *handOverEvents(): AsyncGenerator<HandOverResult, void, void> {
+    yield await outsideCalls(() => this.hub.handOver.run());
+  }
+
+  handOverAfterDrain(): Promise<void> {
+    const warn = (problem: string): void => this.ports.log(`warn: events stay on this drained node: ${problem}`);
+    outsideCalls(async () => {
+      const problem = await this.ports.untilDrained() ? (await this.hub.handOver.run()).problem : null;
+      if (problem !== null) warn(problem);
+    }).catch((error) => warn(toCellError(error).message));
+    return Promise.resolve();
+  }
+
+  allDeadLetters(): AsyncGenerator<DeadLetterPage, void, void> {
+    return this.#ofEachNode<{ letters: DeadLetter[] }>((node, name) => this.#deadPages(node, name), { letters: [] });
+  }
+
+  async *retryDeadLetters(handlers: string[]): AsyncGenerator<RetriedPage, void, void> {
+    const ids = this.hub.syncer.registry.handlers().map(({ id }) => id).filter((id) =>
+      handlers.includes(handlerParts(id).handler)
+    );
+    yield* this.#ofEachNode<{ retried: string[] }>((node) => this.#retryPages(node, ids), { retried: [] });
+  }
+
+  async *#deadPages(node: string, name: string): AsyncGenerator<{ letters: DeadLetter[] }, void, void> {
+    try {
+      for (let after: number | null = 0; after !== null;) {
+        const page: Questions["deadPage"][1] = await this.#ask(node, "deadPage", after);
+        yield { letters: page.letters.map((row) => deadLetterOf(row, name)) };
+        after = page.next;
+      }
+    } catch (error) {
+      const { dead } = await this.#totalsOfOlder(node, error);
+      if (dead > 0) {
+        yield { letters: (await this.#ask(node, "dead", null)).map((row) => deadLetterOf(row, name)).reverse() };
+      }
+      if (dead > PAGE_ROWS_MAX) {
+        throw new CellError("UNIMPLEMENTED", `its older agent leaves out the ${dead - PAGE_ROWS_MAX} oldest`);
+      }
+    }
+  }
+
+  async *#retryPages(node: string, handlers: string[]): AsyncGenerator<{ retried: string[] }, void, void> {
+    try {
+      for (let sinceMs: number | null = null;;) {
+        const page: Questions["retryPage"][1] = await this.#ask(node, "retryPage", { handlers, sinceMs });
+        if (page.retried.length === 0) return;
+        yield { retried: page.retried.map((id) => handlerParts(id).handler) };
+        sinceMs = page.sinceMs;
+      }
+    } catch (error) {
+      if ((await this.#totalsOfOlder(node, error)).dead > 0) throw error;
+    }
+  }
+
+  /** Rethrows `error` unless it is that of an older agent. Such an agent counts an event once for each handler. */
+  async #totalsOfOlder(node: string, error: unknown): Promise<EventTotals> {
+    if (!isTooOld(error)) throw error;
+    const counts = await this.#ask(node, "counts", null).catch((thrown) =>
+      isTooOld(thrown) ? [] : Promise.reject(thrown)
+    );
+    return {
+      waiting: counts.reduce((sum, { waiting, running }) => sum + waiting + running, 0),
+      delayed: 0,
+      dead: counts.reduce((sum, { dead }) => sum + dead, 0),
+    };
+  }
+
+  /** The pages of this node and of each member. Throws the error of this node; that of another becomes an `empty` page. */
+  async *#ofEachNode<Page>(
+    pagesOf: (node: string, name: string) => AsyncIterable<Page>,
+    empty: Page,
+  ): AsyncGenerator<Page & { problem: string | null }, void, void> {
+    for await (const page of pagesOf(LOCAL, this.ports.name())) yield { ...page, problem: null };
+    const { link } = this.hub.syncer;
+    if (link === undefined) return;
+    const live = new Set(link.liveMembers().map(({ id }) => id));
+    for (const id of link.memberIds().difference(new Set([link.selfId]))) {
+      const name = link.nameOf(id);
+      try {
+        if (live.has(id)) { for await (const page of pagesOf(id, name)) yield { ...page, problem: null }; }
+        else if (this.hub.reporter.lastTotalsOf(id)?.dead !== 0) yield { ...empty, problem: `${name}: it is away` };
+      } catch (error) {
+        yield { ...empty, problem: `${name}: ${toCellError(error).message}` };
+      }
+    }
+  }
+
+  #ask<Name extends StoreQuestion>(
+    node: string,
+    question: Name,
+    argument: Questions[Name][0],
+  ): Promise<Questions[Name][1]> {
+    return node === LOCAL
+      ? this.queries.ask(question, argument)
+      : requireAnswer(this.hub.syncer.link, node, question, argument);
+  }
+}
+
+/** A stored letter in the form of the agent's API. `node` is the name of its node. */
+export function deadLetterOf(row: DeadRow, node: string): DeadLetter {
+  const { id, handler, publishedAtMs, diedAtMs, attempts, code, message, payload } = row;
+  const times = { publishedAt: new Date(publishedAtMs), diedAt: new Date(diedAtMs) };
+  return { id, ...handlerParts(handler), node, ...times, attempts, code, error: message, payload };
+}
+
+function isTooOld(error: unknown): boolean {
+  return toCellError(error).code === "UNIMPLEMENTED";
+}
