@@ -231,6 +231,12 @@ declare module "cell" {
    */
   export function durable(): Promise<void>;
 
+  /**
+   * Runs `fn` out of the reach of the current call's deadline and cancellation, and returns its result. Use it for a promise that
+   * several callers share: `rates ??= detached(() => loadRates())`.
+   */
+  export function detached<T>(fn: () => T): T;
+
   /** Decorates a method or a function-valued field of the default class, with or without `experimentalDecorators`. */
   export type HandlerDecorator = (target: unknown, context: unknown, descriptor?: unknown) => void;
 

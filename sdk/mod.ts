@@ -12,6 +12,7 @@
 export { connect } from "./connect.ts";
 export { context } from "./call_context.ts";
 export { EventHandler, ResourceRequirements, ShardBy } from "./decorators.ts";
+export { detached } from "../lib/rpc/mod.ts";
 export { durable } from "./durable.ts";
 export { event } from "./event.ts";
 export { macro } from "./macro.ts";

@@ -54,6 +54,7 @@ test("the code exports nothing that the declaration keeps to itself", () => {
     "ShardBy",
     "connect",
     "context",
+    "detached",
     "durable",
     "event",
     "macro",

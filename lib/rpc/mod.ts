@@ -83,6 +83,7 @@ export { LatencyHistogram, serverLatencySummary } from "./stats/mod.ts";
 export {
   createServer,
   currentCall,
+  detached,
   type Handler,
   type HandlerOptions,
   openCall,

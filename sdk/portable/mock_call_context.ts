@@ -31,6 +31,13 @@ export function withContext<T>(options: ContextOptions, action: () => T): T {
   return given.run(contextOf(options), action);
 }
 
+/** Runs `action` in the same context, without its deadline and its signal. */
+export function detached<T>(action: () => T): T {
+  const found = given.getStore();
+  if (found === undefined) return action();
+  return given.run({ ...found, deadline: undefined, remainingMs: () => Infinity, signal: AbortSignal.any([]) }, action);
+}
+
 function contextOf(
   { caller, event, request, timeoutMs, signal, service = UNNAMED, method = UNNAMED }: ContextOptions,
 ): CallContext {

@@ -17,5 +17,5 @@ export { macro } from "../macro.ts";
 export { method } from "../method_options.ts";
 export { mock } from "./mock.ts";
 export { connect } from "./portable_connect.ts";
-export { context, provideContext, withContext } from "./mock_call_context.ts";
+export { context, detached, provideContext, withContext } from "./mock_call_context.ts";
 export { installTestModules } from "./test_import_resolver.ts";

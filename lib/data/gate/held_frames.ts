@@ -1,6 +1,6 @@
 import { type CellError, GrowableBuffer } from "../../base/mod.ts";
 import { beginFrame, endFrame, type Frame, HEADER_BYTES, Kind, readHeader } from "../../net/wire/mod.ts";
-import { readError, REFLECTION_FIRST, writeError } from "../../rpc/call_conventions/mod.ts";
+import { readError, Reflection, REFLECTION_FIRST, writeError } from "../../rpc/call_conventions/mod.ts";
 
 const CONTROL_KINDS: ReadonlySet<number> = new Set([Kind.ping, Kind.pong, Kind.credit, Kind.goaway]);
 
@@ -14,6 +14,8 @@ export function frameAt({ bytes }: GrowableBuffer, offset: number): Frame {
 
 /** Whether a frame may overtake held ones: flow control, reflection, and the refusal of a call that did not start. */
 export function revealsNoData({ kind, method, bytes, start, end }: Frame): boolean {
+  // It must not pass the request that it is about.
+  if (kind === Kind.request && method === Reflection.extend) return false;
   if (CONTROL_KINDS.has(kind) || method >= REFLECTION_FIRST) return true;
   return kind === Kind.error && (readError(bytes, start, end).data as { started?: unknown } | null)?.started === false;
 }

@@ -14,6 +14,7 @@ const MODULES = {
     "ShardBy",
     "connect",
     "context",
+    "detached",
     "durable",
     "event",
     "macro",

@@ -1,5 +1,6 @@
 import { CellError, type Code, CODES, type GrowableBuffer } from "../../base/mod.ts";
 import { type Codec, unknownCodec } from "../../schema/mod.ts";
+import { isTransientByDefault, markTransient, transientMark } from "./transient_error.ts";
 
 /** Longest message of an error that travels, in UTF-16 code units. */
 const MESSAGE_LENGTH_MAX = 16 * 1024;
@@ -15,7 +16,13 @@ let codec: Codec | undefined;
 export function writeError(writer: GrowableBuffer, error: CellError): void {
   codec ??= unknownCodec("error");
   const { code, message, retryable, data } = error;
-  const fields = { code, message: message.slice(0, MESSAGE_LENGTH_MAX).toWellFormed(), retryable };
+  const transient = transientMark(error);
+  const fields = {
+    code,
+    message: message.slice(0, MESSAGE_LENGTH_MAX).toWellFormed(),
+    retryable,
+    ...(transient === !isTransientByDefault(error) && { transient }),
+  };
   const start = writer.length;
   if (data !== undefined) {
     try {
@@ -37,11 +44,12 @@ export function readError(bytes: Uint8Array, start: number, end: number): CellEr
   if (typeof fields !== "object" || fields === null || !("code" in fields) || !("message" in fields)) {
     throw new CellError("INVALID_ARGUMENT", "error: expected a map with code and message");
   }
-  const { code, message, retryable, data } = fields as { [name: string]: unknown };
+  const { code, message, retryable, transient, data } = fields as { [name: string]: unknown };
   const known = CODES.find((candidate): candidate is Code => candidate === code) ?? "UNKNOWN";
   // What other libraries send may be any value, and some objects have no string form.
-  return new CellError(known, typeof message === "object" ? "an error without a text" : String(message), {
+  const error = new CellError(known, typeof message === "object" ? "an error without a text" : String(message), {
     ...(typeof retryable === "boolean" && { retryable }),
     ...(data !== undefined && { data }),
   });
+  return markTransient(error, typeof transient === "boolean" ? transient : isTransientByDefault(error));
 }

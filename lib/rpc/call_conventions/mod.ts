@@ -41,3 +41,4 @@ export {
   writeTraceparent,
 } from "./trace_context.ts";
 export { bodyBytesOf, PROXY_LIMITS, type ProxyKind, proxyKindOf, splitProxyItem } from "./proxy_calls.ts";
+export { isTransient, markTransient, markUnserved } from "./transient_error.ts";

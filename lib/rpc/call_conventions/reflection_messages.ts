@@ -10,6 +10,7 @@ export const Reflection = {
   negotiate: 0xfffd,
   stats: 0xfffc,
   timing: 0xfffb,
+  extend: 0xfffa,
 } as const;
 /** Indexes from here on are reserved for reflection. */
 export const REFLECTION_FIRST = 0xfff0;

@@ -15,6 +15,8 @@ export interface RunningCall extends FailedCall {
   readonly answeredAt?: number | undefined;
   /** When it ends for its deadline, in milliseconds of `performance.now`. */
   readonly deadlineAt: number;
+  /** The deadline without that of the call that it is part of. */
+  readonly ownDeadlineAt: number;
   /** Whether it is a first attempt, has single values and is not over. */
   readonly canBeHedged: boolean;
   /** Begins another attempt beside it, as its caller would. `onOver` hears how this call ends. */

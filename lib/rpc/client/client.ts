@@ -293,6 +293,11 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
     this.connection.forget(call);
   }
 
+  extend({ id }: PendingCall, extraMs: number): void {
+    // An older or draining server refuses, and the call itself then reports its deadline.
+    this.reflect("extend", Reflection.extend, [id, extraMs === Infinity ? null : Math.ceil(extraMs)]).catch(ignore);
+  }
+
   private get hasCapacity(): boolean {
     return this.connection.hasCapacity(this.setup.server?.connectionCallsMax ?? DEFAULT_LIMITS.connectionCallsMax);
   }

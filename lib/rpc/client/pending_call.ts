@@ -30,6 +30,8 @@ export interface PendingCallOwner {
   readonly observer: CallObserver | undefined;
   /** The call is over. */
   forget(call: PendingCall): void;
+  /** Tells the server that a sent call has this much more time; Infinity for no limit. */
+  extend(call: PendingCall, extraMs: number): void;
 }
 
 /** How one call differs from the client's options. */
@@ -199,6 +201,19 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     this.startedAt = now;
     const ownAt = now + this.limitMs;
     this.fixedAt = parent === undefined || parent.isOver ? ownAt : Math.min(ownAt, parent.deadlineAt);
+  }
+
+  get ownDeadlineAt(): number {
+    return this.deadlineAt === Infinity ? Infinity : this.startedAt + this.limitMs;
+  }
+
+  extendDeadline(): void {
+    const { fixedAt: before, client } = this;
+    this.fixDeadline(this.startedAt);
+    if (this.fixedAt === before) return;
+    client.connection.deadlines.remove(this);
+    client.connection.deadlines.add(this, performance.now());
+    if (this.isSent) client.extend(this, this.fixedAt - before);
   }
 
   get madeAt(): number {

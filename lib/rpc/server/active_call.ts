@@ -2,7 +2,16 @@ import { CellError, type Code, CODES, toCellError } from "../../base/mod.ts";
 import type { Link, Peer } from "../../net/mod.ts";
 import { type HttpRequestContext, parseHttpRequest } from "./http_request.ts";
 import type { EventStamp, Priority } from "../../net/wire/mod.ts";
-import { continueTrace, isOwnRefusal, LATE, maybeStarted, passedOn, type Span } from "../call_conventions/mod.ts";
+import {
+  continueTrace,
+  isOwnRefusal,
+  isTransient,
+  LATE,
+  markTransient,
+  maybeStarted,
+  passedOn,
+  type Span,
+} from "../call_conventions/mod.ts";
 import { callerOf } from "./caller_identity.ts";
 import {
   IncomingStream,
@@ -23,6 +32,8 @@ import type { ServerConnection } from "./connection.ts";
 /** Something that ends early when the call that set it off does. */
 export interface Child {
   abort(error: CellError): void;
+  /** That call has been answered, or has got more time. */
+  extendDeadline(): void;
 }
 
 /**
@@ -80,7 +91,7 @@ export class ActiveCall
     /** In milliseconds of `performance.now`; `UNTIMED` when nobody wants to know how long the call takes. */
     public arrivedAt: number,
     /** The call's time; Infinity without a limit. */
-    private readonly limitMs: number,
+    private limitMs: number,
     readonly receivedTrace: string | undefined,
     private readonly callerService: string | undefined,
   ) {
@@ -113,12 +124,43 @@ export class ActiveCall
     this.fixedAt = (this.arrivedAt === UNTIMED ? now : this.arrivedAt) + this.limitMs;
   }
 
+  /** Work that goes on after the answer has no deadline. */
+  private get isEndless(): boolean {
+    return (this.isOver && this.abortReason === undefined) || this.deadlineAt === Infinity;
+  }
+
+  /** The caller waits `extraMs` longer than it said, or without a limit. The method's own limit still holds. */
+  extend(extraMs: number | undefined): void {
+    const limitMs = this.served.timeoutMs(extraMs === undefined ? undefined : this.limitMs + extraMs);
+    if (!(limitMs > this.limitMs)) return;
+    this.fixedAt = this.deadlineAt + limitMs - this.limitMs;
+    this.limitMs = limitMs;
+    this.connection.server.requeue(this, performance.now());
+    this.extendChildren();
+  }
+
+  private extendChildren(): void {
+    if (this.children !== undefined) { for (const child of this.children) child.extendDeadline(); }
+  }
+
+  /** A view of this call as if it had been answered: the same caller and trace, without the deadline and the cancellation. */
+  asAnswered(): ActiveCall {
+    const answered = {
+      isOver: true,
+      ownTrace: this.trace,
+      abortReason: undefined,
+      controller: undefined,
+      children: undefined,
+    };
+    return Object.assign(Object.create(this), answered);
+  }
+
   get deadline(): number | undefined {
-    return this.deadlineAt === Infinity ? undefined : performance.timeOrigin + this.deadlineAt;
+    return this.isEndless ? undefined : performance.timeOrigin + this.deadlineAt;
   }
 
   remainingMs(): number {
-    return this.deadlineAt === Infinity ? Infinity : Math.max(0, this.deadlineAt - performance.now());
+    return this.isEndless ? Infinity : Math.max(0, this.deadlineAt - performance.now());
   }
 
   get signal(): AbortSignal {
@@ -295,7 +337,9 @@ export class ActiveCall
     this.args = undefined;
     this.connection.forget(this, errorCode);
     this.outgoing?.stop();
-    if (this.abortReason === undefined) this.incoming?.end();
+    if (this.abortReason !== undefined) return;
+    this.incoming?.end();
+    this.extendChildren();
   }
 
   /** Sends what the handler's stream yields; true when it ended by itself. */
@@ -393,20 +437,18 @@ export function handlerError(thrown: unknown): CellError {
     const { code, message, retryable, data } = error;
     const isWellFormed = CODES.includes(code) && typeof message === "string" && typeof retryable === "boolean";
     // What says that it did not start is a call that the handler made; this one did.
-    return maybeStarted(
+    const told = maybeStarted(
       isWellFormed ? passedOn(error) : new CellError("UNKNOWN", String(message), { data, cause: error }),
     );
+    return markTransient(told, isTransient(thrown));
   } catch {
     return new CellError("UNKNOWN", "an error was thrown that throws when it is looked at");
   }
 }
 
-/**
- * Like `handlerError` for an event, where `retryable` decides between another attempt and the dead letters. A `CellError`
- * keeps its word, also after a nested call has used its own retries. Any other error may be a passing one.
- */
+/** Like `handlerError` for an event, where `retryable` decides between another attempt and the dead letters. */
 export function deliveryError(thrown: unknown): CellError {
   const { code, message, data, cause } = handlerError(thrown);
-  const retryable = thrown instanceof CellError ? thrown.retryable === true : true;
+  const retryable = isTransient(thrown);
   return new CellError(code, message, { retryable, data, cause });
 }

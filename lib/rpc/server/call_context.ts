@@ -42,6 +42,12 @@ export function outsideCalls<R>(run: () => R): R {
   return storage === undefined ? run() : storage.exit(run);
 }
 
+/** Runs a function as if its call had been answered: the deadline and the cancellation of that call do not reach it. */
+export function detached<R>(run: () => R): R {
+  const call = currentActiveCall();
+  return call === undefined ? run() : runAs(call.asAnswered(), () => run());
+}
+
 /** The call that the running code answers, for clients that inherit from it. */
 export function currentActiveCall(): ActiveCall | undefined {
   return storage?.getStore();

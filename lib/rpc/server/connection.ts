@@ -409,6 +409,8 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     const { peer } = this.link;
     const answer = frame.method === Reflection.timing && !isUnauthenticated(peer)
       ? this.timing ?? null
+      : frame.method === Reflection.extend
+      ? reflection.extend(this.calls, frame.bytes, argsStart, frame.end)
       : reflection.answer(peer, frame.method, frame.bytes, argsStart, frame.end, this.negotiated);
     // A hello is also answered while the access check cannot decide.
     if (frame.method === Reflection.hello && orElse(() => this.refusal() !== undefined, true)) {

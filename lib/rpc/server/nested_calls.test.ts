@@ -1,5 +1,5 @@
 import { expect } from "bun:test";
-import { currentCall, type Fallback } from "../mod.ts";
+import { currentCall, detached, type Fallback } from "../mod.ts";
 import {
   collect,
   connect,
@@ -195,3 +195,49 @@ testOverTransports(
     expect(seen).toEqual([["UNAVAILABLE", "look", 0, true, "run"], ["UNAVAILABLE", "eat", 1, true, undefined]]);
   },
 );
+
+testOverTransports("the answer lifts the deadline of nested calls that still run, through two tiers", async () => {
+  const calls: NonNullable<ReturnType<typeof currentCall>>[] = [];
+  const hang = () => new Promise<void>(() => calls.push(currentCall()!));
+  await using last = connect({
+    hang: unary([], VOID, hang),
+    follow: streaming([], NUMBER, async function* () {
+      yield await hang();
+    }),
+  });
+  await using middle = connect({ pass: unary([], VOID, () => last.client.call("hang", [], { timeoutMs: 600_000 })) });
+  await using first = connect({
+    run: unary([], VOID, async () => {
+      calls.push(currentCall()!);
+      void failure(middle.client.call("pass", [], { timeoutMs: 300_000 }));
+      await until(() => calls.length === 2);
+      void failure(collect(last.client.stream("follow", [])));
+      await until(() => calls.length === 3);
+      for (const call of calls) expect(call.remainingMs()).toBeLessThan(100_000);
+    }),
+  });
+  await first.client.call("run", [], { timeoutMs: 60_000 });
+  await until(() => calls.every((call) => call.remainingMs() > 200_000));
+  expect(calls.map(({ deadline }) => deadline === undefined)).toEqual([true, false, true]);
+  expect(calls[1]!.remainingMs()).toBeLessThan(400_000);
+});
+
+testOverTransports("a detached call keeps the trace, and outlives the cancellation of its caller", async () => {
+  let own: ReturnType<typeof currentCall>;
+  const { outer, seen } = nest(async (inner) => {
+    const shared = detached(() => {
+      own = currentCall();
+      return inner.call("hang", [], { timeoutMs: 600_000 });
+    });
+    await until(() => seen.length === 1);
+    await Promise.all([shared, inner.call("hang", [])]);
+  });
+  const controller = new AbortController();
+  void failure(outer.client.call("run", [], { signal: controller.signal }));
+  await until(() => seen.length === 2);
+  controller.abort();
+  await until(() => seen[1]!.aborted);
+  expect([seen[0]!.aborted, own!.signal.aborted, own!.deadline, own!.method]).toEqual([false, false, undefined, "run"]);
+  expect(seen[0]!.deadline! - Date.now()).toBeGreaterThan(500_000);
+  expect(seen[0]!.trace.slice(0, 35)).toBe(seen[1]!.trace.slice(0, 35));
+});

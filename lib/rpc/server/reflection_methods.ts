@@ -11,7 +11,8 @@ import {
 } from "../../schema/mod.ts";
 import { type Gene, geneOf } from "../../net/wire/mod.ts";
 import { UsageMeter } from "../stats/mod.ts";
-import { type Hello, PROTOCOL_VERSION, Reflection, REFLECTION_FIRST } from "../call_conventions/mod.ts";
+import { type Hello, PROTOCOL_VERSION, Reflection, REFLECTION_FIRST, TIMEOUT_MS_MAX } from "../call_conventions/mod.ts";
+import type { ActiveCall } from "./active_call.ts";
 import type { Server } from "./server.ts";
 import { assertAnswered, isUnauthenticated, messageBytesMaxOf } from "./unauthenticated_peer.ts";
 
@@ -54,6 +55,16 @@ export class ServerReflection {
           { data: { started: false } },
         );
     }
+  }
+
+  /** Gives one of the connection's `calls` more time. One that is over is no error. Throws INVALID_ARGUMENT. */
+  extend(calls: { get(id: number): ActiveCall | undefined }, bytes: Uint8Array, start: number, end: number): null {
+    const [id, extraMs] = this.args(bytes, start, end);
+    if (typeof id !== "number" || !(extraMs === null || (typeof extraMs === "number" && extraMs <= TIMEOUT_MS_MAX))) {
+      throw new CellError("INVALID_ARGUMENT", "args: expected a call id, and milliseconds or nil");
+    }
+    calls.get(id)?.extend(extraMs ?? undefined);
+    return null;
   }
 
   encode(answer: unknown, writer: GrowableBuffer): void {

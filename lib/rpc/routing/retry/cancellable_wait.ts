@@ -4,8 +4,8 @@ import { answerWithin, CellError } from "../../../base/mod.ts";
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /**
- * `answerWithin` for what comes before a call starts: it also throws CANCELLED as soon as `signal` aborts. `what` is the call,
- * for the error.
+ * `answerWithin` for what comes before a call starts: it also throws CANCELLED as soon as `signal` aborts, or
+ * DEADLINE_EXCEEDED if that is its reason. `what` is the call, for the error.
  */
 export async function waitFor<T, Late>(
   answer: Promise<T>,
@@ -17,7 +17,9 @@ export async function waitFor<T, Late>(
   const { promise: cancelled, reject } = Promise.withResolvers<never>();
   const onAbort = () => {
     const options = { cause: signal?.reason, data: { started: false } };
-    reject(new CellError("CANCELLED", `${what}: cancelled before it started`, options));
+    const isLate = options.cause instanceof CellError && options.cause.code === "DEADLINE_EXCEEDED";
+    const why = isLate ? "the deadline passed" : "cancelled";
+    reject(new CellError(isLate ? "DEADLINE_EXCEEDED" : "CANCELLED", `${what}: ${why} before it started`, options));
   };
   signal?.addEventListener("abort", onAbort, { once: true });
   if (signal?.aborted) onAbort();

@@ -88,8 +88,8 @@ export class Hedger {
     const { traffic } = this.pool;
     const { name, args, options } = call;
     const hedges = this.#hedges.get(call) ?? { tried: new Set([slow.id]) };
-    const timeoutMs = call.deadlineAt - now;
-    if (hedges.running !== undefined || timeoutMs <= (traffic.methods.get(name)?.fastestMs ?? 0)) return true;
+    const leftMs = call.deadlineAt - now;
+    if (hedges.running !== undefined || leftMs <= (traffic.methods.get(name)?.fastestMs ?? 0)) return true;
     const other = this.pool.pick(name, this.keyHashOf(call), hedges.tried);
     if (other === undefined || other.isSpent || other.species !== slow.species || !other.isIdempotent(name)) {
       return hedges.tried.size > 1;
@@ -102,6 +102,7 @@ export class Hedger {
     // The hedge may outlive the first attempt, which is what listens to the caller's signal.
     const signal = options?.signal === undefined ? loser.signal : AbortSignal.any([loser.signal, options.signal]);
     const onOver = (error: CellError | undefined): void => void (isFinal(error) && loser.abort(OVERTAKEN));
+    const timeoutMs = call.ownDeadlineAt - now;
     const answer = call.beginHedge(() => other.client.call(name, args, { ...options, timeoutMs, signal }), onOver);
     hedges.running = { answer, connection: other };
     const onEnd = (error?: CellError): void => {

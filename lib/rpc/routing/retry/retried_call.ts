@@ -1,5 +1,12 @@
 import { CellError, MS, toCellError } from "../../../base/mod.ts";
-import { markNested, maybeStarted, notStarted } from "../../call_conventions/mod.ts";
+import {
+  isTransient,
+  markNested,
+  markTransient,
+  markUnserved,
+  maybeStarted,
+  notStarted,
+} from "../../call_conventions/mod.ts";
 import { openCall } from "../../server/mod.ts";
 import type { Schema } from "../../../schema/mod.ts";
 import { DiscoveryBackoff } from "./discovery_backoff.ts";
@@ -29,6 +36,8 @@ export const RETRY_WAIT_MS = 5 * MS;
  * that is no attempt and costs no token. A call that an instance has refused, failed or lost has used one of its attempts.
  */
 export class RetriedCall<T> {
+  /** The call that this one is part of. */
+  readonly #caller = openCall();
   readonly #signal: AbortSignal | undefined;
   readonly #time: TimeBudget;
   /** Why there was no answer so far. */
@@ -52,10 +61,11 @@ export class RetriedCall<T> {
     schema?: Schema,
   ) {
     const { options } = request;
-    const caller = openCall();
-    this.#signal = options.signal ?? caller?.signal;
-    const callerMs = caller === undefined ? Infinity : caller.remainingMs() + this.#elapsedMs();
-    this.#time = new TimeBudget({ givenMs: options.timeoutMs ?? defaultTimeoutMs, callerMs });
+    const inherited = this.#caller?.signal;
+    this.#signal = options.signal && inherited
+      ? AbortSignal.any([options.signal, inherited])
+      : options.signal ?? inherited;
+    this.#time = new TimeBudget({ givenMs: options.timeoutMs ?? defaultTimeoutMs });
     this.#learn(schema);
   }
 
@@ -87,8 +97,10 @@ export class RetriedCall<T> {
       return await this.#goOn(first, used);
     } catch (thrown) {
       const error = withFailedAttempts(toCellError(thrown), this.#failedAttempts);
+      if (certainlyNotStarted(error)) markUnserved(error);
       // The last attempt may not have started; that says nothing of an earlier one.
-      throw markNested(this.#mayHaveRun ? maybeStarted(error) : error, this.#attempts > 1);
+      const told = this.#mayHaveRun ? markTransient(maybeStarted(error), isTransient(error)) : error;
+      throw markNested(told, this.#attempts > 1);
     }
   }
 
@@ -108,7 +120,7 @@ export class RetriedCall<T> {
     for (;;) {
       this.#lastError = error;
       const decision = await this.#decision(error, connection);
-      if (decision === "never") throw error;
+      if (decision === "never") throw connection === undefined ? markUnserved(error) : error;
       let next: PooledConnection | undefined;
       if (connection !== undefined) {
         this.#note(error, connection, decision);
@@ -192,7 +204,11 @@ export class RetriedCall<T> {
   /** Whether the call can still be answered after so long. */
   #hasTimeFor(neededMs: number): boolean {
     const fastestMs = this.pool.traffic.methods.get(this.request.method ?? "")?.fastestMs ?? 0;
-    return this.#time.remainingMs(this.#elapsedMs()) > Math.max(neededMs, fastestMs);
+    return this.#withinCaller(this.#time.remainingMs(this.#elapsedMs())) > Math.max(neededMs, fastestMs);
+  }
+
+  #withinCaller(ownMs = Infinity): number {
+    return Math.min(ownMs, this.#caller?.remainingMs() ?? Infinity);
   }
 
   /** Whether an error is the caller's own doing. */
@@ -263,7 +279,9 @@ export class RetriedCall<T> {
     this.#learn(schema);
     const beganAt = performance.now();
     const timeoutMs = this.#time.attemptMs(this.#elapsedMs());
-    const refusal = method === undefined || isQuestion ? undefined : checkDeadline(this.pool, what, method, timeoutMs);
+    const refusal = method === undefined || isQuestion
+      ? undefined
+      : checkDeadline(this.pool, what, method, this.#withinCaller(timeoutMs));
     if (refusal !== undefined) throw refusal;
     if (this.#repeatedAs !== undefined && !isQuestion) this.pool.traffic.counters[this.#repeatedAs]++;
     const { onAttempt, priority = openCall()?.priority ?? this.pool.endpointSet.policy.priority } = options;

@@ -8,7 +8,7 @@ const resultStream: Known = { params: [], resultStream: true };
 const streamParam: Known = { params: [{ name: "items", type: { kind: "number" }, stream: true }] };
 
 test("what nobody has said a word about looks for an instance for half a minute, and is answered as its method says", () => {
-  const time = new TimeBudget({ givenMs: undefined, callerMs: Infinity });
+  const time = new TimeBudget({ givenMs: undefined });
   expect([time.isUnknown, time.remainingMs(10_000), time.attemptMs(10_000)]).toEqual([
     true,
     DISCOVERY_MS_MAX - 10_000,
@@ -24,7 +24,7 @@ test("what nobody has said a word about looks for an instance for half a minute,
 });
 
 test("a method that says nothing has half a minute for everything, attempts included", () => {
-  const time = new TimeBudget({ givenMs: undefined, callerMs: Infinity });
+  const time = new TimeBudget({ givenMs: undefined });
   time.learn(unary);
   time.spend(20_000);
   expect(time.attemptMs(25_000)).toBe(DISCOVERY_MS_MAX - 25_000);
@@ -33,7 +33,7 @@ test("a method that says nothing has half a minute for everything, attempts incl
 test.each([resultStream, streamParam])(
   "a stream lasts as long as it wants, and looking for it does not (%#)",
   (method) => {
-    const time = new TimeBudget({ givenMs: undefined, callerMs: Infinity });
+    const time = new TimeBudget({ givenMs: undefined });
     time.learn(method);
     time.spend(600_000);
     expect([time.attemptMs(601_000), time.remainingMs(601_000)]).toEqual([undefined, DISCOVERY_MS_MAX - 1_000]);
@@ -41,19 +41,15 @@ test.each([resultStream, streamParam])(
   },
 );
 
-test("a stream that says for how long ends then, and one that is part of a call ends with it", () => {
-  const own = new TimeBudget({ givenMs: undefined, callerMs: Infinity });
+test("a stream that says for how long ends then", () => {
+  const own = new TimeBudget({ givenMs: undefined });
   own.learn({ ...resultStream, timeoutMs: 5_000 });
   expect(own.attemptMs(1_000)).toBe(4_000);
-  const part = new TimeBudget({ givenMs: undefined, callerMs: 90_000 });
-  part.learn(resultStream);
-  expect(part.attemptMs(1_000)).toBe(89_000);
 });
 
-test("what the caller says counts whatever the method says, and what is left to the call that it is part of", () => {
-  const given = new TimeBudget({ givenMs: 60_000, callerMs: Infinity });
+test("what the caller says counts whatever the method says", () => {
+  const given = new TimeBudget({ givenMs: 60_000 });
   given.learn({ ...unary, timeoutMs: 10 });
   expect([given.isUnknown, given.attemptMs(1_000)]).toEqual([false, 59_000]);
-  expect(new TimeBudget({ givenMs: 60_000, callerMs: 100 }).attemptMs(40)).toBe(60);
-  expect(new TimeBudget({ givenMs: Infinity, callerMs: Infinity }).attemptMs(1_000_000)).toBeUndefined();
+  expect(new TimeBudget({ givenMs: Infinity }).attemptMs(1_000_000)).toBeUndefined();
 });

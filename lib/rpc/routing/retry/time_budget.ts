@@ -8,14 +8,14 @@ export const DISCOVERY_MS_MAX = DEFAULT_TIMEOUT_MS;
 export interface TimeBudgetOptions {
   /** What the caller or its client says; undefined when both say nothing. */
   readonly givenMs: number | undefined;
-  /** What is left to the call that this one is part of; Infinity without one. */
-  readonly callerMs: number;
 }
 
 /**
  * The time that a call has for everything: finding an instance, connecting, waiting and being answered. Without a word of
  * the caller it is that of the method, 30 s when that says nothing either. Calls with streams last as long as they want;
  * what they spend on looking is bounded all the same. Knows no clock: elapsed time comes in.
+ *
+ * The deadline of an enclosing call is no part of it, since that deadline lapses when the enclosing call is answered.
  */
 export class TimeBudget {
   /** Whether an answer may take as long as it wants. */
@@ -26,7 +26,7 @@ export class TimeBudget {
   #attemptsMs = 0;
 
   constructor(private readonly options: TimeBudgetOptions) {
-    this.#limitMs = Math.min(options.givenMs ?? DISCOVERY_MS_MAX, options.callerMs);
+    this.#limitMs = options.givenMs ?? DISCOVERY_MS_MAX;
   }
 
   /** Whether the method decides, and nobody has said yet which it is. */
@@ -44,11 +44,8 @@ export class TimeBudget {
     if (!this.isUnknown) return;
     this.#isLearned = true;
     const hasStreams = resultStream === true || params.some(({ stream }) => stream === true);
-    const { callerMs } = this.options;
-    this.#isEndless = timeoutMs === undefined && hasStreams && callerMs === Infinity;
-    // A stream lives as long as the call that it is part of.
-    const isCallers = timeoutMs === undefined && hasStreams && !this.#isEndless;
-    this.#limitMs = isCallers ? callerMs : Math.min(timeoutMs ?? DISCOVERY_MS_MAX, callerMs);
+    this.#isEndless = timeoutMs === undefined && hasStreams;
+    this.#limitMs = timeoutMs ?? DISCOVERY_MS_MAX;
   }
 
   /** An attempt has taken this long. */

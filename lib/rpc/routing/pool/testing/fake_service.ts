@@ -143,6 +143,7 @@ const CALL: RunningCall = {
   madeAt: 0,
   timedAt: 0,
   deadlineAt: Infinity,
+  ownDeadlineAt: Infinity,
   isSent: true,
   isUnread: true,
   hasStreams: false,
