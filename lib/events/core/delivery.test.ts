@@ -258,3 +258,11 @@ test("long keys are cut, and still differ", () => {
   expect(keys[0]).not.toBe(keys[1]);
   for (const key of keys) expect(key.length <= KEY_LENGTH_MAX && key.isWellFormed()).toBe(true);
 });
+
+test("only the first waiting event of each free key is demand", () => {
+  const world = oneNode({ shardBy: "key", maxConcurrency: 1 });
+  world.behave = () => ({ ms: MINUTE, result: "done" });
+  for (const key of "aaabbbccc") world.publish("a", key);
+  world.pass(SECOND);
+  expect(world.node("a").agent!.core.demand()).toMatchObject([{ handler: "found s.handle", events: 2 }]);
+});

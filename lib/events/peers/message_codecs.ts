@@ -12,7 +12,15 @@ import {
   type StoredJob,
   type SyncMessage,
 } from "../core/mod.ts";
-import type { Comparison, DeadPage, DeadRow, DelayedCount, DelayedHead, DelayedRow, StoredTotals } from "../storage/mod.ts";
+import type {
+  Comparison,
+  DeadPage,
+  DeadRow,
+  DelayedCount,
+  DelayedHead,
+  DelayedRow,
+  StoredTotals,
+} from "../storage/mod.ts";
 
 /** Values of one type to bytes and back. Both directions throw INVALID_ARGUMENT. */
 export interface MessageCodec<T> {
@@ -139,7 +147,10 @@ export const QUESTIONS: {
     codecOf(object({ retried: listOf(name), sinceMs: number })),
   ],
   adopt: [codecOf(object({ events: listOf(movedEvent), remaining: number })), NOTHING],
-  adoptDelayed: [codecOf(listOf(object({ ...delayedHead, publisher: name, handlers: { kind: "string" }, payload }))), NOTHING],
+  adoptDelayed: [
+    codecOf(listOf(object({ ...delayedHead, publisher: name, handlers: { kind: "string" }, payload }))),
+    NOTHING,
+  ],
   adoptDead: [codecOf(listOf(deadRow)), NOTHING],
 };
 

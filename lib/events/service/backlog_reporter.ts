@@ -1,6 +1,6 @@
 import { answerWithin, type CellError, SECOND } from "../../base/mod.ts";
 import { LOCAL } from "../core/mod.ts";
-import { requireAnswer, type Questions } from "../peers/mod.ts";
+import { type Questions, requireAnswer } from "../peers/mod.ts";
 import type { StoredTotals } from "../storage/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 

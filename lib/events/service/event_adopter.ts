@@ -45,5 +45,4 @@ export class EventAdopter {
     this.hub.store.assertHeadroom();
     if (this.hub.handOver.isRunning) throw new CellError("FAILED_PRECONDITION", "it is handing over its own events");
   }
-
 }

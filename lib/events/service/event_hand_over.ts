@@ -1,7 +1,7 @@
 import { CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { HandOverResult } from "../../service/agent_api/mod.ts";
 import { type Job, LOCAL } from "../core/mod.ts";
-import { requireAnswer, type MovedEvent, type Questions } from "../peers/mod.ts";
+import { type MovedEvent, type Questions, requireAnswer } from "../peers/mod.ts";
 import { PAGE_BYTES_MAX, PAGE_ROWS_MAX } from "../storage/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 
@@ -49,7 +49,7 @@ export class EventHandOver {
     hub.store.assertLoaded();
     const moved = { waiting: 0, delayed: 0, dead: 0 };
     let to: string | null = null;
-let problem: string | null = null;
+    let problem: string | null = null;
     try {
       await hub.store.flushed();
       if (this.#jobs().length + (await this.#deadHandlers()).length + (await this.#delayedLists()).length > 0) {
@@ -57,10 +57,10 @@ let problem: string | null = null;
         to = this.#nameOf(node);
         hub.tell((core) => core.setPaused(true));
         await this.#untilNoneRuns();
-await hub.delayed.whilePaused(async () => {
-        for await (const count of this.#moveWaiting(node)) moved.waiting += count;
-for await (const count of this.#moveDelayed(node)) moved.delayed += count;
-});
+        await hub.delayed.whilePaused(async () => {
+          for await (const count of this.#moveWaiting(node)) moved.waiting += count;
+          for await (const count of this.#moveDelayed(node)) moved.delayed += count;
+        });
         for await (const count of this.#moveDead(node)) moved.dead += count;
       }
     } catch (error) {

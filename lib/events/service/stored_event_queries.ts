@@ -24,8 +24,8 @@ export class StoredEventQueries implements Answers {
   readonly #adopter: EventAdopter;
 
   constructor(private readonly hub: EventHub) {
-this.#adopter = new EventAdopter(hub);
-}
+    this.#adopter = new EventAdopter(hub);
+  }
 
   async counts(): Promise<NodeCounts[]> {
     this.hub.store.assertLoaded();

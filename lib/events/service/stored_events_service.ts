@@ -9,7 +9,7 @@ import type {
   StoredEventsApi,
 } from "../../service/agent_api/mod.ts";
 import { handlerParts, LOCAL } from "../core/mod.ts";
-import { requireAnswer, type Questions } from "../peers/mod.ts";
+import { type Questions, requireAnswer } from "../peers/mod.ts";
 import { type DeadRow, PAGE_ROWS_MAX } from "../storage/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 import type { StoredEventQueries, StoreQuestion } from "./stored_event_queries.ts";
