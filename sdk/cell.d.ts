@@ -74,6 +74,10 @@ declare module "cell" {
      * and those below it are constants: they are read from the source.
      */
     on?: string;
+    /** Runs the method on a schedule, once in the whole cluster: "0 3 * * *" (minute, hour, day, month, weekday) or "@daily". */
+    cron?: string;
+    /** The zone of `cron`, such as "Europe/Berlin". @default "UTC" */
+    timeZone?: string;
     /**
      * The field of the event that is its key: text, a number or a bigint; "user.id" names a nested one. The events of one key
      * run one at a time, in order, on one instance.
@@ -265,8 +269,10 @@ declare module "cell" {
     readonly id: string;
     /** From 1. */
     readonly attempt: number;
-    /** Epoch milliseconds, by the clock of the publisher's node. */
+    /** Epoch milliseconds, by the clock of the publisher's node. For a delayed event, when it became due. */
     readonly publishedAt: number;
+    /** For a method with `cron`: the time that this run is for, in epoch milliseconds, however late it starts. */
+    readonly scheduledAt?: number;
   }
 
   /** The HTTP request that a method was called for. */

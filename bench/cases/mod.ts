@@ -18,6 +18,7 @@ import { dashboard } from "./dashboard_delay_and_cost.ts";
 import { deploy } from "./deploy.ts";
 import { DHT_CASES } from "./dht/mod.ts";
 import { discovery } from "./dns_discovery.ts";
+import { delays } from "./delays.ts";
 import { events } from "./events.ts";
 import { firstCall } from "./time_to_first_call.ts";
 import { FLEET_CASES } from "./fleet/mod.ts";
@@ -73,6 +74,7 @@ export const CASES: readonly Case[] = [
   ...CONSENSUS_CASES,
   ...DATA_CASES,
   events,
+  delays,
   discovery,
   traces,
   gateway,

@@ -9,6 +9,7 @@ import { warn } from "../terminal/warn.ts";
 import { listDeadLetters, retryAll } from "./all_dead_letters.ts";
 import { askEvents } from "./agent_query.ts";
 import { delayedCommand, delayedLine, noneIfOld } from "./delayed.ts";
+import { runCommand, scheduleLine } from "./schedules.ts";
 import { deadLines, letterJson, letterLines, statusLines } from "./status_format.ts";
 import { withReasons } from "./backlog_reasons.ts";
 
@@ -23,32 +24,42 @@ export function command(): AnyCommand {
       ["cell events retry --all shop.bill", "all of one handler, in order"],
     ],
     notes: "A method handles an event by method({ on: NAME }, fn); see docs/events.md.",
-  }).helpCommand(false).allowExcessArguments().option("--json", "print { handlers, unhandled, delayed, silent }");
-  return events.addCommand(deadCommand()).addCommand(delayedCommand()).addCommand(settleCommand("retry")).addCommand(
-    settleCommand("drop"),
-  )
-    .action(({ json }) => {
-      const [action] = events.args;
-      if (action === undefined) return showStatus(json === true);
-      const names = events.commands.map((one) => one.name());
-      throw new UsageError(
-        `there is no action "${action}".${didYouMean(action, names) || " Expected dead, delayed, retry or drop."}`,
-      );
-    });
+  }).helpCommand(false).allowExcessArguments().option(
+    "--json",
+    "print { handlers, unhandled, schedules, delayed, silent }",
+  );
+  const actions = [deadCommand(), delayedCommand(), runCommand(), settleCommand("retry"), settleCommand("drop")];
+  for (const action of actions) events.addCommand(action);
+  return events.action(({ json }) => {
+    const [action] = events.args;
+    if (action === undefined) return showStatus(json === true);
+    const names = events.commands.map((one) => one.name());
+    throw new UsageError(
+      `there is no action "${action}".${didYouMean(action, names) || " Expected dead, delayed, run, retry or drop."}`,
+    );
+  });
 }
 
 async function showStatus(json: boolean): Promise<void> {
-  const { handlers, silent, parties, delayed } = await askEvents("listing events", async (agent) => {
+  const { handlers, silent, parties, delayed, schedules } = await askEvents("listing events", async (agent) => {
     const [{ handlers, silent }, parties] = await Promise.all([agent.eventsStatus(), agent.eventParties()]);
-    const delayed = await agent.delayedStatus().catch(noneIfOld);
-    return { handlers: await withReasons(agent, handlers, parties), silent, parties, delayed };
+    const [delayed, schedules] = await Promise.all([
+      agent.delayedStatus().catch(noneIfOld),
+      agent.schedules().catch(noneIfOld),
+    ]);
+    return { handlers: await withReasons(agent, handlers, parties), silent, parties, delayed, schedules };
   });
   const published = new Set(readParties(parties).flatMap(({ publishes }) => Object.keys(publishes)));
   const unhandled = [...published].filter((name) => !handlers.some(({ event }) => event === name)).sort();
-  if (json) return await printJson({ handlers, unhandled, delayed, silent });
+  if (json) return await printJson({ handlers, unhandled, schedules, delayed, silent });
   if (handlers.length + unhandled.length + delayed.length === 0) {
     say("no service handles or publishes events: see docs/events.md");
-  } else await printLines([...statusLines(handlers, unhandled), ...delayed.map(delayedLine)]);
+  } else {await printLines([
+      ...statusLines(handlers, unhandled),
+      ...schedules.map(scheduleLine),
+      ...delayed.map(delayedLine),
+    ]);}
+  warn(schedules.flatMap(({ problems }) => problems));
   if (silent.length > 0) warn([`the events of ${silent.join(", ")} are not counted: no answer came`]);
 }
 

@@ -7,10 +7,9 @@ import {
   type ServiceSource,
   serviceSource,
 } from "../../lib/project/package/mod.ts";
-import { finishSchema } from "../../lib/schema/mod.ts";
-import { drainOnSignals, setCallerRouting, setOwnService } from "../../lib/service/mod.ts";
+import { drainOnSignals, registerEvents, setCallerRouting, setOwnService } from "../../lib/service/mod.ts";
 import { serveProgram } from "../../lib/service/program/mod.ts";
-import { withProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";
+import { programEvents, programSchema } from "../../lib/service/proxy_protocol/mod.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
@@ -40,7 +39,7 @@ export async function serveFolder({ name, config, folder }: ServiceSource, args:
   const { allow, isPublic, routing } = config;
   setCallerRouting(routing);
   const options = { ...program.optionsOf(name), entry: undefined };
-  const schema = withProxyMethods(finishSchema({ name, methods: {}, types: {} }), options.settings);
+  const schema = programSchema(name, options.settings);
   const { drainTimeoutMs } = releaseSettings(config);
   const serving = { allow: program.allowOf(name), isPublic, routing, drainTimeoutMs, shedsLoad: true, isTraced: true };
   // A signal's default action would skip the exit handler that gives a starting program its `stop_signal`.
@@ -49,6 +48,8 @@ export async function serveFolder({ name, config, folder }: ServiceSource, args:
   const { service, port } = await serveProgram(schema, claim, log, serving, options);
   process.off("SIGINT", exit).off("SIGTERM", exit);
   drainOnSignals(service, log);
+  const events = programEvents(options.settings);
+  if (events !== undefined) await registerEvents(service, events, log);
   announce(service, { allow }, await program.open(name, port));
   await endWith(service, log);
 }

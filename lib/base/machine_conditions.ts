@@ -7,6 +7,7 @@ import { type Labels, unmetCondition } from "./node_labels.ts";
 const PROGRAMS = "_programs";
 const PLATFORM = "_platform";
 const DATA = "_data";
+const CRON = "_cron";
 const LACKS = "_lacks/";
 /** Every node meets it. */
 const ONE_PER_NODE = "_replicas!=many";
@@ -15,6 +16,9 @@ const PROGRAM_PATTERN = /^[\w./+@-]{1,100}$/;
 
 /** The condition of a package with `[cell.data]`. */
 export const COPIES_CONDITION: string = `${DATA}=1`;
+
+/** The condition of a package with a schedule. */
+export const CRON_CONDITION: string = `${CRON}=1`;
 
 /** Why a service with `[cell.data]` cannot be deployed in another way. */
 export const COPIES_TEXT: string =
@@ -50,6 +54,7 @@ export function machineLabels(platform: string, lacking: readonly string[]): Lab
     [PROGRAMS]: "1",
     [PLATFORM]: platform,
     ...platform.startsWith("linux-") && { [DATA]: "1" },
+    [CRON]: "1",
     ...Object.fromEntries(lacking.map((name) => [LACKS + name, "1"])),
   };
 }
@@ -79,6 +84,7 @@ export function unmetText(conditions: readonly string[], labels: Labels): string
   const unmet = unmetCondition(conditions, labels);
   if (unmet === undefined) return undefined;
   if (unmet.startsWith(PROGRAMS)) return "runs a cell that is too old for programs, HTTP and TCP";
+  if (unmet === CRON_CONDITION) return "runs a cell that is too old for schedules";
   if (unmet === COPIES_CONDITION) {
     const isLinux = labels[PLATFORM]?.startsWith("linux-") ?? true;
     return isLinux

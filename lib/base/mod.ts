@@ -39,6 +39,7 @@ export {
 export {
   COPIES_CONDITION,
   COPIES_TEXT,
+  CRON_CONDITION,
   hasCopies,
   isMachineTerm,
   isOnePerNode,

@@ -1,11 +1,13 @@
 /**
  * Events that find their handlers: a publisher names an event, and one instance of each handling method runs it, at least once.
  *
- *     core/       decides where and when each event runs, without I/O
- *     storage/    this node's events and dead letters, in SQLite
- *     instances/  calls the handlers on this node's instances
- *     peers/      channels between agents, and the exchange of handler declarations
- *     service/    connects these parts, and answers the agent's methods for events
+ *     core/           decides where and when each event runs, without I/O
+ *     schedule_core/  decides when a schedule runs, without I/O
+ *     storage/        this node's events and dead letters, in SQLite
+ *     instances/      calls the handlers on this node's instances
+ *     peers/          channels between agents, and the exchange of handler declarations
+ *     schedules/      shares the records of schedules, and publishes their runs
+ *     service/        connects these parts, and answers the agent's methods for events
  *
  * **No broker.** The publisher's node stores an event and stays responsible for it until every handler is done or has given up.
  * Turned down: a replicated log, which needs a majority and so stops two boards when one dies (docs/decisions/0101).

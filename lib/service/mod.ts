@@ -44,6 +44,7 @@ export {
   assertOptions,
   assertRunnable,
   handlersOf,
+  methodOptionsOf,
   readSchema,
   runFile,
   serveDefaultExport,
@@ -81,6 +82,7 @@ export {
   type Delay,
   DELAY_MS_MAX,
   delayOf,
+  durationMsOf,
   eventIncompatibilities,
   EventPublisher,
   incompatibilitiesOfReleases,
@@ -91,6 +93,7 @@ export {
   publishEvent,
   PUBLISHING,
   readParties,
+  registerEvents,
   withoutEvents,
 } from "./publishing/mod.ts";
 export { assertCalledName, ownNameOf } from "./federation/mod.ts";

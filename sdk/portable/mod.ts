@@ -16,6 +16,7 @@ export { event, mockEvent } from "./portable_event.ts";
 export { macro } from "../macro.ts";
 export { method } from "../method_options.ts";
 export { mock } from "./mock.ts";
+export { mockClock } from "./mock_clock.ts";
 export { connect } from "./portable_connect.ts";
 export { context, detached, provideContext, withContext } from "./mock_call_context.ts";
 export { installTestModules } from "./test_import_resolver.ts";

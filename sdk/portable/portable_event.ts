@@ -2,6 +2,7 @@ import type { Publisher } from "cell";
 import type { EventMock } from "cell/test";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import { assertEventName, EventPublisher, newEventId, openPortably, PUBLISHING } from "../../lib/service/mod.ts";
+import { whenDue } from "./mock_clock.ts";
 import { publisherOf } from "../event_publisher.ts";
 
 /** By event, the lists of its mocks; the last one takes it. */
@@ -13,7 +14,10 @@ export function event<T = unknown>(name: string): Publisher<T> {
   return publisherOf(name, async (value, delay) => {
     const mocked = mocks.get(name)?.at(-1);
     if (mocked !== undefined) {
-      mocked.push(structuredClone(value));
+      const copy = structuredClone(value);
+      const action = () => mocked.push(copy);
+      if (delay === undefined) action();
+      else whenDue({ atMs: delay.dueAtMs, key: delay.key === null ? undefined : `${name} ${delay.key}`, action });
       return { id: newEventId(), handlers: [] };
     }
     publisher ??= new EventPublisher(openPortably(NUCLEUS, PUBLISHING));

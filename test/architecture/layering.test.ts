@@ -37,6 +37,7 @@ const PURE = [
   "lib/cluster/gossip/catalog",
   "lib/cluster/fleet/core",
   "lib/events/core",
+  "lib/events/schedule_core",
   "lib/dht/core",
   "lib/agent/core",
   "lib/agent/autoscaler/core",

@@ -124,7 +124,13 @@ export class Agent implements Role {
     node.fleet = this.#kept.fleet;
     node.answerOn(this.#cluster);
     parts.push(new RegistryInstallService({ ...dependencies, isKept: (service) => this.#kept!.fleet.isKept(service) }));
-    const events = this.#events = new EventHubAdapter(this.services, this.#cluster, this.#kept.fleet, log);
+    const events = this.#events = new EventHubAdapter(
+      this.services,
+      this.#cluster,
+      this.#kept.fleet,
+      this.#home!.id,
+      log,
+    );
     this.services.announce = () => events.announce();
     this.#domains = new DomainsAdapter({ ...dependencies, fleet: this.#kept.fleet, log });
     parts.push(
@@ -244,6 +250,7 @@ export class Agent implements Role {
     return [
       ...this.#domains!.problems().map((line) => `gateway: ${line}`),
       ...this.#kept!.leases.node?.problems() ?? [],
+      ...this.#events!.scheduleProblems(),
     ];
   }
 

@@ -40,6 +40,7 @@ export class EventHubAdapter {
     private readonly local: LocalServices,
     private readonly cluster: Cluster,
     private readonly fleet: Fleet,
+    private readonly nodeId: string,
     private readonly log: (line: string) => void,
   ) {
     local.supervisor.scaled.waitingEventsOf = (service) => this.#opened?.hub.reporter.demandFor(service) ?? 0;
@@ -82,6 +83,11 @@ export class EventHubAdapter {
     await this.#opened?.hub.store.flushed();
   }
 
+  /** See `Scheduler.problems`. */
+  scheduleProblems(): string[] {
+    return this.#opened?.hub.schedules.problems() ?? [];
+  }
+
   async end(): Promise<void> {
     await (await this.#opening)?.hub.close();
   }
@@ -98,6 +104,7 @@ export class EventHubAdapter {
       const cluster = this.#eventCluster();
       const hub = await EventHub.open({
         folder: eventsFolder(),
+        nodeId: this.nodeId,
         cluster,
         deployed: () => this.#parties(),
         drainingPids: () =>

@@ -33,6 +33,8 @@ export interface KnownHandler {
   readonly method: string;
   /** Of the newest party that is no candidate, if there is one. They hold for all instances, except for `only`. */
   readonly options: Handling;
+  /** When that party was deployed or started. */
+  readonly sinceMs: number;
   /** The options in each party. An event is kept if any of them wants it. */
   readonly variants: readonly { readonly options: Handling; readonly isCandidate: boolean }[];
   /** The nodes that declare it; `LOCAL` is first if it is among them. */
@@ -200,7 +202,7 @@ export class HandlerRegistry {
         const before = this.#byId.get(id);
         const nodes = [...new Set([...before?.nodes ?? [], node])].sort();
         const variants = [...before?.variants ?? [], { options, isCandidate: party.isCandidate === true }];
-        this.#byId.set(id, { id, service: party.service, method, options, variants, nodes });
+        this.#byId.set(id, { id, service: party.service, method, options, sinceMs: party.sinceMs, variants, nodes });
       }
     }
     this.#byEvent = Map.groupBy(this.handlers().sort((a, b) => (a.id < b.id ? -1 : 1)), ({ options }) => options.on);

@@ -30,6 +30,7 @@ export {
   handlerId,
   handlerParts,
   HandlerRegistry,
+  type KnownHandler,
   type Party,
   type SyncMessage,
 } from "./handler_registry.ts";

@@ -58,10 +58,15 @@ export class InstanceConnection {
   async deliver(
     { handler, id, attempt, publishedAtMs, payload }: Delivery,
   ): Promise<{ outcome: Outcome; stuckMs?: number }> {
-    const { method, options: { priority }, codec } = this.#routes.get(handler)!;
+    const { method, options: { priority, cron }, codec } = this.#routes.get(handler)!;
     try {
       const args = codec === undefined ? [] : [codec.decode(payload, 0, payload.length)];
-      const event = { id, attempt, publishedAt: publishedAtMs };
+      const event = {
+        id,
+        attempt,
+        publishedAt: publishedAtMs,
+        ...cron !== undefined && { scheduledAt: publishedAtMs },
+      };
       // The instance keeps the time: only it knows whether the handler has started. The supervisor ends a blocked one.
       await this.client.call(method, args, { event, priority, timeoutMs: Infinity });
       return { outcome: plainOutcome("done") };

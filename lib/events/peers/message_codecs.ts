@@ -12,6 +12,7 @@ import {
   type StoredJob,
   type SyncMessage,
 } from "../core/mod.ts";
+import { OPEN_RUNS_MAX, type RunResult, type ScheduleRecord, SPANS_MAX } from "../schedule_core/mod.ts";
 import type {
   Comparison,
   DeadPage,
@@ -41,9 +42,21 @@ export interface MovedEvent {
   readonly jobs: readonly Omit<StoredJob, "dueAtMs">[];
 }
 
+/** One version of a schedule's record. */
+export interface RecordCopy {
+  readonly handler: string;
+  /** Counts the swaps. */
+  readonly version: number;
+  /** The Raft store has the original, so no node may change it without the store. */
+  readonly isInStore: boolean;
+  readonly record: ScheduleRecord;
+}
+
 /** The questions that one agent asks another, each with the type of its argument and of its answer. */
 export interface Questions {
   news: [SyncMessage, SyncMessage];
+  readSchedule: [handler: string, { copy: RecordCopy | null; wallMs: number }];
+  offerSchedule: [RecordCopy, isTaken: boolean];
   counts: [null, NodeCounts[]];
   delayedCounts: [null, DelayedCount[]];
   delayed: [event: string | null, DelayedHead[]];
@@ -127,11 +140,32 @@ const movedJob = object({ handler: name, key, keyRule: { kind: "string" }, attem
 const movedEvent = object({ id: name, publishedAtMs: number, payload, jobs: listOf(movedJob) });
 const NOTHING = codecOf<null>({ kind: "null" });
 
+const time: Type = { kind: "number", minimum: 0, maximum: Date.UTC(9999, 0) };
+const id: Type = { kind: "string", pattern: "^[A-Za-z0-9_-]+$", maxLength: 64 };
+const runResult = object({ id, atMs: time, error: orNull(message) });
+const openRun = object({ id, atMs: time, publisher: id, runner: orNull(id), attempts: number, isLost: flag });
+const record = object({
+  rule: name,
+  covered: { kind: "array", items: object({ fromMs: time, toMs: time }), maxItems: SPANS_MAX },
+  runs: { kind: "array", items: openRun, maxItems: OPEN_RUNS_MAX },
+  last: orNull(runResult),
+});
+const recordCopy = object({ handler: name, version: number, isInStore: flag, record });
+
+/** A schedule's record. The Raft store has the same as JSON. */
+export const RECORD_COPY: MessageCodec<RecordCopy> = codecOf(recordCopy);
+/** The content of a node's file of schedules. */
+export const SCHEDULE_FILE: MessageCodec<{ copies: RecordCopy[]; results: readonly RunResult[] }> = codecOf(
+  object({ copies: listOf(recordCopy), results: listOf(runResult) }),
+);
+
 /** The codecs of `Questions`. */
 export const QUESTIONS: {
   readonly [Name in keyof Questions]: [MessageCodec<Questions[Name][0]>, MessageCodec<Questions[Name][1]>];
 } = {
   news: [SYNC_MESSAGE, SYNC_MESSAGE],
+  readSchedule: [codecOf(name), codecOf(object({ copy: orNull(recordCopy), wallMs: number }))],
+  offerSchedule: [RECORD_COPY, codecOf(flag)],
   delayedCounts: [codecOf({ kind: "null" }), codecOf(listOf(object({ event: name, count: number, nextAtMs: number })))],
   delayed: [codecOf(orNull(name)), codecOf(listOf(object(delayedHead)))],
   compareDelayed: [codecOf(object({ heads: listOf(object(delayedHead)), keeper })), codecOf(listOf(name))],

@@ -7,6 +7,15 @@
  * that sleeps, or whose node is down, misses nothing.
  */
 export { type EventCluster, HandlerSyncer } from "./handler_syncer.ts";
-export { type MessageCodec, type MovedEvent, type NodeCounts, QUESTIONS, type Questions } from "./message_codecs.ts";
+export {
+  type MessageCodec,
+  type MovedEvent,
+  type NodeCounts,
+  QUESTIONS,
+  type Questions,
+  RECORD_COPY,
+  type RecordCopy,
+  SCHEDULE_FILE,
+} from "./message_codecs.ts";
 export { PeerChannels } from "./peer_channels.ts";
 export { askPeer, requireAnswer } from "./ask_peer.ts";

@@ -4,6 +4,7 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import { parseServiceEvents } from "../../schema/mod.ts";
 import { EventCore, type EventHost, type NewEvent, type Party } from "../core/mod.ts";
 import { EventStore } from "../storage/mod.ts";
+import { Scheduler } from "../schedules/mod.ts";
 import { DelayedEvents } from "./delayed_events.ts";
 import { BacklogReporter } from "./backlog_reporter.ts";
 import { EventHandOver, type HandOverPorts } from "./event_hand_over.ts";
@@ -20,6 +21,7 @@ const CLOSE_MS_MAX = 5 * SECOND;
 export interface EventHubOptions extends InstanceSupervisor, HandOverPorts {
   /** Where the events and the handler registry are kept. It is made at the first need. */
   readonly folder: string;
+  readonly nodeId: string;
   readonly cluster: EventCluster;
   /** The releases of this node that have events. */
   deployed(): LocalParty[];
@@ -34,6 +36,7 @@ export class EventHub {
   readonly store: EventStore;
   readonly syncer: HandlerSyncer;
   readonly channels: PeerChannels;
+  readonly schedules: Scheduler;
   readonly delayed: DelayedEvents;
   readonly reporter = new BacklogReporter(this);
   readonly handOver: EventHandOver;
@@ -51,9 +54,22 @@ export class EventHub {
     const { folder, cluster, log } = options;
     const tell = (action: (core: EventCore) => void): void => this.tell(action);
     this.store = new EventStore(join(folder, "events.db"), log, () => this.#advanceSoon());
-    this.syncer = new HandlerSyncer(join(folder, "handlers"), cluster, () => this.#advanceSoon(), log);
+    this.syncer = new HandlerSyncer(join(folder, "handlers"), cluster, () => this.#onHandlersChanged(), log);
     this.channels = new PeerChannels({ link: () => this.syncer.link, tell, log });
     this.delayed = new DelayedEvents(this, log);
+    this.schedules = new Scheduler({
+      ...{
+        self: options.nodeId,
+        path: join(folder, "schedules"),
+        cluster,
+        syncer: this.syncer,
+        store: this.store,
+        log,
+      },
+      // The core does not know a retried dead letter by its id.
+      has: (id) => this.#core.has(id) || [...this.#core.jobs()].some(({ event }) => event.id === id),
+      add: (event) => this.add(event),
+    });
     this.handOver = new EventHandOver(this, options);
     this.#handlers = new HandlerConnectionPool({ tell, onChange: () => this.refresh(), supervisor: options });
   }
@@ -153,6 +169,7 @@ export class EventHub {
     this.#ending.abort();
     this.#timer.stop();
     this.delayed.close();
+    this.schedules.close();
     this.syncer.close();
     this.channels.close();
     await this.reporter.close();
@@ -175,12 +192,17 @@ export class EventHub {
       request: (node, request) => channels.request(node, request),
       reply: (node, reply) => channels.reply(node, reply),
       run: (delivery, then) =>
-        void this.#handlers.deliver(delivery).then((outcome) => {
+        void this.schedules.deliver(delivery, () => this.#handlers.deliver(delivery)).then((outcome) => {
           if (!this.#ending.signal.aborted) this.tell(() => then(outcome));
         }),
       wake,
       log,
     };
+  }
+
+  #onHandlersChanged(): void {
+    this.schedules.refresh();
+    this.#advanceSoon();
   }
 
   #advanceSoon(): void {
@@ -207,6 +229,7 @@ export class EventHub {
       const seen = changed.count;
       this.syncer.refresh();
       this.reporter.schedule();
+      this.schedules.refresh();
       await changed.after(seen, signal);
     }
   }

@@ -10,6 +10,7 @@ import type {
   OutgoingEvent,
   Published,
   PublishOutcome,
+  ScheduleStatus,
 } from "../../service/agent_api/mod.ts";
 import { CellError, mapConcurrent, Notifier, toCellError } from "../../base/mod.ts";
 import { parseInstanceId } from "../../host/home/mod.ts";
@@ -92,6 +93,16 @@ export class EventsService implements EventsApi {
       answer.map(({ id, event, key, dueAtMs }) => ({ id, event, key, node, dueAt: new Date(dueAtMs) }))
     );
     return { events: events.sort((a, b) => a.dueAt.getTime() - b.dueAt.getTime()), silent };
+  }
+
+  async schedules(): Promise<ScheduleStatus[]> {
+    await this.#inform();
+    return await this.hub.schedules.statuses();
+  }
+
+  async runSchedule(handler: string): Promise<string> {
+    await this.#inform();
+    return await this.hub.schedules.runNow(handler);
   }
 
   async droppedEvents(): Promise<string[]> {

@@ -13,7 +13,7 @@ const ANY_VALUE = unknownCodec("event");
 export type StoreQuestion = Exclude<keyof Questions, "news" | "backlog">;
 
 /** The questions that any member may ask. */
-const FOR_MEMBERS = ["counts", "totals", "delayedCounts", "compareDelayed"];
+const FOR_MEMBERS = ["counts", "totals", "delayedCounts", "compareDelayed", "readSchedule", "offerSchedule"];
 
 type Answers = { [Name in StoreQuestion]: (argument: Questions[Name][0]) => Promise<Questions[Name][1]> };
 
@@ -46,6 +46,14 @@ export class StoredEventQueries implements Answers {
 
   compareDelayed(comparison: Questions["compareDelayed"][0]): Promise<string[]> {
     return this.hub.delayed.answer(comparison);
+  }
+
+  readSchedule(handler: string): Promise<Questions["readSchedule"][1]> {
+    return Promise.resolve(this.hub.schedules.read(handler));
+  }
+
+  offerSchedule(copy: Questions["offerSchedule"][0]): Promise<boolean> {
+    return Promise.resolve(this.hub.schedules.offer(copy));
   }
 
   dead(id: string | null): Promise<Questions["dead"][1]> {
@@ -93,6 +101,7 @@ export class StoredEventQueries implements Answers {
     let handlers = await this.hub.store.drop(id);
     if (handlers.length === 0) handlers = await this.hub.delayed.drop(id);
     if (handlers.length === 0) this.hub.tell((core) => handlers = core.drop(id));
+    if (handlers.length > 0) this.hub.schedules.onDropped(id);
     this.hub.reporter.schedule();
     await this.hub.store.flushed();
     return handlers;
@@ -128,7 +137,7 @@ export class StoredEventQueries implements Answers {
         const jobs = letters.flatMap((letter) => this.#jobsOf(letter));
         return jobs.length === 0 ? [] : [{ id, publishedAtMs, payload: payload!, jobs, isRevived: true }];
       });
-      await this.hub.addAll(events);
+      await this.hub.addAll(await this.hub.schedules.revive(events));
       return events.flatMap(({ jobs }) => jobs.map(({ handler }) => handler));
     });
     this.#revived = Promise.allSettled([reviving]);

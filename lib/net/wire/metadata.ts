@@ -37,6 +37,8 @@ export interface EventStamp {
   readonly attempt: number;
   /** Epoch milliseconds. */
   readonly publishedAt: number;
+  /** Epoch milliseconds; only for the run of a schedule. */
+  readonly scheduledAt?: number;
 }
 
 /** What travels beside the arguments of a call. */
@@ -126,26 +128,29 @@ function readHttp(cursor: Cursor): Uint8Array {
   return new Uint8Array(cursor.bytes.subarray(start, cursor.offset));
 }
 
-function writeEvent(writer: GrowableBuffer, { id, attempt, publishedAt }: EventStamp): void {
+function writeEvent(writer: GrowableBuffer, { id, attempt, publishedAt, scheduledAt }: EventStamp): void {
   assert(id.length <= METADATA_TEXT_MAX, `an event's id has at most ${METADATA_TEXT_MAX} characters`);
   writeAscii(writer, "event");
   writer.reserve(1);
-  writer.bytes[writer.length++] = 0x83;
+  writer.bytes[writer.length++] = scheduledAt === undefined ? 0x83 : 0x84;
   writeAscii(writer, "id");
   writeAscii(writer, id);
   writeAscii(writer, "attempt");
   writeUint(writer, attempt);
   writeAscii(writer, "publishedAt");
   writeUint(writer, Math.floor(publishedAt));
+  if (scheduledAt === undefined) return;
+  writeAscii(writer, "scheduledAt");
+  writeUint(writer, Math.floor(scheduledAt));
 }
 
 /** Undefined without an id. */
 function readEvent(cursor: Cursor): EventStamp | undefined {
-  const event = { id: "", attempt: 1, publishedAt: 0 };
+  const event: { -readonly [Key in keyof EventStamp]: EventStamp[Key] } = { id: "", attempt: 1, publishedAt: 0 };
   for (let entries = readMapHead(cursor); entries > 0; entries--) {
     const key = readAscii(cursor);
     if (key === "id") event.id = readAscii(cursor) ?? "";
-    else if (key === "attempt" || key === "publishedAt") event[key] = readUint(cursor);
+    else if (key === "attempt" || key === "publishedAt" || key === "scheduledAt") event[key] = readUint(cursor);
     else skipValue(cursor);
   }
   return event.id === "" ? undefined : event;

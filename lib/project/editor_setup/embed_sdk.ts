@@ -20,7 +20,7 @@ const MODULES = {
     "macro",
     "method",
   ],
-  test: ["mock", "mockEvent", "withContext"],
+  test: ["mock", "mockClock", "mockEvent", "withContext"],
 };
 
 /**

@@ -2,7 +2,7 @@ import { realpathSync } from "node:fs";
 import { basename } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
-import { finishSchema, type Schema } from "../../schema/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
 import { problemLines, type ReadResult } from "../../schema/typescript/mod.ts";
 import { assertRunnable, keyWarnings, readSourceSchema } from "../../service/mod.ts";
 import { PACKAGE_FORMAT, type PackageManifest, PROGRAM_FORMAT, SCHEMA_FILE, TREE_FORMAT } from "./format/manifest.ts";
@@ -10,7 +10,7 @@ import type { StoredPackage } from "./store/package_draft.ts";
 import { packCode, type PackedCode } from "./pack_bundle_or_tree.ts";
 import { recordImports } from "./record_imports.ts";
 import type { ServiceConfig } from "./config/service_config.ts";
-import { withProxyMethods } from "../../service/proxy_protocol/mod.ts";
+import { programEvents, programSchema, withProxyMethods } from "../../service/proxy_protocol/mod.ts";
 import { commandWarnings, needsProgramFormat, ownsDataFolder, programSettings } from "./config/program_settings.ts";
 import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_source_entry.ts";
 import { writePackage } from "./store/write_package.ts";
@@ -113,17 +113,29 @@ function programNotes(file: string, config: ServiceConfig): string[] {
 async function buildFolder({ name, config, folder }: ServiceIdentity): Promise<BuiltPackage> {
   const settings = programSettings(config);
   const code = (await import("./unbundled/mod.ts")).packFolder(realpathSync(folder), config);
-  const schema = withProxyMethods(finishSchema({ name, methods: {}, types: {} }), settings);
+  const schema = programSchema(name, settings);
+  const events = programEvents(settings);
   const stored = store(name, config, schema, code, {
     entry: settings.command?.[0] ?? "",
     defaultClass: false,
     origins: {},
     remoteImports: {},
     imports: {},
+    ...events && { events },
   });
   const warnings = [...code.warnings, ...commandWarnings(config)];
   const { notes } = code;
-  return { ...stored, service: name, species: schema.species, schema, config, warnings, notes, folder };
+  return {
+    ...stored,
+    service: name,
+    species: schema.species,
+    schema,
+    config,
+    warnings,
+    notes,
+    folder,
+    ...events && { events },
+  };
 }
 
 function store(

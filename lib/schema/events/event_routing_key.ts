@@ -1,7 +1,7 @@
 import type { Handling } from "./service_events.ts";
 
 /** The options that decide about an event's key. */
-type Sharding = Pick<Handling, "shardBy" | "only" | "ranges">;
+type Sharding = Pick<Handling, "shardBy" | "only" | "ranges" | "cron">;
 
 /** Whether a handler gets this event: false if `only` leaves it out. */
 export function isForHandler({ shardBy, only }: Sharding, event: unknown): boolean {
@@ -9,7 +9,9 @@ export function isForHandler({ shardBy, only }: Sharding, event: unknown): boole
 }
 
 /** The key of an event for one handler; undefined without `shardBy`. The number 5 and the bigint 5 are one key. */
-export function eventKey({ shardBy, ranges }: Sharding, event: unknown): string | undefined {
+export function eventKey({ cron, shardBy, ranges }: Sharding, event: unknown): string | undefined {
+  // The runs of a schedule share one key, so that they follow each other.
+  if (cron !== undefined) return "cron";
   if (shardBy === undefined) return undefined;
   const value = fieldOf(event, shardBy);
   if (ranges === undefined) return String(value);

@@ -1,5 +1,5 @@
 import { didYouMean, jsonText, parseSizeBytes } from "../../base/mod.ts";
-import { type Handling, type Level, LEVELS, RETRIES } from "./service_events.ts";
+import { CRON_EVENT, type Handling, type Level, LEVELS, RETRIES } from "./service_events.ts";
 
 /** The options of `method(options, fn)`, as users write them. `sdk/cell.d.ts` describes each. */
 export interface WrittenOptions {
@@ -7,6 +7,8 @@ export interface WrittenOptions {
   timeoutMs?: number;
   maxConcurrency?: number;
   on?: string;
+  cron?: string;
+  timeZone?: string;
   shardBy?: string;
   only?: readonly (string | number | bigint)[];
   ranges?: readonly number[];
@@ -44,7 +46,7 @@ interface Rule {
   expected: string;
   example: string;
   /** The option without which this one means nothing. */
-  needs?: "on" | "shardBy";
+  needs?: "on" | "shardBy" | "cron";
   holds(value: unknown): boolean;
 }
 
@@ -52,6 +54,7 @@ const isPositive = (value: unknown): boolean => typeof value === "number" && val
 const isLevel = (value: unknown): boolean => LEVELS.includes(value as Level);
 const isList = (value: unknown): value is unknown[] =>
   Array.isArray(value) && value.length >= 1 && value.length <= LIST_LENGTH_MAX;
+const isText = (value: unknown): boolean => typeof value === "string" && value.length <= 256;
 const MILLISECONDS = "a number of milliseconds greater than 0";
 const LEVEL_WORDS = '"low", "medium", "high" or "critical"';
 
@@ -68,6 +71,8 @@ const RULES: { readonly [Name in keyof Required<WrittenOptions>]: Rule } = {
     example: '"order-placed"',
     holds: (value) => typeof value === "string" && EVENT_NAME.test(value),
   },
+  cron: { expected: "a cron expression", example: '"0 3 * * *"', holds: isText },
+  timeZone: { expected: "the name of a time zone", example: '"Europe/Berlin"', needs: "cron", holds: isText },
   shardBy: {
     expected: "the name of a field",
     example: '"customerId"',
@@ -128,7 +133,8 @@ export function optionExample(option: keyof WrittenOptions): string {
 
 /** Whether an option means something to handlers only. */
 export function isHandlerOption(option: string): boolean {
-  return option === "on" || (Object.hasOwn(RULES, option) && RULES[option as keyof WrittenOptions].needs !== undefined);
+  return option === "on" || option === "cron" ||
+    (Object.hasOwn(RULES, option) && RULES[option as keyof WrittenOptions].needs !== undefined);
 }
 
 /** The options that are unknown or out of their bounds. */
@@ -150,9 +156,15 @@ export function optionProblems(options: object): OptionProblem[] {
 
 /** The options that lack the one they depend on. Only all options of a method together can tell, its decorators included. */
 export function combinationProblems(options: WrittenOptions): OptionProblem[] {
+  const { cron, on = CRON_EVENT, shardBy } = options;
+  if (cron !== undefined && (on !== CRON_EVENT || shardBy !== undefined)) {
+    const message = "a method with cron handles no events, so it has neither on nor shardBy";
+    return [{ option: "cron", message, example: optionExample("cron") }];
+  }
   return (Object.keys(RULES) as (keyof WrittenOptions)[]).flatMap((option) => {
     const { needs } = RULES[option];
     if (options[option] === undefined || needs === undefined || options[needs] !== undefined) return [];
+    if (needs === "on" && cron !== undefined) return [];
     const example = `${optionExample(needs)}, ${optionExample(option)}`;
     return [{ option, message: `${option} means nothing without the option ${needs}`, example }];
   });
@@ -174,7 +186,7 @@ function shown(value: unknown): string {
 
 /** The options of a handler in the manifest's spelling. They must have no `optionProblems`. */
 export function handlingOf(options: WrittenOptions & { on: string }): Handling {
-  const { on, shardBy, only, ranges, expectedMs, timeoutMs, maxConcurrency = Infinity } = options;
+  const { on, cron, timeZone, shardBy, only, ranges, expectedMs, timeoutMs, maxConcurrency = Infinity } = options;
   const { cpu, memory } = options.needs ?? {};
   const needs = {
     ...(cpu !== undefined && { cpu: typeof cpu === "string" ? CORES[cpu] : cpu }),
@@ -182,6 +194,8 @@ export function handlingOf(options: WrittenOptions & { on: string }): Handling {
   };
   return {
     on,
+    ...(cron !== undefined && { cron }),
+    ...(timeZone !== undefined && { timeZone }),
     ...(shardBy !== undefined && { shardBy }),
     ...(only !== undefined && { only: [...new Set(only.map(String))] }),
     ...(ranges !== undefined && { ranges: [...ranges] }),

@@ -5,8 +5,10 @@
  * the options are read from the source (`typescript/`) and stand in the package's manifest. They are no part of a
  * fingerprint: a handler is an ordinary method to its callers.
  */
+export { cronProblem, type CronRule, nextOccurrenceMs } from "./cron.ts";
 export { eventKey, isForHandler, keyRuleOf } from "./event_routing_key.ts";
 export {
+  CRON_EVENT,
   type EventHandler,
   type EventType,
   type Handling,

@@ -14,6 +14,8 @@ import {
 /** The fields of a `Handling` that are spelled like the options. */
 const PLAIN = [
   "on",
+  "cron",
+  "timeZone",
   "shardBy",
   "only",
   "ranges",

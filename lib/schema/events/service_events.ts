@@ -8,10 +8,17 @@ export type Level = (typeof LEVELS)[number];
 /** Retries after the first attempt, for a handler that names no number. */
 export const RETRIES = 5;
 
+/** The event that all scheduled methods handle. Only their schedules publish it, each for its own method. */
+export const CRON_EVENT = "cell.cron";
+
 /** How a method handles an event: its options in one spelling, with defaults filled in. Plain JSON. */
 export interface Handling {
   /** The event's name. */
   on: string;
+  /** The schedule of a handler of `CRON_EVENT`. */
+  cron?: string;
+  /** Absent: UTC. */
+  timeZone?: string;
   /** The field whose value is the event's key; dots lead into nested objects. Absent: events have no key and no order. */
   shardBy?: string;
   /** Only events whose `shardBy` field, as text, is one of these. */

@@ -72,6 +72,20 @@ export interface HandlerStatus {
   dead: number;
 }
 
+/** A method or a program with `cron`. */
+export interface ScheduleStatus {
+  /** SERVICE.METHOD. */
+  handler: string;
+  cron: string;
+  timeZone: string;
+  /** In the past if it is overdue. */
+  nextAt: Date;
+  /** The run that ended last. Its error is null after a success. */
+  last: { id: string; scheduledAt: Date; error: string | null } | null;
+  /** Failed, overdue and lost runs, in words. */
+  problems: string[];
+}
+
 /** The events of the cluster. */
 export interface EventsStatus {
   /** Sorted by event and handler. A handler that is gone is listed while it has waiting events or dead letters. */
@@ -122,6 +136,10 @@ export interface EventsApi {
    * lasts. Yields once, when the reachable nodes know.
    */
   offerEvents(service: string, instance: string, events: string): AsyncGenerator<boolean, void, void>; // @process @unsandboxed
+  /** The schedules of the cluster, sorted by handler. */
+  schedules(): Promise<ScheduleStatus[]>; // @remote @idempotent
+  /** Adds a run of SERVICE.METHOD, or of the only schedule of SERVICE, and returns its id. Throws NOT_FOUND. */
+  runSchedule(handler: string): Promise<string>; // @remote
   eventsStatus(): Promise<EventsStatus>; // @remote @idempotent
   /** The newest 1,000 dead letters of each node that this one manages, oldest first, or the letters of one event. */
   deadLetters(id?: string): Promise<DeadLetter[]>; // @remote @idempotent

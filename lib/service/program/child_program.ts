@@ -19,6 +19,8 @@ export interface ChildOptions {
   readonly workingFolder: string;
   readonly watcher: TreeWatcher;
   readonly tree: ProcessTree;
+  /** Variables beside those of this process. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** The foreign program. It leads a session, so that its process group can get a signal that this process does not get. */
@@ -28,6 +30,7 @@ export class ChildProgram {
   readonly #name: string;
   readonly #process: Bun.Subprocess;
   #wasAsked = false;
+  readonly #onExit = (): void => this.#stopAtExit();
 
   /** Starts it with the variables of this process. Throws FAILED_PRECONDITION if that fails. */
   constructor(private readonly options: ChildOptions) {
@@ -35,7 +38,13 @@ export class ChildProgram {
     this.#name = basename(word);
     const path = findProgram(word, filesFolder);
     // Python holds its output back unless it goes to a terminal.
-    const env = { PYTHONUNBUFFERED: "1", ...process.env, PATH: searchPath(filesFolder), PWD: workingFolder };
+    const env = {
+      PYTHONUNBUFFERED: "1",
+      ...process.env,
+      ...options.env,
+      PATH: searchPath(filesFolder),
+      PWD: workingFolder,
+    };
     try {
       const stdio: ["ignore", "inherit", "inherit"] = ["ignore", "inherit", "inherit"];
       this.#process = Bun.spawn([path, ...args], { cwd: workingFolder, env, stdio, detached: true });
@@ -44,7 +53,11 @@ export class ChildProgram {
     }
     watcher.addGroup(this.#process.pid);
     this.ended = this.#process.exited.then(() => this.#describeEnd());
-    process.prependListener("exit", () => this.#stopAtExit());
+    process.prependListener("exit", this.#onExit);
+  }
+
+  get hasSucceeded(): boolean {
+    return this.#process.exitCode === 0;
   }
 
   /** Its exit code, if it has ended with one that says that it failed. Those above 127 stand for signals. */
@@ -73,6 +86,8 @@ export class ChildProgram {
     const hasEnded = await until(isOver, timeoutMs);
     if (!hasEnded) succeeds(() => process.kill(-pid, "SIGKILL"));
     await until(() => this.options.tree.kill(), KILLED_MS_MAX);
+    this.options.watcher.removeGroup(pid);
+    process.off("exit", this.#onExit);
     return hasEnded;
   }
 

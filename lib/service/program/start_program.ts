@@ -4,10 +4,11 @@ import type { ProcessTree, TreeWatcher } from "../../host/sys/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import { openService } from "../client/mod.ts";
 import { type Exports, SLOW_IMPORT_MS } from "../loader/mod.ts";
-import type { HttpSettings, ProgramSettings } from "../proxy_protocol/mod.ts";
+import { type HttpSettings, programEvents, type ProgramSettings } from "../proxy_protocol/mod.ts";
 import { ChildProgram } from "./child_program.ts";
 import { withPlaceholders } from "./command_line.ts";
 import { lockDataFolder } from "./data_lock.ts";
+import { scheduledProgram } from "./scheduled_program.ts";
 import { awaitHealth, type HealthCheck } from "./health_checks.ts";
 import { HOST, ProgramPort, throwWithoutPort } from "./program_port.ts";
 
@@ -81,8 +82,14 @@ export async function startProgram(
   const port = hasPort ? new ProgramPort(tree, command !== undefined) : undefined;
   if (port !== undefined) Object.assign(process.env, { HOST, PORT: String(port.port) });
   const placeholders = { host: () => HOST, port: () => String(port!.port), data: options.dataFolder };
-  const child = command &&
-    new ChildProgram({ ...options, command: withPlaceholders(command, placeholders), stopSignal, watcher, tree });
+  const childOptions = command &&
+    { ...options, command: withPlaceholders(command, placeholders), stopSignal, watcher, tree };
+  const schedule = programEvents(options.settings)?.handles["run"];
+  if (childOptions && schedule) {
+    const run = scheduledProgram(childOptions, schedule, options.flushOutput);
+    return { handlers: { run }, child: undefined, port: undefined };
+  }
+  const child = childOptions && new ChildProgram(childOptions);
   options.lastChance?.addEventListener("abort", () => child?.askToStop());
   const loaded = entry?.load();
   const exports = loaded && await (entry!.handlersOf ? loaded : untilLoadedOrListening(loaded, port));

@@ -29,3 +29,4 @@ export {
   withProxyMethods,
 } from "./proxy_methods.ts";
 export { type ProgramReport, programReportIn, stopTimeoutMs } from "./program_report.ts";
+export { programEvents, programSchema } from "./program_schema.ts";

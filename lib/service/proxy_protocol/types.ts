@@ -17,6 +17,11 @@ export interface HttpSettings {
 export interface ProgramSettings {
   readonly command?: readonly string[];
   readonly stopSignal: NodeJS.Signals;
+  /** With it, the command runs to its end at these times. */
+  readonly cron?: string;
+  readonly timeZone?: string;
+  readonly runTimeoutMs?: number;
+  readonly retries?: number;
   readonly uses: readonly string[];
   readonly http?: HttpSettings;
   readonly isTcp: boolean;

@@ -4,6 +4,7 @@ import { eventKey, type Handling, type WrittenOptions } from "../../schema/mod.t
 import type { ReadResult } from "../../schema/typescript/mod.ts";
 import { thrownText } from "../errors/mod.ts";
 import type { Exports } from "../loader/mod.ts";
+import { oncePerEvent } from "../server/mod.ts";
 import { methodOptionsOf } from "./method_options.ts";
 
 /** What of a service's types says which export, or which member of the default class, a method is. */
@@ -37,7 +38,7 @@ export function handlersOf(
     if (options?.idempotent) method.idempotent = true;
     if (options?.timeoutMs !== undefined) method.timeoutMs = options.timeoutMs;
     handlers[name] = {
-      fn: fn as Handler["fn"],
+      fn: handling?.cron === undefined ? fn as Handler["fn"] : oncePerEvent(fn as Handler["fn"]),
       ...(self === undefined ? {} : { self }),
       ...(options === undefined ? {} : { options }),
     };
@@ -51,11 +52,13 @@ function servedOptions(
   given: WrittenOptions | undefined,
   handling: Handling | undefined,
 ): HandlerOptions | undefined {
-  if (given?.on !== undefined && given.on !== handling?.on) {
+  for (const option of ["on", "cron"] as const) {
+    const value = given?.[option];
+    if (value === undefined || value === handling?.[option]) continue;
     throw new CellError(
       "INVALID_ARGUMENT",
-      `serving ${what}: it handles ${given.on}, which the source does not show without running it. ` +
-        `Write the options where the method is declared: export const handle = method({ on: "${given.on}" }, fn)`,
+      `serving ${what}: it handles ${value}, which the source does not show without running it. ` +
+        `Write the options where the method is declared: export const handle = method({ ${option}: "${value}" }, fn)`,
     );
   }
   return handling === undefined ? given : { ...handling, ...given, keyOf: (event) => eventKey(handling, event) };

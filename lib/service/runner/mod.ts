@@ -4,6 +4,6 @@
  * (`method_options.ts`).
  */
 export { handlersOf } from "./method_handlers.ts";
-export { addMethodOptions, assertOptions, setMethodOptions } from "./method_options.ts";
+export { addMethodOptions, assertOptions, methodOptionsOf, setMethodOptions } from "./method_options.ts";
 export { readSchema, runFile } from "./run_file.ts";
 export { assertRunnable, serveDefaultExport } from "./script_mode.ts";

@@ -8,7 +8,11 @@ import { markOwnTree, type ProcessTree } from "./process_tree.ts";
  * for the mark is over when it finds no new one. The arguments are the descriptors of pipes to copy.
  */
 const SCRIPT = `trap '' HUP INT TERM
-while read -r kind value; do case $kind in group) groups="$groups $value";; mark) mark=$value;; esac; done
+while read -r kind value; do case $kind in
+  group) groups="$groups $value";;
+  ended) all=$groups; groups=; for group in $all; do [ "$group" = "$value" ] || groups="$groups $group"; done;;
+  mark) mark=$value;;
+esac; done
 for group in $groups; do kill -9 "-$group"; done
 while [ "$mark" ]; do
   before=$killed
@@ -45,6 +49,11 @@ export class TreeWatcher {
   /** The watcher will kill this process group. */
   addGroup(group: number): void {
     this.#order(`group ${group}`);
+  }
+
+  /** A group has ended, so another process may get its number. */
+  removeGroup(group: number): void {
+    this.#order(`ended ${group}`);
   }
 
   /** The watcher will kill all that this process starts from now on. */

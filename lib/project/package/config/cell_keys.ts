@@ -179,6 +179,26 @@ export const CELL_KEYS = {
       doc:
         "The [program](../programs.md) and its arguments. `{host}`, `{port}` and `{data}` are replaced. No shell reads it.",
     }),
+    cron: key(
+      "cell.cron",
+      text('a cron expression in quotes such as "0 3 * * *" or "@daily"', ({ length }) => length <= 256),
+      {
+        unset: "the command keeps running",
+        doc: "The [schedule](../schedules.md#programs) on which the command runs to its end.",
+      },
+    ),
+    timeZone: key("cell.time_zone", text('a time zone in quotes such as "Europe/Berlin"'), {
+      unset: '`"UTC"`',
+      doc: "The time zone of `cron`.",
+    }),
+    runTimeoutMs: key("cell.run_timeout", duration("1s", "7d"), {
+      unset: '`"1h"`',
+      doc: "How long one run of `cron` may take.",
+    }),
+    retries: key("cell.retries", wholeNumber(0, 1000), {
+      unset: "`5`",
+      doc: "How often a failed run of `cron` is tried again.",
+    }),
     stopSignal: key("cell.stop_signal", STOP_SIGNAL, {
       default: "SIGTERM",
       doc: "The signal that asks the program to end.",

@@ -1,5 +1,6 @@
 import { type KeyReader, valuesOrDefaults } from "../../../host/toml/mod.ts";
 import type { ProgramSettings } from "../../../service/proxy_protocol/mod.ts";
+import { cronProblem } from "../../../schema/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import type { WrittenSettings } from "./release_settings.ts";
 
@@ -59,6 +60,7 @@ export function writtenProgramSettings(reader: KeyReader): WrittenSettings {
   if (command !== undefined && reader.read(CELL_KEYS.service).entry !== undefined) {
     throw reader.refused(["cell", "entry"], "a service has a command or an entry, and this one has both");
   }
+  assertSchedule(reader, settings);
   if (http === undefined) return settings;
   if (isTcp) throw reader.errorAt(["cell", "tcp"], "a service has [cell.http] or [cell.tcp], and this one has both");
   if (http.spa && http.static === undefined) {
@@ -78,4 +80,26 @@ export function writtenProgramSettings(reader: KeyReader): WrittenSettings {
     throw reader.refused(["cell", "http", "methods"], `expected a path below ${http.path}, found ${http.methods}`);
   }
   return settings;
+}
+
+function assertSchedule(reader: KeyReader, settings: WrittenSettings): void {
+  const { cron, timeZone, command, http, isTcp } = programSettings({ settings });
+  if (cron === undefined) {
+    const stray = ["time_zone", "run_timeout", "retries"].find((name) => settings[`cell.${name}`] !== undefined);
+    if (stray !== undefined) throw reader.refused(["cell", stray], "it means nothing without cron");
+    return;
+  }
+  if (command === undefined) {
+    throw reader.refused(["cell", "cron"], `it needs a command. In TypeScript, write method({ cron: "${cron}" }, fn)`);
+  }
+  if (http !== undefined || isTcp) {
+    throw reader.refused(
+      ["cell", "cron"],
+      "a scheduled program runs to its end, so it has no [cell.http] or [cell.tcp]",
+    );
+  }
+  const problem = cronProblem({ cron, timeZone });
+  if (problem !== undefined) {
+    throw reader.refused(["cell", problem.option === "cron" ? "cron" : "time_zone"], problem.message);
+  }
 }

@@ -1,8 +1,8 @@
 import { isAbsolute, join } from "node:path";
-import { CellError, COPIES_CONDITION, machineConditions } from "../../../base/mod.ts";
+import { CellError, COPIES_CONDITION, CRON_CONDITION, machineConditions } from "../../../base/mod.ts";
 import { dataSettings } from "../config/data_settings.ts";
 import { programSettings } from "../config/program_settings.ts";
-import { type PackageManifest, PROGRAM_FORMAT } from "./manifest.ts";
+import { hasSchedule, type PackageManifest, PROGRAM_FORMAT } from "./manifest.ts";
 
 /** The variables of a service. */
 type Variables = { readonly [name: string]: string } | undefined;
@@ -12,7 +12,11 @@ type Variables = { readonly [name: string]: string } | undefined;
  * may find a program that the agent does not, so there the start decides.
  */
 export function conditionsOfPackage(manifest: PackageManifest, env?: Variables): string[] {
-  return [...conditionsOfProgram(manifest, env), ...dataSettings(manifest) === undefined ? [] : [COPIES_CONDITION]];
+  return [
+    ...conditionsOfProgram(manifest, env),
+    ...dataSettings(manifest) === undefined ? [] : [COPIES_CONDITION],
+    ...hasSchedule(manifest) ? [CRON_CONDITION] : [],
+  ];
 }
 
 function conditionsOfProgram(manifest: PackageManifest, env: Variables): string[] {

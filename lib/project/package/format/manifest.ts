@@ -21,6 +21,8 @@ export const PROGRAM_FORMAT = 3;
  * would run the service without copies refuses it by this number.
  */
 const DATA_FORMAT = 4;
+/** The same for a package with a schedule. An earlier version would run a scheduled program again and again. */
+const SCHEDULE_FORMAT = 5;
 /** Among the written settings, this entry says that the file has `[cell.data]`, which may be empty. */
 export const DATA_TABLE = "cell.data";
 /** The bundled code. */
@@ -94,8 +96,10 @@ export function manifestText(manifest: PackageManifest): string {
       : { tree: { ...tree, links: sorted(tree.links), native: sorted(tree.native), shown: sorted(tree.shown) } }),
     files: sorted(files),
   };
-  const ofData = manifest.settings?.[DATA_TABLE] !== undefined && { format: DATA_FORMAT, layout: manifest.format };
-  return `${JSON.stringify({ ...ordered, ...ofData }, null, 2)}\n`;
+  const isScheduled = hasSchedule(manifest);
+  const guard = (isScheduled || manifest.settings?.[DATA_TABLE] !== undefined) &&
+    { format: isScheduled ? SCHEDULE_FORMAT : DATA_FORMAT, layout: manifest.format };
+  return `${JSON.stringify({ ...ordered, ...guard }, null, 2)}\n`;
 }
 
 /** Reads a manifest whose hash was checked. Throws FAILED_PRECONDITION for one of another version or of another shape. */
@@ -115,14 +119,21 @@ export function isFileName(name: string): boolean {
   return /^[A-Za-z0-9_][A-Za-z0-9._-]{0,200}$/.test(name);
 }
 
+/** Whether a method or the program of a package has `cron`. */
+export function hasSchedule({ events }: PackageManifest): boolean {
+  return Object.values(events?.handles ?? {}).some(({ cron }) => cron !== undefined);
+}
+
 function checked(value: unknown, path: string): PackageManifest {
   const fields = record(value, "manifest");
-  const format = fields["format"] === DATA_FORMAT ? fields["layout"] : fields["format"];
+  const format = fields["format"] === DATA_FORMAT || fields["format"] === SCHEDULE_FORMAT
+    ? fields["layout"]
+    : fields["format"];
   if (format !== PACKAGE_FORMAT && format !== TREE_FORMAT && format !== PROGRAM_FORMAT) {
     throw new CellError(
       "FAILED_PRECONDITION",
       `reading ${path}: its format is ${JSON.stringify(format)}, and this version of cell reads ` +
-        `${PACKAGE_FORMAT} to ${DATA_FORMAT}. Use the cell that built it, or deploy it again.`,
+        `${PACKAGE_FORMAT} to ${SCHEDULE_FORMAT}. Use the cell that built it, or deploy it again.`,
     );
   }
   const isTree = format === TREE_FORMAT || (format === PROGRAM_FORMAT && fields["tree"] !== undefined);

@@ -97,7 +97,7 @@ test("a package that is not there is NOT_FOUND, and a name that is no hash leads
 });
 
 test.each<[string, (manifest: Record<string, unknown>) => void, string]>([
-  ["of a newer format", (manifest) => manifest["format"] = 5, "its format is 5, and this version of cell reads 1"],
+  ["of a newer format", (manifest) => manifest["format"] = 99, "its format is 99, and this version of cell reads 1"],
   ["without a format", (manifest) => delete manifest["format"], "its format is undefined"],
   [
     "with a way out",

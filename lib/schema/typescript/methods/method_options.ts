@@ -61,7 +61,8 @@ export function methodOptions(context: ReadContext, method: MethodSource): ReadO
     }
   }
   const computed = [...fields].filter(([, { value }]) => value === NOT_CONSTANT).map(([name]) => name);
-  const unreadable = computed.filter(isHandlerOption);
+  // Other nodes tell by its timeout when a scheduled run is over.
+  const unreadable = computed.filter((name) => isHandlerOption(name) || (name === "timeoutMs" && fields.has("cron")));
   for (const name of unreadable) {
     const example = optionExample(name as keyof WrittenOptions);
     const hint = name === "on" ? `${CONSTANTS_HINT}: the event's name, not the result of event()` : CONSTANTS_HINT;

@@ -1,5 +1,7 @@
 import type ts from "typescript";
 import {
+  CRON_EVENT,
+  cronProblem,
   EVENT_NAME,
   EVENT_NAME_RULE,
   type EventType,
@@ -59,10 +61,15 @@ export function readEvents(context: ReadContext, methods: readonly OptionedMetho
   // Types with problems cannot be looked into.
   const isReadable = context.problems.size === 0;
   for (const { source, options: { values, nodes } } of methods) {
-    const { on } = values;
+    const { cron, on = cron === undefined ? undefined : CRON_EVENT } = values;
     const method = draft.methods[source.name];
     if (on === undefined || method === undefined || !canHandle(context, source, method) || !isReadable) continue;
-    const problem = shardingProblem(values, takenBy(method, draft.types));
+    if (cron !== undefined && method.params.length > 0) {
+      context.problems.add(source.place, "a method with cron has no parameter; context().event tells the time", "");
+    }
+    const problem = cron === undefined
+      ? shardingProblem(values, takenBy(method, draft.types))
+      : cronProblem({ ...values, cron });
     if (problem !== undefined) reportOption(context, source, nodes, problem);
     found.handles[source.name] = handlingOf({ ...values, on });
     const placeOfOption = (name: string) => placeOf(ownNode(context, nodes.get(name)) ?? source.place.node);
@@ -119,7 +126,10 @@ function warnOfLooseHandlers(
   for (const [call, name] of calls) {
     const [options] = call.arguments;
     if (used.has(call) || options === undefined || call.getSourceFile() !== context.source.entry) continue;
-    if (name !== "EventHandler" && !(name === "method" && constantFields(context, options)?.has("on"))) continue;
+    if (
+      name !== "EventHandler" &&
+      !(name === "method" && ["on", "cron"].some((option) => constantFields(context, options)?.has(option)))
+    ) continue;
     const place: Place = { path: "", node: call.expression, depth: 0 };
     if (context.compiler.isDecorator(call.parent) && !context.compiler.canHaveDecorators(call.parent.parent)) {
       const message = "TypeScript has decorators only in classes; give a function its options with method";

@@ -1,0 +1,42 @@
+import { nextOccurrenceMs, type ServiceEvents } from "../../lib/schema/mod.ts";
+import type { ScheduleStatus } from "../../lib/service/agent_api/mod.ts";
+import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { askEvents } from "./agent_query.ts";
+import { timeText } from "./delayed.ts";
+
+/** `cell events run` */
+export function runCommand(): AnyCommand {
+  return createSubcommand("run", "run a schedule now", {
+    description:
+      "Add a run of a scheduled method or program, and print its id. It starts when no other run is going on.",
+    examples: [["cell events run shop.report", "a method"], ["cell events run cleanup", "a service with one schedule"]],
+  })
+    .argument("<handler>", "SERVICE.METHOD, or SERVICE")
+    .option("--json", "print { id }")
+    .action(async (handler, _, run) => {
+      const id = await askEvents(`running ${handler}`, (agent) => agent.runSchedule(handler));
+      await (run.optsWithGlobals().json ? printJson({ id }) : printLines([id]));
+    });
+}
+
+/** The line of `cell events` for a schedule. */
+export function scheduleLine({ handler, cron, timeZone, last, nextAt }: ScheduleStatus): string {
+  const result = last === null
+    ? "-"
+    : `${last.error === null ? "ok" : "failed"} ${timeText(last.scheduledAt, timeZone)}`;
+  return `${handler}  cron "${cron}"  last ${result}  next ${timeText(nextAt, timeZone)}`;
+}
+
+/** Says when each schedule of a release runs next. */
+export function sayNextRuns(service: string, events: ServiceEvents | undefined): void {
+  for (const [method, { cron, timeZone }] of Object.entries(events?.handles ?? {})) {
+    if (cron === undefined) continue;
+    say(
+      `${service}.${method} runs next at ${
+        timeText(new Date(nextOccurrenceMs({ cron, timeZone }, Date.now())), timeZone)
+      }`,
+    );
+  }
+}

@@ -1,0 +1,141 @@
+import { MINUTE, SECOND } from "../../base/mod.ts";
+import { isBeforeAll, nextUncoveredMs, takeDue, withSpan } from "./covered_spans.ts";
+import {
+  occurrenceId,
+  type OpenRun,
+  type RunResult,
+  type Schedule,
+  type ScheduleRecord,
+  withRun,
+} from "./schedule_record.ts";
+
+/** An attempt starts within this time after its node began to write the record, or not at all. */
+export const ADMIT_MS_MAX = 8 * SECOND;
+/** A run is lost this long after its timeout. The rest is for a program's end after its `stop_signal`. */
+const LOST_MS = ADMIT_MS_MAX + 7 * SECOND;
+/** A run may have outlived the agent before this one. It stays with this node until its instance takes events again. */
+const INHERITED_MS = 10 * SECOND;
+/** A clock before this time has not been set. */
+const PLAUSIBLE_MS = Date.UTC(2025, 0);
+
+/** The clocks and the cluster, as one node sees them. */
+export interface ScheduleView {
+  readonly wallMs: number;
+  readonly steadyMs: number;
+  /** The live nodes that have the service. */
+  readonly hosts: readonly string[];
+  /** False for a node that has left or was removed. */
+  isMember(node: string): boolean;
+}
+
+/** The time that this node's clock and most of all clocks have reached. So one fast clock starts nothing early. */
+export function agreedWallMs(ownMs: number, othersMs: readonly number[]): number {
+  const sorted = [ownMs, ...othersMs.filter((ms) => ms >= PLAUSIBLE_MS)].sort((a, b) => a - b);
+  return Math.min(ownMs, sorted[(sorted.length - 1) >> 1]!);
+}
+
+/** One schedule on one node. The driver reads the record, and swaps it for the one that `review` or `admit` returns. */
+export class ScheduleCore {
+  /** The id of the run whose handler this node is calling. The driver sets it. */
+  running: string | undefined;
+  /** Since when this node has seen the current attempt of another, by the steady clock. */
+  #watched = { attempt: "", sinceMs: 0 };
+
+  constructor(private readonly self: string, private readonly startedMs: number) {}
+
+  /**
+   * The record as it should be now; undefined while this node cannot begin one. `results` are the ends of runs on this node. They
+   * have to stay on its disk until a record with them is written.
+   */
+  review(
+    before: ScheduleRecord | undefined,
+    schedule: Schedule,
+    results: readonly RunResult[],
+    view: ScheduleView,
+  ): ScheduleRecord | undefined {
+    const settled = before && this.#settle(before, schedule, results, view);
+    if (view.wallMs < PLAUSIBLE_MS || !view.hosts.includes(this.self)) return settled;
+    const record = withRule(settled, schedule, view.wallMs);
+    const due = record.runs.every(({ isLost }) => isLost) && takeDue(record.covered, schedule.next, view.wallMs);
+    if (!due) return record;
+    const run = { id: occurrenceId(schedule.handler, due.atMs), atMs: due.atMs, publisher: this.self };
+    return withRun({ ...record, covered: due.spans }, run);
+  }
+
+  /** The record that lets this node start an attempt. "wait": another runs. "needless": the event is to be deleted. */
+  admit(record: ScheduleRecord, id: string, results: readonly RunResult[]): ScheduleRecord | "wait" | "needless" {
+    const run = record.runs.find((one) => one.id === id);
+    if (run === undefined || run.isLost || results.some((one) => one.id === id)) return "needless";
+    const isBusy = record.runs.some((one) =>
+      one.runner !== null && !one.isLost && (one !== run || one.runner !== this.self)
+    );
+    if (isBusy || this.running !== undefined) return "wait";
+    const started = { ...run, runner: this.self, attempts: run.attempts + 1 };
+    return { ...record, runs: record.runs.map((one) => one === run ? started : one) };
+  }
+
+  /** The runs for which this node has to have an event. */
+  toPublish({ runs }: ScheduleRecord): OpenRun[] {
+    return runs.filter(({ publisher, runner }) => publisher === this.self && runner === null);
+  }
+
+  /** When the record needs the next review, by the wall clock: 0 while a run is open. A change of it or of the members needs one too. */
+  reviewAtMs(record: ScheduleRecord | undefined, schedule: Schedule, { hosts, wallMs }: ScheduleView): number {
+    const isHost = hosts.includes(this.self);
+    if (record?.runs.some(({ runner, isLost }) => runner === this.self || (isHost && !isLost))) return 0;
+    if (!isHost) return Infinity;
+    if (wallMs < PLAUSIBLE_MS || record?.rule !== schedule.rule || isBeforeAll(record.covered, wallMs)) {
+      return PLAUSIBLE_MS;
+    }
+    return nextUncoveredMs(record.covered, schedule.next, wallMs);
+  }
+
+  #settle(
+    record: ScheduleRecord,
+    { timeoutMs }: Schedule,
+    results: readonly RunResult[],
+    view: ScheduleView,
+  ): ScheduleRecord {
+    let { last } = record;
+    const runs = record.runs.flatMap((run) => {
+      const result = results.find(({ id }) => id === run.id);
+      if (result !== undefined && (result.error === null || run.runner === null)) {
+        last = result;
+        return [];
+      }
+      const adopts = !view.hosts.includes(run.publisher) && view.hosts.includes(this.self);
+      return [{
+        ...this.#followRunner(run, timeoutMs, view),
+        publisher: adopts && !run.isLost ? this.self : run.publisher,
+      }];
+    });
+    return { ...record, runs, last };
+  }
+
+  #followRunner(run: OpenRun, timeoutMs: number, { steadyMs, isMember }: ScheduleView): OpenRun {
+    const freed = { ...run, runner: null, isLost: false };
+    if (run.runner === null) return run;
+    if (run.runner === this.self) {
+      return this.running === run.id || steadyMs - this.startedMs < INHERITED_MS ? run : freed;
+    }
+    if (run.isLost) return isMember(run.runner) ? run : freed;
+    const attempt = `${run.id} ${run.attempts}`;
+    if (this.#watched.attempt !== attempt) this.#watched = { attempt, sinceMs: steadyMs };
+    return { ...run, isLost: steadyMs - this.#watched.sinceMs > timeoutMs + LOST_MS };
+  }
+}
+
+/** Begins a record, or follows a changed rule. Times before the deploy have missed nothing. */
+function withRule(record: ScheduleRecord | undefined, { rule, sinceMs }: Schedule, wallMs: number): ScheduleRecord {
+  if (record?.rule === rule && !isBeforeAll(record.covered, wallMs)) return record;
+  // A rollback brings a release with an old `sinceMs`.
+  const isTrusted = record === undefined && sinceMs >= PLAUSIBLE_MS;
+  const startMs = Math.min(wallMs, isTrusted ? sinceMs : Math.max(sinceMs, wallMs - MINUTE));
+  return {
+    runs: [],
+    last: null,
+    ...record,
+    rule,
+    covered: withSpan(record?.covered ?? [], { fromMs: startMs, toMs: startMs }),
+  };
+}

@@ -1,0 +1,65 @@
+import { CellError, hashText } from "../../base/mod.ts";
+import type { Occurrences, Span } from "./covered_spans.ts";
+
+/** A schedule has at most this many runs that are not over. Only commands and lost nodes make more than one. */
+export const OPEN_RUNS_MAX = 1000;
+
+/** A scheduled method, as its newest release declares it. */
+export interface Schedule {
+  /** The id of its handler. */
+  readonly handler: string;
+  /** The expression and the zone. */
+  readonly rule: string;
+  readonly next: Occurrences;
+  /** When that release was deployed. */
+  readonly sinceMs: number;
+  /** The longest time of one attempt. */
+  readonly timeoutMs: number;
+}
+
+/** A run that has neither succeeded nor been given up. */
+export interface OpenRun {
+  readonly id: string;
+  readonly atMs: number;
+  /** The node that keeps an event for it. */
+  readonly publisher: string;
+  /** The node that may be running it. No other node starts it. */
+  readonly runner: string | null;
+  readonly attempts: number;
+  /** The runner has been silent for longer than an attempt lasts. */
+  readonly isLost: boolean;
+}
+
+/** The end of a run. */
+export interface RunResult {
+  readonly id: string;
+  readonly atMs: number;
+  /** Null after a success. */
+  readonly error: string | null;
+}
+
+/** The state of one schedule in the whole cluster. */
+export interface ScheduleRecord {
+  readonly rule: string;
+  readonly covered: readonly Span[];
+  /** Oldest first. */
+  readonly runs: readonly OpenRun[];
+  readonly last: RunResult | null;
+}
+
+/** The id of an occurrence, the same on every node: `cron-20270301T0300-1x2y3z`. */
+export function occurrenceId(handler: string, atMs: number): string {
+  const minute = new Date(atMs).toISOString().slice(0, 16).replace(/[-:]/g, "");
+  return `cron-${minute}-${(hashText(handler) >>> 0).toString(36)}`;
+}
+
+/** The record with one more open run. Throws RESOURCE_EXHAUSTED. */
+export function withRun(record: ScheduleRecord, run: Pick<OpenRun, "id" | "atMs" | "publisher">): ScheduleRecord {
+  if (record.runs.some(({ id }) => id === run.id)) return record;
+  if (record.runs.length >= OPEN_RUNS_MAX) {
+    throw new CellError("RESOURCE_EXHAUSTED", `${OPEN_RUNS_MAX} runs of this schedule wait already`, {
+      retryable: true,
+    });
+  }
+  return { ...record, runs: [...record.runs, { ...run, runner: null, attempts: 0, isLost: false }] };
+}

@@ -1,0 +1,212 @@
+import { CellError, didYouMean, toCellError } from "../../base/mod.ts";
+import { DEFAULT_TIMEOUT_MS } from "../../rpc/mod.ts";
+import { CRON_EVENT, cronProblem, eventKey, keyRuleOf, nextOccurrenceMs } from "../../schema/mod.ts";
+import type { ScheduleStatus } from "../../service/agent_api/mod.ts";
+import { newEventId } from "../../service/mod.ts";
+import {
+  type Delivery,
+  ERROR_LENGTH_MAX,
+  handlerParts,
+  type KnownHandler,
+  LOCAL,
+  type NewEvent,
+  type Outcome,
+} from "../core/mod.ts";
+import type { EventCluster, HandlerSyncer, Questions, RecordCopy } from "../peers/mod.ts";
+import type { OpenRun, Schedule, ScheduleView } from "../schedule_core/mod.ts";
+import type { EventStore } from "../storage/mod.ts";
+import { ScheduleDriver } from "./schedule_driver.ts";
+import { ScheduleFile } from "./schedule_file.ts";
+import { scheduleStatus } from "./schedule_status.ts";
+import { SharedRecords } from "./shared_records.ts";
+
+/** MessagePack's nil: a run has no value. */
+const NO_VALUE = Uint8Array.of(0xc0);
+
+/** The dependencies of `Scheduler`. */
+export interface SchedulerPorts {
+  /** This node's id. */
+  readonly self: string;
+  /** Of the `ScheduleFile`. */
+  readonly path: string;
+  readonly cluster: EventCluster;
+  readonly syncer: HandlerSyncer;
+  readonly store: EventStore;
+  /** Whether this node still has to deliver an event. */
+  has(id: string): boolean;
+  add(event: NewEvent): Promise<void>;
+  log(line: string): void;
+}
+
+/** The schedules of the cluster, on this node. It has no timer and makes no request while there is none. */
+export class Scheduler {
+  readonly #startedMs = performance.now();
+  readonly #file: ScheduleFile;
+  readonly #records: SharedRecords;
+  /** By handler. */
+  readonly #drivers = new Map<string, ScheduleDriver>();
+  /** The registry and the members that the drivers know. */
+  #stamp = "";
+
+  constructor(private readonly ports: SchedulerPorts) {
+    this.#file = new ScheduleFile(ports.path, ports.log);
+    this.#records = new SharedRecords(ports.self, ports.cluster, ports.syncer.registry, this.#file);
+  }
+
+  /** The handlers or the members may have changed. */
+  refresh(): void {
+    const { registry, link } = this.ports.syncer;
+    const handlers = registry.handlersOf(CRON_EVENT);
+    if (handlers.length + this.#drivers.size === 0) return;
+    const stamp = `${registry.revision} ${link?.memberIds().size} ${link?.liveMembers().map(({ id }) => id)}`;
+    if (stamp === this.#stamp) return;
+    this.#stamp = stamp;
+    const schedules = handlers.flatMap((handler) => scheduleOf(handler) ?? []);
+    for (const [id, driver] of this.#drivers) {
+      if (schedules.some(({ handler }) => handler === id)) continue;
+      driver.close();
+      this.#drivers.delete(id);
+    }
+    for (const schedule of schedules) this.#follow(schedule);
+    if (schedules.length === 0) this.#records.close();
+  }
+
+  close(): void {
+    for (const driver of this.#drivers.values()) driver.close();
+    this.#records.close();
+  }
+
+  /** Runs `call`: for the event of a schedule only if its record allows that. */
+  deliver(delivery: Delivery, call: () => Promise<Outcome>): Promise<Outcome> {
+    return this.#drivers.get(delivery.handler)?.deliver(delivery, call) ?? call();
+  }
+
+  /** Opens the runs of retried dead letters again, and stores their events. Returns the events that belong to no schedule. */
+  async revive(events: readonly NewEvent[]): Promise<NewEvent[]> {
+    const others: NewEvent[] = [];
+    for (const event of events) {
+      const driver = this.#drivers.get(event.jobs[0]!.handler);
+      if (driver === undefined) others.push(event);
+      else await driver.open(event.id, event.publishedAtMs, () => this.ports.add(event));
+    }
+    return others;
+  }
+
+  /** Ends the run of an event that was dropped, which would otherwise be published again. */
+  onDropped(id: string): void {
+    for (const driver of this.#drivers.values()) {
+      const run = driver.record?.runs.find((one) => one.id === id);
+      if (run === undefined) continue;
+      this.#file.addResult({ id, atMs: run.atMs, error: "it was dropped" });
+      driver.reviewSoon();
+    }
+  }
+
+  /** See `EventsApi.runSchedule`. */
+  async runNow(name: string): Promise<string> {
+    const names = [...this.#drivers.keys()].map((id) => handlerParts(id).handler);
+    const meant = names.filter((one) => one === name || one.startsWith(`${name}.`));
+    if (meant.length > 1) {
+      throw new CellError("INVALID_ARGUMENT", `${name} has several schedules: name one of ${meant.join(", ")}`);
+    }
+    const driver = [...this.#drivers.values()][names.indexOf(meant[0] ?? "")];
+    if (driver === undefined) {
+      const advice = didYouMean(name, names) || " cell events lists them.";
+      throw new CellError("NOT_FOUND", `there is no schedule ${name.slice(0, 200)}.${advice}`);
+    }
+    const run = { id: newEventId(), atMs: Date.now() };
+    await driver.open(run.id, run.atMs, async () => void await this.#publish(driver.schedule.handler, run));
+    return run.id;
+  }
+
+  /** From fresh records, or from this node's copies where those cannot be read. */
+  async statuses(): Promise<ScheduleStatus[]> {
+    const errors = new Map<string, string>();
+    await Promise.all(
+      [...this.#drivers.keys()].map((id) =>
+        this.#records.read(id).catch((error) => errors.set(id, toCellError(error).message))
+      ),
+    );
+    return this.#handlers().map((handler) => {
+      const status = this.#statusOf(handler);
+      if (errors.has(handler.id)) {
+        status.problems.push(`the schedule of ${status.handler} has to wait: ${errors.get(handler.id)}`);
+      }
+      return status;
+    });
+  }
+
+  /** The failed and overdue schedules of this node's services, each as "SERVICE: what". */
+  problems(): string[] {
+    return this.#handlers().filter(({ nodes }) => nodes.includes(LOCAL))
+      .flatMap((handler) => this.#statusOf(handler).problems.map((problem) => `${handler.service}: ${problem}`));
+  }
+
+  /** Answers another node. */
+  read(handler: string): Questions["readSchedule"][1] {
+    return { copy: this.#file.copyOf(handler) ?? null, wallMs: Date.now() };
+  }
+
+  /** Takes a record that another node has written. False if this node has one that is as new. */
+  offer(copy: RecordCopy): boolean {
+    if (this.ports.syncer.registry.handler(copy.handler)?.nodes.includes(LOCAL)) {
+      this.#drivers.get(copy.handler)?.reviewSoon();
+    }
+    return this.#file.offer(copy);
+  }
+
+  #handlers(): KnownHandler[] {
+    return this.ports.syncer.registry.handlersOf(CRON_EVENT).filter(({ id }) => this.#drivers.has(id));
+  }
+
+  #statusOf(handler: KnownHandler): ScheduleStatus {
+    const nameOf = (node: string): string => this.ports.syncer.link?.nameOf(node) ?? node;
+    return scheduleStatus(handler, this.#drivers.get(handler.id)!, nameOf, Date.now());
+  }
+
+  #follow(schedule: Schedule): void {
+    const { handler } = schedule;
+    const driver = this.#drivers.get(handler) ?? new ScheduleDriver(schedule, this.#startedMs, {
+      ...{ self: this.ports.self, records: this.#records, file: this.#file, log: this.ports.log },
+      view: () => this.#viewOf(handler),
+      publish: (run) => this.#publish(handler, run),
+    });
+    this.#drivers.set(handler, driver);
+    driver.schedule = schedule;
+    driver.reviewSoon();
+  }
+
+  #viewOf(handler: string): ScheduleView {
+    const { self, cluster, syncer: { registry, link } } = this.ports;
+    const live = new Set(link?.liveMembers().map(({ id }) => id));
+    return {
+      wallMs: Date.now(),
+      steadyMs: performance.now(),
+      hosts: (registry.handler(handler)?.nodes ?? []).flatMap((node) =>
+        node === LOCAL ? self : live.has(node) ? node : []
+      ),
+      isMember: (node) => link?.memberIds().has(node) ?? cluster.link() === "away",
+    };
+  }
+
+  async #publish(handler: string, { id, atMs }: Pick<OpenRun, "id" | "atMs">): Promise<string | undefined> {
+    const { store, syncer, has, add } = this.ports;
+    const options = syncer.registry.handler(handler)?.options;
+    if (options === undefined || has(id)) return undefined;
+    const [letter] = await store.dead(id);
+    if (letter !== undefined) return `${letter.code}: ${letter.message}`.slice(0, ERROR_LENGTH_MAX).toWellFormed();
+    const jobs = [{ handler, key: eventKey(options, null)!, keyRule: keyRuleOf(options) }];
+    await add({ id, publishedAtMs: atMs, payload: NO_VALUE, jobs, isRevived: false });
+    return undefined;
+  }
+}
+
+/** Undefined for a rule of a later version, which its own nodes follow. */
+function scheduleOf(
+  { id, sinceMs, variants, options: { cron = "", timeZone = "UTC" } }: KnownHandler,
+): Schedule | undefined {
+  if (cronProblem({ cron, timeZone }) !== undefined) return undefined;
+  const timeoutMs = Math.max(...variants.map(({ options }) => options.timeoutMs ?? DEFAULT_TIMEOUT_MS));
+  const next = (afterMs: number): number => nextOccurrenceMs({ cron, timeZone }, afterMs);
+  return { handler: id, rule: `${cron} ${timeZone}`, next, sinceMs, timeoutMs };
+}

@@ -1,0 +1,152 @@
+import { CellError, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
+import type { StoreClient } from "../../store/client/mod.ts";
+import { handlerParts, type HandlerRegistry } from "../core/mod.ts";
+import { askPeer, type EventCluster, type Questions, RECORD_COPY, type RecordCopy } from "../peers/mod.ts";
+import { agreedWallMs, type ScheduleRecord } from "../schedule_core/mod.ts";
+import type { ScheduleFile } from "./schedule_file.ts";
+
+const REQUEST_MS_MAX = 4 * SECOND;
+/** A record is copied to the nodes of its service, and to this many live members with the lowest ids. */
+const WITNESSES = 5;
+/** Without a store, an agent that starts waits this long for absent members, whose copies may be newer. */
+const ARRIVAL_MS = 20 * SECOND;
+/** A store counts as removed when all members have been there for this long, and none has it. */
+const REMOVED_MS = 1 * MINUTE;
+
+/** A record as it was read. */
+export interface Reading {
+  readonly record: ScheduleRecord | undefined;
+  /** False if another node has changed the record since. After an error it may have been written. */
+  swap(record: ScheduleRecord): Promise<boolean>;
+}
+
+/**
+ * Reads and swaps the records of schedules. With a Raft store they are its keys. Without one, the newest copy of the nodes that
+ * answer counts, and the node with the lowest id decides between two writers. Each side of a partition then has its own record.
+ */
+export class SharedRecords {
+  readonly #startedMs = performance.now();
+  #connecting: Promise<{ client: StoreClient; prefix: string }> | undefined;
+  #storelessSinceMs: number | undefined;
+
+  constructor(
+    private readonly self: string,
+    private readonly cluster: EventCluster,
+    private readonly registry: HandlerRegistry,
+    private readonly file: ScheduleFile,
+  ) {}
+
+  /** Throws while the cluster has a store that does not answer. */
+  async read(handler: string): Promise<Reading> {
+    try {
+      const reading = await this.#readStore(handler);
+      this.#storelessSinceMs = undefined;
+      return reading;
+    } catch (error) {
+      this.close();
+      if (toCellError(error).code !== "NOT_FOUND") throw error;
+    }
+    return await this.#readCopies(handler);
+  }
+
+  /** See `agreedWallMs`. */
+  async agreedWallMs(handler: string): Promise<number> {
+    const others = await this.#askPeers(handler);
+    return agreedWallMs(Date.now(), others.map(({ wallMs }) => wallMs));
+  }
+
+  close(): void {
+    // A failure to connect has gone to the reader.
+    void this.#connecting?.then(({ client }) => client.close(), () => {});
+    this.#connecting = undefined;
+  }
+
+  async #readStore(handler: string): Promise<Reading> {
+    const { client, prefix } = await (this.#connecting ??= connect());
+    // Below the keys of the leases, so that one rule of the store admits both.
+    const key = prefix + handlerParts(handler).handler.replace(".", "/schedules/");
+    const item = await client.ask("read", { key }, REQUEST_MS_MAX);
+    const stored = item === null ? await this.#newestCopy(handler) : parseCopy(key, item.value);
+    const own = this.file.copyOf(handler);
+    // A store that was restored from a snapshot is behind the copies.
+    const copy = own?.isInStore && own.version > (stored?.version ?? 0) ? own : stored;
+    if (copy !== undefined) this.file.put({ ...copy, isInStore: true });
+    const swap = async (record: ScheduleRecord): Promise<boolean> => {
+      const next = { handler, version: (copy?.version ?? 0) + 1, isInStore: true, record };
+      const { succeeded } = await client.ask("txn", {
+        if: [{ key, mod_revision: item?.mod_revision ?? 0 }],
+        then: [{ op: "write", key, value: JSON.stringify(next) }],
+      }, REQUEST_MS_MAX);
+      if (succeeded) this.#spread([this.self, ...this.#peersOf(handler)], next);
+      return succeeded;
+    };
+    return { record: copy?.record, swap };
+  }
+
+  async #readCopies(handler: string): Promise<Reading> {
+    const link = this.cluster.link();
+    const isWhole = link === "alone" || (link !== "away" && link.liveMembers().length + 1 >= link.memberIds().size);
+    const nowMs = performance.now();
+    this.#storelessSinceMs = isWhole ? this.#storelessSinceMs ?? nowMs : undefined;
+    if (!isWhole && nowMs - this.#startedMs < ARRIVAL_MS) {
+      throw new CellError("UNAVAILABLE", "this node has just started, and waits for the other members");
+    }
+    const copy = await this.#newestCopy(handler);
+    if (copy?.isInStore && nowMs - (this.#storelessSinceMs ?? nowMs) < REMOVED_MS) {
+      throw new CellError("UNAVAILABLE", "the Raft store does not answer");
+    }
+    if (copy !== undefined) this.file.offer(copy);
+    const swap = async (record: ScheduleRecord): Promise<boolean> => {
+      const next = { handler, version: (copy?.version ?? 0) + 1, isInStore: false, record };
+      const nodes = [this.self, ...this.#peersOf(handler)].sort();
+      let isTaken: boolean | undefined;
+      while (isTaken === undefined) isTaken = await this.#offer(nodes.shift()!, next);
+      if (isTaken) this.#spread(nodes, next);
+      return isTaken;
+    };
+    return { record: copy?.record, swap };
+  }
+
+  async #newestCopy(handler: string): Promise<RecordCopy | undefined> {
+    const theirs = (await this.#askPeers(handler)).map(({ copy }) => copy);
+    return [this.file.copyOf(handler), ...theirs].flatMap((copy) => copy?.handler === handler ? copy : [])
+      .sort((a, b) => b.version - a.version)[0];
+  }
+
+  async #askPeers(handler: string): Promise<Questions["readSchedule"][1][]> {
+    const link = this.cluster.link();
+    if (typeof link === "string") return [];
+    const asking = this.#peersOf(handler).map((node) => askPeer(link, node, "readSchedule", handler, REQUEST_MS_MAX));
+    return (await Promise.all(asking)).filter((answer) => answer !== undefined);
+  }
+
+  #spread(nodes: readonly string[], copy: RecordCopy): void {
+    for (const node of nodes) void this.#offer(node, copy);
+  }
+
+  /** Undefined if the node does not answer. */
+  async #offer(node: string, copy: RecordCopy): Promise<boolean | undefined> {
+    if (node === this.self) return this.file.offer(copy);
+    const link = this.cluster.link();
+    return typeof link === "string" ? undefined : await askPeer(link, node, "offerSchedule", copy, REQUEST_MS_MAX);
+  }
+
+  #peersOf(handler: string): string[] {
+    const link = this.cluster.link();
+    const live = typeof link === "string" ? [] : link.liveMembers().map(({ id }) => id).sort();
+    return live.filter((node, index) => index < WITNESSES || this.registry.handler(handler)?.nodes.includes(node));
+  }
+}
+
+async function connect(): Promise<{ client: StoreClient; prefix: string }> {
+  const { connectStore, KEY_PREFIX } = await import("../../cluster/fleet/exactly_one/mod.ts");
+  return { client: await connectStore(), prefix: KEY_PREFIX };
+}
+
+function parseCopy(key: string, value: unknown): RecordCopy {
+  try {
+    return RECORD_COPY.decode(RECORD_COPY.encode(JSON.parse(String(value))));
+  } catch (cause) {
+    throw new CellError("DATA_LOSS", `the store's key ${key} was overwritten. Delete it`, { cause });
+  }
+}

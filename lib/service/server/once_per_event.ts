@@ -1,0 +1,16 @@
+import { currentCall, type Handler } from "../../rpc/mod.ts";
+
+/**
+ * Wraps a scheduled method, so that it ignores the event that it has just finished. A run outlives a restart of the agent, and
+ * the next agent delivers its event again.
+ */
+export function oncePerEvent(fn: Handler["fn"]): Handler["fn"] {
+  let finishedId: string | undefined;
+  return async function (this: unknown): Promise<unknown> {
+    const id = currentCall()?.event?.id;
+    if (id !== undefined && id === finishedId) return undefined;
+    const result: unknown = await fn.call(this);
+    finishedId = id ?? finishedId;
+    return result;
+  };
+}
