@@ -16,7 +16,7 @@ exec scripts/deno.sh check \
   lib/cluster/gossip/membership/mod.ts \
   lib/cluster/gossip/catalog/mod.ts \
   lib/cluster/fleet/core/mod.ts \
-  lib/events/core/mod.ts \
+  lib/events/core/mod.ts lib/events/schedule_core/mod.ts \
   lib/dht/core/mod.ts \
   lib/agent/core/mod.ts \
   lib/agent/autoscaler/core/mod.ts

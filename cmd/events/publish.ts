@@ -25,9 +25,8 @@ export function command(): AnyCommand {
     description: "Publish an event. Prints its id and how many handlers get it, once it is on disk.",
     examples: [
       ["cell publish yield-found protocol=aave amountUsd:=5", "fields, as for cell call"],
-      [`cell publish yield-found '{"protocol":"aave","amountUsd":5}'`, "the same as JSON"],
+      [`cell publish reminder '{"user":"ada"}' --after 10m`, "JSON, delivered in ten minutes"],
       ["cell publish yield-found - < found.jsonl", "an event for each value, in order"],
-      ["cell publish reminder user=ada --after 10m", "deliver it in ten minutes"],
     ],
     notes: "The event is checked against the types of its publishers and handlers. An event\n" +
       "without handlers is no error, and is not kept. See docs/events.md.",

@@ -22,7 +22,7 @@ async function playStorm(hasStore: boolean): Promise<void> {
   await vps.deploy("clock", tickSource("* * * * *", log, "await Bun.sleep(3000);"), ["--keep", "2"]);
   for (let round = 0; round < ROUNDS; round++) {
     const dueMs = Math.ceil(Date.now() / MINUTE) * MINUTE;
-    await Bun.sleep(dueMs - SECOND - Date.now());
+    await Bun.sleep(dueMs - 3 * SECOND - Date.now());
     const moves = chooseRound(random, [5 * SECOND, 15 * SECOND]);
     const playing = moves.map((move) => play(stage, move));
     await Promise.allSettled(playing);

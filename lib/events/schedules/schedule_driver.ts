@@ -18,6 +18,8 @@ const POLL_MS = 2 * SECOND;
 const CHANGED_MS = 100 * MS;
 /** An event that may not start yet goes back to its publisher after this time. */
 const REFUSED_MS = 500 * MS;
+/** The processes of an interrupted run have this long to end before the next attempt. */
+const ENDING_MS = 2 * SECOND;
 /** A command gives up after losing so many swaps. */
 const SWAPS_MAX = 10;
 
@@ -69,6 +71,7 @@ export class ScheduleDriver {
     if (verdict !== "start") return await Bun.sleep(REFUSED_MS).then(() => plainOutcome("refused"));
     const outcome = await call();
     if (outcome.result === "done") this.ports.file.addResult({ id, atMs: publishedAtMs, error: null });
+    if (outcome.result === "returned" || outcome.result === "crashed") await Bun.sleep(ENDING_MS);
     this.#core.running = undefined;
     this.reviewSoon();
     return outcome;

@@ -38,8 +38,11 @@ export const RETRIES_MAX = 1000;
 /** The cores that the words of `needs.cpu` stand for. */
 const CORES: { readonly [level in Level]: number } = { low: 0.1, medium: 0.5, high: 1, critical: 2 };
 
-/** Other tools' names for `retries`, which are too far from it to pass for misspellings. */
-const RETRIES_ELSEWHERE = /retr[yi]|attempts/i;
+/** Other tools' names for options, which are too far from ours to pass for misspellings. */
+const OTHER_NAMES = [[/retr[yi]|attempts/i, "retries"], [/^timeout/i, "timeoutMs"], [/^schedule$/i, "cron"], [
+  /^tz$/i,
+  "timeZone",
+]] as const;
 
 interface Rule {
   /** Continues "expected ". */
@@ -141,7 +144,8 @@ export function isHandlerOption(option: string): boolean {
 export function optionProblems(options: object): OptionProblem[] {
   return Object.entries(options).flatMap(([option, value]): OptionProblem[] => {
     if (!Object.hasOwn(RULES, option)) {
-      const hint = didYouMean(RETRIES_ELSEWHERE.test(option) ? "retries" : option, Object.keys(RULES));
+      const meant = OTHER_NAMES.find(([pattern]) => pattern.test(option))?.[1];
+      const hint = meant === undefined ? didYouMean(option, Object.keys(RULES)) : ` Did you mean ${meant}?`;
       const message = `there is no option ${option}.${hint}`;
       return [{ option, message, example: '{ on: "order-placed", shardBy: "customerId", timeoutMs: 15_000 }' }];
     }

@@ -7,9 +7,9 @@ import type { BackupEntry, BackupStore } from "./store_interface.ts";
 
 const FOLDER = "events";
 const DATABASE = "events.db";
-const HANDLERS = "handlers";
+const FILES = ["handlers", "schedules"];
 
-/** The events that wait on this node, its dead letters, and the handlers that it knows of. */
+/** The events that wait on this node, its dead letters, and the handlers and schedules that it knows of. */
 export const EVENTS: BackupStore = {
   names: [FOLDER],
 
@@ -22,11 +22,11 @@ export const EVENTS: BackupStore = {
     // Without the folder in the backup, a restore leaves the events of its home alone.
     if (problem !== undefined) return warn(`${FOLDER}/${DATABASE} cannot be read (${problem}): left out`);
     yield { path: FOLDER, source: folder };
-    yield { path: `${FOLDER}/${HANDLERS}`, source: join(folder, HANDLERS), mayGo: true };
+    for (const file of FILES) yield { path: `${FOLDER}/${file}`, source: join(folder, file), mayGo: true };
     if (hasDatabase) yield { path: `${FOLDER}/${DATABASE}`, source: copy };
   },
 
-  // The agent checks both files when it reads them, and runs its services without them.
+  // The agent checks the files when it reads them, and runs its services without them.
   check() {},
 };
 
