@@ -16,9 +16,8 @@ import { withReasons } from "./backlog_reasons.ts";
 /** `cell events` */
 export function command(): AnyCommand {
   const events = createCommand("events", {
-    description: "Show the events of the cluster and their handlers: how many wait, run and were given up.",
+    description: "Show the schedules, and how many events wait, run and were given up.",
     examples: [
-      ["cell events", "a line for each handler"],
       ["cell events dead", "the events that were given up, with their errors"],
       ["cell events retry ID", "give one to its handler again"],
       ["cell events retry --all shop.bill", "all of one handler, in order"],
@@ -26,7 +25,7 @@ export function command(): AnyCommand {
     notes: "A method handles an event by method({ on: NAME }, fn); see docs/events.md.",
   }).helpCommand(false).allowExcessArguments().option(
     "--json",
-    "print { handlers, unhandled, schedules, delayed, silent }",
+    "print { handlers, schedules, delayed, ... }",
   );
   const actions = [deadCommand(), delayedCommand(), runCommand(), settleCommand("retry"), settleCommand("drop")];
   for (const action of actions) events.addCommand(action);
