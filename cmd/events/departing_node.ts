@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { answerWithin, counted, SECOND, toCellError } from "../../lib/base/mod.ts";
 import { eventsFolder } from "../../lib/host/home/mod.ts";
 import type { EventTotals } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, isTooOld } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, isTooOld, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { nameList } from "../terminal/name_list.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
@@ -23,7 +23,10 @@ export async function handOverEvents(agent: AgentClient, name: string, nodeId: s
   } catch (error) {
     if (!isTooOld(error)) return `the events of ${name} were not handed over: ${toCellError(error).message}`;
     await using own = await connectToAgent();
-    return (await stayingEvents(own, name, nodeId)).map((line) => `${line}: its agent is too old to hand them over`)[0];
+    const totals = await unlessTooOld(own.eventTotals(nodeId));
+    if (!totals) warn(await stayingEvents(own, name, nodeId));
+    if (!totals || totalsText(totals) === "") return undefined;
+    return `${onlyCopyText(name, totals)}: its agent is too old to hand them over`;
   }
 }
 

@@ -120,7 +120,8 @@ export class RetriedCall<T> {
     for (;;) {
       this.#lastError = error;
       const decision = await this.#decision(error, connection);
-      if (decision === "never") throw connection === undefined ? markUnserved(error) : error;
+      if (connection === undefined) markUnserved(error);
+      if (decision === "never") throw error;
       let next: PooledConnection | undefined;
       if (connection !== undefined) {
         this.#note(error, connection, decision);
