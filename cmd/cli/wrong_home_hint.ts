@@ -1,4 +1,4 @@
-import { orElse } from "../../lib/base/mod.ts";
+import { abridged, orElse } from "../../lib/base/mod.ts";
 import { home, nameOwners, systemHomes } from "../../lib/host/home/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
@@ -14,7 +14,7 @@ const LISTED_MAX = 3;
 export function noteDefaultHome(): void {
   const others = systemHomes();
   if (others.length === 0 || isInUse()) return;
-  const listed = others.slice(0, LISTED_MAX).join(", ");
+  const listed = abridged(others, LISTED_MAX).join(", ");
   const text = `note: using ${home()}, since CELL_HOME is not set; an agent runs in ${listed}`;
   say(stderrStyle().dim(escapeControls(text)));
 }

@@ -1,5 +1,5 @@
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { answerWithin, CellError, counted, MS, SECOND } from "../../lib/base/mod.ts";
+import { abridged, answerWithin, CellError, counted, MS, SECOND } from "../../lib/base/mod.ts";
 import { type NameOwner, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { extraDrainMs, isRunning, processEntry } from "../../lib/agent/process/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
@@ -121,7 +121,7 @@ async function untilGone(ending: readonly Ending[], hold: () => NameOwner[], lim
   for (let remaining = left(); remaining.length > 0; remaining = left()) {
     if (performance.now() - startedAt > limitMs) {
       line.clear();
-      const pids = remaining.map(({ instance, pid }) => `${instance} (pid ${pid ?? "unknown"})`).slice(0, LISTED_MAX);
+      const pids = abridged(remaining.map(({ instance, pid }) => `${instance} (pid ${pid ?? "unknown"})`), LISTED_MAX);
       throw new CellError(
         "DEADLINE_EXCEEDED",
         `stopping: ${pids.join(", ")} did not end within ${limitMs / SECOND} s; \`kill -9 PID\` ends what hangs`,
@@ -142,6 +142,5 @@ function deployedOwners(): NameOwner[] {
 function listed(instances: readonly NameOwner[]): string {
   const counts = Map.groupBy(instances, ({ service }) => service);
   const names = [...counts].map(([service, group]) => `${service} (${counted(group.length, "instance")})`);
-  return names.slice(0, LISTED_MAX).join(", ") +
-    (names.length > LISTED_MAX ? `, and ${names.length - LISTED_MAX} more` : "");
+  return abridged(names, LISTED_MAX).join(", ");
 }

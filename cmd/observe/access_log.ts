@@ -1,6 +1,6 @@
 /** `cell logs --access`: the access logs of a service at all gateways, merged. */
 import { CellError, didYouMean, jsonText, toCellError } from "../../lib/base/mod.ts";
-import { accessLogName, parseAccess } from "../../lib/host/logs/mod.ts";
+import { accessLogName, LINES_MAX, parseAccess } from "../../lib/host/logs/mod.ts";
 import type { LogQuery, RemoteLogLine } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { otherNodesWith } from "../cluster/service_elsewhere_hints.ts";
@@ -47,6 +47,7 @@ export async function printAccessLog(query: LogQuery, on: string | undefined, is
   lines.sort((one, other) => one.time.getTime() - other.time.getTime());
   await output.writeData(lines.slice(-query.last).map(format).join(""));
   await output.end();
+  if (query.last === LINES_MAX && lines.length > LINES_MAX) say(`only the last ${LINES_MAX} requests are listed`);
   if (lines.length > 0 || query.follow) return;
   if (errors[0]) throw new CellError(errors[0].code, `could not read the access log of ${query.service}`);
   assertSite(query.service, sites);

@@ -1,4 +1,4 @@
-import { CellError, didYouMean, jsonText } from "../../lib/base/mod.ts";
+import { abridged, CellError, didYouMean, jsonText } from "../../lib/base/mod.ts";
 import { INSTANCE_NUMBER_MAX, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
   assertInstanceLogged,
@@ -97,7 +97,7 @@ async function nothingLogged(service: string): Promise<void> {
   const { assertNotAway, otherNodesWith } = await import("../cluster/service_elsewhere_hints.ts");
   const elsewhere = await otherNodesWith(service);
   if (elsewhere.length > 0) {
-    const commands = elsewhere.slice(0, NODES_SHOWN_MAX).map((node) => `cell logs ${node}/${service}`).join(", ");
+    const commands = abridged(elsewhere.map((node) => `cell logs ${node}/${service}`), NODES_SHOWN_MAX).join(", ");
     throw new CellError("NOT_FOUND", `${service} runs on other nodes only, and logs there: ${commands}`);
   }
   await assertNotAway(service);

@@ -75,7 +75,7 @@ export { KeyedBuckets } from "./keyed_buckets.ts";
 export { TokenBucket } from "./token_bucket.ts";
 export { orElse, succeeds, tolerating } from "./tolerate_errors.ts";
 export { DAY, GIB, HOUR, KIB, MIB, MINUTE, MS, SECOND } from "./unit_constants.ts";
-export { counted, shortened } from "./pluralize_and_truncate.ts";
+export { abridged, counted, shortened } from "./pluralize_and_truncate.ts";
 export { GrowableBuffer } from "./growable_buffer.ts";
 export { ConnectionQuota } from "./connection_quota.ts";
 export { KeyedMutex } from "./keyed_mutex.ts";

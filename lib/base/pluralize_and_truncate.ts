@@ -7,3 +7,8 @@ export function counted(count: number, one: string, many = `${one}s`): string {
 export function shortened(text: string, lengthMax: number): string {
   return text.length > lengthMax ? `${text.slice(0, lengthMax)}...` : text;
 }
+
+/** The first `countMax` items of a list for a message, and "and 3 more" in the place of the others. */
+export function abridged(items: readonly string[], countMax: number): string[] {
+  return items.length > countMax ? [...items.slice(0, countMax), `and ${items.length - countMax} more`] : [...items];
+}

@@ -1,4 +1,11 @@
-import { COPIES_CONDITION, type Labels, machineConditions, toCellError, unmetCondition } from "../../base/mod.ts";
+import {
+  abridged,
+  COPIES_CONDITION,
+  type Labels,
+  machineConditions,
+  toCellError,
+  unmetCondition,
+} from "../../base/mod.ts";
 import {
   ArtifactManager,
   type ClusterPort,
@@ -156,5 +163,5 @@ function shortageOf(service: string, { sources, refusals }: Spread, nodes: reado
   ];
   const headline = `${service}: its package is on ${sources.length} of ${wanted} nodes. ` +
     `Without ${sources.join(" and ")}, no other node can start it`;
-  return [[headline, ...reasons.slice(0, REASONS_MAX)].join("\n  ")];
+  return [[headline, ...abridged(reasons, REASONS_MAX)].join("\n  ")];
 }

@@ -1,5 +1,5 @@
 import type { Member } from "../../service/agent_api/mod.ts";
-import { CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { abridged, CellError, SECOND, toCellError } from "../../base/mod.ts";
 import { nameOwners as runningInstances, NUCLEUS } from "../../host/home/mod.ts";
 import { OUTDATED_MAX, type PeerApi } from "../peer_api/mod.ts";
 
@@ -43,7 +43,7 @@ export interface Readiness {
 /** Throws FAILED_PRECONDITION, with the reasons in `data.waitsFor`, unless all agents and workers understand several roots. */
 export async function assertReady(what: string, cluster: Readiness): Promise<void> {
   const reasons = await Promise.all(cluster.members.map((member) => reasonOf(member, cluster)));
-  const waitsFor = reasons.filter((reason) => reason !== undefined).slice(0, REASONS_MAX);
+  const waitsFor = abridged(reasons.filter((reason) => reason !== undefined), REASONS_MAX);
   if (waitsFor.length === 0) return;
   const message = `${what}: all agents and workers have to understand several holders first. ${waitsFor.join(". ")}.`;
   throw new CellError("FAILED_PRECONDITION", message, { data: { waitsFor } });

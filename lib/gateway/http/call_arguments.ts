@@ -1,4 +1,4 @@
-import { didYouMean } from "../../base/mod.ts";
+import { abridged, didYouMean } from "../../base/mod.ts";
 import {
   argumentsFromJson,
   fieldsParam,
@@ -83,6 +83,6 @@ function jsonOfTexts(name: string, texts: readonly string[], type: Type, types: 
 
 function unknownName(name: string, { params }: Method, fields: readonly string[] | undefined): Error {
   const names = fields ?? params.filter(({ stream }) => !stream).map((param) => param.name);
-  const hint = didYouMean(name, names) || ` It takes ${names.slice(0, 10).join(", ") || "no arguments"}.`;
+  const hint = didYouMean(name, names) || ` It takes ${abridged(names, 10).join(", ") || "no arguments"}.`;
   return refusal("INVALID_ARGUMENT", `the query: the method has no ${quoted(name)}.${hint}`);
 }

@@ -1,4 +1,4 @@
-import { CellError, didYouMean, succeeds } from "../../base/mod.ts";
+import { abridged, CellError, didYouMean, succeeds } from "../../base/mod.ts";
 import type { Tracer } from "../../rpc/mod.ts";
 import { parseLongJson } from "../../schema/json/mod.ts";
 import { isProxyMethod } from "../../service/proxy_protocol/mod.ts";
@@ -108,7 +108,7 @@ export class CallHandler {
       return { service, name, method: schema.methods[name]!, schema, grant, http };
     }
     const names = Object.keys(schema.methods).filter((other) => !isProxyMethod(other));
-    const hint = didYouMean(name, names) || ` It has ${names.slice(0, 10).join(", ") || "none"}.`;
+    const hint = didYouMean(name, names) || ` It has ${abridged(names, 10).join(", ") || "none"}.`;
     throw refusal("NOT_FOUND", `${service} has no method ${quoted(name)}.${hint}`);
   }
 

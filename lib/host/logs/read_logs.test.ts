@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { appendFileSync, truncateSync, writeFileSync } from "node:fs";
+import { appendFileSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { loggedInstances } from "./log_paths.ts";
 import { KIB } from "../../base/mod.ts";
 import { eachAtTime } from "../../base/testing/mod.ts";
@@ -8,6 +8,7 @@ import {
   followLogs,
   lastLines,
   LINE_BYTES_MAX,
+  LINES_MAX,
   LogFile,
   loggedServices,
   type LogLine,
@@ -186,4 +187,12 @@ test("following says where it was slower than the rotation", async () => {
   const after = found.slice(gap + 1);
   expect(after).toEqual(Array.from({ length: after.length }, (_, index) => `${1000 - after.length + index}`));
   abort.abort();
+});
+
+test("a listing that reaches its bound begins with a note", () => {
+  using _ = new TemporaryHome();
+  write("hello@1", [[0, "x"]]);
+  const path = `${logsDirectory()}/hello@1.log`;
+  appendFileSync(path, readFileSync(path, "utf8").repeat(LINES_MAX));
+  expect(texts(readLogs("hello").slice(0, 2))).toEqual([expect.stringContaining("earlier lines are left out"), "x"]);
 });

@@ -4,9 +4,10 @@ import type { LogLine } from "./log_line.ts";
 import { loggedInstances } from "./log_paths.ts";
 import { newestFirst, segmentsOf } from "./reverse_log_reader.ts";
 
-/** No answer has more lines than this, nor more text than `TEXT_LENGTH_MAX`: the older ones are left out. */
+/** No answer has more lines than this, nor more text than `TEXT_LENGTH_MAX`: a note stands for the older ones. */
 export const LINES_MAX = 100_000;
 const TEXT_LENGTH_MAX = 64 * MIB;
+const CUT_NOTE = "earlier lines are left out: one listing has at most 100,000 lines or 64 MiB";
 /**
  * After so many lines in a row that are too old, older ones are not looked for: a clock that jumped may have put some that
  * are too old between others.
@@ -63,6 +64,8 @@ export function mergeLast(logs: readonly LogSnapshot[], { last, sinceMs }: ReadL
     length += newest.line!.text.length;
     newest.advance();
   }
+  const isCut = (found.length < countMax || countMax === LINES_MAX) && newestOf(cursors) !== undefined;
+  if (isCut) found.push({ ...found.pop()!, stream: "system", text: CUT_NOTE });
   return found.reverse();
 }
 

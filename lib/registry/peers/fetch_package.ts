@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { CellError, MINUTE, toCellError } from "../../base/mod.ts";
+import { abridged, CellError, MINUTE, toCellError } from "../../base/mod.ts";
 import {
   isStoredWhole,
   MANIFEST_BYTES_MAX,
@@ -121,7 +121,7 @@ async function* counted(chunks: AsyncIterable<Uint8Array>, onBytes: (count: numb
 
 function notDelivered(title: string, sha256: string, failures: readonly SourceFailure[]): CellError {
   const isDamaged = failures.some(({ error }) => DAMAGE.includes(error.code));
-  const lines = failures.slice(0, NAMED_MAX).map((failure) => `\n  ${reasonOf(failure)}`);
+  const lines = abridged(failures.map(reasonOf), NAMED_MAX).map((line) => `\n  ${line}`);
   return new CellError(
     isDamaged ? "DATA_LOSS" : "UNAVAILABLE",
     `fetching ${title}: no mirror and no peer has ${isDamaged ? "a whole copy of " : ""}its package ` +

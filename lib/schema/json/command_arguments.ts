@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from "node:fs";
-import { CellError, didYouMean, MIB } from "../../base/mod.ts";
+import { abridged, CellError, didYouMean, MIB } from "../../base/mod.ts";
 import { type Definitions, type Method, type Param, resolve, type Type } from "../types/mod.ts";
 import { unionPlan } from "../unions/mod.ts";
 import { fromJson } from "./from_json.ts";
@@ -194,7 +194,7 @@ class ArgumentReader {
     ];
     if (names.length === 0) return this.#invalid(`takes no arguments, found "${name}"`);
     return this.#invalid(
-      `has no "${name}".${didYouMean(name, names) || ` It takes ${names.slice(0, 10).join(", ")}.`}`,
+      `has no "${name}".${didYouMean(name, names) || ` It takes ${abridged(names, 10).join(", ")}.`}`,
     );
   }
 

@@ -1,4 +1,4 @@
-import { CellError, toCellError } from "../../../base/mod.ts";
+import { abridged, CellError, toCellError } from "../../../base/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import type { Envelope, Reader } from "./secret_envelope.ts";
 import type { EnvelopeList } from "./secret_envelope_list.ts";
@@ -112,7 +112,7 @@ export class Fetcher {
         if (code !== "NOT_FOUND") failures.push(`${name}: ${message}`);
       }
     }
-    const why = failures.length === 0 ? "" : ` (${failures.slice(0, NAMED_MAX).join("; ")})`;
+    const why = failures.length === 0 ? "" : ` (${abridged(failures, NAMED_MAX).join("; ")})`;
     throw new CellError("UNAVAILABLE", `fetching ${what}: no node that answers has a copy${why}`, { retryable: true });
   }
 }

@@ -19,6 +19,7 @@ export function withFailedAttempts(error: CellError, failedAttempts: readonly Fa
   if (last.size < 2 || !certainlyNotStarted(error) || "tried" in (error.data as object)) return error;
   const tried = [...last].slice(0, NAMED_MAX).map(([instance, { code, message }]) => ({ instance, code, message }));
   const lines = tried.map(({ instance, code, message }) => `\n  tried ${instance}: ${code}: ${message}`);
+  if (last.size > NAMED_MAX) lines.push(`\n  and ${last.size - NAMED_MAX} more`);
   return new CellError(error.code, error.message + lines.join(""), {
     retryable: error.retryable,
     data: { ...error.data as object, tried },
