@@ -27,7 +27,7 @@ export function command(): AnyCommand {
       ["cell drain pi --undo", "pi takes its share again"],
     ],
     notes: "Exit code 1, and nothing moves, when a service has no other node to go to.\n" +
-      "Exit code 1 also when no other node takes its events, unless --leave-data is given.\n" +
+      "Exit code 1 also when no node takes its events, except with --leave-data.\n" +
       "Services that were deployed on the node by hand stay there.",
   })
     .argument("<node>", "its name or id")
