@@ -54,7 +54,8 @@ export function command(): AnyCommand {
         ? await unlessTooOld(agent.handOverAfterDrain())
         : await handOverEvents(agent, name, nodeId);
       if (problem && !leaveData) {
-        const advice = `Its kept services have moved. Drain it again later, or with --leave-data to leave the events`;
+        const advice = "Its kept services have moved, and its agent keeps trying to move the events. " +
+          "Drain it again later, or with --leave-data to go on without them";
         throw new CellError("FAILED_PRECONDITION", `draining ${name}: ${problem}.\n${advice}`);
       }
       if (problem) warn([problem]);

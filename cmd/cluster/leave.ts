@@ -13,7 +13,7 @@ import { warn } from "../terminal/warn.ts";
 export function command(program: Program): AnyCommand {
   return createCommand("leave", {
     description: "Say goodbye to the other nodes and turn the network off. What runs here goes on for " +
-      "callers on this machine. Another node takes over its waiting events and dead letters.",
+      "callers on this machine. Another node takes over its waiting events, delayed events and dead letters.",
     examples: [
       ["cell leave", "before a machine is switched off for long"],
       ["cell join", "come back, without a token"],

@@ -18,7 +18,7 @@ export async function handOverEvents(agent: AgentClient, name: string, nodeId: s
     if (totalsText(moved) !== "") say(`${name} has handed ${totalsText(moved)} to ${to}`);
     if (totalsText(left) === "") return undefined;
     if (problem !== null) return `${onlyCopyText(name, left)}: ${problem}`;
-    warn([`${onlyCopyText(name, left)}: their handlers run only there, or it still publishes`]);
+    warn([`${onlyCopyText(name, left)}: their handlers run only there`]);
     return undefined;
   } catch (error) {
     if (!isTooOld(error)) return `the events of ${name} were not handed over: ${toCellError(error).message}`;

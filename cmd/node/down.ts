@@ -48,7 +48,7 @@ export function command(): AnyCommand {
     });
 }
 
-/** The data that other nodes will miss. Nothing keeps an agent from ending, so one that does not tell gives no warning. */
+/** The data that other nodes will miss. If the agent does not answer, `down` goes on without this warning. */
 async function stayingData(agent: AgentClient): Promise<string[]> {
   const members = await answerWithin(agent.members().catch(() => []), ASK_MS_MAX) ?? [];
   const self = members.find(({ isSelf }) => isSelf);

@@ -85,8 +85,20 @@ test("a drain moves waiting, delayed and dead events, with their order and their
   expect(byKey(booked())).toEqual(byKey([...range(MANY, MANY), ...range(0, MANY)]));
 }, TEST_MS);
 
-test("leave moves the events but for those of the node's own handlers, which down and remove count", async () => {
+test("a drained node hands its events over when its agent starts", async () => {
   await far.up();
+  await cluster.untilAgreed();
+  await far.ok(["publish", "paid", "key:=0", "n:=-2", "--after", "5h"]);
+  await far.ok(["down"]);
+  await far.up();
+  await until(async () => (await home.ask<{ delayed: number }>("eventTotals")).delayed === 2, "the event to move");
+  await until(async () => (await far.ask<{ delayed: number }>("eventTotals")).delayed === 0, "far to delete its copy");
+  // This waits for the end of the hand-over.
+  await far.ok(["drain", "far"]);
+  await far.ok(["drain", "far", "--undo"]);
+}, TEST_MS);
+
+test("leave moves the events but for those of the node's own handlers, which down and remove count", async () => {
   await cluster.untilAgreed();
   await home.ok(["stop", "ledger"]);
   await far.deploy("diary", LEDGER);

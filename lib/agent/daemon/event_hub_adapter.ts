@@ -54,9 +54,9 @@ export class EventHubAdapter {
     });
   }
 
-  /** Goes on with the events of the agent before. */
+  /** Goes on with the events of the agent before, and with their hand-over if this node is drained. */
   begin(): void {
-    if (existsSync(eventsFolder())) void this.#open();
+    if (existsSync(eventsFolder())) void this.#open().then(({ stored }) => stored.handOverAfterDrain());
     this.scheduleRefresh();
   }
 
@@ -117,7 +117,11 @@ export class EventHubAdapter {
         log: this.log,
       });
       const service = new EventsService(hub, cluster);
-      const ports = { name: cluster.name, untilDrained: () => this.#untilDrained(), log: this.log };
+      const ports = {
+        name: cluster.name,
+        untilDrained: (afterMs: number) => this.#untilDrained(afterMs),
+        log: this.log,
+      };
       return this.#opened = { hub, service, stored: new StoredEventsService(hub, service.queries, ports) };
     });
   }
@@ -129,11 +133,12 @@ export class EventHubAdapter {
     ).map(({ id }) => id);
   }
 
-  async #untilDrained(): Promise<boolean> {
+  async #untilDrained(afterMs: number): Promise<boolean> {
+    const earliestMs = performance.now() + afterMs;
     for (const { stepped } = this.fleet;; await stepped.after(stepped.count, undefined, SECOND)) {
-      const { core, changes } = await this.fleet.opened("handing over events");
-      if (!core.self.spec!.isDrained) return false;
-      if (changes.held().length === 0) return true;
+      const session = await this.fleet.informed();
+      if (this.local.isEnding || !session?.core.self.spec?.isDrained) return false;
+      if (performance.now() >= earliestMs && session.changes.held().length === 0) return true;
     }
   }
 

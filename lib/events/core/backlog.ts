@@ -53,7 +53,7 @@ export class Backlog {
 
   constructor(readonly handler: string) {}
 
-  /** Puts a job behind the others of its key, and behind all of another key rule. */
+  /** Puts a job behind the others of its key, and behind all of another key rule. For an adopted job see `#insertAdopted`. */
   enqueue(job: Job): void {
     job.state = "behind";
     if (this.#held.size === 0 && this.#fits(job)) this.#admit(job);
@@ -113,9 +113,26 @@ export class Backlog {
     this.#admitted.add(job);
     this.#keyRule = job.keyRule;
     const lane = job.key === null ? undefined : this.#lanes.get(job.key);
-    if (lane !== undefined) return void lane.push(job);
+    if (lane !== undefined) return job.event.sequence < 0 ? this.#insertAdopted(lane, job) : void lane.push(job);
     if (job.key !== null) this.#lanes.set(job.key, [job]);
     this.#makeReady(job);
+  }
+
+  /** Puts a job behind the other adopted ones, and before this node's own that have not started. */
+  #insertAdopted(lane: Job[], job: Job): void {
+    const first = lane[0]!;
+    if (first.state === "ready" && first.attempts === 0 && first.event.sequence > 0) {
+      first.state = "behind";
+      lane.unshift(job);
+      return this.#makeReady(job);
+    }
+    let low = 1;
+    for (let high = lane.length; low < high;) {
+      const middle = (low + high) >>> 1;
+      if (lane[middle]!.event.sequence < 0) low = middle + 1;
+      else high = middle;
+    }
+    lane.splice(low, 0, job);
   }
 
   #leaveLane(job: Job): void {

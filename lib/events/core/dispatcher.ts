@@ -24,8 +24,8 @@ interface Match {
 
 /** Sends the ready jobs of this node to instances: the most urgent first, and no more than each has headroom for. */
 export class Dispatcher {
-  /** While it is set, no job is sent. */
-  isPaused = false;
+  /** No job of these handlers is sent. */
+  paused: ReadonlySet<string> = new Set();
   /** By ticket. */
   readonly #sent = new Map<number, { job: Job; consumer: Consumer }>();
   /** By `Consumer.id`, over all handlers. */
@@ -40,10 +40,9 @@ export class Dispatcher {
   ) {}
 
   dispatch(): void {
-    if (this.isPaused) return;
     const open: Backlog[] = [];
     for (const backlog of this.tracker.backlogs.values()) {
-      if (backlog.jobs.size > 0 && this.#prepare(backlog)) open.push(backlog);
+      if (backlog.jobs.size > 0 && !this.paused.has(backlog.handler) && this.#prepare(backlog)) open.push(backlog);
     }
     const wallMs = this.host.wallMs();
     for (let match = this.#best(open, wallMs); match !== undefined; match = this.#best(open, wallMs)) this.#send(match);

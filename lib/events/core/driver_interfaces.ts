@@ -3,7 +3,7 @@ import type { ChannelReply, ChannelRequest, Delivery, NodeResources, Outcome } f
 
 /** An event without its payload. */
 export interface StoredEvent {
-  /** Its place in the order of this node. */
+  /** Its place in the order of this node. It is negative for an event that another node has handed over. */
   readonly sequence: number;
   readonly id: string;
   /** Its fraction orders the events of one millisecond. */

@@ -105,9 +105,9 @@ export class EventCore {
     this.#tracker.release(job);
   }
 
-  /** Stops or resumes the delivery of this node's events. Running ones still get their outcomes. */
-  setPaused(isPaused: boolean): void {
-    this.#dispatcher.isPaused = isPaused;
+  /** Stops delivering this node's events to these handlers, and resumes the others. Running ones still get their outcomes. */
+  setPaused(handlers: ReadonlySet<string>): void {
+    this.#dispatcher.paused = handlers;
   }
 
   /** The jobs that wait or run. */

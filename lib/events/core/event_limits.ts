@@ -31,6 +31,8 @@ export const AGING_MS = 30 * SECOND;
 /** The events of a handler that no node declares become dead letters after this time. A service may be moving meanwhile. */
 export const ORPHAN_MS = 1 * MINUTE;
 
+/** The entries in one report of a node's demand: one for each handler and instance. */
+export const DEMANDS_MAX = 10_000;
 /** A node reports its instances this often on each channel. */
 export const REPORT_MS = 1 * SECOND;
 /** A channel without a report for this long is lost, and its events go elsewhere. */

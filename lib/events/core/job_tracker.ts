@@ -26,6 +26,8 @@ export interface NewEvent {
   readonly jobs: readonly (Pick<StoredJob, "handler" | "key" | "keyRule"> & Partial<Omit<JobProgress, "dueAtMs">>)[];
   /** It was a dead letter of these handlers. */
   readonly isRevived: boolean;
+  /** Another node has handed it over. It goes before this node's own events, since its publisher may have moved here. */
+  readonly isAdopted?: boolean;
   /** The publishing service; undefined for a person. */
   readonly publisher?: string | undefined;
 }
@@ -47,6 +49,7 @@ export class JobTracker {
   readonly #published = new Map<string, { event: OpenEvent; waiting: Then[] | null }>();
   readonly #shares = new PublisherQuota();
   #sequence = 0;
+  #adoptedSequence = Number.MIN_SAFE_INTEGER;
   #events = 0;
   #bytes = 0;
   /** While the disk works, an event runs beside its write. Otherwise it waits, so that a refused event does not run. */
@@ -75,13 +78,13 @@ export class JobTracker {
   }
 
   /** Stores an event, and calls `then` when it is on disk or cannot be. Throws RESOURCE_EXHAUSTED. */
-  add({ id, publishedAtMs, payload, jobs, isRevived, publisher }: NewEvent, then: Then): void {
+  add({ id, publishedAtMs, payload, jobs, isRevived, isAdopted, publisher }: NewEvent, then: Then): void {
     const known = isRevived ? undefined : this.#published.get(id);
     if (known !== undefined) return known.waiting === null ? then() : void known.waiting.push(then);
     this.#assertHeadroom(payload.length);
     if (publisher) this.#shares.assertHeadroom(publisher, payload.length, { events: this.#events, bytes: this.#bytes });
     const stored: WaitingEvent = {
-      sequence: this.#sequence + 1,
+      sequence: (isAdopted ? this.#adoptedSequence : this.#sequence) + 1,
       id,
       publishedAtMs,
       bytes: payload.length,
@@ -191,7 +194,8 @@ export class JobTracker {
       event.jobs.push(job);
       backlog.jobs.add(job);
     }
-    this.#sequence = sequence;
+    if (sequence < 0) this.#adoptedSequence = sequence;
+    else this.#sequence = sequence;
     this.#events++;
     this.#bytes += bytes;
     return event;

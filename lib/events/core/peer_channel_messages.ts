@@ -42,7 +42,7 @@ export function plainOutcome(result: Outcome["result"]): Outcome {
   return { result, code: "", message: "" };
 }
 
-/** The agent ended the instance while the handler ran. An older publisher's node takes this for any "returned". */
+/** The agent ended the instance while the handler ran. An older publisher's node treats this as a plain "returned". */
 export const INTERRUPTED: Outcome = { result: "returned", code: "ABORTED", message: "the agent ended the instance" };
 
 /** The cores and the memory of a node. */

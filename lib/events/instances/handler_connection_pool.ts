@@ -132,7 +132,7 @@ export class HandlerConnectionPool {
   }
 }
 
-/** An ending process closes its resources, so a handler's error may be a consequence, too. Its timeout is none. */
+/** An ending process closes its resources, so a handler's error may be a consequence, too. A timeout still counts against the event. */
 function mayFollowFromEnd({ result, code }: Outcome): boolean {
   return result === "crashed" || (result === "failed" && code !== "DEADLINE_EXCEEDED");
 }

@@ -5,12 +5,14 @@ import {
   type BacklogCounts,
   type ChannelReply,
   type ChannelRequest,
+  DEMANDS_MAX,
   ERROR_LENGTH_MAX,
   KEY_LENGTH_MAX,
   PAYLOAD_BYTES_MAX,
   SHARDS,
   type StoredJob,
   type SyncMessage,
+  WAITING_EVENTS_MAX,
 } from "../core/mod.ts";
 import { OPEN_RUNS_MAX, type RunResult, type ScheduleRecord, SPANS_MAX } from "../schedule_core/mod.ts";
 import type {
@@ -68,10 +70,13 @@ export interface Questions {
   /** The sender's totals, and its events that wait for a place on the receiver. */
   backlog: [{ totals: StoredTotals; demand: { handler: string; events: number }[] }, null];
   deadPage: [after: number, DeadPage];
-  /** `sinceMs` is null at first, and then that of the answer. The answer names the handler of each retried letter. */
-  retryPage: [{ handlers: string[]; sinceMs: number | null }, { retried: string[]; sinceMs: number }];
-  /** The receiver refuses unless it has room for `remaining` events, which include these. */
-  adopt: [{ events: MovedEvent[]; remaining: number }, null];
+  /** `sinceMs` and `fromMs` are null and 0 at first, and then those of the answer. The answer names the handler of each retried letter. */
+  retryPage: [
+    { handlers: string[]; sinceMs: number | null; fromMs: number },
+    { retried: string[]; sinceMs: number; fromMs: number },
+  ];
+  /** The receiver refuses unless it has room for `remaining` events, which include these. A repeated page has the same `id`. */
+  adopt: [{ id: string | null; events: MovedEvent[]; remaining: number }, null];
   adoptDelayed: [DelayedRow[], null];
   adoptDead: [DeadRow[], null];
 }
@@ -136,6 +141,7 @@ const deadRow = object({
 });
 
 const totals = object({ waiting: number, delayed: number, dead: number });
+const demand = object({ handler: name, events: { kind: "number", minimum: 0, maximum: WAITING_EVENTS_MAX } });
 const movedJob = object({ handler: name, key, keyRule: { kind: "string" }, attempts: number, failures: number });
 const movedEvent = object({ id: name, publishedAtMs: number, payload, jobs: listOf(movedJob) });
 const NOTHING = codecOf<null>({ kind: "null" });
@@ -174,13 +180,13 @@ export const QUESTIONS: {
   retry: [codecOf(name), codecOf(listOf(name))],
   drop: [codecOf(name), codecOf(listOf(name))],
   totals: [NOTHING, codecOf(totals)],
-  backlog: [codecOf(object({ totals, demand: listOf(object({ handler: name, events: number })) })), NOTHING],
+  backlog: [codecOf(object({ totals, demand: { kind: "array", items: demand, maxItems: DEMANDS_MAX } })), NOTHING],
   deadPage: [codecOf(number), codecOf(object({ letters: listOf(deadRow), next: orNull(number) }))],
   retryPage: [
-    codecOf(object({ handlers: listOf(name), sinceMs: orNull(number) })),
-    codecOf(object({ retried: listOf(name), sinceMs: number })),
+    codecOf(object({ handlers: listOf(name), sinceMs: orNull(number), fromMs: number })),
+    codecOf(object({ retried: listOf(name), sinceMs: number, fromMs: number })),
   ],
-  adopt: [codecOf(object({ events: listOf(movedEvent), remaining: number })), NOTHING],
+  adopt: [codecOf(object({ id: orNull(name), events: listOf(movedEvent), remaining: number })), NOTHING],
   adoptDelayed: [
     codecOf(listOf(object({ ...delayedHead, publisher: name, handlers: { kind: "string" }, payload }))),
     NOTHING,

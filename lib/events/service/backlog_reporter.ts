@@ -1,5 +1,5 @@
 import { answerWithin, type CellError, SECOND } from "../../base/mod.ts";
-import { LOCAL } from "../core/mod.ts";
+import { DEMANDS_MAX, LOCAL } from "../core/mod.ts";
 import { type Questions, requireAnswer } from "../peers/mod.ts";
 import type { StoredTotals } from "../storage/mod.ts";
 import type { EventHub } from "./event_hub.ts";
@@ -39,6 +39,7 @@ export class BacklogReporter {
   }
 
   onReport(node: string, report: Report): void {
+    this.#makeRoomFor(node, this.#heard);
     this.#heard.set(node, { ...report, atMs: performance.now() });
   }
 
@@ -66,6 +67,13 @@ export class BacklogReporter {
     clearTimeout(this.#timer);
   }
 
+  /** Forgets former members when a table is about to grow, and no sooner: `cell members remove` reads their last report. */
+  #makeRoomFor(node: string, table: Map<string, unknown>): void {
+    const members = table.has(node) ? undefined : this.hub.syncer.link?.memberIds();
+    if (members === undefined) return;
+    for (const id of table.keys()) if (id !== LOCAL && !members.has(id)) table.delete(id);
+  }
+
   async #report(toldMax: number): Promise<void> {
     if (this.#isClosed) return;
     // The store logs a database that it cannot read.
@@ -74,7 +82,10 @@ export class BacklogReporter {
     const { link } = this.hub.syncer;
     const demands = Map.groupBy(this.hub.core.demand(), ({ node }) => node);
     const reportFor = (node: string): Report => (
-      { totals, demand: demands.get(node)?.map(({ handler, events }) => ({ handler, events })) ?? [] }
+      {
+        totals,
+        demand: demands.get(node)?.slice(0, DEMANDS_MAX).map(({ handler, events }) => ({ handler, events })) ?? [],
+      }
     );
     this.onReport(LOCAL, reportFor(LOCAL));
     // A cluster without events must not load this module on every node.
@@ -86,6 +97,7 @@ export class BacklogReporter {
     if (outdated.length > toldMax) this.schedule();
     await Promise.all(
       outdated.filter(({ id }, index) => index < toldMax || demands.has(id)).map(({ id, stamp }) => {
+        this.#makeRoomFor(id, this.#told);
         this.#told.set(id, { stamp, atMs: performance.now() });
         return requireAnswer(link, id, "backlog", reportFor(id)).catch(({ code }: CellError) => {
           if (code !== "UNIMPLEMENTED") this.#told.set(id, { stamp: "", atMs: performance.now() });

@@ -4,17 +4,37 @@ import type { Questions } from "../peers/mod.ts";
 import type { DeadRow, DelayedRow } from "../storage/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 
-/** Stores the pages of another node's `EventHandOver`. A page that comes again adds no event that still waits. */
+/** The number of remembered page ids. A sender repeats only its last page. */
+const PAGE_IDS_MAX = 1024;
+
+/** Stores the pages of another node's `EventHandOver`. */
 export class EventAdopter {
+  /** By id, oldest first: the pages that are stored, or being stored. */
+  readonly #pages = new Map<string, Promise<void>>();
+
   constructor(private readonly hub: EventHub) {}
 
-  /** Puts another node's events behind this node's. Throws RESOURCE_EXHAUSTED and FAILED_PRECONDITION. */
-  async adopt({ events, remaining }: Questions["adopt"][0]): Promise<void> {
+  /** Stores a page once, even if its events are done when it comes again. Throws RESOURCE_EXHAUSTED and FAILED_PRECONDITION. */
+  adopt(page: Questions["adopt"][0]): Promise<void> {
+    const { id } = page;
+    if (id === null) return this.#store(page);
+    const storing = this.#pages.get(id) ?? this.#store(page).catch((error) => {
+      this.#pages.delete(id);
+      throw error;
+    });
+    this.#pages.set(id, storing);
+    if (this.#pages.size > PAGE_IDS_MAX) this.#pages.delete(this.#pages.keys().next().value!);
+    return storing;
+  }
+
+  /** Adds no job that waits here already. */
+  async #store({ events, remaining }: Questions["adopt"][0]): Promise<void> {
     const { waiting } = await this.hub.store.totals();
     this.#assertReceiving();
     if (waiting + remaining > WAITING_EVENTS_MAX) {
       throw new CellError("RESOURCE_EXHAUSTED", `${waiting} events wait there, and a node keeps ${WAITING_EVENTS_MAX}`);
     }
+    this.hub.handOver.forgetSentPages();
     const ids = new Set(events.map(({ id }) => id));
     const known = Map.groupBy(this.hub.core.jobs().filter(({ event }) => ids.has(event.id)), ({ event }) => event.id);
     await this.hub.addAll(events.flatMap((event) => {
@@ -22,7 +42,7 @@ export class EventAdopter {
       const jobs = event.jobs.filter(({ handler }) => !own.some(({ backlog }) => backlog.handler === handler));
       // A retried dead letter shares its id with the jobs of other handlers, and must not be taken for a repeat.
       const isRevived = !ids.delete(event.id) || this.hub.core.has(event.id);
-      return jobs.length === 0 ? [] : [{ ...event, jobs, isRevived }];
+      return jobs.length === 0 ? [] : [{ ...event, jobs, isRevived, isAdopted: true }];
     }));
     // A known job may not be on disk yet.
     if (known.size > 0) await this.hub.store.flushed();

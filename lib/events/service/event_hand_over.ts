@@ -1,13 +1,14 @@
 import { CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
-import type { HandOverResult } from "../../service/agent_api/mod.ts";
+import { DEFAULT_TIMEOUT_MS } from "../../rpc/mod.ts";
+import type { EventTotals, HandOverResult } from "../../service/agent_api/mod.ts";
 import { type Job, LOCAL } from "../core/mod.ts";
 import { type MovedEvent, type Questions, requireAnswer } from "../peers/mod.ts";
 import { PAGE_BYTES_MAX, PAGE_ROWS_MAX } from "../storage/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 
-/** Running events have this long to end. Then they move too, and run a second time. */
-const RUNNING_MS_MAX = 10 * SECOND;
-const POLL_MS = 100 * MS;
+/** A running event has its handler's timeout to end, and this much more. Then it moves too, and runs a second time. */
+const OUTCOME_MS_MAX = 10 * SECOND;
+const POLL_MS = 250 * MS;
 /** Each further round moves the events that were published during the one before. */
 const ROUNDS_MAX = 10;
 /** A page is sent this often while the other node does not answer. */
@@ -24,7 +25,8 @@ export interface HandOverPorts {
 /**
  * Moves this node's waiting events, delayed events and dead letters to one other node, whose `EventAdopter` takes them.
  *
- * The sender delivers nothing meanwhile, and sends its events in their order. It deletes a page only after the receiver has it on
+ * The sender pauses the handlers whose events move, and sends the events in their order. A running event holds back its key.
+ * It deletes a page only after the receiver has it on
  * disk, so a crash can repeat events and loses none. The receiver ignores a job that it has already. A node takes nothing while
  * it sends: otherwise two nodes could each delete a job because the other has it.
  */
@@ -32,6 +34,10 @@ export class EventHandOver {
   #running: Promise<HandOverResult> | undefined;
   /** The receiver of the last hand-over. One that goes on after a failure prefers it, to keep each key on one node. */
   #receiver: string | undefined;
+  /** The handlers whose events have moved in part. They stay paused after a failure, or the rest would overtake that part. */
+  readonly #split = new Set<string>();
+  /** Part of each page's id, because the next agent uses the same sequence numbers again. */
+  #epoch = crypto.randomUUID();
 
   constructor(private readonly hub: EventHub, private readonly ports: HandOverPorts) {}
 
@@ -44,6 +50,18 @@ export class EventHandOver {
     return this.#running !== undefined;
   }
 
+  /** Delivers the rest of a failed hand-over from this node again. */
+  giveUp(): void {
+    if (this.isRunning) return;
+    this.#split.clear();
+    this.#pause([]);
+  }
+
+  /** Gives all pages new ids. A receiver that hands events back to this node no longer has the pages that it remembers. */
+  forgetSentPages(): void {
+    this.#epoch = crypto.randomUUID();
+  }
+
   async #run(): Promise<HandOverResult> {
     const { hub } = this;
     hub.store.assertLoaded();
@@ -51,26 +69,58 @@ export class EventHandOver {
     let to: string | null = null;
     let problem: string | null = null;
     try {
-      await hub.store.flushed();
-      if (this.#jobs().length + (await this.#deadHandlers()).length + (await this.#delayedLists()).length > 0) {
+      if (await this.#hasMovable()) {
         const node = this.#receiver = await this.#chooseReceiver();
         to = this.#nameOf(node);
-        hub.tell((core) => core.setPaused(true));
-        await this.#untilNoneRuns();
-        await hub.delayed.whilePaused(async () => {
-          for await (const count of this.#moveWaiting(node)) moved.waiting += count;
-          for await (const count of this.#moveDelayed(node)) moved.delayed += count;
-        });
-        for await (const count of this.#moveDead(node)) moved.dead += count;
+        if (!await this.#moveAll(node, moved)) problem = "a process there still publishes events";
       }
+      this.#split.clear();
     } catch (error) {
       problem = toCellError(error).message;
     } finally {
-      hub.tell((core) => core.setPaused(false));
+      this.#pause([]);
     }
     await hub.store.flushed();
+    const left = await hub.store.totals();
     await hub.reporter.flush();
-    return { to, moved, left: await hub.store.totals(), problem };
+    return { to, moved, left, problem };
+  }
+
+  /** Counts in `moved`. False if new events keep coming. */
+  async #moveAll(node: string, moved: EventTotals): Promise<boolean> {
+    const startMs = performance.now();
+    const counted = new WeakSet<Job["event"]>();
+    for (let round = 0; round < ROUNDS_MAX;) {
+      let isWaiting = false;
+      await this.hub.delayed.whilePaused(async () => {
+        const jobs = this.#jobs();
+        this.#pause(jobs);
+        const free = freeJobs(jobs, performance.now() - startMs, (id) => this.#timeoutMsOf(id));
+        isWaiting = free.length < jobs.length;
+        for await (const { event } of this.#moveWaiting(node, free)) {
+          if (!counted.has(event)) moved.waiting++;
+          counted.add(event);
+        }
+        for await (const count of this.#moveDelayed(node)) moved.delayed += count;
+      });
+      if (isWaiting) {
+        await Bun.sleep(POLL_MS);
+        continue;
+      }
+      for await (const count of this.#moveDead(node)) moved.dead += count;
+      if (!await this.#hasMovable()) return true;
+      round++;
+    }
+    return false;
+  }
+
+  #pause(jobs: readonly Job[]): void {
+    this.hub.tell((core) => core.setPaused(this.#split.union(new Set(jobs.map(({ backlog }) => backlog.handler)))));
+  }
+
+  async #hasMovable(): Promise<boolean> {
+    await this.hub.store.flushed();
+    return (await this.#deadHandlers()).length + (await this.#delayedLists()).length + this.#jobs().length > 0;
   }
 
   /** The events of a handler that can run only on this node stay with it. */
@@ -102,37 +152,38 @@ export class EventHandOver {
     const refusals: string[] = [];
     for (const node of (await this.ports.successors()).sort((a, b) => rank(b) - rank(a))) {
       try {
-        await this.#send(node, "adopt", { events: [], remaining });
+        await this.#send(node, "adopt", { id: null, events: [], remaining });
         return node;
       } catch (error) {
         refusals.push(toCellError(error).message);
       }
     }
-    const message = refusals.join("; ") || "all other nodes are off, drained, or no managers of this one";
+    const message = refusals.join("; ") ||
+      "no other node can take them: each is off, is drained, or does not manage this node";
     throw new CellError("FAILED_PRECONDITION", message);
   }
 
-  async #untilNoneRuns(): Promise<void> {
-    const running = this.#jobs().filter(({ state }) => state === "sent");
-    const endMs = performance.now() + RUNNING_MS_MAX;
-    while (running.some(({ state }) => state === "sent") && performance.now() < endMs) await Bun.sleep(POLL_MS);
+  #timeoutMsOf(id: string): number {
+    const variants = this.hub.syncer.registry.handler(id)?.variants ?? [];
+    return Math.max(0, ...variants.map(({ options }) => options.timeoutMs ?? DEFAULT_TIMEOUT_MS));
   }
 
-  /** Yields the number of events in each page that has moved. */
-  async *#moveWaiting(node: string): AsyncGenerator<number, void, void> {
-    for (let round = 0; round < ROUNDS_MAX; round++) {
-      const jobs = this.#jobs().sort((a, b) => a.event.sequence - b.event.sequence);
-      const queue = [...Map.groupBy(jobs, ({ event }) => event).values()];
-      if (queue.length === 0) return;
-      while (queue.length > 0) {
-        let bytes = 0;
-        const fitting = queue.slice(0, PAGE_ROWS_MAX).filter(([job]) => (bytes += job!.event.bytes) <= PAGE_BYTES_MAX);
-        const page = queue.splice(0, fitting.length).map((jobs) => jobs.filter(({ state }) => state !== "over"));
-        const events = page.filter((jobs) => jobs.length > 0).map((jobs) => this.#movedEvent(jobs));
-        await this.#send(node, "adopt", { events, remaining: events.length });
-        this.hub.tell((core) => page.flat().forEach((job) => core.release(job)));
-        yield events.length;
-      }
+  /** Yields each job that has moved. */
+  async *#moveWaiting(node: string, jobs: Job[]): AsyncGenerator<Job, void, void> {
+    jobs.sort((a, b) => a.event.sequence - b.event.sequence);
+    const queue = [...Map.groupBy(jobs, ({ event }) => event).values()];
+    while (queue.length > 0) {
+      let bytes = 0;
+      const fitting = queue.slice(0, PAGE_ROWS_MAX).filter(([job]) => (bytes += job!.event.bytes) <= PAGE_BYTES_MAX);
+      const page = queue.splice(0, fitting.length).map((jobs) => jobs.filter(({ state }) => state !== "over"));
+      const events = page.filter((jobs) => jobs.length > 0).map((jobs) => this.#movedEvent(jobs));
+      const sent = page.flat();
+      const names = sent.map(({ event, backlog }) => `${event.sequence} ${backlog.handler}`);
+      const id = Bun.SHA256.hash([this.#epoch, ...names].join(), "hex");
+      for (const { backlog } of sent) this.#split.add(backlog.handler);
+      await this.#send(node, "adopt", { id, events, remaining: events.length });
+      this.hub.tell((core) => sent.forEach((job) => core.release(job)));
+      yield* sent;
     }
   }
 
@@ -152,11 +203,12 @@ export class EventHandOver {
   async *#moveDead(node: string): AsyncGenerator<number, void, void> {
     await this.hub.store.flushed();
     const handlers = await this.#deadHandlers();
-    for (;;) {
-      const letters = await this.hub.store.earliestDead(handlers, null);
+    for (let fromMs = 0; handlers.length > 0;) {
+      const letters = await this.hub.store.earliestDead(handlers, null, fromMs);
       if (letters.length === 0) return;
       await this.#send(node, "adoptDead", letters);
       await this.hub.store.deleteDead(letters);
+      fromMs = letters.at(-1)!.publishedAtMs;
       yield letters.length;
     }
   }
@@ -187,4 +239,16 @@ export class EventHandOver {
   #nameOf(node: string): string {
     return this.hub.syncer.link?.nameOf(node) ?? node;
   }
+}
+
+/** The jobs that can move after a hand-over has waited for `waitedMs`: they neither run nor have to follow one that runs. */
+function freeJobs(jobs: readonly Job[], waitedMs: number, timeoutMsOf: (handler: string) => number): Job[] {
+  return [...Map.groupBy(jobs, ({ backlog }) => backlog.handler)].flatMap(([handler, own]) => {
+    const running = own.filter(({ state }) => state === "sent");
+    if (running.length === 0 || waitedMs > timeoutMsOf(handler) + OUTCOME_MS_MAX) return own;
+    // Keys of two rules cannot be compared.
+    if (own.some(({ keyRule }) => keyRule !== running[0]!.keyRule)) return [];
+    const keys = new Set(running.map(({ key }) => key));
+    return own.filter(({ key, state }) => key === null ? state !== "sent" : !keys.has(key));
+  });
 }

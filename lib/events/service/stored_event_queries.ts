@@ -76,7 +76,13 @@ export class StoredEventQueries implements Answers {
   async retryPage(asked: Questions["retryPage"][0]): Promise<Questions["retryPage"][1]> {
     const sinceMs = asked.sinceMs ?? Date.now();
     const handlers = asked.handlers.filter((id) => this.hub.syncer.registry.handler(id) !== undefined);
-    return { retried: await this.#revive(() => this.hub.store.earliestDead(handlers, sinceMs)), sinceMs };
+    let { fromMs } = asked;
+    const retried = await this.#revive(async () => {
+      const letters = await this.hub.store.earliestDead(handlers, sinceMs, fromMs);
+      fromMs = letters.at(-1)?.publishedAtMs ?? fromMs;
+      return letters;
+    });
+    return { retried, sinceMs, fromMs };
   }
 
   async adopt(page: Questions["adopt"][0]): Promise<null> {

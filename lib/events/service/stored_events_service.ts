@@ -1,5 +1,6 @@
-import { answerWithin, CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, backoffMs, CellError, SECOND, toCellError } from "../../base/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
+import { CRON_EVENT } from "../../schema/mod.ts";
 import type {
   DeadLetter,
   DeadLetterPage,
@@ -16,18 +17,23 @@ import type { StoredEventQueries, StoreQuestion } from "./stored_event_queries.t
 
 /** The removal of a stolen node waits no longer for its totals. */
 const TOTALS_MS_MAX = 2 * SECOND;
+/** A drained node repeats a failed hand-over after this time, which doubles up to the second value. */
+const AGAIN_MS_FIRST = 5 * SECOND;
+const AGAIN_MS_MAX = 60 * SECOND;
 
 /** The agent, as `StoredEventsService` needs it. */
 export interface StoredEventsPorts {
   /** The name of this node. */
   name(): string;
-  /** True once the kept services have left this drained node; false if it is not drained. */
-  untilDrained(): Promise<boolean>;
+  /** True once the kept services have left this drained node and `afterMs` have passed; false as soon as it is not drained. */
+  untilDrained(afterMs: number): Promise<boolean>;
   log(line: string): void;
 }
 
 /** Answers the agent's methods that count, list, retry or move all events of a node. */
 export class StoredEventsService implements StoredEventsApi {
+  #isFollowingDrain = false;
+
   constructor(
     private readonly hub: EventHub,
     private readonly queries: StoredEventQueries,
@@ -42,15 +48,15 @@ export class StoredEventsService implements StoredEventsApi {
   }
 
   async *handOverEvents(): AsyncGenerator<HandOverResult, void, void> {
-    yield await outsideCalls(() => this.hub.handOver.run());
+    yield await outsideCalls(async () => {
+      const result = await this.hub.handOver.run();
+      if (result.problem !== null) void this.#followDrain(1);
+      return result;
+    });
   }
 
   handOverAfterDrain(): Promise<void> {
-    const warn = (problem: string): void => this.ports.log(`warn: events stay on this drained node: ${problem}`);
-    outsideCalls(async () => {
-      const problem = await this.ports.untilDrained() ? (await this.hub.handOver.run()).problem : null;
-      if (problem !== null) warn(problem);
-    }).catch((error) => warn(toCellError(error).message));
+    void outsideCalls(() => this.#followDrain(0));
     return Promise.resolve();
   }
 
@@ -62,7 +68,43 @@ export class StoredEventsService implements StoredEventsApi {
     const ids = this.hub.syncer.registry.handlers().map(({ id }) => id).filter((id) =>
       handlers.includes(handlerParts(id).handler)
     );
-    yield* this.#ofEachNode<{ retried: string[] }>((node) => this.#retryPages(node, ids), { retried: [] });
+    yield* this.#ofEachNode<{ retried: string[] }>((node, name) => this.#retryOn(node, name, ids), { retried: [] });
+  }
+
+  /** Repeats the hand-over until it succeeds, or the node is not drained any more. */
+  async #followDrain(failures: number): Promise<void> {
+    if (this.#isFollowingDrain) return;
+    this.#isFollowingDrain = true;
+    const warn = (problem: string): void => this.ports.log(`warn: events stay on this drained node: ${problem}`);
+    try {
+      let logged = "";
+      while (await this.ports.untilDrained(failures === 0 ? 0 : backoffMs(failures, AGAIN_MS_FIRST, AGAIN_MS_MAX))) {
+        const { problem } = await this.hub.handOver.run().catch((error) => ({ problem: toCellError(error).message }));
+        if (problem === null) return;
+        if (problem !== logged) warn(logged = problem);
+        failures++;
+      }
+    } catch (error) {
+      warn(toCellError(error).message);
+    } finally {
+      this.#isFollowingDrain = false;
+      this.hub.handOver.giveUp();
+    }
+  }
+
+  /** Schedules come last and fail by themselves, because their retry may need the Raft store. */
+  async *#retryOn(
+    node: string,
+    name: string,
+    ids: string[],
+  ): AsyncGenerator<{ retried: string[]; problem?: string }, void, void> {
+    const schedules = ids.filter((id) => handlerParts(id).event === CRON_EVENT);
+    yield* this.#retryPages(node, ids.filter((id) => !schedules.includes(id)));
+    try {
+      yield* this.#retryPages(node, schedules);
+    } catch (error) {
+      yield { retried: [], problem: `${name}: its schedules: ${toCellError(error).message}` };
+    }
   }
 
   async *#deadPages(node: string, name: string): AsyncGenerator<{ letters: DeadLetter[] }, void, void> {
@@ -85,11 +127,11 @@ export class StoredEventsService implements StoredEventsApi {
 
   async *#retryPages(node: string, handlers: string[]): AsyncGenerator<{ retried: string[] }, void, void> {
     try {
-      for (let sinceMs: number | null = null;;) {
-        const page: Questions["retryPage"][1] = await this.#ask(node, "retryPage", { handlers, sinceMs });
+      for (let sinceMs: number | null = null, fromMs = 0; handlers.length > 0;) {
+        const page: Questions["retryPage"][1] = await this.#ask(node, "retryPage", { handlers, sinceMs, fromMs });
         if (page.retried.length === 0) return;
         yield { retried: page.retried.map((id) => handlerParts(id).handler) };
-        sinceMs = page.sinceMs;
+        ({ sinceMs, fromMs } = page);
       }
     } catch (error) {
       if ((await this.#totalsOfOlder(node, error)).dead > 0) throw error;
@@ -114,14 +156,14 @@ export class StoredEventsService implements StoredEventsApi {
     pagesOf: (node: string, name: string) => AsyncIterable<Page>,
     empty: Page,
   ): AsyncGenerator<Page & { problem: string | null }, void, void> {
-    for await (const page of pagesOf(LOCAL, this.ports.name())) yield { ...page, problem: null };
+    for await (const page of pagesOf(LOCAL, this.ports.name())) yield { problem: null, ...page };
     const { link } = this.hub.syncer;
     if (link === undefined) return;
     const live = new Set(link.liveMembers().map(({ id }) => id));
     for (const id of link.memberIds().difference(new Set([link.selfId]))) {
       const name = link.nameOf(id);
       try {
-        if (live.has(id)) { for await (const page of pagesOf(id, name)) yield { ...page, problem: null }; }
+        if (live.has(id)) { for await (const page of pagesOf(id, name)) yield { problem: null, ...page }; }
         else if (this.hub.reporter.lastTotalsOf(id)?.dead !== 0) yield { ...empty, problem: `${name}: it is away` };
       } catch (error) {
         yield { ...empty, problem: `${name}: ${toCellError(error).message}` };

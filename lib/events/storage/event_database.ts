@@ -27,8 +27,13 @@ const TABLES = `
   );
   CREATE INDEX dead_by_handler ON dead (handler);
 `;
+const DEAD_BY_TIME = "CREATE INDEX dead_by_time ON dead (publishedAtMs);";
 /** The statements that lead from each format to the next. A job of format 1 gets a key rule that no handler has. */
-const UPGRADES = [TABLES, "ALTER TABLE jobs ADD COLUMN keyRule TEXT NOT NULL DEFAULT '';", DELAYED_TABLES];
+const UPGRADES = [
+  TABLES,
+  "ALTER TABLE jobs ADD COLUMN keyRule TEXT NOT NULL DEFAULT '';",
+  DELAYED_TABLES + DEAD_BY_TIME,
+];
 const FORMAT = UPGRADES.length;
 
 /** An event that one handler gave up. */
@@ -124,15 +129,16 @@ export class EventDatabase {
     return { letters: rows.map(({ rowid: _, ...letter }) => letter), next: rows[PAGE_ROWS_MAX - 1]?.rowid ?? null };
   }
 
-  /** The first page of these handlers' letters in the order of publishing, with payloads. Skips those that died since `sinceMs`. */
-  earliestDead(handlers: readonly string[], sinceMs: number | null): DeadRow[] {
+  /** A page of these handlers' letters, published from `fromMs` on, in that order and with payloads. Skips those that died since `sinceMs`. */
+  earliestDead(handlers: readonly string[], sinceMs: number | null, fromMs: number): DeadRow[] {
     // A letter from the future died before the clock was set back.
-    const sql = `SELECT rowid FROM dead WHERE handler IN (SELECT value FROM json_each(?1))
+    const sql = `SELECT rowid FROM dead INDEXED BY dead_by_time
+      WHERE publishedAtMs >= ?4 AND handler IN (SELECT value FROM json_each(?1))
       AND (?2 IS NULL OR diedAtMs NOT BETWEEN ?2 AND ?3) ORDER BY publishedAtMs, rowid LIMIT ${PAGE_ROWS_MAX}`;
     const read = this.#database.query(`SELECT ${DEAD_COLUMNS}, payload FROM dead WHERE rowid = ?`);
     const letters: DeadRow[] = [];
     let bytes = 0;
-    for (const [rowid] of this.#database.query(sql).values(JSON.stringify(handlers), sinceMs, Date.now())) {
+    for (const [rowid] of this.#database.query(sql).values(JSON.stringify(handlers), sinceMs, Date.now(), fromMs)) {
       letters.push(read.get(rowid!) as DeadRow);
       if ((bytes += letters.at(-1)!.payload!.length) >= PAGE_BYTES_MAX) break;
     }

@@ -138,7 +138,7 @@ test("a file of format 1 keeps its events, and stores the key rule of new ones",
   before.close();
   const database = new Database(path);
   database.run("DROP TRIGGER delayed_released; DROP TABLE delayed; DROP TABLE delayed_totals; DROP TABLE dropped");
-  database.run("ALTER TABLE jobs DROP COLUMN keyRule; PRAGMA user_version = 1");
+  database.run("DROP INDEX dead_by_time; ALTER TABLE jobs DROP COLUMN keyRule; PRAGMA user_version = 1");
   database.close();
   const tables = new EventDatabase(path);
   tables.commit([add(2)]);
@@ -169,4 +169,18 @@ test("a file that cannot be read at the start is read as soon as it can", async 
   expect(await late.promise).toMatchObject([{ id: "id-1" }]);
   store.assertHeadroom();
   await store.close();
+});
+
+test("a page of dead letters begins at its cursor, and sorts nothing", () => {
+  const tables = new EventDatabase(path);
+  const events = [1, 2, 3].map((n) => ({ ...add(n), event: { ...add(n).event, publishedAtMs: n } }));
+  tables.commit([...events, dead(3), dead(2), dead(1)]);
+  using query = spyOn(Database.prototype, "query");
+  expect(tables.earliestDead(["h"], null, 2).map(({ id }) => id)).toEqual(["id-2", "id-3"]);
+  const [sql] = query.mock.calls.find(([text]) => text.includes("ORDER BY"))!;
+  using database = new Database(path);
+  expect(JSON.stringify(database.query(`EXPLAIN QUERY PLAN ${sql}`).all("[]", 0, 0, 0))).not.toMatch(
+    /SCAN dead|B-TREE/,
+  );
+  tables.close();
 });

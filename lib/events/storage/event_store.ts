@@ -35,10 +35,9 @@ export class EventStore implements EventJournal {
   #timer: ReturnType<typeof setTimeout> | undefined;
   readonly #written = new Notifier();
   /** By sequence, oldest first, with the number of unfinished jobs. */
-  readonly #cache = new Map<number, { readonly payload: Uint8Array; jobs: number }>();
+  readonly #cache = new Map<number, { readonly payload: Uint8Array; jobs: number; isWritten?: true }>();
   #cachedBytes = 0;
   #unwrittenBytes = 0;
-  #writtenSequence = 0;
   /** The stored events could not be read, so a new one could take the place of one of them. */
   #unusable: CellError | undefined;
   #lastProblem = "";
@@ -131,8 +130,8 @@ export class EventStore implements EventJournal {
   }
 
   /** See `EventDatabase.earliestDead`. */
-  async earliestDead(handlers: readonly string[], sinceMs: number | null): Promise<DeadRow[]> {
-    return this.#exists ? await this.#database.ask("earliestDead", handlers, sinceMs) : [];
+  async earliestDead(handlers: readonly string[], sinceMs: number | null, fromMs: number): Promise<DeadRow[]> {
+    return this.#exists ? await this.#database.ask("earliestDead", handlers, sinceMs, fromMs) : [];
   }
 
   /** See `EventDatabase.putDead`. */
@@ -252,13 +251,14 @@ export class EventStore implements EventJournal {
     for (const { change, then } of batch) {
       if (change.kind === "add") {
         this.#unwrittenBytes -= change.payload.length;
-        this.#writtenSequence = change.event.sequence;
+        const cached = this.#cache.get(change.event.sequence);
+        if (cached !== undefined) cached.isWritten = true;
         if (error !== undefined) this.#uncache(change.event.sequence);
       }
       if (error === undefined || change.kind === "add") then?.(error);
     }
-    for (const sequence of this.#cache.keys()) {
-      if (this.#cachedBytes <= CACHED_BYTES_MAX || sequence > this.#writtenSequence) break;
+    for (const [sequence, { isWritten }] of this.#cache) {
+      if (this.#cachedBytes <= CACHED_BYTES_MAX || !isWritten) break;
       this.#uncache(sequence);
     }
     if (error === undefined && this.#sweeper === undefined) void this.#sweep();

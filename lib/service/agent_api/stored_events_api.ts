@@ -15,7 +15,7 @@ export interface HandOverResult {
   /** The name of the receiving node; null if there is none. */
   to: string | null;
   moved: EventTotals;
-  /** Without a problem, their handlers run only on this node, or they were published just now. */
+  /** Without a problem, their handlers run only on this node. */
   left: EventTotals;
   /** Why events have stayed that should have moved. */
   problem: string | null;
@@ -42,7 +42,7 @@ export interface StoredEventsApi {
   eventTotals(node?: string): Promise<EventTotals | null>; // @remote @idempotent
   /** Moves this node's events and dead letters to another node, and then yields once. A cancel does not stop it. */
   handOverEvents(): AsyncGenerator<HandOverResult, void, void>; // @remote
-  /** Answers at once, and does the same when the kept services have left this drained node. The agent logs a failure. */
+  /** Answers at once, and does the same when the kept services have left this drained node. The agent repeats it after a failure. */
   handOverAfterDrain(): Promise<void>; // @remote @idempotent
   /** The dead letters of each node that this one manages. */
   allDeadLetters(): AsyncGenerator<DeadLetterPage, void, void>; // @remote
