@@ -6,8 +6,10 @@ import { cpuClockOf } from "./read_process_costs.ts";
 const EVENTS = 100_000;
 const BATCH = 10_000;
 /** The first event is due after this time, and then one each millisecond. */
-const LEAD_MS = 45 * SECOND;
+const LEAD_MS = 65 * SECOND;
 const WATCHED_MS = 10 * SECOND;
+/** The agent collects the garbage of the publishing meanwhile. */
+const SETTLE_MS = 40 * SECOND;
 
 /** 100,000 delayed events on one node. */
 export const delays: Case = {
@@ -19,7 +21,7 @@ export const delays: Case = {
     await home.cell("deploy", join(import.meta.dir, "../services/reminders.ts"));
     const cpuClock = cpuClockOf(await home.agentPid());
     const idleCpu = async (): Promise<number> => {
-      await Bun.sleep(WATCHED_MS);
+      await Bun.sleep(SETTLE_MS);
       const before = cpuClock();
       await Bun.sleep(WATCHED_MS);
       return (cpuClock() - before) / (WATCHED_MS / SECOND);
