@@ -6,42 +6,59 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
+import { listDeadLetters, retryAll } from "./all_dead_letters.ts";
 import { askEvents } from "./agent_query.ts";
+import { delayedCommand, delayedLine, noneIfOld } from "./delayed.ts";
+import { runCommand, scheduleLine } from "./schedules.ts";
 import { deadLines, letterJson, letterLines, statusLines } from "./status_format.ts";
 import { withReasons } from "./backlog_reasons.ts";
 
 /** `cell events` */
 export function command(): AnyCommand {
   const events = createCommand("events", {
-    description: "Show the events of the cluster and their handlers: how many wait, run and were given up.",
+    description: "Show the schedules, and how many events wait, run and were given up.",
     examples: [
-      ["cell events", "a line for each handler"],
       ["cell events dead", "the events that were given up, with their errors"],
       ["cell events retry ID", "give one to its handler again"],
+      ["cell events retry --all shop.bill", "all of one handler, in order"],
     ],
     notes: "A method handles an event by method({ on: NAME }, fn); see docs/events.md.",
-  }).helpCommand(false).allowExcessArguments().option("--json", "print { handlers, unhandled, silent }");
-  return events.addCommand(deadCommand()).addCommand(settleCommand("retry")).addCommand(settleCommand("drop"))
-    .action(({ json }) => {
-      const [action] = events.args;
-      if (action === undefined) return showStatus(json === true);
-      const names = events.commands.map((one) => one.name());
-      throw new UsageError(
-        `there is no action "${action}".${didYouMean(action, names) || " Expected dead, retry or drop."}`,
-      );
-    });
+  }).helpCommand(false).allowExcessArguments().option(
+    "--json",
+    "print { handlers, schedules, delayed, ... }",
+  );
+  const actions = [deadCommand(), delayedCommand(), runCommand(), settleCommand("retry"), settleCommand("drop")];
+  for (const action of actions) events.addCommand(action);
+  return events.action(({ json }) => {
+    const [action] = events.args;
+    if (action === undefined) return showStatus(json === true);
+    const names = events.commands.map((one) => one.name());
+    throw new UsageError(
+      `there is no action "${action}".${didYouMean(action, names) || " Expected dead, delayed, run, retry or drop."}`,
+    );
+  });
 }
 
 async function showStatus(json: boolean): Promise<void> {
-  const { handlers, silent, parties } = await askEvents("listing events", async (agent) => {
+  const { handlers, silent, parties, delayed, schedules } = await askEvents("listing events", async (agent) => {
     const [{ handlers, silent }, parties] = await Promise.all([agent.eventsStatus(), agent.eventParties()]);
-    return { handlers: await withReasons(agent, handlers, parties), silent, parties };
+    const [delayed, schedules] = await Promise.all([
+      agent.delayedStatus().catch(noneIfOld),
+      agent.schedules().catch(noneIfOld),
+    ]);
+    return { handlers: await withReasons(agent, handlers, parties), silent, parties, delayed, schedules };
   });
   const published = new Set(readParties(parties).flatMap(({ publishes }) => Object.keys(publishes)));
   const unhandled = [...published].filter((name) => !handlers.some(({ event }) => event === name)).sort();
-  if (json) return await printJson({ handlers, unhandled, silent });
-  if (handlers.length + unhandled.length === 0) say("no service handles or publishes events: see docs/events.md");
-  else await printLines(statusLines(handlers, unhandled));
+  if (json) return await printJson({ handlers, unhandled, schedules, delayed, silent });
+  if (handlers.length + unhandled.length + delayed.length === 0) {
+    say("no service handles or publishes events: see docs/events.md");
+  } else {await printLines([
+      ...statusLines(handlers, unhandled),
+      ...schedules.map(scheduleLine),
+      ...delayed.map(delayedLine),
+    ]);}
+  warn(schedules.flatMap(({ problems }) => problems));
   if (silent.length > 0) warn([`the events of ${silent.join(", ")} are not counted: no answer came`]);
 }
 
@@ -57,7 +74,10 @@ function deadCommand(): AnyCommand {
     .argument("[id]", "the id of an event")
     .option("--json", "print [{ id, event, handler, attempts, code, error, ... }]")
     .action(async (id, _, dead) => {
-      const letters = await askEvents("listing dead letters", (agent) => agent.deadLetters(id));
+      const letters = await askEvents(
+        "listing dead letters",
+        (agent) => id === undefined ? listDeadLetters(agent) : agent.deadLetters(id),
+      );
       if (id !== undefined && letters.length === 0) {
         throw new CellError("NOT_FOUND", `there is no dead letter ${id}: cell events dead lists them`);
       }
@@ -75,28 +95,35 @@ const SETTLE = {
     done: "goes again to",
   },
   drop: {
-    summary: "delete a dead event",
-    description: "Delete dead events for good, or events that wait.",
+    summary: "delete a dead, waiting or delayed event",
+    description: "Delete dead events for good, or events that wait or are delayed.",
     done: "is dropped for",
   },
 };
 
 function settleCommand(action: keyof typeof SETTLE): AnyCommand {
   const { summary, description, done } = SETTLE[action];
-  return createSubcommand(action, summary, {
+  const command = createSubcommand(action, summary, {
     description,
     examples: [[`cell events ${action} ID`, "an id that cell events dead lists"]],
   })
-    .argument("<ids...>", "the ids of the events")
-    .option("--json", "print [{ id, handlers }]")
-    .action(async (ids, _, settle) => {
-      const { json } = settle.optsWithGlobals();
-      const settled = [];
-      for (const id of new Set(ids)) {
-        const handlers = await askEvents(`cell events ${action}`, (agent) => agent[`${action}Event`](id));
-        settled.push({ id, handlers });
-        if (!json) say(`${id} ${done} ${handlers.join(", ")}`);
-      }
-      if (json) await printJson(settled);
-    });
+    .argument("[ids...]", "the ids of the events")
+    .option("--json", "print [{ id, handlers }]");
+  if (action === "retry") {
+    command.option("--all", "all dead letters, in order; name handlers in place of ids to choose");
+  }
+  return command.action(async (ids, options, settle) => {
+    const { json } = settle.optsWithGlobals();
+    if ("all" in options) {
+      return await askEvents("cell events retry --all", (agent) => retryAll(agent, ids, json === true));
+    }
+    if (ids.length === 0) throw new UsageError(`name the id of an event${action === "retry" ? ", or use --all" : ""}`);
+    const settled = [];
+    for (const id of new Set(ids)) {
+      const handlers = await askEvents(`cell events ${action}`, (agent) => agent[`${action}Event`](id));
+      settled.push({ id, handlers });
+      if (!json) say(`${id} ${done} ${handlers.join(", ")}`);
+    }
+    if (json) await printJson(settled);
+  });
 }

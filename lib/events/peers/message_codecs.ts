@@ -5,13 +5,25 @@ import {
   type BacklogCounts,
   type ChannelReply,
   type ChannelRequest,
+  DEMANDS_MAX,
   ERROR_LENGTH_MAX,
   KEY_LENGTH_MAX,
   PAYLOAD_BYTES_MAX,
   SHARDS,
+  type StoredJob,
   type SyncMessage,
+  WAITING_EVENTS_MAX,
 } from "../core/mod.ts";
-import type { DeadRow } from "../storage/mod.ts";
+import { OPEN_RUNS_MAX, type RunResult, type ScheduleRecord, SPANS_MAX } from "../schedule_core/mod.ts";
+import type {
+  Comparison,
+  DeadPage,
+  DeadRow,
+  DelayedCount,
+  DelayedHead,
+  DelayedRow,
+  StoredTotals,
+} from "../storage/mod.ts";
 
 /** Values of one type to bytes and back. Both directions throw INVALID_ARGUMENT. */
 export interface MessageCodec<T> {
@@ -24,13 +36,49 @@ export interface NodeCounts extends BacklogCounts {
   readonly dead: number;
 }
 
+/** A waiting event on its way to the node that keeps it from now on. */
+export interface MovedEvent {
+  readonly id: string;
+  readonly publishedAtMs: number;
+  readonly payload: Uint8Array;
+  readonly jobs: readonly Omit<StoredJob, "dueAtMs">[];
+}
+
+/** One version of a schedule's record. */
+export interface RecordCopy {
+  readonly handler: string;
+  /** Counts the swaps. */
+  readonly version: number;
+  /** The Raft store has the original, so no node may change it without the store. */
+  readonly isInStore: boolean;
+  readonly record: ScheduleRecord;
+}
+
 /** The questions that one agent asks another, each with the type of its argument and of its answer. */
 export interface Questions {
   news: [SyncMessage, SyncMessage];
+  readSchedule: [handler: string, { copy: RecordCopy | null; wallMs: number }];
+  offerSchedule: [RecordCopy, isTaken: boolean];
   counts: [null, NodeCounts[]];
+  delayedCounts: [null, DelayedCount[]];
+  delayed: [event: string | null, DelayedHead[]];
+  compareDelayed: [Comparison, replacedIds: string[]];
   dead: [id: string | null, DeadRow[]];
   retry: [id: string, handlers: string[]];
   drop: [id: string, handlers: string[]];
+  totals: [null, StoredTotals];
+  /** The sender's totals, and its events that wait for a place on the receiver. */
+  backlog: [{ totals: StoredTotals; demand: { handler: string; events: number }[] }, null];
+  deadPage: [after: number, DeadPage];
+  /** `sinceMs` and `fromMs` are null and 0 at first, and then those of the answer. The answer names the handler of each retried letter. */
+  retryPage: [
+    { handlers: string[]; sinceMs: number | null; fromMs: number },
+    { retried: string[]; sinceMs: number; fromMs: number },
+  ];
+  /** The receiver refuses unless it has room for `remaining` events, which include these. A repeated page has the same `id`. */
+  adopt: [{ id: string | null; events: MovedEvent[]; remaining: number }, null];
+  adoptDelayed: [DelayedRow[], null];
+  adoptDead: [DeadRow[], null];
 }
 
 const name: Type = { kind: "string", maxLength: 1024 };
@@ -84,21 +132,66 @@ export const SYNC_MESSAGE: MessageCodec<SyncMessage> = codecOf(object({
   declarations: listOf(object({ node: name, version: number, parties: listOf(party) })),
 }));
 
+const delayedHead = { id: name, event: name, key, dueAtMs: number, publishedAtMs: number };
+const keeper: Type = { kind: "union", members: ["asker", "answerer", "both"].map(literal) };
 const counts = object({ handler: name, waiting: number, running: number, oldestMs: orNull(number), dead: number });
 const deadRow = object({
   ...{ id: name, handler: name, key, publishedAtMs: number, diedAtMs: number, attempts: number },
   ...{ code: name, message, payload: orNull(payload) },
 });
 
+const totals = object({ waiting: number, delayed: number, dead: number });
+const demand = object({ handler: name, events: { kind: "number", minimum: 0, maximum: WAITING_EVENTS_MAX } });
+const movedJob = object({ handler: name, key, keyRule: { kind: "string" }, attempts: number, failures: number });
+const movedEvent = object({ id: name, publishedAtMs: number, payload, jobs: listOf(movedJob) });
+const NOTHING = codecOf<null>({ kind: "null" });
+
+const time: Type = { kind: "number", minimum: 0, maximum: Date.UTC(9999, 0) };
+const id: Type = { kind: "string", pattern: "^[A-Za-z0-9_-]+$", maxLength: 64 };
+const runResult = object({ id, atMs: time, error: orNull(message) });
+const openRun = object({ id, atMs: time, publisher: id, runner: orNull(id), attempts: number, isLost: flag });
+const record = object({
+  rule: name,
+  covered: { kind: "array", items: object({ fromMs: time, toMs: time }), maxItems: SPANS_MAX },
+  runs: { kind: "array", items: openRun, maxItems: OPEN_RUNS_MAX },
+  last: orNull(runResult),
+});
+const recordCopy = object({ handler: name, version: number, isInStore: flag, record });
+
+/** A schedule's record. The Raft store has the same as JSON. */
+export const RECORD_COPY: MessageCodec<RecordCopy> = codecOf(recordCopy);
+/** The content of a node's file of schedules. */
+export const SCHEDULE_FILE: MessageCodec<{ copies: RecordCopy[]; results: readonly RunResult[] }> = codecOf(
+  object({ copies: listOf(recordCopy), results: listOf(runResult) }),
+);
+
 /** The codecs of `Questions`. */
 export const QUESTIONS: {
   readonly [Name in keyof Questions]: [MessageCodec<Questions[Name][0]>, MessageCodec<Questions[Name][1]>];
 } = {
   news: [SYNC_MESSAGE, SYNC_MESSAGE],
-  counts: [codecOf({ kind: "null" }), codecOf(listOf(counts))],
+  readSchedule: [codecOf(name), codecOf(object({ copy: orNull(recordCopy), wallMs: number }))],
+  offerSchedule: [RECORD_COPY, codecOf(flag)],
+  delayedCounts: [codecOf({ kind: "null" }), codecOf(listOf(object({ event: name, count: number, nextAtMs: number })))],
+  delayed: [codecOf(orNull(name)), codecOf(listOf(object(delayedHead)))],
+  compareDelayed: [codecOf(object({ heads: listOf(object(delayedHead)), keeper })), codecOf(listOf(name))],
+  counts: [NOTHING, codecOf(listOf(counts))],
   dead: [codecOf(orNull(name)), codecOf(listOf(deadRow))],
   retry: [codecOf(name), codecOf(listOf(name))],
   drop: [codecOf(name), codecOf(listOf(name))],
+  totals: [NOTHING, codecOf(totals)],
+  backlog: [codecOf(object({ totals, demand: { kind: "array", items: demand, maxItems: DEMANDS_MAX } })), NOTHING],
+  deadPage: [codecOf(number), codecOf(object({ letters: listOf(deadRow), next: orNull(number) }))],
+  retryPage: [
+    codecOf(object({ handlers: listOf(name), sinceMs: orNull(number), fromMs: number })),
+    codecOf(object({ retried: listOf(name), sinceMs: number, fromMs: number })),
+  ],
+  adopt: [codecOf(object({ id: orNull(name), events: listOf(movedEvent), remaining: number })), NOTHING],
+  adoptDelayed: [
+    codecOf(listOf(object({ ...delayedHead, publisher: name, handlers: { kind: "string" }, payload }))),
+    NOTHING,
+  ],
+  adoptDead: [codecOf(listOf(deadRow)), NOTHING],
 };
 
 function codecOf<T>(type: Type): MessageCodec<T> {

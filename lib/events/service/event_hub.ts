@@ -4,6 +4,10 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import { parseServiceEvents } from "../../schema/mod.ts";
 import { EventCore, type EventHost, type NewEvent, type Party } from "../core/mod.ts";
 import { EventStore } from "../storage/mod.ts";
+import { Scheduler } from "../schedules/mod.ts";
+import { DelayedEvents } from "./delayed_events.ts";
+import { BacklogReporter } from "./backlog_reporter.ts";
+import { EventHandOver, type HandOverPorts } from "./event_hand_over.ts";
 import { CpuMemoryMeter } from "./cpu_memory_meter.ts";
 import { HandlerConnectionPool, type InstanceSupervisor, type LocalParty } from "../instances/mod.ts";
 import { type EventCluster, HandlerSyncer, PeerChannels } from "../peers/mod.ts";
@@ -14,12 +18,15 @@ const OFFER_AGAIN_MS = 5 * SECOND;
 const CLOSE_MS_MAX = 5 * SECOND;
 
 /** The agent, as events need it. */
-export interface EventHubOptions extends InstanceSupervisor {
+export interface EventHubOptions extends InstanceSupervisor, HandOverPorts {
   /** Where the events and the handler registry are kept. It is made at the first need. */
   readonly folder: string;
+  readonly nodeId: string;
   readonly cluster: EventCluster;
   /** The releases of this node that have events. */
   deployed(): LocalParty[];
+  /** The processes that the agent has told to end. */
+  drainingPids(): number[];
   /** Starts a deployed service that sleeps. */
   wake(service: string): void;
 }
@@ -29,6 +36,10 @@ export class EventHub {
   readonly store: EventStore;
   readonly syncer: HandlerSyncer;
   readonly channels: PeerChannels;
+  readonly schedules: Scheduler;
+  readonly delayed: DelayedEvents;
+  readonly reporter = new BacklogReporter(this);
+  readonly handOver: EventHandOver;
   #core!: EventCore;
   readonly #handlers: HandlerConnectionPool;
   readonly #offered = new Set<LocalParty>();
@@ -43,8 +54,23 @@ export class EventHub {
     const { folder, cluster, log } = options;
     const tell = (action: (core: EventCore) => void): void => this.tell(action);
     this.store = new EventStore(join(folder, "events.db"), log, () => this.#advanceSoon());
-    this.syncer = new HandlerSyncer(join(folder, "handlers"), cluster, () => this.#advanceSoon(), log);
+    this.syncer = new HandlerSyncer(join(folder, "handlers"), cluster, () => this.#onHandlersChanged(), log);
     this.channels = new PeerChannels({ link: () => this.syncer.link, tell, log });
+    this.delayed = new DelayedEvents(this, log);
+    this.schedules = new Scheduler({
+      ...{
+        self: options.nodeId,
+        path: join(folder, "schedules"),
+        cluster,
+        syncer: this.syncer,
+        store: this.store,
+        log,
+      },
+      // The core does not know a retried dead letter by its id.
+      has: (id) => this.#core.has(id) || [...this.#core.jobs()].some(({ event }) => event.id === id),
+      add: (event) => this.add(event),
+    });
+    this.handOver = new EventHandOver(this, options);
     this.#handlers = new HandlerConnectionPool({ tell, onChange: () => this.refresh(), supervisor: options });
   }
 
@@ -61,11 +87,12 @@ export class EventHub {
     }, OFFER_AGAIN_MS).unref();
     hub.refresh();
     hub.#advanceSoon();
+    hub.delayed.begin();
     void hub.#followCluster();
     return hub;
   }
 
-  get core(): Pick<EventCore, "counts" | "has"> {
+  get core(): Pick<EventCore, "counts" | "demand" | "has" | "jobs"> {
     return this.#core;
   }
 
@@ -73,7 +100,7 @@ export class EventHub {
   refresh(): void {
     if (this.#ending.signal.aborted) return;
     const local = [...this.options.deployed(), ...this.#offered];
-    this.#handlers.follow(local);
+    this.#handlers.follow(local, this.options.drainingPids());
     const all = [...local.map(({ party }) => party), ...this.#handlers.parties, ...this.#expected];
     // The first of each counts: a connection remembers its release as it was before a promotion.
     const parties = [...Map.groupBy(all, (party) => `${party.service} ${party.sinceMs}`).values()].map(([one]) => one!);
@@ -109,6 +136,16 @@ export class EventHub {
     });
   }
 
+  /** Like `add` for each. It adds none after one that is refused, so that they keep their order. */
+  async addAll(events: readonly NewEvent[]): Promise<void> {
+    const writes: Promise<void>[] = [];
+    for (const event of events) {
+      writes.push(this.add(event));
+      if (Bun.peek.status(writes.at(-1)!) === "rejected") break;
+    }
+    await Promise.all(writes);
+  }
+
   /** Tells the core something. It acts once for all that it is told in one turn. */
   tell(action: (core: EventCore) => void): void {
     outsideCalls(() => action(this.#core));
@@ -131,8 +168,11 @@ export class EventHub {
   async close(): Promise<void> {
     this.#ending.abort();
     this.#timer.stop();
+    this.delayed.close();
+    this.schedules.close();
     this.syncer.close();
     this.channels.close();
+    await this.reporter.close();
     await answerWithin(this.store.close(), CLOSE_MS_MAX);
     await this.#handlers.close();
   }
@@ -152,12 +192,17 @@ export class EventHub {
       request: (node, request) => channels.request(node, request),
       reply: (node, reply) => channels.reply(node, reply),
       run: (delivery, then) =>
-        void this.#handlers.deliver(delivery).then((outcome) => {
+        void this.schedules.deliver(delivery, () => this.#handlers.deliver(delivery)).then((outcome) => {
           if (!this.#ending.signal.aborted) this.tell(() => then(outcome));
         }),
       wake,
       log,
     };
+  }
+
+  #onHandlersChanged(): void {
+    this.schedules.refresh();
+    this.#advanceSoon();
   }
 
   #advanceSoon(): void {
@@ -174,6 +219,7 @@ export class EventHub {
     } catch (error) {
       this.options.log(`error: delivering events: ${toCellError(error).message}`);
     }
+    this.reporter.schedule();
     if (this.#core.nextDueMs < Infinity) this.#timer.setFor(this.#core.nextDueMs);
   }
 
@@ -182,6 +228,8 @@ export class EventHub {
     for (const { signal } = this.#ending; !signal.aborted;) {
       const seen = changed.count;
       this.syncer.refresh();
+      this.reporter.schedule();
+      this.schedules.refresh();
       await changed.after(seen, signal);
     }
   }

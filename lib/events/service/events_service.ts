@@ -1,25 +1,31 @@
 import type {
   DeadLetter,
+  DelayedEvent,
+  DelayedStatus,
   EventParty,
   EventsApi,
   EventsStatus,
   HandlerStatus,
+  OutgoingDelayedEvent,
   OutgoingEvent,
   Published,
   PublishOutcome,
+  ScheduleStatus,
 } from "../../service/agent_api/mod.ts";
 import { CellError, mapConcurrent, Notifier, toCellError } from "../../base/mod.ts";
 import { parseInstanceId } from "../../host/home/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import { type ServiceEvents, unknownCodec } from "../../schema/mod.ts";
-import { handlerParts, jobsFor, LOCAL, PAYLOAD_BYTES_MAX } from "../core/mod.ts";
+import { assertPublishable, handlerParts, jobsFor, LOCAL } from "../core/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 import { type EventCluster, QUESTIONS, type Questions } from "../peers/mod.ts";
 import { StoredEventQueries, type StoreQuestion } from "./stored_event_queries.ts";
+import { deadLetterOf } from "./stored_events_service.ts";
 
-const ID_PATTERN = /^[\w-]{8,64}$/;
 /** Members that are asked at the same time. */
 const ASKED_AT_ONCE = 16;
+/** Events of one millisecond get times this far apart, so that their dead letters can be put in order. */
+const ORDER_STEP_MS = 1 / 2048;
 const ANY_VALUE = unknownCodec("event");
 
 /** Answers the agent's methods for events. */
@@ -28,6 +34,7 @@ export class EventsService implements EventsApi {
   readonly queries: StoredEventQueries;
   /** The first exchange with the members of the present network. All early events wait for it, so they keep their order. */
   #informed: { readonly link: unknown; readonly done: Promise<void> } | undefined;
+  #publishedAtMs = 0;
 
   constructor(private readonly hub: EventHub, private readonly cluster: EventCluster) {
     this.queries = new StoredEventQueries(hub);
@@ -44,15 +51,21 @@ export class EventsService implements EventsApi {
 
   async publishEvent(event: string, id: string, payload: Uint8Array): Promise<Published> {
     try {
-      if (!ID_PATTERN.test(id)) throw invalid(`its id must be 8 to 64 letters, digits, "-" or "_"`);
-      if (payload.length > PAYLOAD_BYTES_MAX) throw invalid(`it has ${payload.length} bytes, and may have 1 MiB`);
+      assertPublishable(id, payload);
       await this.#inform();
       let value: { readonly decoded: unknown } | undefined;
       const valueOf = () => (value ??= { decoded: ANY_VALUE.decode(payload, 0, payload.length) }).decoded;
       const jobs = jobsFor(this.hub.syncer.registry, event, valueOf);
       const publisher = currentCall()?.caller.service;
       if (jobs.length > 0) {
-        await this.hub.add({ id, publishedAtMs: Date.now(), payload, jobs, isRevived: false, publisher });
+        await this.hub.add({
+          id,
+          publishedAtMs: this.#nextPublishedAtMs(),
+          payload,
+          jobs,
+          isRevived: false,
+          publisher,
+        });
       }
       return { id, handlers: jobs.map(({ handler }) => handlerParts(handler).handler) };
     } catch (thrown) {
@@ -61,9 +74,45 @@ export class EventsService implements EventsApi {
     }
   }
 
-  waitingEvents(ids: string[]): Promise<string[]> {
-    this.hub.store.assertLoaded();
-    return Promise.resolve(ids.filter((id) => this.hub.core.has(id)));
+  async delayEvents(events: OutgoingDelayedEvent[]): Promise<PublishOutcome[]> {
+    await this.#inform();
+    return await this.hub.delayed.publish(events, currentCall()?.caller.service ?? "");
+  }
+
+  async delayedStatus(): Promise<DelayedStatus[]> {
+    const counts = (await this.#askAll("delayedCounts", null)).answers.flatMap(({ answer }) => answer);
+    counts.sort((a, b) => a.nextAtMs - b.nextAtMs);
+    return [...Map.groupBy(counts, ({ event }) => event)].map(([event, some]) => (
+      { event, count: some.reduce((total, { count }) => total + count, 0), nextAt: new Date(some[0]!.nextAtMs) }
+    ));
+  }
+
+  async delayedEvents(event?: string): Promise<{ events: DelayedEvent[]; silent: string[] }> {
+    const { answers, silent } = await this.#askAll("delayed", event ?? null);
+    const events = answers.flatMap(({ node, answer }) =>
+      answer.map(({ id, event, key, dueAtMs }) => ({ id, event, key, node, dueAt: new Date(dueAtMs) }))
+    );
+    return { events: events.sort((a, b) => a.dueAt.getTime() - b.dueAt.getTime()), silent };
+  }
+
+  async schedules(): Promise<ScheduleStatus[]> {
+    await this.#inform();
+    return await this.hub.schedules.statuses();
+  }
+
+  async runSchedule(handler: string): Promise<string> {
+    await this.#inform();
+    return await this.hub.schedules.runNow(handler);
+  }
+
+  async droppedEvents(): Promise<string[]> {
+    return await this.hub.store.delayed("dropped") ?? [];
+  }
+
+  async waitingEvents(ids: string[]): Promise<string[]> {
+    // The core is asked last, because a due event moves there.
+    const delayed = new Set(await this.hub.store.delayed("among", ids.filter((id) => !this.hub.core.has(id))));
+    return ids.filter((id) => delayed.has(id) || this.hub.core.has(id));
   }
 
   async eventParties(event?: string): Promise<EventParty[]> {
@@ -113,12 +162,9 @@ export class EventsService implements EventsApi {
 
   async deadLetters(id?: string): Promise<DeadLetter[]> {
     const { answers } = await this.#askAll("dead", id ?? null);
-    return answers.flatMap(({ node, answer }) =>
-      answer.map(({ id, handler, publishedAtMs, diedAtMs, attempts, code, message, payload }) => ({
-        ...{ id, ...handlerParts(handler), node, publishedAt: new Date(publishedAtMs), diedAt: new Date(diedAtMs) },
-        ...{ attempts, code, error: message, payload },
-      })).reverse()
-    ).sort((a, b) => a.diedAt.getTime() - b.diedAt.getTime());
+    return answers.flatMap(({ node, answer }) => answer.map((row) => deadLetterOf(row, node)).reverse()).sort((a, b) =>
+      a.diedAt.getTime() - b.diedAt.getTime()
+    );
   }
 
   async retryEvent(id: string): Promise<string[]> {
@@ -137,6 +183,13 @@ export class EventsService implements EventsApi {
 
   dropEvent(id: string): Promise<string[]> {
     return this.#change("drop", id);
+  }
+
+  #nextPublishedAtMs(): number {
+    const nowMs = Date.now();
+    return this.#publishedAtMs = Math.floor(this.#publishedAtMs) === nowMs
+      ? this.#publishedAtMs + ORDER_STEP_MS
+      : nowMs;
   }
 
   #inform(): Promise<void> {

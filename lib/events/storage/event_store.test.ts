@@ -117,10 +117,10 @@ test.each([
     "a later format",
     () => {
       using database = new Database(path);
-      database.run("PRAGMA user_version = 3");
+      database.run("PRAGMA user_version = 99");
     },
     "UNAVAILABLE",
-    "its format is 3",
+    "its format is 99",
   ],
 ])("%s is left as it is, and publishing says why it fails", async (_, make, code, words) => {
   make();
@@ -137,7 +137,8 @@ test("a file of format 1 keeps its events, and stores the key rule of new ones",
   before.commit([add(1)]);
   before.close();
   const database = new Database(path);
-  database.run("ALTER TABLE jobs DROP COLUMN keyRule; PRAGMA user_version = 1");
+  database.run("DROP TRIGGER delayed_released; DROP TABLE delayed; DROP TABLE delayed_totals; DROP TABLE dropped");
+  database.run("DROP INDEX dead_by_time; ALTER TABLE jobs DROP COLUMN keyRule; PRAGMA user_version = 1");
   database.close();
   const tables = new EventDatabase(path);
   tables.commit([add(2)]);
@@ -159,13 +160,27 @@ test("a file that cannot be read at the start is read as soon as it can", async 
   tables.commit([add(1)]);
   tables.close();
   using database = new Database(path);
-  database.run("PRAGMA user_version = 3");
+  database.run("PRAGMA user_version = 99");
   const store = new EventStore(path, () => {}, () => {});
   const late = Promise.withResolvers<unknown>();
   expect(await store.load(late.resolve)).toEqual([]);
-  expect(() => store.assertLoaded()).toThrow("its format is 3");
-  database.run("PRAGMA user_version = 2");
+  expect(() => store.assertLoaded()).toThrow("its format is 99");
+  database.run("PRAGMA user_version = 3");
   expect(await late.promise).toMatchObject([{ id: "id-1" }]);
   store.assertHeadroom();
   await store.close();
+});
+
+test("a page of dead letters begins at its cursor, and sorts nothing", () => {
+  const tables = new EventDatabase(path);
+  const events = [1, 2, 3].map((n) => ({ ...add(n), event: { ...add(n).event, publishedAtMs: n } }));
+  tables.commit([...events, dead(3), dead(2), dead(1)]);
+  using query = spyOn(Database.prototype, "query");
+  expect(tables.earliestDead(["h"], null, 2).map(({ id }) => id)).toEqual(["id-2", "id-3"]);
+  const [sql] = query.mock.calls.find(([text]) => text.includes("ORDER BY"))!;
+  using database = new Database(path);
+  expect(JSON.stringify(database.query(`EXPLAIN QUERY PLAN ${sql}`).all("[]", 0, 0, 0))).not.toMatch(
+    /SCAN dead|B-TREE/,
+  );
+  tables.close();
 });

@@ -2,7 +2,8 @@ import { Database } from "bun:sqlite";
 import { existsSync, statSync } from "node:fs";
 import { CellError, MIB, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { EventJournal, StoreChange, WaitingEvent } from "../core/mod.ts";
-import type { DeadRow } from "./event_database.ts";
+import type { DelayedTable } from "./delayed_table.ts";
+import type { DeadPage, DeadRow, StoredTotals } from "./event_database.ts";
 import { DatabaseThreadClient } from "./database_thread_client.ts";
 
 /** A change that nobody waits for is written after this time, unless a new event takes it along. */
@@ -34,10 +35,9 @@ export class EventStore implements EventJournal {
   #timer: ReturnType<typeof setTimeout> | undefined;
   readonly #written = new Notifier();
   /** By sequence, oldest first, with the number of unfinished jobs. */
-  readonly #cache = new Map<number, { readonly payload: Uint8Array; jobs: number }>();
+  readonly #cache = new Map<number, { readonly payload: Uint8Array; jobs: number; isWritten?: true }>();
   #cachedBytes = 0;
   #unwrittenBytes = 0;
-  #writtenSequence = 0;
   /** The stored events could not be read, so a new one could take the place of one of them. */
   #unusable: CellError | undefined;
   #lastProblem = "";
@@ -120,9 +120,45 @@ export class EventStore implements EventJournal {
     return this.#exists ? await this.#database.ask("dead", id) : [];
   }
 
+  async totals(): Promise<StoredTotals> {
+    return this.#exists ? await this.#database.ask("totals") : { waiting: 0, delayed: 0, dead: 0 };
+  }
+
+  /** See `EventDatabase.deadPage`. */
+  async deadPage(after: number): Promise<DeadPage> {
+    return this.#exists ? await this.#database.ask("deadPage", after) : { letters: [], next: null };
+  }
+
+  /** See `EventDatabase.earliestDead`. */
+  async earliestDead(handlers: readonly string[], sinceMs: number | null, fromMs: number): Promise<DeadRow[]> {
+    return this.#exists ? await this.#database.ask("earliestDead", handlers, sinceMs, fromMs) : [];
+  }
+
+  /** See `EventDatabase.putDead`. */
+  async putDead(letters: readonly DeadRow[]): Promise<void> {
+    await this.#database.ask("putDead", letters);
+    this.onWritten();
+    await this.#sweep();
+  }
+
+  async deleteDead(letters: readonly DeadRow[]): Promise<void> {
+    await this.#database.ask("deleteDead", letters.map(({ id, handler }) => ({ id, handler })));
+  }
+
   /** See `EventDatabase.drop`. */
   async drop(id: string): Promise<string[]> {
     return this.#exists ? await this.#database.ask("drop", id) : [];
+  }
+
+  /** Calls a method of `DelayedTable`. Only `put` makes the file: without one, the others give undefined. */
+  async delayed<Method extends keyof DelayedTable>(
+    method: Method,
+    ...args: Parameters<DelayedTable[Method]>
+  ): Promise<ReturnType<DelayedTable[Method]> | undefined> {
+    this.assertLoaded();
+    if (this.#isClosed) throw new CellError("UNAVAILABLE", "the nucleus is going down");
+    if (method !== "put" && !this.#exists) return undefined;
+    return await this.#database.ask("delayed", method, args) as ReturnType<DelayedTable[Method]>;
   }
 
   /** Resolves when the changes so far are written, or a write has failed. */
@@ -215,13 +251,14 @@ export class EventStore implements EventJournal {
     for (const { change, then } of batch) {
       if (change.kind === "add") {
         this.#unwrittenBytes -= change.payload.length;
-        this.#writtenSequence = change.event.sequence;
+        const cached = this.#cache.get(change.event.sequence);
+        if (cached !== undefined) cached.isWritten = true;
         if (error !== undefined) this.#uncache(change.event.sequence);
       }
       if (error === undefined || change.kind === "add") then?.(error);
     }
-    for (const sequence of this.#cache.keys()) {
-      if (this.#cachedBytes <= CACHED_BYTES_MAX || sequence > this.#writtenSequence) break;
+    for (const [sequence, { isWritten }] of this.#cache) {
+      if (this.#cachedBytes <= CACHED_BYTES_MAX || !isWritten) break;
       this.#uncache(sequence);
     }
     if (error === undefined && this.#sweeper === undefined) void this.#sweep();

@@ -14,12 +14,13 @@ const MODULES = {
     "ShardBy",
     "connect",
     "context",
+    "detached",
     "durable",
     "event",
     "macro",
     "method",
   ],
-  test: ["mock", "mockEvent", "withContext"],
+  test: ["mock", "mockClock", "mockEvent", "withContext"],
 };
 
 /**

@@ -1,0 +1,254 @@
+import { CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { DEFAULT_TIMEOUT_MS } from "../../rpc/mod.ts";
+import type { EventTotals, HandOverResult } from "../../service/agent_api/mod.ts";
+import { type Job, LOCAL } from "../core/mod.ts";
+import { type MovedEvent, type Questions, requireAnswer } from "../peers/mod.ts";
+import { PAGE_BYTES_MAX, PAGE_ROWS_MAX } from "../storage/mod.ts";
+import type { EventHub } from "./event_hub.ts";
+
+/** A running event has its handler's timeout to end, and this much more. Then it moves too, and runs a second time. */
+const OUTCOME_MS_MAX = 10 * SECOND;
+const POLL_MS = 250 * MS;
+/** Each further round moves the events that were published during the one before. */
+const ROUNDS_MAX = 10;
+/** A page is sent this often while the other node does not answer. */
+const ATTEMPTS_MAX = 3;
+
+/** The cluster, as a hand-over needs it. */
+export interface HandOverPorts {
+  /** The live members that may get this node's events: they are its managers, and are not drained. */
+  successors(): Promise<string[]>;
+  /** Whether the cluster keeps a service, so that it can start on another node. */
+  isKept(service: string): boolean;
+}
+
+/**
+ * Moves this node's waiting events, delayed events and dead letters to one other node, whose `EventAdopter` takes them.
+ *
+ * The sender pauses the handlers whose events move, and sends the events in their order. A running event holds back its key.
+ * It deletes a page only after the receiver has it on
+ * disk, so a crash can repeat events and loses none. The receiver ignores a job that it has already. A node takes nothing while
+ * it sends: otherwise two nodes could each delete a job because the other has it.
+ */
+export class EventHandOver {
+  #running: Promise<HandOverResult> | undefined;
+  /** The receiver of the last hand-over. One that goes on after a failure prefers it, to keep each key on one node. */
+  #receiver: string | undefined;
+  /** The handlers whose events have moved in part. They stay paused after a failure, or the rest would overtake that part. */
+  readonly #split = new Set<string>();
+  /** Part of each page's id, because the next agent uses the same sequence numbers again. */
+  #epoch = crypto.randomUUID();
+
+  constructor(private readonly hub: EventHub, private readonly ports: HandOverPorts) {}
+
+  /** Joins a hand-over that is running. Throws if this node's events cannot be read. */
+  run(): Promise<HandOverResult> {
+    return this.#running ??= this.#run().finally(() => this.#running = undefined);
+  }
+
+  get isRunning(): boolean {
+    return this.#running !== undefined;
+  }
+
+  /** Delivers the rest of a failed hand-over from this node again. */
+  giveUp(): void {
+    if (this.isRunning) return;
+    this.#split.clear();
+    this.#pause([]);
+  }
+
+  /** Gives all pages new ids. A receiver that hands events back to this node no longer has the pages that it remembers. */
+  forgetSentPages(): void {
+    this.#epoch = crypto.randomUUID();
+  }
+
+  async #run(): Promise<HandOverResult> {
+    const { hub } = this;
+    hub.store.assertLoaded();
+    const moved = { waiting: 0, delayed: 0, dead: 0 };
+    let to: string | null = null;
+    let problem: string | null = null;
+    try {
+      if (await this.#hasMovable()) {
+        const node = this.#receiver = await this.#chooseReceiver();
+        to = this.#nameOf(node);
+        if (!await this.#moveAll(node, moved)) problem = "a process there still publishes events";
+      }
+      this.#split.clear();
+    } catch (error) {
+      problem = toCellError(error).message;
+    } finally {
+      this.#pause([]);
+    }
+    await hub.store.flushed();
+    const left = await hub.store.totals();
+    await hub.reporter.flush();
+    return { to, moved, left, problem };
+  }
+
+  /** Counts in `moved`. False if new events keep coming. */
+  async #moveAll(node: string, moved: EventTotals): Promise<boolean> {
+    const startMs = performance.now();
+    const counted = new WeakSet<Job["event"]>();
+    for (let round = 0; round < ROUNDS_MAX;) {
+      let isWaiting = false;
+      await this.hub.delayed.whilePaused(async () => {
+        const jobs = this.#jobs();
+        this.#pause(jobs);
+        const free = freeJobs(jobs, performance.now() - startMs, (id) => this.#timeoutMsOf(id));
+        isWaiting = free.length < jobs.length;
+        for await (const { event } of this.#moveWaiting(node, free)) {
+          if (!counted.has(event)) moved.waiting++;
+          counted.add(event);
+        }
+        for await (const count of this.#moveDelayed(node)) moved.delayed += count;
+      });
+      if (isWaiting) {
+        await Bun.sleep(POLL_MS);
+        continue;
+      }
+      for await (const count of this.#moveDead(node)) moved.dead += count;
+      if (!await this.#hasMovable()) return true;
+      round++;
+    }
+    return false;
+  }
+
+  #pause(jobs: readonly Job[]): void {
+    this.hub.tell((core) => core.setPaused(this.#split.union(new Set(jobs.map(({ backlog }) => backlog.handler)))));
+  }
+
+  async #hasMovable(): Promise<boolean> {
+    await this.hub.store.flushed();
+    return (await this.#deadHandlers()).length + (await this.#delayedLists()).length + this.#jobs().length > 0;
+  }
+
+  /** The events of a handler that can run only on this node stay with it. */
+  #isMovable(id: string): boolean {
+    const handler = this.hub.syncer.registry.handler(id);
+    return handler === undefined || handler.nodes.some((node) => node !== LOCAL) || this.ports.isKept(handler.service);
+  }
+
+  #jobs(): Job[] {
+    return [...Map.groupBy(this.hub.core.jobs(), ({ backlog }) => backlog.handler)]
+      .flatMap(([handler, jobs]) => this.#isMovable(handler) ? jobs : []);
+  }
+
+  async #deadHandlers(): Promise<string[]> {
+    return (await this.hub.store.deadCounts()).map(({ handler }) => handler).filter((id) => this.#isMovable(id));
+  }
+
+  async #delayedLists(): Promise<string[]> {
+    const lists = await this.hub.store.delayed("handlerLists") ?? [];
+    return lists.filter((list) => list.split(",").some((id) => this.#isMovable(id)));
+  }
+
+  /** Prefers the node that runs the most handlers. */
+  async #chooseReceiver(): Promise<string> {
+    const handlers = this.hub.syncer.registry.handlers();
+    const rank = (node: string): number =>
+      node === this.#receiver ? Infinity : handlers.filter(({ nodes }) => nodes.includes(node)).length;
+    const remaining = new Set(this.#jobs().map(({ event }) => event)).size;
+    const refusals: string[] = [];
+    for (const node of (await this.ports.successors()).sort((a, b) => rank(b) - rank(a))) {
+      try {
+        await this.#send(node, "adopt", { id: null, events: [], remaining });
+        return node;
+      } catch (error) {
+        refusals.push(toCellError(error).message);
+      }
+    }
+    const message = refusals.join("; ") ||
+      "no other node can take them: each is off, is drained, or does not manage this node";
+    throw new CellError("FAILED_PRECONDITION", message);
+  }
+
+  #timeoutMsOf(id: string): number {
+    const variants = this.hub.syncer.registry.handler(id)?.variants ?? [];
+    return Math.max(0, ...variants.map(({ options }) => options.timeoutMs ?? DEFAULT_TIMEOUT_MS));
+  }
+
+  /** Yields each job that has moved. */
+  async *#moveWaiting(node: string, jobs: Job[]): AsyncGenerator<Job, void, void> {
+    jobs.sort((a, b) => a.event.sequence - b.event.sequence);
+    const queue = [...Map.groupBy(jobs, ({ event }) => event).values()];
+    while (queue.length > 0) {
+      let bytes = 0;
+      const fitting = queue.slice(0, PAGE_ROWS_MAX).filter(([job]) => (bytes += job!.event.bytes) <= PAGE_BYTES_MAX);
+      const page = queue.splice(0, fitting.length).map((jobs) => jobs.filter(({ state }) => state !== "over"));
+      const events = page.filter((jobs) => jobs.length > 0).map((jobs) => this.#movedEvent(jobs));
+      const sent = page.flat();
+      const names = sent.map(({ event, backlog }) => `${event.sequence} ${backlog.handler}`);
+      const id = Bun.SHA256.hash([this.#epoch, ...names].join(), "hex");
+      for (const { backlog } of sent) this.#split.add(backlog.handler);
+      await this.#send(node, "adopt", { id, events, remaining: events.length });
+      this.hub.tell((core) => sent.forEach((job) => core.release(job)));
+      yield* sent;
+    }
+  }
+
+  async *#moveDelayed(node: string): AsyncGenerator<number, void, void> {
+    const lists = await this.#delayedLists();
+    // The bound ends the loop on a node that keeps publishing.
+    for (let left = (await this.hub.store.totals()).delayed; left > 0;) {
+      const rows = await this.hub.store.delayed("ofHandlers", lists) ?? [];
+      if (rows.length === 0) return;
+      await this.#send(node, "adoptDelayed", rows);
+      await this.hub.store.delayed("remove", rows.map(({ id }) => id));
+      left -= rows.length;
+      yield rows.length;
+    }
+  }
+
+  async *#moveDead(node: string): AsyncGenerator<number, void, void> {
+    await this.hub.store.flushed();
+    const handlers = await this.#deadHandlers();
+    for (let fromMs = 0; handlers.length > 0;) {
+      const letters = await this.hub.store.earliestDead(handlers, null, fromMs);
+      if (letters.length === 0) return;
+      await this.#send(node, "adoptDead", letters);
+      await this.hub.store.deleteDead(letters);
+      fromMs = letters.at(-1)!.publishedAtMs;
+      yield letters.length;
+    }
+  }
+
+  #movedEvent(jobs: readonly Job[]): MovedEvent {
+    const { sequence, id, publishedAtMs } = jobs[0]!.event;
+    const payload = this.hub.store.payloadOf(sequence);
+    if (payload === undefined) throw new CellError("DATA_LOSS", `the event ${id} cannot be read from the disk`);
+    const moved = jobs.map(({ backlog: { handler }, key, keyRule, attempts, failures, state }) => (
+      { handler, key, keyRule, attempts: attempts + Number(state === "sent"), failures }
+    ));
+    return { id, publishedAtMs, payload, jobs: moved };
+  }
+
+  async #send<Name extends keyof Questions>(node: string, question: Name, page: Questions[Name][0]): Promise<void> {
+    for (let attempt = 1;; attempt++) {
+      try {
+        return void await requireAnswer(this.hub.syncer.link, node, question, page);
+      } catch (error) {
+        const { code, message, retryable } = toCellError(error);
+        const isFinal = attempt === ATTEMPTS_MAX || !(retryable || code === "DEADLINE_EXCEEDED");
+        if (isFinal) throw new CellError(code, `${this.#nameOf(node)} does not take them: ${message}`);
+        await Bun.sleep(SECOND);
+      }
+    }
+  }
+
+  #nameOf(node: string): string {
+    return this.hub.syncer.link?.nameOf(node) ?? node;
+  }
+}
+
+/** The jobs that can move after a hand-over has waited for `waitedMs`: they neither run nor have to follow one that runs. */
+function freeJobs(jobs: readonly Job[], waitedMs: number, timeoutMsOf: (handler: string) => number): Job[] {
+  return [...Map.groupBy(jobs, ({ backlog }) => backlog.handler)].flatMap(([handler, own]) => {
+    const running = own.filter(({ state }) => state === "sent");
+    if (running.length === 0 || waitedMs > timeoutMsOf(handler) + OUTCOME_MS_MAX) return own;
+    // Keys of two rules cannot be compared.
+    if (own.some(({ keyRule }) => keyRule !== running[0]!.keyRule)) return [];
+    const keys = new Set(running.map(({ key }) => key));
+    return own.filter(({ key, state }) => key === null ? state !== "sent" : !keys.has(key));
+  });
+}
