@@ -7,6 +7,8 @@ import { removeKept } from "./kept/lifecycle_commands.ts";
 import { ON_NODE, onNode } from "../options/on_node_option.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
+import { warn } from "../terminal/warn.ts";
+import { removalWarnings } from "../events/release_warnings.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { sayingWhere } from "../cluster/service_elsewhere_hints.ts";
 
@@ -27,6 +29,7 @@ export function command(program: Program): AnyCommand {
     .option("--on <node>", ON_NODE)
     .action(async (service, { species, on }) => {
       await using agent = await connectToAgent({ node: on });
+      if (species === undefined && on === undefined) warn(await removalWarnings(agent, service));
       if (await meansCluster(agent, service, on)) return await removeKept(agent, service, species);
       if (species === undefined) await decommissionRole(program, agent, service, on);
       await sayingWhere(service, on, () => agent.remove(service, species));

@@ -25,3 +25,11 @@ test("a handler is removed when no release has it for this event", () => {
   expect(reasonWith([])).toBe("removed");
   expect(reasonWith(["up"], { ...ROW, event: "earlier" })).toBe("removed");
 });
+
+test("a kept service that waits for its lease is not called stopped", () => {
+  const services = new Map([["n", [{ name: "w", state: "stopped" as const }]]]);
+  const reasons = [false, true].map((isStopped) =>
+    waitReason(ROW, [{ service: "w", node: "n", events }], services, [{ name: "w", isStopped }])
+  );
+  expect(reasons).toEqual([null, "stopped"]);
+});

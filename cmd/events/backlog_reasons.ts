@@ -1,6 +1,7 @@
-import type { EventParty, HandlerStatus, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
+import type { EventParty, HandlerStatus, KeptService, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { readParties } from "../../lib/service/mod.ts";
+import { keptAtOnce } from "../deploy/kept/fleet_queries.ts";
 import { answeringMembers, askNodes } from "../observe/ask_nodes.ts";
 
 /** Why a handler takes no events. "removed": no release has it any more, or it handles another event now. */
@@ -31,7 +32,8 @@ export async function withReasons(
   }
   const self = members.find(({ isSelf }) => isSelf);
   if (self !== undefined) services.set(self.name, (await agent.status()).services);
-  return handlers.map((row) => ({ ...row, reason: waitReason(row, parties, services) }));
+  const kept = names.size === 0 ? [] : await keptAtOnce(agent);
+  return handlers.map((row) => ({ ...row, reason: waitReason(row, parties, services, kept) }));
 }
 
 /** The reason of one handler. A failing service is named before a stopped one, and that before a node that is away. */
@@ -39,6 +41,7 @@ export function waitReason(
   row: HandlerStatus,
   parties: readonly EventParty[],
   services: ServicesByNode,
+  kept: readonly Pick<KeptService, "name" | "isStopped">[] = [],
 ): WaitReason | null {
   const own = partiesOf(row, parties);
   if (own.length === 0) return "removed";
@@ -48,7 +51,11 @@ export function waitReason(
     return found === "away" ? found : found?.find(({ name }) => name === service)?.state;
   });
   if (!states.every((state) => state === "down" || state === "stopped" || state === "away")) return null;
-  return states.includes("down") ? "failing" : states.includes("stopped") ? "stopped" : "node away";
+  if (states.includes("down")) return "failing";
+  // A node also stops a kept service while it has no lease for it.
+  const isWanted = kept.some(({ name, isStopped }) => name === own[0]!.service && !isStopped);
+  if (states.includes("stopped") && !isWanted) return "stopped";
+  return states.includes("away") ? "node away" : null;
 }
 
 function standsStill({ waiting, running }: HandlerStatus): boolean {

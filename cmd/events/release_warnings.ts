@@ -54,6 +54,19 @@ export function rollbackWarnings(
   });
 }
 
+/** One line for each handler with waiting events of a service that is about to be removed. */
+export function removalWarnings(agent: AgentClient, service: string): Promise<string[]> {
+  return orReason(async () => {
+    const parties = await knownParties(agent);
+    if (!parties.some((party) => party.service === service && Object.keys(party.handles).length > 0)) return [];
+    return (await agent.eventsStatus()).handlers
+      .filter(({ handler, waiting }) => waiting > 0 && handler.startsWith(`${service}.`))
+      .map(({ handler, event, waiting }) =>
+        `${handler} of ${event} has ${waiting} waiting. Its events become dead letters once no node has had it for a minute`
+      );
+  });
+}
+
 /** A node whose events cannot be read still takes a release. */
 async function orReason(warnings: () => Promise<string[]>): Promise<string[]> {
   try {

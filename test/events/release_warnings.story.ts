@@ -109,3 +109,10 @@ test("a backup brings waiting events and dead letters to another machine", async
   await until(async () => (await other.call<number[]>("saved", "all")).length === 3, "the three events");
   expect(await other.call<number[]>("saved", "all")).toEqual([1, 2, 3]);
 });
+
+test("rm warns of the events that wait for the service", async () => {
+  await node.deploy("gone", `import { method } from "cell"; export const take = method({ on: "left" }, () => {});`);
+  await node.ok(["stop", "gone"]);
+  await node.ok(["publish", "left"]);
+  expect((await node.ok(["rm", "gone"])).stderr).toContain("gone.take of left has 1 waiting");
+});
