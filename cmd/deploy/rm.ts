@@ -8,6 +8,8 @@ import { removeKept } from "./kept/lifecycle_commands.ts";
 import { ON_NODE, onNode } from "../options/on_node_option.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
+import { warn } from "../terminal/warn.ts";
+import { removalWarnings } from "../events/release_warnings.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { sayingWhere } from "../cluster/service_elsewhere_hints.ts";
 
@@ -29,6 +31,7 @@ export function command(program: Program): AnyCommand {
     .option("--yes", "do not ask before deleting the key of a backup")
     .action(async (service, { species, on, yes }) => {
       await using agent = await connectToAgent({ node: on });
+      if (species === undefined && on === undefined) warn(await removalWarnings(agent, service));
       if (await meansCluster(agent, service, on)) {
         if (species === undefined) await confirmKeyRemoval(agent, service, yes);
         return await removeKept(agent, service, species);
