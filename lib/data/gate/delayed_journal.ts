@@ -46,16 +46,17 @@ export class DelayedJournal {
   /** Like the agent's `delayEvents`, once the copies have the events and all earlier writes. One call at a time. */
   async publish(events: OutgoingDelayedEvent[]): Promise<PublishOutcome[]> {
     await this.#replay();
+    const journal = { publishedAtMs: Date.now(), isReplay: false };
     const insert = this.#open().query("INSERT INTO delayed VALUES (NULL, ?, ?, ?, ?, ?, ?)");
     const rows = this.#open().transaction(() =>
       events.map(({ event, id, key, dueAtMs, payload }) =>
-        Number(insert.run(event, id, key, dueAtMs, Date.now(), payload).lastInsertRowid)
+        Number(insert.run(event, id, key, dueAtMs, journal.publishedAtMs, payload).lastInsertRowid)
       )
     )();
     let outcomes: PublishOutcome[] = [];
     try {
       await this.ports.durable();
-      return outcomes = await this.ports.delayEvents(events);
+      return outcomes = await this.ports.delayEvents(events.map((event) => ({ ...event, journal })));
     } finally {
       const ids = events.map(({ id }) => id);
       // A refused event replaces none, and one without handlers does.
@@ -67,7 +68,7 @@ export class DelayedJournal {
     }
   }
 
-  /** Deletes the events that are handled, dead or dropped. It writes nothing if there are none. */
+  /** Deletes the events that are handled, dead, dropped or replaced. It writes nothing if there are none. */
   async sweep(): Promise<void> {
     if (this.#publishedRow === 0) return;
     await this.#replay();
@@ -92,8 +93,9 @@ export class DelayedJournal {
       PAGE_EVENTS_MAX,
     )
       .filter(({ bytes }, index) => (pageBytes += bytes) <= PAGE_BYTES_MAX || index === 0);
-    const sql = `SELECT event, id, key, dueAtMs, payload ${from}`;
-    const events = this.#all<OutgoingDelayedEvent>(sql, this.#replayedRow, page.length);
+    const sql = `SELECT event, id, key, dueAtMs, publishedAtMs, payload ${from}`;
+    const events = this.#all<OutgoingDelayedEvent & { publishedAtMs: number }>(sql, this.#replayedRow, page.length)
+      .map(({ publishedAtMs, ...event }) => ({ ...event, journal: { publishedAtMs, isReplay: true } }));
     await this.ports.durable();
     for (const { error } of await this.ports.delayEvents(events)) {
       // An invalid event was never acknowledged, and must not block the others.

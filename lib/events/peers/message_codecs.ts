@@ -15,14 +15,16 @@ import {
   WAITING_EVENTS_MAX,
 } from "../core/mod.ts";
 import { OPEN_RUNS_MAX, type RunResult, type ScheduleRecord, SPANS_MAX } from "../schedule_core/mod.ts";
-import type {
-  Comparison,
-  DeadPage,
-  DeadRow,
-  DelayedCount,
-  DelayedHead,
-  DelayedRow,
-  StoredTotals,
+import {
+  COMPARED_MAX,
+  type Comparison,
+  type DeadPage,
+  type DeadRow,
+  type DelayedCount,
+  type DelayedHead,
+  type DelayedRow,
+  type StoredTotals,
+  type Superseded,
 } from "../storage/mod.ts";
 
 /** Values of one type to bytes and back. Both directions throw INVALID_ARGUMENT. */
@@ -62,7 +64,7 @@ export interface Questions {
   counts: [null, NodeCounts[]];
   delayedCounts: [null, DelayedCount[]];
   delayed: [event: string | null, DelayedHead[]];
-  compareDelayed: [Comparison, replacedIds: string[]];
+  compareDelayed: [Comparison, Superseded[]];
   dead: [id: string | null, DeadRow[]];
   retry: [id: string, handlers: string[]];
   drop: [id: string, handlers: string[]];
@@ -174,7 +176,10 @@ export const QUESTIONS: {
   offerSchedule: [RECORD_COPY, codecOf(flag)],
   delayedCounts: [codecOf({ kind: "null" }), codecOf(listOf(object({ event: name, count: number, nextAtMs: number })))],
   delayed: [codecOf(orNull(name)), codecOf(listOf(object(delayedHead)))],
-  compareDelayed: [codecOf(object({ heads: listOf(object(delayedHead)), keeper })), codecOf(listOf(name))],
+  compareDelayed: [
+    codecOf(object({ heads: { kind: "array", items: object(delayedHead), maxItems: COMPARED_MAX }, keeper })),
+    codecOf(listOf(object({ id: name, replacedAtMs: orNull(number) }))),
+  ],
   counts: [NOTHING, codecOf(listOf(counts))],
   dead: [codecOf(orNull(name)), codecOf(listOf(deadRow))],
   retry: [codecOf(name), codecOf(listOf(name))],
@@ -188,7 +193,9 @@ export const QUESTIONS: {
   ],
   adopt: [codecOf(object({ id: orNull(name), events: listOf(movedEvent), remaining: number })), NOTHING],
   adoptDelayed: [
-    codecOf(listOf(object({ ...delayedHead, publisher: name, handlers: { kind: "string" }, payload }))),
+    codecOf(
+      listOf(object({ ...delayedHead, publisher: name, handlers: { kind: "string" }, hasCopies: flag, payload })),
+    ),
     NOTHING,
   ],
   adoptDead: [codecOf(listOf(deadRow)), NOTHING],

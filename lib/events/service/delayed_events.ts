@@ -3,14 +3,26 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import { unknownCodec } from "../../schema/mod.ts";
 import type { OutgoingDelayedEvent, PublishOutcome } from "../../service/agent_api/mod.ts";
 import { assertPublishable, handlerParts, jobsFor, KEY_LENGTH_MAX, type NewEvent } from "../core/mod.ts";
-import { askPeer } from "../peers/mod.ts";
-import { type Comparison, DELAYED_EVENTS_MAX, type DelayedRow } from "../storage/mod.ts";
+import { askPeer, type EventCluster } from "../peers/mod.ts";
+import {
+  type ArrivingRow,
+  COMPARED_MAX,
+  type Comparison,
+  DELAYED_EVENTS_MAX,
+  type DelayedHead,
+  type DelayedRow,
+  type Superseded,
+} from "../storage/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 
 /** Due events that the node cannot take are tried again after this time. */
 const AGAIN_MS = 1 * SECOND;
 /** A member that takes longer to compare its delayed events holds up none of this node. */
 const COMPARE_MS_MAX = 500 * MS;
+/** After its start, a node waits this long for absent members, which may have released its events meanwhile. */
+const REJOIN_MS = 15 * SECOND;
+/** A clock before this time has not been set since the boot. */
+const CLOCK_SET_MS = Date.UTC(2025, 0);
 const ANY_VALUE = unknownCodec("event");
 
 /**
@@ -18,7 +30,7 @@ const ANY_VALUE = unknownCodec("event");
  * handlers and its place in the order of its key.
  *
  * Another node may hold an event of the same key, or after a failover the same event. So nodes compare an event with a key
- * when it is published, and every event when it is due.
+ * when it is published, and an event with a key or with copies when it is due.
  */
 export class DelayedEvents {
   readonly #timer = new DeadlineTimer(() => performance.now(), () => this.#onTimer());
@@ -26,12 +38,19 @@ export class DelayedEvents {
   readonly #mutex = new KeyedMutex();
   /** By the wall clock. No stored event is due before it. */
   #nextDueMs = 0;
+  readonly #startMs = performance.now();
+  /** The publishers whose due events have to wait, and until when by the steady clock. */
+  readonly #heldUntilMs = new Map<string, number>();
   #informed: Promise<void> | undefined;
   #isReleasing = false;
   #isPaused = false;
   #lastProblem = "";
 
-  constructor(private readonly hub: EventHub, private readonly log: (line: string) => void) {}
+  constructor(
+    private readonly hub: EventHub,
+    private readonly cluster: EventCluster,
+    private readonly log: (line: string) => void,
+  ) {}
 
   begin(): void {
     this.#expect(0);
@@ -43,22 +62,26 @@ export class DelayedEvents {
 
   /** See `EventsApi.delayEvents`. */
   async publish(events: readonly OutgoingDelayedEvent[], publisher: string): Promise<PublishOutcome[]> {
-    const rows: DelayedRow[] = [];
+    const rows: ArrivingRow[] = [];
     const outcomes = events.map((one): PublishOutcome => {
       try {
         assertDelayable(one);
         const handlers = this.#jobsOf(one).map(({ handler }) => handler);
-        const row = { ...one, publishedAtMs: Date.now(), publisher, handlers: handlers.join() };
+        const { journal, ...event } = one;
+        const { publishedAtMs = Date.now(), isReplay = false } = journal ?? {};
+        if (!isReplay) assertClockSet(publishedAtMs);
+        const origin = { publishedAtMs, publisher, hasCopies: journal !== undefined, isNew: !isReplay };
+        const row = { ...event, ...origin, handlers: handlers.join() };
         if (!this.hub.core.has(one.id)) rows.push(row);
         return { handlers: handlers.map((id) => handlerParts(id).handler), error: null };
       } catch (error) {
         return refusal(one, toCellError(error));
       }
     });
-    const refused = new Set(await this.hub.store.delayed("put", rows, false));
+    const refused = new Set(await this.hub.store.delayed("put", rows));
     this.hub.reporter.schedule();
     this.#expect(rows.reduce((first, { dueAtMs }) => Math.min(first, dueAtMs), Infinity));
-    await this.#compare(rows.filter(({ id, key }) => key !== null && !refused.has(id)), () => "both");
+    await this.#announce(rows.filter(({ id, key }) => key !== null && !refused.has(id)));
     return events.map((one, index) => refused.has(one.id) ? refusal(one, fullError()) : outcomes[index]!);
   }
 
@@ -67,7 +90,7 @@ export class DelayedEvents {
     return await this.#mutex.run("", () => this.hub.store.delayed("drop", id)) ?? [];
   }
 
-  /** Releases no event while `move` runs, and claims none against another node, which may have just got it. */
+  /** While `move` runs, releases no event and answers comparisons with no ids: the asker may have just received the same events. */
   whilePaused(move: () => Promise<void>): Promise<void> {
     return this.#mutex.run("", () => {
       this.#isPaused = true;
@@ -76,9 +99,23 @@ export class DelayedEvents {
   }
 
   /** See `DelayedTable.compare`. */
-  async answer(comparison: Comparison): Promise<string[]> {
+  async answer(comparison: Comparison): Promise<Superseded[]> {
     if (this.#isPaused) return [];
     return await this.hub.store.delayed("compare", comparison) ?? [];
+  }
+
+  /** Replaces the events of the same keys on other nodes. A replayed event may turn out to be replaced itself. */
+  async #announce(rows: readonly ArrivingRow[]): Promise<void> {
+    const { store } = this.hub;
+    const { superseded } = await this.#compare(rows, () => "both");
+    if (superseded.length === 0) return;
+    const newIds = new Set(rows.filter(({ isNew }) => isNew).map(({ id }) => id));
+    await store.delayed("cancel", superseded.map(({ id }) => id).filter((id) => !newIds.has(id)));
+    // The other clock is ahead. The times must still decide, or two simultaneous events would delete each other.
+    await this.#compare(
+      await store.delayed("postdate", superseded.filter(({ id }) => newIds.has(id))) ?? [],
+      () => "both",
+    );
   }
 
   #expect(dueAtMs: number): void {
@@ -93,9 +130,7 @@ export class DelayedEvents {
     this.#isReleasing = true;
     this.#nextDueMs = Infinity;
     void this.#mutex.run("", () => this.#releaseDue()).catch((error) => {
-      const { code, message } = toCellError(error);
-      if (code !== this.#lastProblem) this.log(`warn: delayed events have to wait: ${message}`);
-      this.#lastProblem = code;
+      this.#warn(error);
       return Date.now() + AGAIN_MS;
     }).then((nextDueMs) => {
       this.#isReleasing = false;
@@ -106,27 +141,74 @@ export class DelayedEvents {
   /** Releases one page, and returns when the next event is due. */
   async #releaseDue(): Promise<number> {
     const { store, syncer } = this.hub;
-    const rows = await store.delayed("due", Date.now()) ?? [];
+    const held = this.#heldUntilMs;
+    for (const [publisher, untilMs] of held) if (untilMs <= performance.now()) held.delete(publisher);
+    const rows = await store.delayed("due", Date.now(), [...held.keys()]) ?? [];
     if (rows.length > 0) {
       // After a start, the members and their handlers are not known yet.
       await (this.#informed ??= syncer.spread());
-      const replaced = await this.#compare(rows, (self, other) => self < other ? "asker" : "answerer");
-      await Promise.all(rows.filter(({ id }) => !replaced.has(id)).map((row) => this.#release(row)));
-      await store.delayed("remove", rows.map(({ id }) => id));
+      await this.#releaseAll(await this.#claim(rows));
     }
-    this.#lastProblem = "";
-    return await store.delayed("nextDueMs") ?? Infinity;
+    if (held.size === 0) this.#lastProblem = "";
+    const nextDueMs = await store.delayed("nextDueMs", [...held.keys()]) ?? Infinity;
+    return Math.min(nextDueMs, Date.now() + Math.min(...held.values()) - performance.now());
   }
 
-  async #release(row: DelayedRow): Promise<void> {
-    const { id, dueAtMs, payload, handlers } = row;
+  /** Deletes the due events that other nodes supersede, and returns the rest. */
+  async #claim(rows: DelayedRow[]): Promise<DelayedRow[]> {
+    const shared = rows.filter(({ key, hasCopies }) => key !== null || hasCopies);
+    if (shared.length === 0) return rows;
+    const { superseded, isComplete } = await this.#compare(
+      shared,
+      (self, other) => self < other ? "asker" : "answerer",
+    );
+    if (!isComplete && performance.now() < this.#startMs + REJOIN_MS) {
+      for (const { publisher, hasCopies } of shared) if (hasCopies) this.#hold(publisher);
+    }
+    await this.hub.store.delayed("remove", superseded.map(({ id }) => id));
+    // Another node may have claimed some events meanwhile.
+    const left = new Set(await this.hub.store.delayed("among", rows.map(({ id }) => id)));
+    return rows.filter(({ id }) => left.has(id));
+  }
+
+  /** A refused event holds back the later ones of its publisher, and no others. */
+  async #releaseAll(rows: readonly DelayedRow[]): Promise<void> {
+    const released: string[] = [];
+    await Promise.all(rows.map(async (row) => {
+      if (this.#heldUntilMs.has(row.publisher)) return;
+      const write = this.#release(row);
+      if (Bun.peek.status(write) === "rejected") this.#hold(row.publisher);
+      try {
+        await write;
+        released.push(row.id);
+      } catch (error) {
+        this.#hold(row.publisher);
+        this.#warn(error);
+      }
+    }));
+    await this.hub.store.delayed("remove", released);
+  }
+
+  #hold(publisher: string): void {
+    this.#heldUntilMs.set(publisher, performance.now() + AGAIN_MS);
+  }
+
+  #warn(error: unknown): void {
+    const { code, message } = toCellError(error);
+    if (code !== this.#lastProblem) this.log(`warn: delayed events have to wait: ${message}`);
+    this.#lastProblem = code;
+  }
+
+  #release(row: DelayedRow): Promise<void> {
+    const { id, dueAtMs, payload, handlers, publisher } = row;
     const current = this.#jobsOf(row);
     // An event that has lost all its handlers becomes their dead letter.
     const jobs = current.length > 0 ? current : handlers.split(",")
       .filter((handler) => this.hub.syncer.registry.handler(handler) === undefined)
       .map((handler) => ({ handler, key: null, keyRule: "" }));
     const publishedAtMs = Math.max(dueAtMs, row.publishedAtMs);
-    if (jobs.length > 0) await this.hub.add({ id, publishedAtMs, payload, jobs, isRevived: false });
+    if (jobs.length === 0) return Promise.resolve();
+    return this.hub.add({ id, publishedAtMs, payload, jobs, isRevived: false, publisher });
   }
 
   #jobsOf({ event, payload }: OutgoingDelayedEvent): NewEvent["jobs"] {
@@ -135,37 +217,46 @@ export class DelayedEvents {
     return jobsFor(this.hub.syncer.registry, event, () => value);
   }
 
-  /** Has the live members delete the events that `rows` replace. Returns the ids of the rows that theirs replace. */
+  /** Asks the live members: see `DelayedTable.compare`. `isComplete` tells whether all members have answered. */
   async #compare(
-    rows: readonly DelayedRow[],
+    rows: readonly DelayedHead[],
     keeperOf: (self: string, other: string) => Comparison["keeper"],
-  ): Promise<Set<string>> {
+  ): Promise<{ superseded: Superseded[]; isComplete: boolean }> {
     const { link } = this.hub.syncer;
-    if (link === undefined || rows.length === 0) return new Set();
-    const heads = rows.map(({ id, event, key, dueAtMs, publishedAtMs }) => ({
-      id,
-      event,
-      key,
-      dueAtMs,
-      publishedAtMs,
-    }));
-    const answers = await Promise.all(
-      link.liveMembers().map(({ id }) =>
-        askPeer(link, id, "compareDelayed", { heads, keeper: keeperOf(link.selfId, id) }, COMPARE_MS_MAX)
-      ),
-    );
-    return new Set(answers.flatMap((ids) => ids ?? []));
+    if (link === undefined) return { superseded: [], isComplete: this.cluster.link() === "alone" };
+    const live = new Set(link.liveMembers().map(({ id }) => id));
+    const answers: (Superseded[] | undefined)[] = [];
+    for (let from = 0; from < rows.length; from += COMPARED_MAX) {
+      const heads = rows.slice(from, from + COMPARED_MAX)
+        .map(({ id, event, key, dueAtMs, publishedAtMs }) => ({ id, event, key, dueAtMs, publishedAtMs }));
+      const ask = (id: string) =>
+        askPeer(link, id, "compareDelayed", { heads, keeper: keeperOf(link.selfId, id) }, COMPARE_MS_MAX);
+      answers.push(...await Promise.all([...live].map(ask)));
+    }
+    const areAllLive = [...link.memberIds()].every((id) => id === link.selfId || live.has(id));
+    return {
+      superseded: answers.flatMap((some) => some ?? []),
+      isComplete: areAllLive && !answers.includes(undefined),
+    };
   }
 }
 
-function assertDelayable({ id, payload, key, dueAtMs }: OutgoingDelayedEvent): void {
+/** A due time by a clock that is not set would pass as soon as the clock is set. */
+function assertClockSet(wallMs: number): void {
+  if (wallMs >= CLOCK_SET_MS) return;
+  const message = `this node's clock shows ${new Date(wallMs).toISOString()}: set it, or wait for NTP`;
+  throw new CellError("UNAVAILABLE", message, { retryable: true });
+}
+
+function assertDelayable({ id, payload, key, dueAtMs, journal }: OutgoingDelayedEvent): void {
   assertPublishable(id, payload);
   if (key !== null && key.length > KEY_LENGTH_MAX) {
     throw new CellError("INVALID_ARGUMENT", `its key has ${key.length} characters, and may have ${KEY_LENGTH_MAX}`);
   }
   // Not measured by this node's clock: the event may come from the journal of a node with a better one.
-  if (!(dueAtMs >= 0) || Number.isNaN(new Date(dueAtMs).getTime())) {
-    throw new CellError("INVALID_ARGUMENT", `its time must be in epoch milliseconds, and is ${dueAtMs}`);
+  for (const timeMs of [dueAtMs, journal?.publishedAtMs ?? 0]) {
+    if (timeMs >= 0 && !Number.isNaN(new Date(timeMs).getTime())) continue;
+    throw new CellError("INVALID_ARGUMENT", `its time must be in epoch milliseconds, and is ${timeMs}`);
   }
 }
 

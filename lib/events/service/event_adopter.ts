@@ -50,7 +50,8 @@ export class EventAdopter {
 
   async adoptDelayed(rows: readonly DelayedRow[]): Promise<void> {
     this.#assertReceiving();
-    const refused = await this.hub.store.delayed("put", rows, true) ?? [];
+    const moved = rows.map((row) => ({ ...row, hasCopies: true, isNew: false }));
+    const refused = await this.hub.store.delayed("put", moved) ?? [];
     this.hub.delayed.begin();
     this.hub.reporter.schedule();
     if (refused.length > 0) throw new CellError("RESOURCE_EXHAUSTED", "it has no room for more delayed events");

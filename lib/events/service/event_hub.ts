@@ -56,7 +56,7 @@ export class EventHub {
     this.store = new EventStore(join(folder, "events.db"), log, () => this.#advanceSoon());
     this.syncer = new HandlerSyncer(join(folder, "handlers"), cluster, () => this.#onHandlersChanged(), log);
     this.channels = new PeerChannels({ link: () => this.syncer.link, tell, log });
-    this.delayed = new DelayedEvents(this, log);
+    this.delayed = new DelayedEvents(this, cluster, log);
     this.schedules = new Scheduler({
       ...{
         self: options.nodeId,

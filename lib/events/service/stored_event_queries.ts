@@ -44,7 +44,7 @@ export class StoredEventQueries implements Answers {
     return await this.hub.store.delayed("list", event) ?? [];
   }
 
-  compareDelayed(comparison: Questions["compareDelayed"][0]): Promise<string[]> {
+  compareDelayed(comparison: Questions["compareDelayed"][0]): Promise<Questions["compareDelayed"][1]> {
     return this.hub.delayed.answer(comparison);
   }
 

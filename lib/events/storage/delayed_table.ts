@@ -7,16 +7,24 @@ export const DELAYED_EVENTS_MAX = 1_000_000;
 const DELAYED_BYTES_MAX = 1 * GIB;
 const PAGE_EVENTS_MAX = 1000;
 const PAGE_BYTES_MAX = 2 * MIB;
-/** The ids of this many dropped events are kept, because the journal of a service with copies may publish them again. */
+/** The journals of services with copies hear of this many dropped or replaced events. */
 const DROPPED_MAX = 1000;
+/** A node remembers this many released or cancelled events, because a journal or another node may still have a copy. */
+export const ENDED_MAX = 100_000;
+/** The most events in one `Comparison`. */
+export const COMPARED_MAX = 1024;
 
 /** The statements of format 3. `delayed_released` moves a due event from one table to the other in one transaction. */
 export const DELAYED_TABLES = `
   CREATE TABLE delayed (
     id TEXT NOT NULL UNIQUE, event TEXT NOT NULL, key TEXT, dueAtMs REAL NOT NULL, publishedAtMs REAL NOT NULL,
-    publisher TEXT NOT NULL, handlers TEXT NOT NULL, payload BLOB NOT NULL, UNIQUE (event, key)
+    publisher TEXT NOT NULL, handlers TEXT NOT NULL, hasCopies INTEGER NOT NULL, payload BLOB NOT NULL,
+    UNIQUE (event, key)
   );
   CREATE INDEX delayed_by_time ON delayed (dueAtMs);
+  CREATE INDEX delayed_by_publisher ON delayed (publisher, dueAtMs);
+  CREATE TABLE ended (id TEXT NOT NULL UNIQUE);
+  CREATE TRIGGER ended_added AFTER INSERT ON ended BEGIN DELETE FROM ended WHERE rowid <= new.rowid - ${ENDED_MAX}; END;
   CREATE TABLE dropped (id TEXT NOT NULL UNIQUE);
   CREATE TABLE delayed_totals (publisher TEXT PRIMARY KEY, events INTEGER NOT NULL, bytes INTEGER NOT NULL);
   CREATE TRIGGER delayed_added AFTER INSERT ON delayed BEGIN
@@ -26,7 +34,10 @@ export const DELAYED_TABLES = `
   CREATE TRIGGER delayed_removed AFTER DELETE ON delayed BEGIN
     UPDATE delayed_totals SET events = events - 1, bytes = bytes - length(old.payload) WHERE publisher = old.publisher;
   END;
-  CREATE TRIGGER delayed_released AFTER INSERT ON events BEGIN DELETE FROM delayed WHERE id = new.id; END;
+  CREATE TRIGGER delayed_released AFTER INSERT ON events BEGIN
+    INSERT OR IGNORE INTO ended SELECT id FROM delayed WHERE id = new.id AND hasCopies;
+    DELETE FROM delayed WHERE id = new.id;
+  END;
 `;
 
 /** A delayed event without its value. */
@@ -45,7 +56,22 @@ export interface DelayedRow extends DelayedHead {
   readonly publisher: string;
   /** The ids of its handlers when it was published, separated by commas. */
   readonly handlers: string;
+  /** Whether a journal or another node may have the same event. */
+  readonly hasCopies: boolean;
   readonly payload: Uint8Array;
+}
+
+/** An event to store. */
+export interface ArrivingRow extends DelayedRow {
+  /** False if a journal replays it, or another node hands it over. */
+  readonly isNew: boolean;
+}
+
+/** An event that the asking node must not release. */
+export interface Superseded {
+  readonly id: string;
+  /** When the event that replaces it was published. Null if the answering node keeps the same event, or has ended it. */
+  readonly replacedAtMs: number | null;
 }
 
 /** The delayed events of one name on one node. */
@@ -63,28 +89,32 @@ export interface Comparison {
 }
 
 const HEAD = "id, event, key, dueAtMs, publishedAtMs";
+const OTHER_PUBLISHERS = "FROM delayed_totals WHERE publisher NOT IN (SELECT value FROM json_each(?))";
 
 /** The delayed events in the database of a node. They take no memory while they wait. */
 export class DelayedTable {
   constructor(private readonly database: Database) {}
 
-  /**
-   * Stores events in their order, and returns the ids of those beyond the limits. A new event replaces the one of its key. With
-   * `isMoved` the events come from another node, and the one that was published later stays.
-   */
-  put(rows: readonly DelayedRow[], isMoved: boolean): string[] {
-    return this.database.transaction(() => rows.filter((row) => !this.#put(row, isMoved)).map(({ id }) => id))
-      .immediate();
+  /** Stores events in their order, and returns the ids of those beyond the limits. It ignores events that have ended. */
+  put(rows: readonly ArrivingRow[]): string[] {
+    return this.database.transaction(() => rows.filter((row) => !this.#put(row)).map(({ id }) => id)).immediate();
   }
 
-  /** Infinity without events. */
-  nextDueMs(): number {
-    return this.#all<{ atMs: number | null }>("SELECT min(dueAtMs) AS atMs FROM delayed")[0]!.atMs ?? Infinity;
+  /** Leaves out the `skipped` publishers. Infinity without events. */
+  nextDueMs(skipped: readonly string[]): number {
+    const first = "SELECT min(dueAtMs) FROM delayed WHERE publisher = delayed_totals.publisher";
+    const sql = `SELECT min((${first})) AS atMs ${OTHER_PUBLISHERS}`;
+    return this.#all<{ atMs: number | null }>(sql, JSON.stringify(skipped))[0]!.atMs ?? Infinity;
   }
 
-  /** The first page of the events that are due at `wallMs`. */
-  due(wallMs: number): DelayedRow[] {
-    return this.#page("dueAtMs <= ?", wallMs);
+  /** The first page of the events that are due at `wallMs`, without those of the `skipped` publishers. */
+  due(wallMs: number, skipped: readonly string[]): DelayedRow[] {
+    if (skipped.length === 0) return this.#page("dueAtMs <= ?", wallMs);
+    return this.#page(
+      `dueAtMs <= ? AND publisher IN (SELECT publisher ${OTHER_PUBLISHERS})`,
+      wallMs,
+      JSON.stringify(skipped),
+    );
   }
 
   /** The distinct values of `DelayedRow.handlers`. */
@@ -97,12 +127,13 @@ export class DelayedTable {
     return this.#page("handlers IN (SELECT value FROM json_each(?))", JSON.stringify(lists));
   }
 
-  #page(condition: string, value: string | number): DelayedRow[] {
+  #page(condition: string, ...values: (string | number)[]): DelayedRow[] {
     const from = `FROM delayed WHERE ${condition} ORDER BY dueAtMs, rowid LIMIT ?`;
     let total = 0;
-    const fitting = this.#all<{ bytes: number }>(`SELECT length(payload) AS bytes ${from}`, value, PAGE_EVENTS_MAX)
+    const fitting = this.#all<{ bytes: number }>(`SELECT length(payload) AS bytes ${from}`, ...values, PAGE_EVENTS_MAX)
       .filter(({ bytes }) => (total += bytes) <= PAGE_BYTES_MAX);
-    return this.#all(`SELECT * ${from}`, value, fitting.length);
+    return this.#all<DelayedRow>(`SELECT * ${from}`, ...values, fitting.length)
+      .map((row) => ({ ...row, hasCopies: Boolean(row.hasCopies) }));
   }
 
   /** Those of `ids` that are stored. */
@@ -119,8 +150,7 @@ export class DelayedTable {
     return this.database.transaction(() => {
       const [row] = this.#all<{ handlers: string }>("DELETE FROM delayed WHERE id = ? RETURNING handlers", id);
       if (row === undefined) return [];
-      this.#all("INSERT INTO dropped VALUES (?)", id);
-      this.#all("DELETE FROM dropped WHERE rowid <= last_insert_rowid() - ?", DROPPED_MAX);
+      this.#noteCancelled(id);
       return row.handlers.split(",");
     }).immediate();
   }
@@ -129,17 +159,23 @@ export class DelayedTable {
     return this.#all<{ id: string }>("SELECT id FROM dropped").map(({ id }) => id);
   }
 
-  /** Deletes the events that another node's replace, and returns the ids of that node's events that these replace. */
-  compare({ heads, keeper }: Comparison): string[] {
-    const [theirs, ours]: [string[], string[]] = [[], []];
-    for (const head of heads) {
-      const own = this.#counterpartOf(head);
-      if (own === undefined || (own.id === head.id && keeper === "both")) continue;
-      if (own.id === head.id ? keeper === "answerer" : replaces(own, head)) theirs.push(head.id);
-      else if (own.id === head.id || replaces(head, own)) ours.push(own.id);
-    }
-    this.remove(ours);
-    return theirs;
+  /** Deletes the events that another node's supersede, and returns that node's events that these supersede. */
+  compare({ heads, keeper }: Comparison): Superseded[] {
+    return this.database.transaction(() => heads.flatMap((head) => this.#compare(head, keeper) ?? [])).immediate();
+  }
+
+  /** Deletes events for good: their copies will be ignored. */
+  cancel(ids: readonly string[]): void {
+    this.database.transaction(() => ids.forEach((id) => this.#cancel(id))).immediate();
+  }
+
+  /** Dates events just after those that would replace them. Returns the events that are still stored. */
+  postdate(events: readonly Superseded[]): DelayedHead[] {
+    const sql =
+      `UPDATE delayed SET publishedAtMs = ?2 + 1 WHERE id = ?1 AND publishedAtMs <= ?2 AND ?2 < dueAtMs RETURNING ${HEAD}`;
+    return this.database.transaction(() =>
+      events.flatMap(({ id, replacedAtMs }) => this.#all<DelayedHead>(sql, id, replacedAtMs))
+    ).immediate();
   }
 
   counts(): DelayedCount[] {
@@ -152,16 +188,53 @@ export class DelayedTable {
     return this.#all(sql, event, PAGE_EVENTS_MAX);
   }
 
-  #put(row: DelayedRow, isMoved: boolean): boolean {
-    const { id, event, key, dueAtMs, publishedAtMs, publisher, handlers, payload } = row;
-    const before = this.#counterpartOf(row);
-    if (before?.id === id || this.#all("SELECT 1 FROM dropped WHERE id = ?", id).length > 0) return true;
-    if (isMoved && before !== undefined && before.publishedAtMs > publishedAtMs) return true;
+  #put(row: ArrivingRow): boolean {
+    const { id, event, dueAtMs, publishedAtMs, publisher, handlers, hasCopies, payload } = row;
+    const stored = this.#counterpartOf(row);
+    if (stored?.id === id || this.#hasEnded(id)) return true;
+    const isOlder = !row.isNew && stored !== undefined && stored.publishedAtMs > publishedAtMs;
+    if (isOlder && replaces(stored, row)) {
+      this.#noteCancelled(id);
+      return true;
+    }
     if (!this.#hasHeadroom(row)) return false;
-    if (before !== undefined) this.remove([before.id]);
-    const values = [id, event, key, dueAtMs, publishedAtMs, publisher, handlers, payload];
-    if (handlers !== "") this.#all("INSERT INTO delayed VALUES (?, ?, ?, ?, ?, ?, ?, ?)", ...values);
+    // An event that was due before the next one was published is not replaced. It only gives up the key.
+    if (stored !== undefined && !isOlder) {
+      if (stored.dueAtMs > publishedAtMs) this.#cancel(stored.id);
+      else this.#all("UPDATE delayed SET key = NULL WHERE id = ?", stored.id);
+    }
+    const key = isOlder ? null : row.key;
+    const values = [id, event, key, dueAtMs, publishedAtMs, publisher, handlers, Number(hasCopies), payload];
+    if (handlers !== "") this.#all("INSERT INTO delayed VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", ...values);
     return true;
+  }
+
+  #compare(head: DelayedHead, keeper: Comparison["keeper"]): Superseded | undefined {
+    const { id } = head;
+    if (this.#hasEnded(id)) return { id, replacedAtMs: null };
+    const own = this.#counterpartOf(head);
+    if (own === undefined) return undefined;
+    if (own.id === id) {
+      if (keeper === "answerer") return { id, replacedAtMs: null };
+      if (keeper === "asker") this.remove([id]);
+    } else if (replaces(own, head)) return { id, replacedAtMs: own.publishedAtMs };
+    else if (replaces(head, own)) this.#cancel(own.id);
+    return undefined;
+  }
+
+  #cancel(id: string): void {
+    const [row] = this.#all<{ hasCopies: number }>("DELETE FROM delayed WHERE id = ? RETURNING hasCopies", id);
+    if (row?.hasCopies) this.#noteCancelled(id);
+  }
+
+  #noteCancelled(id: string): void {
+    this.#all("INSERT INTO ended VALUES (?)", id);
+    this.#all("INSERT OR REPLACE INTO dropped VALUES (?)", id);
+    this.#all("DELETE FROM dropped WHERE rowid <= last_insert_rowid() - ?", DROPPED_MAX);
+  }
+
+  #hasEnded(id: string): boolean {
+    return this.#all("SELECT 1 FROM ended WHERE id = ?", id).length > 0;
   }
 
   /** The stored event of the same id, or else of the same key. */

@@ -137,7 +137,9 @@ test("a file of format 1 keeps its events, and stores the key rule of new ones",
   before.commit([add(1)]);
   before.close();
   const database = new Database(path);
-  database.run("DROP TRIGGER delayed_released; DROP TABLE delayed; DROP TABLE delayed_totals; DROP TABLE dropped");
+  database.run(
+    "DROP TRIGGER delayed_released; DROP TABLE delayed; DROP TABLE delayed_totals; DROP TABLE ended; DROP TABLE dropped",
+  );
   database.run("DROP INDEX dead_by_time; ALTER TABLE jobs DROP COLUMN keyRule; PRAGMA user_version = 1");
   database.close();
   const tables = new EventDatabase(path);

@@ -4,11 +4,14 @@
  * through `DatabaseThreadClient`. `DelayedTable` has the events that are not due yet.
  */
 export {
+  type ArrivingRow,
+  COMPARED_MAX,
   type Comparison,
   DELAYED_EVENTS_MAX,
   type DelayedCount,
   type DelayedHead,
   type DelayedRow,
+  type Superseded,
 } from "./delayed_table.ts";
 export { type DeadPage, type DeadRow, PAGE_BYTES_MAX, PAGE_ROWS_MAX, type StoredTotals } from "./event_database.ts";
 export { EventStore } from "./event_store.ts";

@@ -22,6 +22,8 @@ export interface OutgoingDelayedEvent extends OutgoingEvent {
   dueAtMs: number;
   /** It replaces the delayed event of the same name and key. */
   key: string | null;
+  /** Set if the journal of a service with copies keeps the event. A replay publishes the event of an earlier worker again. */
+  journal?: { publishedAtMs: number; isReplay: boolean };
 }
 
 /** An event that is not due yet. */
@@ -121,7 +123,7 @@ export interface EventsApi {
   publishEvents(events: OutgoingEvent[]): Promise<PublishOutcome[]>; // @remote @process @idempotent
   /** Like `publishEvents`, for events that wait until they are due. A node keeps a million of them, or 1 GiB. */
   delayEvents(events: OutgoingDelayedEvent[]): Promise<PublishOutcome[]>; // @remote @process @idempotent
-  /** The ids of the last 1,000 delayed events that were dropped on this node. */
+  /** The ids of the last 1,000 delayed events that were dropped on this node, or replaced while a journal had them. */
   droppedEvents(): Promise<string[]>; // @process @idempotent
   /** Sorted by the next time. */
   delayedStatus(): Promise<DelayedStatus[]>; // @remote @idempotent
