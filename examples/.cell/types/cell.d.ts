@@ -74,6 +74,10 @@ declare module "cell" {
      * and those below it are constants: they are read from the source.
      */
     on?: string;
+    /** Runs the method on a schedule, once in the whole cluster: "0 3 * * *" (minute, hour, day, month, weekday) or "@daily". */
+    cron?: string;
+    /** The zone of `cron`, such as "Europe/Berlin". @default "UTC" */
+    timeZone?: string;
     /**
      * The field of the event that is its key: text, a number or a bigint; "user.id" names a nested one. The events of one key
      * run one at a time, in order, on one instance.
@@ -204,9 +208,19 @@ declare module "cell" {
     readonly handlers: number;
   }
 
+  /**
+   * When an event is due: `after` a duration such as "10m" or milliseconds, or `at` a time. With a `key`, it replaces the event
+   * of the same name and key that still waits.
+   */
+  export type LaterOptions = ({ after: string | number; at?: never } | { at: Date; after?: never }) & {
+    key?: string | number | bigint;
+  };
+
   /** Publishes one event. Rejects with INVALID_ARGUMENT if it does not fit, and RESOURCE_EXHAUSTED if too many wait. */
   export interface Publisher<T> {
     (event: T): Promise<Published>;
+    /** Stores the event now, and delivers it when it is due: within a year. */
+    later(event: T, options: LaterOptions): Promise<Published>;
     /** The event's name. */
     readonly event: string;
   }
@@ -220,6 +234,12 @@ declare module "cell" {
    * under `cell run` and `cell test`, it resolves at once.
    */
   export function durable(): Promise<void>;
+
+  /**
+   * Runs `fn` out of the reach of the current call's deadline and cancellation, and returns its result. Use it for a promise that
+   * several callers share: `rates ??= detached(() => loadRates())`.
+   */
+  export function detached<T>(fn: () => T): T;
 
   /** Decorates a method or a function-valued field of the default class, with or without `experimentalDecorators`. */
   export type HandlerDecorator = (target: unknown, context: unknown, descriptor?: unknown) => void;
@@ -249,8 +269,10 @@ declare module "cell" {
     readonly id: string;
     /** From 1. */
     readonly attempt: number;
-    /** Epoch milliseconds, by the clock of the publisher's node. */
+    /** Epoch milliseconds, by the clock of the publisher's node. For a delayed event, when it became due. */
     readonly publishedAt: number;
+    /** For a method with `cron`: the time that this run is for, in epoch milliseconds, however late it starts. */
+    readonly scheduledAt?: number;
   }
 
   /** The HTTP request that a method was called for. */

@@ -48,6 +48,25 @@ declare module "cell/test" {
   /** Takes the events of a name, or of a publisher, in place of the agent. No handler gets them. */
   export function mockEvent<T = unknown>(event: string | Publisher<T>): EventMock<T>;
 
+  /** How a mocked clock begins. */
+  export interface ClockOptions {
+    /** @default the real time */
+    now?: Date | string | number;
+    /** Methods with `cron`, which run as the clock passes their times. */
+    schedules?: readonly (() => unknown)[];
+  }
+
+  /** A clock that only the test moves. `using` ends it with its scope. */
+  export interface ClockMock {
+    /** Moves on by a duration such as "10m", or milliseconds. Rejects with the error of a scheduled method. */
+    advance(duration: string | number): Promise<void>;
+    restore(): void;
+    [Symbol.dispose](): void;
+  }
+
+  /** Stops `Date`; timers go on. A delayed event then reaches its `mockEvent` only when it is due. */
+  export function mockClock(options?: ClockOptions): ClockMock;
+
   /** How the call of a test differs from one that a shell makes without a deadline. */
   export interface ContextOptions {
     /** Who calls: `{ service: "shop" }`. */
