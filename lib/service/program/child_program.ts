@@ -56,6 +56,10 @@ export class ChildProgram {
     process.prependListener("exit", this.#onExit);
   }
 
+  get wasAskedToStop(): boolean {
+    return this.#wasAsked;
+  }
+
   get hasSucceeded(): boolean {
     return this.#process.exitCode === 0;
   }

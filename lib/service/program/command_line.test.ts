@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { chmodSync } from "node:fs";
 import { TestHome } from "../testing/mod.ts";
-import { findProgram, withPlaceholders } from "./command_line.ts";
+import { assertInterpreter, findProgram, withPlaceholders } from "./command_line.ts";
 
 test("placeholders are replaced inside of words, once, and other braces stay", () => {
   const values = { host: () => "127.0.0.1", port: () => "80", data: () => "/$&/{port}" };
@@ -19,4 +19,12 @@ test("a program is found in the folder, in node_modules/.bin and on the PATH", a
     .toEqual([server!, server!, tool!, Bun.which("sh")!]);
   expect(() => findProgram("./tool", home.folder)).toThrow("was not found among the service's files");
   expect(() => findProgram("no-such-program", home.folder)).toThrow("nor on the PATH");
+});
+
+test("a script needs its interpreter, also behind env", async () => {
+  await using home = new TestHome();
+  const check = (line: string): void => assertInterpreter(home.write("job", `${line}\ntrue`), home.folder);
+  for (const line of ["#!/bin/sh -e", "#!/usr/bin/env sh", "#!/usr/bin/env -S sh -e", "binary"]) check(line);
+  expect(() => check("#!/bin/nosuch")).toThrow("lacks /bin/nosuch");
+  expect(() => check("#!/usr/bin/env nosuch")).toThrow("lacks nosuch");
 });

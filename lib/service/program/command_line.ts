@@ -1,6 +1,9 @@
-import { existsSync } from "node:fs";
-import { delimiter, isAbsolute, join, resolve } from "node:path";
-import { CellError } from "../../base/mod.ts";
+import { closeSync, existsSync, openSync, readSync } from "node:fs";
+import { basename, delimiter, isAbsolute, join, resolve } from "node:path";
+import { CellError, orElse } from "../../base/mod.ts";
+
+/** Linux reads this much of the first line of a script. */
+const SHEBANG_BYTES_MAX = 256;
 
 /** The values of `{host}`, `{port}` and `{data}`. Each is computed only if the command has it. */
 export type Placeholders = { readonly [name in "host" | "port" | "data"]: () => string };
@@ -28,4 +31,24 @@ export function findProgram(word: string, folder: string): string {
     : `among the service's files, nor on the PATH (${process.env["PATH"]})`;
   const why = existsSync(own) ? `may not be executed. Run: chmod +x ${word}` : `was not found ${where}`;
   throw new CellError("FAILED_PRECONDITION", `the program ${word} ${why}`);
+}
+
+/** Throws FAILED_PRECONDITION if the file is a script whose interpreter is missing. `folder` has the service's files. */
+export function assertInterpreter(path: string, folder: string): void {
+  // A binary may be executable without being readable.
+  const [, interpreter, argument = ""] = /^#![ \t]*(\/\S+)[ \t]*(\S*)/.exec(orElse(() => headOf(path), "")) ?? [];
+  if (interpreter === undefined) return;
+  const needed = basename(interpreter) === "env" && /^\w[\w.-]*$/.test(argument) ? argument : interpreter;
+  if (Bun.which(needed, { PATH: searchPath(folder) }) !== null) return;
+  const why = `this machine lacks ${needed}, the interpreter in its first line`;
+  throw new CellError("FAILED_PRECONDITION", `the program ${basename(path)} cannot be started: ${why}`);
+}
+
+function headOf(path: string): string {
+  const [file, head] = [openSync(path, "r"), Buffer.alloc(SHEBANG_BYTES_MAX)];
+  try {
+    return head.toString("utf8", 0, readSync(file, head));
+  } finally {
+    closeSync(file);
+  }
 }

@@ -3,27 +3,50 @@ import { currentCall, type Handler } from "../../rpc/mod.ts";
 import { eventKey, type Handling } from "../../schema/mod.ts";
 import { oncePerEvent } from "../server/mod.ts";
 import { type ChildOptions, ChildProgram } from "./child_program.ts";
-import { findProgram } from "./command_line.ts";
+import { assertInterpreter, findProgram } from "./command_line.ts";
 
 /** A run that has timed out, and any process that a run leaves behind, has this long after its `stop_signal`. */
 const STOP_MS_MAX = 5 * SECOND;
+/** The call outlasts `run_timeout` by this time, so that it ends after the program, with an error that names the setting. */
+const CALL_MARGIN_MS = STOP_MS_MAX + 1 * SECOND;
 
-/** The method `run` of a program with `[cell] cron`. Throws FAILED_PRECONDITION if the program is missing. */
-export function scheduledProgram(options: ChildOptions, handling: Handling, flushOutput: () => void): Handler {
-  findProgram(options.command[0]!, options.filesFolder);
+/** A program that starts anew for each run. */
+export interface ScheduledProgram {
+  readonly handlers: { readonly run: Handler };
+  /** The process of the current run. */
+  currentRun(): ChildProgram | undefined;
+}
+
+/** Serves a program with `[cell] cron`. Throws FAILED_PRECONDITION if the program is missing. */
+export function scheduledProgram(options: ChildOptions, handling: Handling, flushOutput: () => void, log: (line: string) => void): ScheduledProgram {
+  assertInterpreter(findProgram(options.command[0]!, options.filesFolder), options.filesFolder);
+  let current: ChildProgram | undefined;
   const timeoutMs = handling.timeoutMs!;
   const run = async (): Promise<void> => {
     const { id, scheduledAt } = currentCall()?.event ?? {};
     const env = { CELL_EVENT_ID: id ?? "", CELL_SCHEDULED_AT: new Date(scheduledAt ?? Date.now()).toISOString() };
-    const child = new ChildProgram({ ...options, env });
+    const child = current = new ChildProgram({ ...options, env });
     // The call's signal is not heeded, because a restart of the agent aborts it.
     const how = await answerWithin(child.ended, timeoutMs);
+    const name = id === undefined ? "the run" : `the run ${id}`;
+    if (child.wasAskedToStop) {
+      log(`warn: ${name} was interrupted, because its instance stops`);
+      throw new CellError("UNAVAILABLE", "the program was stopped with its instance", { retryable: true });
+    }
     await child.stop(STOP_MS_MAX);
+    current = undefined;
     flushOutput();
     if (how === undefined) {
-      throw new CellError("DEADLINE_EXCEEDED", `the program ran for more than ${timeoutMs / SECOND} s (run_timeout)`);
+      const message = `the program ran for more than ${timeoutMs / SECOND} s (run_timeout)`;
+      log(`error: ${name} has failed: ${message}`);
+      throw new CellError("DEADLINE_EXCEEDED", message);
     }
     if (!child.hasSucceeded) throw new CellError("UNKNOWN", how, { retryable: true });
+    log(`${name} has succeeded`);
   };
-  return { fn: oncePerEvent(run), options: { timeoutMs, maxConcurrency: 1, keyOf: () => eventKey(handling, null) } };
+  const limits = { timeoutMs: timeoutMs + CALL_MARGIN_MS, maxConcurrency: 1, keyOf: () => eventKey(handling, null) };
+  return {
+    handlers: { run: { fn: oncePerEvent(run), options: limits } },
+    currentRun: () => current,
+  };
 }

@@ -82,7 +82,7 @@ class ProgramMonitor implements ProgramHooks {
   }
 
   async stop(): Promise<void> {
-    const { child, close } = this.started;
+    const { currentRun, child = currentRun?.(), close } = this.started;
     const { stopSignal } = this.options.settings;
     const timeoutMs = stopTimeoutMs(this.serving.drainTimeoutMs ?? DRAIN_GRACE_MS);
     const code = child?.failureCode ?? 1;

@@ -61,6 +61,8 @@ interface Front {
 /** A program that is ready. */
 export interface StartedProgram extends Front {
   readonly child: ChildProgram | undefined;
+  /** See `ScheduledProgram.currentRun`. */
+  readonly currentRun?: () => ChildProgram | undefined;
   readonly port: ProgramPort | undefined;
 }
 
@@ -86,8 +88,9 @@ export async function startProgram(
     { ...options, command: withPlaceholders(command, placeholders), stopSignal, watcher, tree };
   const schedule = programEvents(options.settings)?.handles["run"];
   if (childOptions && schedule) {
-    const run = scheduledProgram(childOptions, schedule, options.flushOutput);
-    return { handlers: { run }, child: undefined, port: undefined };
+    const scheduled = scheduledProgram(childOptions, schedule, options.flushOutput, log);
+    options.lastChance?.addEventListener("abort", () => scheduled.currentRun()?.askToStop());
+    return { ...scheduled, child: undefined, port: undefined };
   }
   const child = childOptions && new ChildProgram(childOptions);
   options.lastChance?.addEventListener("abort", () => child?.askToStop());

@@ -55,9 +55,10 @@ function servedOptions(
   for (const option of ["on", "cron"] as const) {
     const value = given?.[option];
     if (value === undefined || value === handling?.[option]) continue;
+    const verb = option === "on" ? "handles" : "has the schedule";
     throw new CellError(
       "INVALID_ARGUMENT",
-      `serving ${what}: it handles ${value}, which the source does not show without running it. ` +
+      `serving ${what}: it ${verb} ${value}, which the source does not show without running it. ` +
         `Write the options where the method is declared: export const handle = method({ ${option}: "${value}" }, fn)`,
     );
   }

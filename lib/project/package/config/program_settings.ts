@@ -100,6 +100,7 @@ function assertSchedule(reader: KeyReader, settings: WrittenSettings): void {
   }
   const problem = cronProblem({ cron, timeZone });
   if (problem !== undefined) {
-    throw reader.refused(["cell", problem.option === "cron" ? "cron" : "time_zone"], problem.message);
+    if (problem.option === "cron") throw reader.refused(["cell", "cron"], problem.message);
+    throw reader.refused(["cell", "time_zone"], `${problem.message}. Write a name such as "Europe/Berlin"`);
   }
 }
