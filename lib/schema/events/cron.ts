@@ -1,4 +1,4 @@
-import { HOUR, jsonText, succeeds } from "../../base/mod.ts";
+import { HOUR, jsonText, MINUTE, succeeds } from "../../base/mod.ts";
 import type { OptionProblem } from "./handler_options.ts";
 
 /** When a method runs. */
@@ -10,13 +10,33 @@ export interface CronRule {
 
 /** No zone changes its clocks by more. */
 const CLOCK_CHANGE_MS_MAX = 2 * HOUR;
+/** The number of values of each field. */
+const FIELD_SIZES = [60, 24, 31, 12, 7];
+/** By zone, because making one is slow. */
+const offsetFormats = new Map<string, Intl.DateTimeFormat>();
 
 /** The first occurrence after a time; Infinity if there is none. The rule must have no `cronProblem`. */
 export function nextOccurrenceMs({ cron, timeZone = "UTC" }: CronRule, afterMs: number): number {
   // Asked just after the clocks went forward, Bun omits the run that makes up for a skipped time. So the search begins earlier.
   let atMs = timeZone === "UTC" ? afterMs : afterMs - CLOCK_CHANGE_MS_MAX;
   while (atMs <= afterMs) atMs = Bun.cron.parse(cron, atMs, { tz: timeZone })?.getTime() ?? Infinity;
-  return atMs;
+  return timeZone === "UTC" ? atMs : Math.min(atMs, nextSkippedMs(cron, timeZone, afterMs));
+}
+
+/** Just after the clocks went forward, the next skipped occurrence by the old offset; else Infinity. Bun finds only the first. */
+function nextSkippedMs(cron: string, timeZone: string, afterMs: number): number {
+  const oldMs = offsetMs(timeZone, afterMs - CLOCK_CHANGE_MS_MAX);
+  const skippedMs = offsetMs(timeZone, afterMs) - oldMs;
+  if (skippedMs <= 0) return Infinity;
+  const atMs = nextOccurrenceMs({ cron }, afterMs + oldMs) - oldMs;
+  return atMs - afterMs < skippedMs && offsetMs(timeZone, atMs - skippedMs) === oldMs ? atMs : Infinity;
+}
+
+function offsetMs(timeZone: string, atMs: number): number {
+  const format = offsetFormats.get(timeZone) ?? new Intl.DateTimeFormat("en", { timeZone, timeZoneName: "longOffset" });
+  offsetFormats.set(timeZone, format);
+  const [, sign, hours = 0, minutes = 0] = /GMT([+-])(\d+):(\d+)/.exec(format.format(atMs)) ?? [];
+  return (sign === "-" ? -1 : 1) * (Number(hours) * HOUR + Number(minutes) * MINUTE);
 }
 
 /** Why a rule cannot be: a wrong expression or zone, or a date that no year has. */
@@ -30,6 +50,11 @@ export function cronProblem({ cron, timeZone = "UTC" }: CronRule): OptionProblem
     message: `${jsonText(cron)} ${why}`,
     example: 'cron: "0 3 * * *"',
   });
+  for (const [index, field] of cron.trim().split(/\s+/).entries()) {
+    const size = FIELD_SIZES[index] ?? Infinity;
+    const step = field.match(/(?<=\/)\d+/g)?.find((digits) => Number(digits) > size);
+    if (step !== undefined) return problem(`has a step of ${step} in a field with only ${size} values`);
+  }
   try {
     return nextOccurrenceMs({ cron }, 0) === Infinity ? problem("never matches a date") : undefined;
   } catch (error) {
