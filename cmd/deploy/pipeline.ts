@@ -8,7 +8,7 @@ import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { assertCapsidPaths, type BuiltPackage, programSettings } from "../../lib/project/package/mod.ts";
 import type { RoleEntry } from "../../lib/service/role/mod.ts";
 import { firstExample } from "../call/example_call.ts";
-import { sayNextRuns } from "../events/schedules.ts";
+import { sayNextRuns, scheduleExample } from "../events/schedules.ts";
 import { checkEvents } from "../events/deploy_compatibility_check.ts";
 import { schemaChangeLine } from "../project/schema_change_line.ts";
 import { stderrStyle } from "../terminal/color.ts";
@@ -118,6 +118,7 @@ export async function buildAndDeploy(
   }
   sayNextRuns(service, built.events);
   if (!wantsExample) return;
-  const example = firstExample(service, schema, role === undefined ? config : { role });
+  const example = scheduleExample(service, built.events) ??
+    firstExample(service, schema, role === undefined ? config : { role });
   if (example !== undefined) say(stderrStyle().dim(`Try: ${example}`));
 }

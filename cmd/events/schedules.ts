@@ -18,6 +18,9 @@ export function runCommand(): AnyCommand {
     .action(async (handler, _, run) => {
       const id = await askEvents(`running ${handler}`, (agent) => agent.runSchedule(handler));
       await (run.optsWithGlobals().json ? printJson({ id }) : printLines([id]));
+      if (!run.optsWithGlobals().json) {
+        say(`cell events shows its result, and cell logs ${handler.split(".")[0]} its output`);
+      }
     });
 }
 
@@ -39,4 +42,10 @@ export function sayNextRuns(service: string, events: ServiceEvents | undefined):
       }`,
     );
   }
+}
+
+/** The command that tries the first schedule of a release. A plain call could overlap with a run. */
+export function scheduleExample(service: string, events: ServiceEvents | undefined): string | undefined {
+  const [method] = Object.entries(events?.handles ?? {}).find(([, { cron }]) => cron !== undefined) ?? [];
+  return method && `cell events run ${service}.${method}`;
 }
