@@ -86,6 +86,31 @@ test.concurrent("a program that exits with 3 is a dead letter and a problem, unt
   expect(await problems()).not.toContain("cleanup.run");
 }, LIMIT_MS);
 
+test.concurrent("a run from a node without the service fails once, and a drop clears its warning", async () => {
+  await using cluster = await TestCluster.start({ ann: {}, bob: {} });
+  const [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
+  mkdirSync(join(bob.folder, "slow"));
+  bob.write(
+    "slow/cell.toml",
+    `[cell]\ncommand = ["sleep", "600"]\ncron = "${RARELY}"\nrun_timeout = "1s"\nretries = 0`,
+  );
+  expect((await bob.ok(["deploy", "slow"])).stderr).toContain("Try: cell events run slow.run");
+  await until(async () => (await ann.ok(["events"])).stdout.includes("slow.run  cron"), "the schedule on ann");
+  const id = await runNow(ann, "slow");
+  await untilResult(ann, id, false);
+  await until(async () => (await bob.ok(["logs", "slow"])).stdout.includes("(run_timeout)"), "the reason in the log");
+  const countDead = async (): Promise<number> =>
+    (await ann.ok(["events", "dead"])).stdout.split("slow.run ").length - 1;
+  await until(async () => await countDead() > 0, "the dead letter");
+  expect(await countDead()).toBe(1);
+  await ann.ok(["events", "drop", id]);
+  await until(
+    async () => !String((await bob.ask<Health>("health")).problems).includes("slow.run"),
+    "no warning",
+    MINUTE,
+  );
+}, LIMIT_MS);
+
 test("a wrong schedule is refused with its file and line", async () => {
   await using node = new ClusterNode("one");
   await node.up();

@@ -1,4 +1,5 @@
 import { CellError, MIB, MINUTE, SECOND } from "../../base/mod.ts";
+import { CRON_EVENT } from "../../schema/mod.ts";
 
 /** The keys of a handler are hashed into this many shards. All nodes must agree on it. */
 export const SHARDS = 1024;
@@ -38,8 +39,12 @@ export const REPORT_MS = 1 * SECOND;
 /** A channel without a report for this long is lost, and its events go elsewhere. */
 export const SILENCE_MS_MAX = 10 * SECOND;
 
-/** Throws INVALID_ARGUMENT for an id or a value that no event may have. */
-export function assertPublishable(id: string, payload: Uint8Array): void {
+/** Throws INVALID_ARGUMENT for a name, an id or a value that no published event may have. */
+export function assertPublishable(event: string, id: string, payload: Uint8Array): void {
+  if (event === CRON_EVENT || id.startsWith("cron-")) {
+    const message = `the name ${CRON_EVENT} and ids that begin with "cron-" are for schedules: see cell events run`;
+    throw new CellError("INVALID_ARGUMENT", message);
+  }
   if (!/^[\w-]{8,64}$/.test(id)) {
     throw new CellError("INVALID_ARGUMENT", `its id must be 8 to 64 letters, digits, "-" or "_"`);
   }

@@ -77,6 +77,10 @@ export class HandlerConnectionPool {
     for (const connection of this.#taking.values()) if (!wanted.has(connection)) this.#retire(connection);
   }
 
+  pidOf(instance: string): number | undefined {
+    return this.#taking.get(instance)?.pid;
+  }
+
   async deliver(delivery: Delivery): Promise<Outcome> {
     const connection = this.#taking.get(delivery.instance);
     if (connection?.client === undefined) return plainOutcome("returned");

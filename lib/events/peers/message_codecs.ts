@@ -56,6 +56,14 @@ export interface RecordCopy {
   readonly record: ScheduleRecord;
 }
 
+/** An attempt of a scheduled run on this node whose end the agent has not seen. */
+export interface StartedAttempt {
+  readonly handler: string;
+  /** Of its instance. */
+  readonly pid: number;
+  readonly startedMs: number;
+}
+
 /** The questions that one agent asks another, each with the type of its argument and of its answer. */
 export interface Questions {
   news: [SyncMessage, SyncMessage];
@@ -163,8 +171,15 @@ const recordCopy = object({ handler: name, version: number, isInStore: flag, rec
 /** A schedule's record. The Raft store has the same as JSON. */
 export const RECORD_COPY: MessageCodec<RecordCopy> = codecOf(recordCopy);
 /** The content of a node's file of schedules. */
-export const SCHEDULE_FILE: MessageCodec<{ copies: RecordCopy[]; results: readonly RunResult[] }> = codecOf(
-  object({ copies: listOf(recordCopy), results: listOf(runResult) }),
+export const SCHEDULE_FILE: MessageCodec<
+  { copies: RecordCopy[]; confirmed: string[]; results: readonly RunResult[]; attempts: readonly StartedAttempt[] }
+> = codecOf(
+  object({
+    copies: listOf(recordCopy),
+    confirmed: listOf(name),
+    results: listOf(runResult),
+    attempts: listOf(object({ handler: name, pid: number, startedMs: number })),
+  }),
 );
 
 /** The codecs of `Questions`. */

@@ -16,6 +16,7 @@ export {
   RECORD_COPY,
   type RecordCopy,
   SCHEDULE_FILE,
+  type StartedAttempt,
 } from "./message_codecs.ts";
 export { PeerChannels } from "./peer_channels.ts";
 export { askPeer, requireAnswer } from "./ask_peer.ts";

@@ -11,8 +11,8 @@ export type Occurrences = (afterMs: number) => number;
 
 /** Beyond this number, the two spans that are closest become one. */
 export const SPANS_MAX = 8;
-/** A clock so little before a span is only slow, and must not make up a second missed run. */
-const SLOW_MS_MAX = 30 * SECOND;
+/** A clock that is at most this far behind the start of a span counts as inside it. */
+export const SLOW_MS_MAX = 30 * SECOND;
 
 /** Whether a clock shows a time before all spans: they were made by one that was ahead. */
 export function isBeforeAll(spans: readonly Span[], wallMs: number): boolean {
@@ -21,7 +21,11 @@ export function isBeforeAll(spans: readonly Span[], wallMs: number): boolean {
 
 /** The occurrence that follows the last run, as a clock at `wallMs` sees it. It lies in the past if it is due. */
 export function nextUncoveredMs(spans: readonly Span[], next: Occurrences, wallMs: number): number {
-  let atMs = next(spans.findLast(({ fromMs }) => fromMs <= wallMs + SLOW_MS_MAX)?.toMs ?? wallMs);
+  const index = spans.findLastIndex(({ fromMs }) => fromMs <= wallMs + SLOW_MS_MAX);
+  const later = spans[index + 1];
+  let atMs = next(spans[index]?.toMs ?? wallMs);
+  // The clock has stepped back to just before a run or a deploy, which has superseded the missed occurrences.
+  if (later && atMs < wallMs - SLOW_MS_MAX && later.fromMs <= next(wallMs)) atMs = next(wallMs - SLOW_MS_MAX);
   for (const { fromMs, toMs } of spans) if (fromMs <= atMs && atMs <= toMs) atMs = next(toMs);
   return atMs;
 }

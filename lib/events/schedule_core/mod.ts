@@ -18,6 +18,7 @@
 export { ADMIT_MS_MAX, agreedWallMs, ScheduleCore, type ScheduleView } from "./schedule_core.ts";
 export { nextUncoveredMs, SPANS_MAX } from "./covered_spans.ts";
 export {
+  DROPPED,
   OPEN_RUNS_MAX,
   type OpenRun,
   type RunResult,

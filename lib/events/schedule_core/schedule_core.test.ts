@@ -1,6 +1,15 @@
 import { expect, test } from "bun:test";
 import { DAY, HOUR, MINUTE } from "../../base/mod.ts";
-import { type Schedule, ScheduleCore, type ScheduleRecord, type ScheduleView, SPANS_MAX } from "./mod.ts";
+import {
+  agreedWallMs,
+  DROPPED,
+  type Schedule,
+  ScheduleCore,
+  type ScheduleRecord,
+  type ScheduleView,
+  SPANS_MAX,
+  withRun,
+} from "./mod.ts";
 
 const START_MS = Date.UTC(2027, 0, 1);
 
@@ -10,7 +19,13 @@ function every(periodMs: number, sinceMs = START_MS): Schedule {
 }
 
 function viewAt(minutes: number): ScheduleView {
-  return { wallMs: START_MS + minutes * MINUTE, steadyMs: minutes * MINUTE, hosts: ["a", "b"], isMember: () => true };
+  return {
+    wallMs: START_MS + minutes * MINUTE,
+    steadyMs: minutes * MINUTE,
+    hosts: ["a", "b"],
+    live: ["a", "b", "c"],
+    isMember: () => true,
+  };
 }
 
 /** The minutes of the runs of a lone node whose clock shows these minutes. */
@@ -50,4 +65,41 @@ test("the run of a silent node holds up the next until its timeout, and is free 
   expect(later.runs).toMatchObject([{ id, isLost: true }, { publisher: "b" }]);
   const removed = b.review(later, schedule, [], { ...viewAt(4), isMember: () => false })!;
   expect(b.admit(removed, id, [])).toMatchObject({ runs: [{ id, runner: "b" }, {}] });
+});
+
+test("a live node without the service stays the publisher of its run, and watches it", () => {
+  const [a, c, schedule] = [new ScheduleCore("a", 0), new ScheduleCore("c", 0), every(DAY)];
+  const record = withRun(a.review(undefined, schedule, [], viewAt(0))!, { id: "x", atMs: START_MS, publisher: "c" });
+  expect(a.review(record, schedule, [], viewAt(1))).toEqual(record);
+  expect(c.reviewAtMs(record, schedule, viewAt(1))).toBe(0);
+  expect(a.review(record, schedule, [], { ...viewAt(1), live: ["a"] })!.runs).toMatchObject([{ publisher: "a" }]);
+});
+
+test("the runner ends a failed run in one step, and a drop replaces its error", () => {
+  const [a, schedule] = [new ScheduleCore("a", 0), every(MINUTE)];
+  const claimed = a.review(undefined, schedule, [], viewAt(1))!;
+  const { id, atMs } = claimed.runs[0]!;
+  const started = a.admit(claimed, id, []) as ScheduleRecord;
+  expect(a.review(started, schedule, [], { ...viewAt(1), hasSurvivor: true })).toEqual(started);
+  const failed = a.review(started, schedule, [{ id, atMs, error: "no" }], viewAt(1));
+  expect(failed).toMatchObject({ runs: [], last: { error: "no" } });
+  expect(a.review(failed, schedule, [{ id, atMs, error: DROPPED }], viewAt(1))!.last!.error).toBe(DROPPED);
+});
+
+test("a clock before the last run does not count, unless most clocks are there", () => {
+  const record = new ScheduleCore("a", 0).review(undefined, every(MINUTE), [], viewAt(1));
+  const [rightMs, oldMs] = [START_MS + HOUR, START_MS - 7 * DAY];
+  const agreed = (ownMs: number, ...othersMs: number[]): number => agreedWallMs(ownMs, othersMs, record, 0);
+  expect([agreed(rightMs, oldMs), agreed(oldMs, rightMs)]).toEqual([rightMs, 0]);
+  expect([agreed(rightMs + DAY, rightMs), agreed(rightMs, oldMs, oldMs)]).toEqual([rightMs, oldMs]);
+});
+
+test("a clock that steps back before a run or a deploy makes up nothing older", () => {
+  const core = new ScheduleCore("a", 0);
+  const daily = core.review(undefined, every(DAY), [], viewAt(0));
+  const hourly = every(HOUR, START_MS + 90 * MINUTE);
+  const changed = core.review(daily, hourly, [], viewAt(90));
+  expect(core.review(changed, hourly, [], viewAt(88))!.runs).toEqual([]);
+  const madeUp = { ...core.review(changed, hourly, [], viewAt(601))!, runs: [] };
+  expect(core.review(madeUp, hourly, [], viewAt(590))!.runs).toEqual([]);
 });

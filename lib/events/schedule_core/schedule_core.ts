@@ -1,6 +1,7 @@
 import { MINUTE, SECOND } from "../../base/mod.ts";
-import { isBeforeAll, nextUncoveredMs, takeDue, withSpan } from "./covered_spans.ts";
+import { isBeforeAll, nextUncoveredMs, SLOW_MS_MAX, takeDue, withSpan } from "./covered_spans.ts";
 import {
+  DROPPED,
   occurrenceId,
   type OpenRun,
   type RunResult,
@@ -24,14 +25,31 @@ export interface ScheduleView {
   readonly steadyMs: number;
   /** The live nodes that have the service. */
   readonly hosts: readonly string[];
+  /** The live nodes, with this one. */
+  readonly live: readonly string[];
+  /** An attempt that the previous agent of this node started may still be running. */
+  readonly hasSurvivor?: boolean;
   /** False for a node that has left or was removed. */
   isMember(node: string): boolean;
 }
 
-/** The time that this node's clock and most of all clocks have reached. So one fast clock starts nothing early. */
-export function agreedWallMs(ownMs: number, othersMs: readonly number[]): number {
-  const sorted = [ownMs, ...othersMs.filter((ms) => ms >= PLAUSIBLE_MS)].sort((a, b) => a - b);
-  return Math.min(ownMs, sorted[(sorted.length - 1) >> 1]!);
+/**
+ * The time that this node's clock and most of all clocks have reached. So one fast clock starts nothing early.
+ *
+ * A clock before the last run, or before the deploy at `sinceMs`, is wrong unless most clocks are there. It does not count, and
+ * its own node gets 0.
+ */
+export function agreedWallMs(
+  ownMs: number,
+  othersMs: readonly number[],
+  record: ScheduleRecord | undefined,
+  sinceMs: number,
+): number {
+  const all = [ownMs, ...othersMs.filter((ms) => ms >= PLAUSIBLE_MS)].sort((a, b) => a - b);
+  const passedMs = record?.covered.findLast(({ toMs }) => toMs <= all.at(-1)!)?.toMs ?? sinceMs;
+  const current = all.filter((ms) => ms >= passedMs - SLOW_MS_MAX);
+  const counted = 2 * current.length >= all.length ? current : all;
+  return counted.includes(ownMs) ? Math.min(ownMs, counted[(counted.length - 1) >> 1]!) : 0;
 }
 
 /** One schedule on one node. The driver reads the record, and swaps it for the one that `review` or `admit` returns. */
@@ -82,7 +100,9 @@ export class ScheduleCore {
   /** When the record needs the next review, by the wall clock: 0 while a run is open. A change of it or of the members needs one too. */
   reviewAtMs(record: ScheduleRecord | undefined, schedule: Schedule, { hosts, wallMs }: ScheduleView): number {
     const isHost = hosts.includes(this.self);
-    if (record?.runs.some(({ runner, isLost }) => runner === this.self || (isHost && !isLost))) return 0;
+    const isWatched = ({ runner, publisher, isLost }: OpenRun): boolean =>
+      runner === this.self || (!isLost && (isHost || publisher === this.self));
+    if (record?.runs.some(isWatched)) return 0;
     if (!isHost) return Infinity;
     if (wallMs < PLAUSIBLE_MS || record?.rule !== schedule.rule || isBeforeAll(record.covered, wallMs)) {
       return PLAUSIBLE_MS;
@@ -96,14 +116,15 @@ export class ScheduleCore {
     results: readonly RunResult[],
     view: ScheduleView,
   ): ScheduleRecord {
-    let { last } = record;
+    let last = results.find(({ id, error }) => id === record.last?.id && error === DROPPED) ?? record.last;
     const runs = record.runs.flatMap((run) => {
       const result = results.find(({ id }) => id === run.id);
-      if (result !== undefined && (result.error === null || run.runner === null)) {
+      const isIdle = run.runner === null || (run.runner === this.self && this.running !== run.id && !view.hasSurvivor);
+      if (result !== undefined && (result.error === null || isIdle)) {
         last = result;
         return [];
       }
-      const adopts = !view.hosts.includes(run.publisher) && view.hosts.includes(this.self);
+      const adopts = !view.live.includes(run.publisher) && view.hosts.includes(this.self);
       return [{
         ...this.#followRunner(run, timeoutMs, view),
         publisher: adopts && !run.isLost ? this.self : run.publisher,
@@ -112,11 +133,11 @@ export class ScheduleCore {
     return { ...record, runs, last };
   }
 
-  #followRunner(run: OpenRun, timeoutMs: number, { steadyMs, isMember }: ScheduleView): OpenRun {
+  #followRunner(run: OpenRun, timeoutMs: number, { steadyMs, isMember, hasSurvivor }: ScheduleView): OpenRun {
     const freed = { ...run, runner: null, isLost: false };
     if (run.runner === null) return run;
     if (run.runner === this.self) {
-      return this.running === run.id || steadyMs - this.startedMs < INHERITED_MS ? run : freed;
+      return this.running === run.id || hasSurvivor || steadyMs - this.startedMs < INHERITED_MS ? run : freed;
     }
     if (run.isLost) return isMember(run.runner) ? run : freed;
     const attempt = `${run.id} ${run.attempts}`;

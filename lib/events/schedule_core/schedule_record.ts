@@ -4,6 +4,9 @@ import type { Occurrences, Span } from "./covered_spans.ts";
 /** A schedule has at most this many runs that are not over. Only commands and lost nodes make more than one. */
 export const OPEN_RUNS_MAX = 1000;
 
+/** The error of a run whose event or dead letter a user has dropped. */
+export const DROPPED = "it was dropped";
+
 /** A scheduled method, as its newest release declares it. */
 export interface Schedule {
   /** The id of its handler. */

@@ -1,8 +1,10 @@
-import { CellError, DeadlineTimer, KeyedMutex, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { uptime } from "node:os";
+import { CellError, DeadlineTimer, KeyedMutex, MS, SECOND, succeeds, toCellError } from "../../base/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
-import { type Delivery, handlerParts, type Outcome, plainOutcome } from "../core/mod.ts";
+import { type Delivery, ERROR_LENGTH_MAX, handlerParts, type Outcome, plainOutcome } from "../core/mod.ts";
 import {
   ADMIT_MS_MAX,
+  agreedWallMs,
   type OpenRun,
   type Schedule,
   ScheduleCore,
@@ -26,23 +28,31 @@ const SWAPS_MAX = 10;
 /** The dependencies of `ScheduleDriver`. */
 export interface DriverPorts {
   readonly self: string;
-  readonly records: SharedRecords;
+  readonly records: Pick<SharedRecords, "read" | "clocks">;
   readonly file: ScheduleFile;
   view(): ScheduleView;
+  /** The option `retries` of the handler. */
+  retries(): number;
   /** Publishes the event of a run unless this node has it. Returns the error if it is a dead letter. */
   publish(run: OpenRun): Promise<string | undefined>;
   log(line: string): void;
 }
 
+/** An error as the record keeps it. */
+export function runError({ code, message }: Pick<Outcome, "code" | "message">): string {
+  return `${code}: ${message}`.slice(0, ERROR_LENGTH_MAX).toWellFormed();
+}
+
 /** Drives the core of one schedule on this node. */
 export class ScheduleDriver {
-  /** Why the last review has failed. */
+  /** Why the last review has failed, or has held a run back. */
   problem: string | undefined;
   readonly #core: ScheduleCore;
   readonly #timer = new DeadlineTimer(() => performance.now(), () => void this.#onTimer());
   readonly #mutex = new KeyedMutex();
   #isStale = true;
   #isReviewing = false;
+  #isClosed = false;
 
   /** `startedMs` is the start of the agent, by the steady clock. */
   constructor(public schedule: Schedule, startedMs: number, private readonly ports: DriverPorts) {
@@ -61,20 +71,35 @@ export class ScheduleDriver {
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#timer.stop();
   }
 
-  /** Runs `call` if the record lets this node start the run of a delivery. */
-  async deliver({ id, publishedAtMs }: Delivery, call: () => Promise<Outcome>): Promise<Outcome> {
-    const verdict = await this.#mutex.run("", () => this.#admit(id)).catch((error) => this.#onError(error));
+  /** Runs `call` if the record lets this node start the run of a delivery. `pid` is that of its instance. */
+  async deliver(
+    { id, publishedAtMs, attempt }: Pick<Delivery, "id" | "publishedAtMs" | "attempt">,
+    pid: number | undefined,
+    call: () => Promise<Outcome>,
+  ): Promise<Outcome> {
+    const verdict = await this.#mutex.run("", () => this.#admit(id, pid)).catch((error) => this.#onError(error));
     if (verdict === "needless") return plainOutcome("done");
     if (verdict !== "start") return await Bun.sleep(REFUSED_MS).then(() => plainOutcome("refused"));
+    const { file, retries } = this.ports;
+    const hasSurvivor = this.#survivorPid() !== undefined;
+    file.setAttempt(this.schedule.handler, pid);
     const outcome = await call();
-    if (outcome.result === "done") this.ports.file.addResult({ id, atMs: publishedAtMs, error: null });
+    // An ending agent closes its connections, which says nothing about the run.
+    if (this.#isClosed && outcome.result !== "done") return outcome;
+    // The runner ends a failed run, because a second node may have an event for it, as after a hand-over.
+    const isGivenUp = outcome.result === "rejected" || (outcome.result === "failed" && attempt > retries());
+    if (isGivenUp) file.addResult({ id, atMs: publishedAtMs, error: runError(outcome) });
+    if (outcome.result === "done") file.addResult({ id, atMs: publishedAtMs, error: null });
     if (outcome.result === "returned" || outcome.result === "crashed") await Bun.sleep(ENDING_MS);
+    const mayStillRun = hasSurvivor && outcome.result === "refused";
+    if (!mayStillRun) file.setAttempt(this.schedule.handler, undefined);
     this.#core.running = undefined;
     this.reviewSoon();
-    return outcome;
+    return isGivenUp ? { ...outcome, result: "rejected" } : outcome;
   }
 
   /** Opens a run for a command, and then calls `publish`. Throws UNAVAILABLE and RESOURCE_EXHAUSTED. */
@@ -93,10 +118,21 @@ export class ScheduleDriver {
     });
   }
 
-  async #admit(id: string): Promise<"start" | "wait" | "needless"> {
+  /** The process that may still run an attempt of the previous agent. Only it knows whether that attempt is over. */
+  #survivorPid(): number | undefined {
+    const attempt = this.ports.file.attemptOf(this.schedule.handler);
+    if (attempt === undefined) return undefined;
+    const ageMs = Math.abs(Date.now() - attempt.startedMs);
+    const isAlive = succeeds(() => process.kill(attempt.pid, 0));
+    // After a reboot, the pid belongs to another process.
+    return ageMs < Math.min(this.schedule.timeoutMs, uptime() * SECOND) && isAlive ? attempt.pid : undefined;
+  }
+
+  async #admit(id: string, pid: number | undefined): Promise<"start" | "wait" | "needless"> {
     const { record, swap } = await this.ports.records.read(this.schedule.handler);
     const next = record === undefined ? "wait" : this.#core.admit(record, id, this.ports.file.results);
     if (typeof next === "string") return next;
+    if ((this.#survivorPid() ?? pid) !== pid) return "wait";
     const beganMs = performance.now();
     // A swap that fails may still have made this node the runner.
     this.reviewSoon();
@@ -119,9 +155,18 @@ export class ScheduleDriver {
   async #review(): Promise<void> {
     const { records, file, view, publish } = this.ports;
     const { record, swap } = await records.read(this.schedule.handler);
-    const reviewAt = (wallMs: number) => this.#core.review(record, this.schedule, file.results, { ...view(), wallMs });
+    const hasSurvivor = this.#core.running === undefined && this.#survivorPid() !== undefined;
+    const reviewAt = (wallMs: number) =>
+      this.#core.review(record, this.schedule, file.results, { ...view(), wallMs, hasSurvivor });
     let next = reviewAt(Date.now());
-    if (next?.covered !== record?.covered) next = reviewAt(await records.agreedWallMs(this.schedule.handler));
+    let problem: string | undefined;
+    if (next?.covered !== record?.covered) {
+      const clocks = await records.clocks(this.schedule.handler);
+      const agreedMs = agreedWallMs(Date.now(), clocks.map(({ wallMs }) => wallMs), record, this.schedule.sinceMs);
+      next = reviewAt(agreedMs);
+      const slow = clocks.find(({ wallMs }) => wallMs === agreedMs);
+      if (slow && next?.covered === record?.covered) problem = `the clock of ${slow.name} is behind this node's`;
+    }
     if (next !== undefined && !Bun.deepEquals(next, record) && !await swap(next)) return this.reviewSoon();
     const open = new Set(next?.runs.map(({ id }) => id));
     file.forgetResults(
@@ -133,7 +178,7 @@ export class ScheduleDriver {
       file.addResult({ id: run.id, atMs: run.atMs, error });
       this.reviewSoon();
     }
-    this.problem = undefined;
+    this.problem = problem;
   }
 
   #wakeAfter(waitMs: number): void {

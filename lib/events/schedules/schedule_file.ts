@@ -2,8 +2,8 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { errorCode, setBounded, toCellError } from "../../base/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
-import { type RecordCopy, SCHEDULE_FILE } from "../peers/mod.ts";
-import type { RunResult } from "../schedule_core/mod.ts";
+import { type RecordCopy, SCHEDULE_FILE, type StartedAttempt } from "../peers/mod.ts";
+import { DROPPED, type RunResult } from "../schedule_core/mod.ts";
 
 /** Beyond this many schedules, a node forgets the copy that has not changed for the longest time. */
 const COPIES_MAX = 1024;
@@ -12,12 +12,17 @@ const COPIES_MAX = 1024;
 export class ScheduleFile {
   readonly #copies = new Map<string, RecordCopy>();
   #results: readonly RunResult[] = [];
+  /** The copies that this node itself has read from the Raft store or written to it. */
+  readonly #confirmed = new WeakSet<RecordCopy>();
+  #attempts: readonly StartedAttempt[] = [];
 
   constructor(private readonly path: string, private readonly log: (line: string) => void) {
     try {
-      const { copies, results } = SCHEDULE_FILE.decode(readFileSync(path));
+      const { copies, results, confirmed, attempts } = SCHEDULE_FILE.decode(readFileSync(path));
       for (const copy of copies) this.#copies.set(copy.handler, copy);
+      for (const copy of copies) if (confirmed.includes(copy.handler)) this.#confirmed.add(copy);
       this.#results = results;
+      this.#attempts = attempts;
     } catch (error) {
       if (errorCode(error) !== "ENOENT") log(`warn: reading ${path}: ${toCellError(error).message}`);
     }
@@ -31,6 +36,23 @@ export class ScheduleFile {
     return this.#copies.get(handler);
   }
 
+  /** The copy, unless this node has only another node's word for it. */
+  confirmedCopyOf(handler: string): RecordCopy | undefined {
+    const copy = this.#copies.get(handler);
+    return copy && this.#confirmed.has(copy) ? copy : undefined;
+  }
+
+  attemptOf(handler: string): StartedAttempt | undefined {
+    return this.#attempts.find((one) => one.handler === handler);
+  }
+
+  /** Notes the process that runs a handler from now on, or that none does. */
+  setAttempt(handler: string, pid: number | undefined): void {
+    const started = pid === undefined ? [] : [{ handler, pid, startedMs: Date.now() }];
+    this.#attempts = [...started, ...this.#attempts.filter((one) => one.handler !== handler)].slice(0, COPIES_MAX);
+    this.#save();
+  }
+
   /** Takes a copy, unless this node has one that is as new. */
   offer(copy: RecordCopy): boolean {
     const isNewer = copy.version > (this.#copies.get(copy.handler)?.version ?? 0);
@@ -38,15 +60,17 @@ export class ScheduleFile {
     return isNewer;
   }
 
-  put(copy: RecordCopy): void {
-    if (Bun.deepEquals(copy, this.#copies.get(copy.handler))) return;
+  put(copy: RecordCopy, isConfirmed = false): void {
+    if (Bun.deepEquals(copy, isConfirmed ? this.confirmedCopyOf(copy.handler) : this.copyOf(copy.handler))) return;
+    if (isConfirmed) this.#confirmed.add(copy);
     this.#copies.delete(copy.handler);
     setBounded(this.#copies, copy.handler, copy, COPIES_MAX);
     this.#save();
   }
 
   addResult(result: RunResult): void {
-    if (this.#results.some(({ id, error }) => id === result.id && (error === null || result.error !== null))) return;
+    const replacesError = result.error === null || result.error === DROPPED;
+    if (this.#results.some(({ id, error }) => id === result.id && (error === null || !replacesError))) return;
     this.#results = [result, ...this.#results].slice(0, COPIES_MAX);
     this.#save();
   }
@@ -60,7 +84,12 @@ export class ScheduleFile {
   #save(): void {
     try {
       mkdirSync(dirname(this.path), { recursive: true, mode: 0o700 });
-      replaceFile(this.path, SCHEDULE_FILE.encode({ copies: [...this.#copies.values()], results: this.#results }));
+      const confirmed = [...this.#copies.keys()].filter((handler) => this.confirmedCopyOf(handler));
+      const copies = [...this.#copies.values()];
+      replaceFile(
+        this.path,
+        SCHEDULE_FILE.encode({ copies, confirmed, results: this.#results, attempts: this.#attempts }),
+      );
     } catch (error) {
       this.log(`warn: a restart may repeat a scheduled run: ${toCellError(error).message}`);
     }

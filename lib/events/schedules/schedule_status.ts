@@ -1,7 +1,7 @@
 import { MINUTE, shortened } from "../../base/mod.ts";
 import type { ScheduleStatus } from "../../service/agent_api/mod.ts";
 import type { KnownHandler } from "../core/mod.ts";
-import { nextUncoveredMs } from "../schedule_core/mod.ts";
+import { DROPPED, nextUncoveredMs } from "../schedule_core/mod.ts";
 import type { ScheduleDriver } from "./schedule_driver.ts";
 
 /** A run that is neither running nor over this long after its time is overdue. */
@@ -26,7 +26,7 @@ export function scheduleStatus(
       nameOf(runner!)
     } went silent. It waits until that node returns or is removed`
   );
-  if (last?.error) {
+  if (last?.error && last.error !== DROPPED) {
     problems.push(`${ofRun(last.atMs)} has failed: ${shortened(last.error, ERROR_LENGTH_MAX)}. See cell events dead`);
   }
   const waitingMs = Math.min(nextMs, ...runs.filter(({ runner }) => runner === null).map(({ atMs }) => atMs));

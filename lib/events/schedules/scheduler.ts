@@ -1,24 +1,16 @@
 import { CellError, didYouMean, toCellError } from "../../base/mod.ts";
 import { DEFAULT_TIMEOUT_MS } from "../../rpc/mod.ts";
-import { CRON_EVENT, cronProblem, eventKey, keyRuleOf, nextOccurrenceMs } from "../../schema/mod.ts";
+import { CRON_EVENT, cronProblem, eventKey, keyRuleOf, nextOccurrenceMs, RETRIES } from "../../schema/mod.ts";
 import type { ScheduleStatus } from "../../service/agent_api/mod.ts";
 import { newEventId } from "../../service/mod.ts";
-import {
-  type Delivery,
-  ERROR_LENGTH_MAX,
-  handlerParts,
-  type KnownHandler,
-  LOCAL,
-  type NewEvent,
-  type Outcome,
-} from "../core/mod.ts";
+import { type Delivery, handlerParts, type KnownHandler, LOCAL, type NewEvent, type Outcome } from "../core/mod.ts";
 import type { EventCluster, HandlerSyncer, Questions, RecordCopy } from "../peers/mod.ts";
-import type { OpenRun, Schedule, ScheduleView } from "../schedule_core/mod.ts";
+import { DROPPED, type OpenRun, type Schedule, type ScheduleView } from "../schedule_core/mod.ts";
 import type { EventStore } from "../storage/mod.ts";
-import { ScheduleDriver } from "./schedule_driver.ts";
+import { runError, ScheduleDriver } from "./schedule_driver.ts";
 import { ScheduleFile } from "./schedule_file.ts";
 import { scheduleStatus } from "./schedule_status.ts";
-import { SharedRecords } from "./shared_records.ts";
+import { hasValidVersion, SharedRecords } from "./shared_records.ts";
 
 /** MessagePack's nil: a run has no value. */
 const NO_VALUE = Uint8Array.of(0xc0);
@@ -34,6 +26,8 @@ export interface SchedulerPorts {
   readonly store: EventStore;
   /** Whether this node still has to deliver an event. */
   has(id: string): boolean;
+  /** The process of a connected instance of this node. */
+  pidOf(instance: string): number | undefined;
   add(event: NewEvent): Promise<void>;
   log(line: string): void;
 }
@@ -78,7 +72,7 @@ export class Scheduler {
 
   /** Runs `call`: for the event of a schedule only if its record allows that. */
   deliver(delivery: Delivery, call: () => Promise<Outcome>): Promise<Outcome> {
-    return this.#drivers.get(delivery.handler)?.deliver(delivery, call) ?? call();
+    return this.#drivers.get(delivery.handler)?.deliver(delivery, this.ports.pidOf(delivery.instance), call) ?? call();
   }
 
   /** Opens the runs of retried dead letters again, and stores their events. Returns the events that belong to no schedule. */
@@ -92,12 +86,13 @@ export class Scheduler {
     return others;
   }
 
-  /** Ends the run of an event that was dropped, which would otherwise be published again. */
+  /** Ends the run of an event that was dropped, which would otherwise be published again, and clears its warning. */
   onDropped(id: string): void {
     for (const driver of this.#drivers.values()) {
-      const run = driver.record?.runs.find((one) => one.id === id);
+      const { runs = [], last } = driver.record ?? {};
+      const run = [...runs, ...last?.error ? [last] : []].find((one) => one.id === id);
       if (run === undefined) continue;
-      this.#file.addResult({ id, atMs: run.atMs, error: "it was dropped" });
+      this.#file.addResult({ id, atMs: run.atMs, error: DROPPED });
       driver.reviewSoon();
     }
   }
@@ -147,8 +142,11 @@ export class Scheduler {
     return { copy: this.#file.copyOf(handler) ?? null, wallMs: Date.now() };
   }
 
-  /** Takes a record that another node has written. False if this node has one that is as new. */
+  /** Takes a record that another node has written. False if this node has one that is as new. Throws INVALID_ARGUMENT. */
   offer(copy: RecordCopy): boolean {
+    if (!this.#drivers.has(copy.handler) || !hasValidVersion(copy)) {
+      throw new CellError("INVALID_ARGUMENT", "this node knows no such schedule, or the version is out of range");
+    }
     if (this.ports.syncer.registry.handler(copy.handler)?.nodes.includes(LOCAL)) {
       this.#drivers.get(copy.handler)?.reviewSoon();
     }
@@ -169,6 +167,7 @@ export class Scheduler {
     const driver = this.#drivers.get(handler) ?? new ScheduleDriver(schedule, this.#startedMs, {
       ...{ self: this.ports.self, records: this.#records, file: this.#file, log: this.ports.log },
       view: () => this.#viewOf(handler),
+      retries: () => this.ports.syncer.registry.handler(handler)?.options.retries ?? RETRIES,
       publish: (run) => this.#publish(handler, run),
     });
     this.#drivers.set(handler, driver);
@@ -185,6 +184,7 @@ export class Scheduler {
       hosts: (registry.handler(handler)?.nodes ?? []).flatMap((node) =>
         node === LOCAL ? self : live.has(node) ? node : []
       ),
+      live: [self, ...live],
       isMember: (node) => link?.memberIds().has(node) ?? cluster.link() === "away",
     };
   }
@@ -193,8 +193,8 @@ export class Scheduler {
     const { store, syncer, has, add } = this.ports;
     const options = syncer.registry.handler(handler)?.options;
     if (options === undefined || has(id)) return undefined;
-    const [letter] = await store.dead(id);
-    if (letter !== undefined) return `${letter.code}: ${letter.message}`.slice(0, ERROR_LENGTH_MAX).toWellFormed();
+    const letter = (await store.dead(id)).find((one) => one.handler === handler);
+    if (letter !== undefined) return runError(letter);
     const jobs = [{ handler, key: eventKey(options, null)!, keyRule: keyRuleOf(options) }];
     await add({ id, publishedAtMs: atMs, payload: NO_VALUE, jobs, isRevived: false });
     return undefined;

@@ -2,7 +2,7 @@ import { CellError, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import type { StoreClient } from "../../store/client/mod.ts";
 import { handlerParts, type HandlerRegistry } from "../core/mod.ts";
 import { askPeer, type EventCluster, type Questions, RECORD_COPY, type RecordCopy } from "../peers/mod.ts";
-import { agreedWallMs, type ScheduleRecord } from "../schedule_core/mod.ts";
+import { type ScheduleRecord } from "../schedule_core/mod.ts";
 import type { ScheduleFile } from "./schedule_file.ts";
 
 const REQUEST_MS_MAX = 4 * SECOND;
@@ -12,6 +12,14 @@ const WITNESSES = 5;
 const ARRIVAL_MS = 20 * SECOND;
 /** A store counts as removed when all members have been there for this long, and none has it. */
 const REMOVED_MS = 1 * MINUTE;
+
+/** No schedule reaches this version, and adding 1 to it is still exact. */
+const VERSION_MAX = 2 ** 48;
+
+/** Whether the version of another node's copy can be a count of swaps. */
+export function hasValidVersion({ version }: RecordCopy): boolean {
+  return Number.isInteger(version) && version <= VERSION_MAX;
+}
 
 /** A record as it was read. */
 export interface Reading {
@@ -49,10 +57,9 @@ export class SharedRecords {
     return await this.#readCopies(handler);
   }
 
-  /** See `agreedWallMs`. */
-  async agreedWallMs(handler: string): Promise<number> {
-    const others = await this.#askPeers(handler);
-    return agreedWallMs(Date.now(), others.map(({ wallMs }) => wallMs));
+  /** The clocks of the other nodes that answer. */
+  clocks(handler: string): Promise<{ name: string; wallMs: number }[]> {
+    return this.#askPeers(handler);
   }
 
   close(): void {
@@ -67,18 +74,20 @@ export class SharedRecords {
     const key = prefix + handlerParts(handler).handler.replace(".", "/schedules/");
     const item = await client.ask("read", { key }, REQUEST_MS_MAX);
     const stored = item === null ? await this.#newestCopy(handler) : parseCopy(key, item.value);
-    const own = this.file.copyOf(handler);
+    const own = this.file.confirmedCopyOf(handler);
     // A store that was restored from a snapshot is behind the copies.
-    const copy = own?.isInStore && own.version > (stored?.version ?? 0) ? own : stored;
-    if (copy !== undefined) this.file.put({ ...copy, isInStore: true });
+    const copy = own && own.version > (stored?.version ?? 0) ? own : stored;
+    if (copy !== undefined) this.file.put({ ...copy, isInStore: true }, item !== null);
     const swap = async (record: ScheduleRecord): Promise<boolean> => {
       const next = { handler, version: (copy?.version ?? 0) + 1, isInStore: true, record };
       const { succeeded } = await client.ask("txn", {
         if: [{ key, mod_revision: item?.mod_revision ?? 0 }],
         then: [{ op: "write", key, value: JSON.stringify(next) }],
       }, REQUEST_MS_MAX);
-      if (succeeded) this.#spread([this.self, ...this.#peersOf(handler)], next);
-      return succeeded;
+      if (!succeeded) return false;
+      this.file.put(next, true);
+      this.#spread(this.#peersOf(handler), next);
+      return true;
     };
     return { record: copy?.record, swap };
   }
@@ -108,15 +117,20 @@ export class SharedRecords {
   }
 
   async #newestCopy(handler: string): Promise<RecordCopy | undefined> {
-    const theirs = (await this.#askPeers(handler)).map(({ copy }) => copy);
+    const theirs = (await this.#askPeers(handler)).map(({ copy }) => copy).filter((copy) =>
+      copy && hasValidVersion(copy)
+    );
     return [this.file.copyOf(handler), ...theirs].flatMap((copy) => copy?.handler === handler ? copy : [])
       .sort((a, b) => b.version - a.version)[0];
   }
 
-  async #askPeers(handler: string): Promise<Questions["readSchedule"][1][]> {
+  async #askPeers(handler: string): Promise<(Questions["readSchedule"][1] & { name: string })[]> {
     const link = this.cluster.link();
     if (typeof link === "string") return [];
-    const asking = this.#peersOf(handler).map((node) => askPeer(link, node, "readSchedule", handler, REQUEST_MS_MAX));
+    const asking = this.#peersOf(handler).map(async (node) => {
+      const answer = await askPeer(link, node, "readSchedule", handler, REQUEST_MS_MAX);
+      return answer && { ...answer, name: link.nameOf(node) };
+    });
     return (await Promise.all(asking)).filter((answer) => answer !== undefined);
   }
 

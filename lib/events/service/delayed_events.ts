@@ -248,8 +248,8 @@ function assertClockSet(wallMs: number): void {
   throw new CellError("UNAVAILABLE", message, { retryable: true });
 }
 
-function assertDelayable({ id, payload, key, dueAtMs, journal }: OutgoingDelayedEvent): void {
-  assertPublishable(id, payload);
+function assertDelayable({ event, id, payload, key, dueAtMs, journal }: OutgoingDelayedEvent): void {
+  assertPublishable(event, id, payload);
   if (key !== null && key.length > KEY_LENGTH_MAX) {
     throw new CellError("INVALID_ARGUMENT", `its key has ${key.length} characters, and may have ${KEY_LENGTH_MAX}`);
   }

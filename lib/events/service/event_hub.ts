@@ -68,6 +68,7 @@ export class EventHub {
       },
       // The core does not know a retried dead letter by its id.
       has: (id) => this.#core.has(id) || [...this.#core.jobs()].some(({ event }) => event.id === id),
+      pidOf: (instance) => this.#handlers.pidOf(instance),
       add: (event) => this.add(event),
     });
     this.handOver = new EventHandOver(this, options);

@@ -51,7 +51,7 @@ export class EventsService implements EventsApi {
 
   async publishEvent(event: string, id: string, payload: Uint8Array): Promise<Published> {
     try {
-      assertPublishable(id, payload);
+      assertPublishable(event, id, payload);
       await this.#inform();
       let value: { readonly decoded: unknown } | undefined;
       const valueOf = () => (value ??= { decoded: ANY_VALUE.decode(payload, 0, payload.length) }).decoded;

@@ -13,10 +13,14 @@ test.each([
 test("each time that summer time skips runs an hour later", () => {
   let atMs = Date.parse("2027-03-14T00:00Z");
   const next = (): number => atMs = nextOccurrenceMs({ cron: "15,45 2 * * *", timeZone: "America/New_York" }, atMs);
-  expect([next(), next(), next()]).toEqual(["2027-03-14T07:15Z", "2027-03-14T07:45Z", "2027-03-15T06:15Z"].map(Date.parse));
+  expect([next(), next(), next()]).toEqual(
+    ["2027-03-14T07:15Z", "2027-03-14T07:45Z", "2027-03-15T06:15Z"].map(Date.parse),
+  );
 });
 
 test("a step beyond its field is refused", () => {
-  for (const cron of ["*/90 * * * *", "0 */36 * * *", "0 0 */45 * *"]) expect(cronProblem({ cron })?.message).toContain("has a step");
+  for (const cron of ["*/90 * * * *", "0 */36 * * *", "0 0 */45 * *"]) {
+    expect(cronProblem({ cron })?.message).toContain("has a step");
+  }
   expect(cronProblem({ cron: "*/60 */24 * * *" })).toBeUndefined();
 });

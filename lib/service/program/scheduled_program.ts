@@ -18,7 +18,12 @@ export interface ScheduledProgram {
 }
 
 /** Serves a program with `[cell] cron`. Throws FAILED_PRECONDITION if the program is missing. */
-export function scheduledProgram(options: ChildOptions, handling: Handling, flushOutput: () => void, log: (line: string) => void): ScheduledProgram {
+export function scheduledProgram(
+  options: ChildOptions,
+  handling: Handling,
+  flushOutput: () => void,
+  log: (line: string) => void,
+): ScheduledProgram {
   assertInterpreter(findProgram(options.command[0]!, options.filesFolder), options.filesFolder);
   let current: ChildProgram | undefined;
   const timeoutMs = handling.timeoutMs!;

@@ -136,7 +136,8 @@ export class SimulatedSchedule {
   #viewOf(node: SimulatedNode): ScheduleView {
     const [reached, { now }] = [this.#reached(node), this.timeline];
     const othersMs = reached.filter((other) => other !== node).map(({ clockErrorMs }) => now + clockErrorMs);
-    const wallMs = agreedWallMs(now + node.clockErrorMs, othersMs);
-    return { wallMs, steadyMs: now, hosts: reached.map(({ name }) => name), isMember: () => true };
+    const wallMs = agreedWallMs(now + node.clockErrorMs, othersMs, this.#read(node)?.record, this.schedule.sinceMs);
+    const live = reached.map(({ name }) => name);
+    return { wallMs, steadyMs: now, hosts: live, live, isMember: () => true };
   }
 }
