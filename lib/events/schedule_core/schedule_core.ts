@@ -27,7 +27,7 @@ export interface ScheduleView {
   readonly hosts: readonly string[];
   /** The live nodes, with this one. */
   readonly live: readonly string[];
-  /** An attempt that the previous agent of this node started may still be running. */
+  /** A process of this node may still run an attempt whose call has ended. */
   readonly hasSurvivor?: boolean;
   /** False for a node that has left or was removed. */
   isMember(node: string): boolean;

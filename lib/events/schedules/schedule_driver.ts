@@ -94,8 +94,9 @@ export class ScheduleDriver {
     const isGivenUp = outcome.result === "rejected" || (outcome.result === "failed" && attempt > retries());
     if (isGivenUp) file.addResult({ id, atMs: publishedAtMs, error: runError(outcome) });
     if (outcome.result === "done") file.addResult({ id, atMs: publishedAtMs, error: null });
-    if (outcome.result === "returned" || outcome.result === "crashed") await Bun.sleep(ENDING_MS);
-    const mayStillRun = hasSurvivor && outcome.result === "refused";
+    const isEnding = outcome.result === "returned" || outcome.result === "crashed";
+    if (isEnding) await Bun.sleep(ENDING_MS);
+    const mayStillRun = isEnding || (hasSurvivor && outcome.result === "refused");
     if (!mayStillRun) file.setAttempt(this.schedule.handler, undefined);
     this.#core.running = undefined;
     this.reviewSoon();
@@ -118,7 +119,7 @@ export class ScheduleDriver {
     });
   }
 
-  /** The process that may still run an attempt of the previous agent. Only it knows whether that attempt is over. */
+  /** The process that may still run an attempt: it has outlived the previous agent, or it cleans up before it stops. */
   #survivorPid(): number | undefined {
     const attempt = this.ports.file.attemptOf(this.schedule.handler);
     if (attempt === undefined) return undefined;
