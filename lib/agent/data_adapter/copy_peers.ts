@@ -1,12 +1,14 @@
 import { zstdDecompressSync } from "node:zlib";
 import { KIB, MIB } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import { FileTable } from "../../data/changes/mod.ts";
+import { countGarbage, FileTable } from "../../data/changes/mod.ts";
 import type { CopyMessage, CopyPeer, SessionHeader } from "../../data/replication/mod.ts";
 
 /** Compressing a few pages would take longer than sending them. */
 const COMPRESSED_BYTES_MIN = 32 * KIB;
 const CHANGES_BYTES_MAX = 2 * MIB;
+/** Reading, encoding and compressing each leave a copy of a piece. */
+const PIECE_COPIES = 3;
 
 /** Both ends of the methods `openCopy` and `sendChanges` between agents. */
 export class CopyPeers {
@@ -21,6 +23,7 @@ export class CopyPeers {
         return { id: Buffer.from(id!).toString(), table: FileTable.decode(pieces) };
       },
       send(message) {
+        countPiece(message);
         const isCompressed = message.changes.length >= COMPRESSED_BYTES_MIN;
         const changes = isCompressed ? Bun.zstdCompressSync(message.changes, { level: 1 }) : message.changes;
         return agent().sendChanges(service, { ...message, changes, isCompressed });
@@ -38,6 +41,12 @@ export class CopyPeers {
     const changes = message.isCompressed
       ? zstdDecompressSync(message.changes, { maxOutputLength: CHANGES_BYTES_MAX })
       : message.changes;
+    countPiece({ ...message, changes });
     return this.followerOf(service).send({ ...message, changes });
   }
+}
+
+/** Only a large batch has pieces without a checksum. An ordinary write never waits for a forced collection of its own. */
+function countPiece({ changes, checksum }: CopyMessage): void {
+  if (checksum === "") countGarbage(changes, PIECE_COPIES);
 }

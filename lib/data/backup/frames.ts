@@ -1,7 +1,6 @@
 import { ByteReader, ByteWriter, CellError, MIB } from "../../base/mod.ts";
 import type { ChangeReader } from "../capture/mod.ts";
-import { decodeChanges, encodeChanges, FileTable, FolderWriter } from "../changes/mod.ts";
-import { countGarbage } from "./garbage.ts";
+import { countGarbage, decodeChanges, encodeChanges, FileTable, FolderWriter } from "../changes/mod.ts";
 
 /** The end of a batch. The state has no write from after `timeMs`. */
 export interface Mark {

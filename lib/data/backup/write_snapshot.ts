@@ -1,8 +1,7 @@
 import { basename } from "node:path";
 import { CellError, hashText, KIB, MIB } from "../../base/mod.ts";
 import type { ChangeReader } from "../capture/mod.ts";
-import { encodeChanges } from "../changes/mod.ts";
-import { countGarbage } from "./garbage.ts";
+import { countGarbage, encodeChanges } from "../changes/mod.ts";
 import { mapAhead } from "./map_ahead.ts";
 import { type Author, type Generation, ignoreDamage, type Repository } from "./repository.ts";
 

@@ -16,3 +16,4 @@ export {
 } from "./file_table.ts";
 export { FolderWriter } from "./folder_writer.ts";
 export { findDamage, isCellFile, scanFolder } from "./scan_folder.ts";
+export { countGarbage } from "./garbage.ts";
