@@ -15,7 +15,7 @@
  * **Invariants** while the record is linearizable, checked in `year_simulation.test.ts`: every claimed run finishes once, none
  * starts early or beside another, and an occurrence is left out only if the next one is due too.
  */
-export { ADMIT_MS_MAX, agreedWallMs, ScheduleCore, type ScheduleView } from "./schedule_core.ts";
+export { ADMIT_MS_MAX, agreedWallMs, CLOCK_SET_MS, ScheduleCore, type ScheduleView } from "./schedule_core.ts";
 export { nextUncoveredMs, SPANS_MAX } from "./covered_spans.ts";
 export {
   DROPPED,

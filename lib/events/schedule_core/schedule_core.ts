@@ -17,7 +17,7 @@ const LOST_MS = ADMIT_MS_MAX + 7 * SECOND;
 /** A run may have outlived the agent before this one. It stays with this node until its instance takes events again. */
 const INHERITED_MS = 10 * SECOND;
 /** A clock before this time has not been set. */
-const PLAUSIBLE_MS = Date.UTC(2025, 0);
+export const CLOCK_SET_MS: number = Date.UTC(2025, 0);
 
 /** The clocks and the cluster, as one node sees them. */
 export interface ScheduleView {
@@ -45,7 +45,7 @@ export function agreedWallMs(
   record: ScheduleRecord | undefined,
   sinceMs: number,
 ): number {
-  const all = [ownMs, ...othersMs.filter((ms) => ms >= PLAUSIBLE_MS)].sort((a, b) => a - b);
+  const all = [ownMs, ...othersMs.filter((ms) => ms >= CLOCK_SET_MS)].sort((a, b) => a - b);
   const passedMs = record?.covered.findLast(({ toMs }) => toMs <= all.at(-1)!)?.toMs ?? sinceMs;
   const current = all.filter((ms) => ms >= passedMs - SLOW_MS_MAX);
   const counted = 2 * current.length >= all.length ? current : all;
@@ -72,7 +72,7 @@ export class ScheduleCore {
     view: ScheduleView,
   ): ScheduleRecord | undefined {
     const settled = before && this.#settle(before, schedule, results, view);
-    if (view.wallMs < PLAUSIBLE_MS || !view.hosts.includes(this.self)) return settled;
+    if (view.wallMs < CLOCK_SET_MS || !view.hosts.includes(this.self)) return settled;
     const record = withRule(settled, schedule, view.wallMs);
     const due = record.runs.every(({ isLost }) => isLost) && takeDue(record.covered, schedule.next, view.wallMs);
     if (!due) return record;
@@ -104,8 +104,8 @@ export class ScheduleCore {
       runner === this.self || (!isLost && (isHost || publisher === this.self));
     if (record?.runs.some(isWatched)) return 0;
     if (!isHost) return Infinity;
-    if (wallMs < PLAUSIBLE_MS || record?.rule !== schedule.rule || isBeforeAll(record.covered, wallMs)) {
-      return PLAUSIBLE_MS;
+    if (wallMs < CLOCK_SET_MS || record?.rule !== schedule.rule || isBeforeAll(record.covered, wallMs)) {
+      return CLOCK_SET_MS;
     }
     return nextUncoveredMs(record.covered, schedule.next, wallMs);
   }
@@ -150,7 +150,7 @@ export class ScheduleCore {
 function withRule(record: ScheduleRecord | undefined, { rule, sinceMs }: Schedule, wallMs: number): ScheduleRecord {
   if (record?.rule === rule && !isBeforeAll(record.covered, wallMs)) return record;
   // A rollback brings a release with an old `sinceMs`.
-  const isTrusted = record === undefined && sinceMs >= PLAUSIBLE_MS;
+  const isTrusted = record === undefined && sinceMs >= CLOCK_SET_MS;
   const startMs = Math.min(wallMs, isTrusted ? sinceMs : Math.max(sinceMs, wallMs - MINUTE));
   return {
     runs: [],

@@ -1,10 +1,11 @@
 import { expect, test } from "bun:test";
 import { join } from "node:path";
 import { HOUR } from "../../base/mod.ts";
+import { until } from "../../../test/harness/until.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { assertPublishable, type Outcome, plainOutcome } from "../core/mod.ts";
-import { withRun } from "../schedule_core/mod.ts";
-import { ScheduleDriver } from "./schedule_driver.ts";
+import { type ScheduleRecord, withRun } from "../schedule_core/mod.ts";
+import { type DriverPorts, ScheduleDriver } from "./schedule_driver.ts";
 import { ScheduleFile } from "./schedule_file.ts";
 import { hasValidVersion } from "./shared_records.ts";
 
@@ -15,42 +16,66 @@ function fileIn(home: TestHome): ScheduleFile {
   return new ScheduleFile(join(home.folder, "schedules"), expect.unreachable);
 }
 
-/** Has a new agent deliver an attempt to the process `pid`, whose handler would end with `result`. */
-async function deliver(home: TestHome, pid: number, attempt: number, result: Outcome["result"]): Promise<string> {
-  const driver = new ScheduleDriver(SCHEDULE, 0, {
-    self: "a",
-    file: fileIn(home),
-    records: {
-      read: () => Promise.resolve({ record: RECORD, swap: () => Promise.resolve(true) }),
-      clocks: () => Promise.resolve([]),
-    },
-    view: () => ({ wallMs: 0, steadyMs: 0, hosts: ["a"], live: ["a"], isMember: () => true }),
-    retries: () => 1,
-    publish: () => Promise.resolve(undefined),
-    log: expect.unreachable,
-  });
-  const outcome = await driver.deliver(
-    { id: "x", publishedAtMs: 0, attempt },
-    pid,
-    () => Promise.resolve(plainOutcome(result)),
-  );
-  driver.close();
-  return outcome.result;
+const refuse = (): Promise<never> => Promise.reject(new Error("the queue is full"));
+
+/** The driver of a new agent on the node "a". */
+class Agent implements Disposable {
+  record = RECORD;
+  readonly driver: ScheduleDriver;
+
+  constructor(home: TestHome, publish: DriverPorts["publish"] = () => Promise.resolve(undefined)) {
+    const swap = (next: ScheduleRecord): Promise<boolean> => Promise.resolve((this.record = next, true));
+    this.driver = new ScheduleDriver(SCHEDULE, 0, {
+      self: "a",
+      file: fileIn(home),
+      records: { read: () => Promise.resolve({ record: this.record, swap }), clocks: () => Promise.resolve([]) },
+      view: () => ({ wallMs: 0, steadyMs: 0, hosts: ["a", "b"], live: ["a", "b"], isMember: () => true }),
+      retries: () => 1,
+      publish,
+      log: () => {},
+    });
+  }
+
+  /** Delivers an attempt to the process `pid`, whose handler would end with `result`. */
+  async deliver(result: Outcome["result"], pid = process.pid): Promise<string> {
+    const call = (): Promise<Outcome> => Promise.resolve(plainOutcome(result));
+    return (await this.driver.deliver({ id: "x", publishedAtMs: 0 }, pid, call)).result;
+  }
+
+  [Symbol.dispose](): void {
+    this.driver.close();
+  }
 }
 
-test("after its last retry, a second event of a run does not start it again", async () => {
+test("only failures use up retries, and after the last one a second event does not start the run again", async () => {
   await using home = new TestHome();
-  expect(await deliver(home, process.pid, 1, "failed")).toBe("failed");
-  expect(await deliver(home, process.pid, 2, "failed")).toBe("rejected");
-  expect(await deliver(home, process.pid, 1, "failed")).toBe("done");
+  using agent = new Agent(home);
+  expect(await agent.deliver("returned")).toBe("returned");
+  for (const result of ["failed", "rejected", "done"]) expect(await agent.deliver("failed")).toBe(result);
 });
 
 test("a run that outlives its agent goes only to its own process", async () => {
   await using home = new TestHome();
   fileIn(home).setAttempt(SCHEDULE.handler, process.pid);
-  expect(await deliver(home, process.pid + 1, 1, "done")).toBe("refused");
-  expect(await deliver(home, process.pid, 1, "done")).toBe("done");
+  using agent = new Agent(home);
+  expect(await agent.deliver("done", process.pid + 1)).toBe("refused");
+  expect(await agent.deliver("done")).toBe("done");
   expect(fileIn(home).attemptOf(SCHEDULE.handler)).toBeUndefined();
+});
+
+test("a node that cannot store events takes a command's run back, and passes a scheduled one on", async () => {
+  await using home = new TestHome();
+  using agent = new Agent(home, refuse);
+  await expect(agent.driver.open("y", 0, refuse)).rejects.toThrow("full");
+  await until(() => agent.record.runs[0]!.publisher === "b", "another publisher");
+  expect(agent.record.runs).toHaveLength(1);
+});
+
+test("a dead letter is retried only after its runner has ended the run", async () => {
+  await using home = new TestHome();
+  using agent = new Agent(home);
+  agent.record = { ...RECORD, runs: [{ ...RECORD.runs[0]!, runner: "b" }] };
+  await expect(agent.driver.open("x", 0, refuse)).rejects.toThrow("Try again");
 });
 
 test("a member's copy of a schedule cannot overrule the store", async () => {

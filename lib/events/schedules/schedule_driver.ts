@@ -50,6 +50,8 @@ export class ScheduleDriver {
   readonly #core: ScheduleCore;
   readonly #timer = new DeadlineTimer(() => performance.now(), () => void this.#onTimer());
   readonly #mutex = new KeyedMutex();
+  /** The failed attempts of this node's last run. An attempt that a deploy has ended is none. */
+  #failures = { id: "", count: 0 };
   #isStale = true;
   #isReviewing = false;
   #isClosed = false;
@@ -77,7 +79,7 @@ export class ScheduleDriver {
 
   /** Runs `call` if the record lets this node start the run of a delivery. `pid` is that of its instance. */
   async deliver(
-    { id, publishedAtMs, attempt }: Pick<Delivery, "id" | "publishedAtMs" | "attempt">,
+    { id, publishedAtMs }: Pick<Delivery, "id" | "publishedAtMs">,
     pid: number | undefined,
     call: () => Promise<Outcome>,
   ): Promise<Outcome> {
@@ -90,8 +92,11 @@ export class ScheduleDriver {
     const outcome = await call();
     // An ending agent closes its connections, which says nothing about the run.
     if (this.#isClosed && outcome.result !== "done") return outcome;
+    if (this.#failures.id !== id) this.#failures = { id, count: 0 };
     // The runner ends a failed run, because a second node may have an event for it, as after a hand-over.
-    const isGivenUp = outcome.result === "rejected" || (outcome.result === "failed" && attempt > retries());
+    const isGivenUp = outcome.result === "rejected" ||
+      (outcome.result === "failed" && ++this.#failures.count > retries());
+    if (isGivenUp) this.#failures.count = 0;
     if (isGivenUp) file.addResult({ id, atMs: publishedAtMs, error: runError(outcome) });
     if (outcome.result === "done") file.addResult({ id, atMs: publishedAtMs, error: null });
     const isEnding = outcome.result === "returned" || outcome.result === "crashed";
@@ -113,10 +118,45 @@ export class ScheduleDriver {
         const { record = { rule: "", covered: [], runs: [], last: null }, swap } = await records.read(
           this.schedule.handler,
         );
-        if (await swap(withRun(record, { id, atMs, publisher: self }))) return await publish();
+        // The other node is about to write the end of this run, which would end the new event too.
+        if (record.runs.some((run) => run.id === id && (run.runner ?? self) !== self)) await Bun.sleep(3 * CHANGED_MS);
+        else if (await swap(withRun(record, { id, atMs, publisher: self }))) {
+          return await publish().catch(async (error: unknown) => {
+            await this.#replaceWaiting(id, () => []);
+            throw error;
+          });
+        }
       }
-      throw new CellError("UNAVAILABLE", "other nodes keep changing the schedule. Try again");
+      throw new CellError(
+        "UNAVAILABLE",
+        "another node is changing the schedule, or has not reported the end of this run. Try again",
+      );
     });
+  }
+
+  /** Tries once to replace a run that has not started. */
+  async #replaceWaiting(id: string, replace: (run: OpenRun) => OpenRun[]): Promise<void> {
+    const { record, swap } = await this.ports.records.read(this.schedule.handler);
+    if (record === undefined) return;
+    await swap({
+      ...record,
+      runs: record.runs.flatMap((run) => run.id === id && run.runner === null ? replace(run) : run),
+    });
+  }
+
+  /** A node that fails twice to store a run's event passes the run to the next node, so that it holds up no later ones. */
+  async #publish(run: OpenRun): Promise<string | undefined> {
+    const { self, view, publish } = this.ports;
+    try {
+      return await publish(run);
+    } catch (error) {
+      const others = view().hosts.filter((node) => node !== self).sort();
+      const publisher = others.find((node) => node > self) ?? others[0];
+      if (this.problem !== undefined && publisher !== undefined) {
+        await this.#replaceWaiting(run.id, (waiting) => [{ ...waiting, publisher }]);
+      }
+      throw error;
+    }
   }
 
   /** The process that may still run an attempt: it has outlived the previous agent, or it cleans up before it stops. */
@@ -154,7 +194,7 @@ export class ScheduleDriver {
   }
 
   async #review(): Promise<void> {
-    const { records, file, view, publish } = this.ports;
+    const { records, file, view } = this.ports;
     const { record, swap } = await records.read(this.schedule.handler);
     const hasSurvivor = this.#core.running === undefined && this.#survivorPid() !== undefined;
     const reviewAt = (wallMs: number) =>
@@ -170,11 +210,12 @@ export class ScheduleDriver {
     }
     if (next !== undefined && !Bun.deepEquals(next, record) && !await swap(next)) return this.reviewSoon();
     const open = new Set(next?.runs.map(({ id }) => id));
+    if (!open.has(this.#failures.id)) this.#failures.count = 0;
     file.forgetResults(
       [...record?.runs ?? [], record?.last ?? []].flat().map(({ id }) => id).filter((id) => !open.has(id)),
     );
     for (const run of next === undefined ? [] : this.#core.toPublish(next)) {
-      const error = await publish(run);
+      const error = await this.#publish(run);
       if (error === undefined) continue;
       file.addResult({ id: run.id, atMs: run.atMs, error });
       this.reviewSoon();

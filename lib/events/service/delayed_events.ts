@@ -4,6 +4,7 @@ import { unknownCodec } from "../../schema/mod.ts";
 import type { OutgoingDelayedEvent, PublishOutcome } from "../../service/agent_api/mod.ts";
 import { assertPublishable, handlerParts, jobsFor, KEY_LENGTH_MAX, type NewEvent } from "../core/mod.ts";
 import { askPeer, type EventCluster } from "../peers/mod.ts";
+import { CLOCK_SET_MS } from "../schedule_core/mod.ts";
 import {
   type ArrivingRow,
   COMPARED_MAX,
@@ -21,8 +22,6 @@ const AGAIN_MS = 1 * SECOND;
 const COMPARE_MS_MAX = 500 * MS;
 /** After its start, a node waits this long for absent members, which may have released its events meanwhile. */
 const REJOIN_MS = 15 * SECOND;
-/** A clock before this time has not been set since the boot. */
-const CLOCK_SET_MS = Date.UTC(2025, 0);
 const ANY_VALUE = unknownCodec("event");
 
 /**

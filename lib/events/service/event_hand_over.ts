@@ -193,6 +193,8 @@ export class EventHandOver {
     for (let left = (await this.hub.store.totals()).delayed; left > 0;) {
       const rows = await this.hub.store.delayed("ofHandlers", lists) ?? [];
       if (rows.length === 0) return;
+      // If the answer is lost, both nodes keep these events.
+      await this.hub.store.delayed("markCopied", rows.map(({ id }) => id));
       await this.#send(node, "adoptDelayed", rows);
       await this.hub.store.delayed("remove", rows.map(({ id }) => id));
       left -= rows.length;

@@ -1,7 +1,7 @@
 import { expect, spyOn, test } from "bun:test";
 import { join } from "node:path";
 import { CellError, Notifier, SECOND } from "../../base/mod.ts";
-import { eachInFolder } from "../../base/testing/mod.ts";
+import { eachInHome } from "../../base/testing/mod.ts";
 import type { EventTransport, PeerCaller } from "../../cluster/mod.ts";
 import { CRON_EVENT, type Handling } from "../../schema/mod.ts";
 import { EventCore, handlerId, WAITING_EVENTS_MAX } from "../core/mod.ts";
@@ -15,7 +15,7 @@ const BOOK = handlerId("paid", "ledger", "book");
 const HANDLING: Handling = { on: "paid", order: "key", priority: "medium", retries: 0, timeoutMs: 600 * SECOND };
 
 let folder: string;
-eachInFolder((made) => void (folder = made));
+eachInHome((made) => void (folder = made));
 
 /** A node with the stopped service "ledger". It hands its events to `receiver`. */
 class Node {

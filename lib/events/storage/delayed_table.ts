@@ -145,6 +145,11 @@ export class DelayedTable {
     this.#all("DELETE FROM delayed WHERE id IN (SELECT value FROM json_each(?))", JSON.stringify(ids));
   }
 
+  /** Another node may have these events, too. */
+  markCopied(ids: readonly string[]): void {
+    this.#all("UPDATE delayed SET hasCopies = 1 WHERE id IN (SELECT value FROM json_each(?))", JSON.stringify(ids));
+  }
+
   /** Cancels an event, and returns its handlers. */
   drop(id: string): string[] {
     return this.database.transaction(() => {
