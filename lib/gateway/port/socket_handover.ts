@@ -7,7 +7,7 @@ import { ListeningSocket } from "../../host/sys/tcp_listeners/mod.ts";
 import { DescriptorMailbox, dialUnix, type Listener, listenUnix, postToMailbox } from "../../net/mod.ts";
 
 /** A gateway that takes longer to send its socket is taken to hang. */
-const ANSWER_MS_MAX = 2 * SECOND;
+const ANSWER_MS_MAX = 5 * SECOND;
 
 /**
  * Passes the socket of a public port between the gateways of one home.
@@ -24,16 +24,16 @@ export class SocketHandover {
 
   /** The socket, if a process offers it. Removes the files of processes that have crashed. */
   async request(): Promise<ListeningSocket | undefined> {
+    let socket: ListeningSocket | undefined;
     for (const name of namesIfReadable(runDirectory()).filter((one) => one.startsWith(this.#prefix))) {
       const path = join(runDirectory(), name);
       const pid = parseInt(name.slice(this.#prefix.length));
       if (processEntry(pid) === undefined) succeeds(() => rmSync(path));
       else if (this.address.port !== 0 && path === this.#pathOf(pid, "offer")) {
-        const socket = await this.#requestAt(path).catch(() => undefined);
-        if (socket !== undefined) return socket;
+        socket ??= await this.#requestAt(path).catch(() => undefined);
       }
     }
-    return undefined;
+    return socket;
   }
 
   /** Offers the socket until the listener is closed. Undefined if the disk takes no file: the port serves all the same. */
