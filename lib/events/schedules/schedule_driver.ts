@@ -1,5 +1,5 @@
 import { uptime } from "node:os";
-import { CellError, DeadlineTimer, KeyedMutex, MS, SECOND, succeeds, toCellError } from "../../base/mod.ts";
+import { CellError, DeadlineTimer, KeyedMutex, MINUTE, MS, SECOND, succeeds, toCellError } from "../../base/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { type Delivery, ERROR_LENGTH_MAX, handlerParts, type Outcome, plainOutcome } from "../core/mod.ts";
 import {
@@ -22,6 +22,8 @@ const CHANGED_MS = 100 * MS;
 const REFUSED_MS = 500 * MS;
 /** The processes of an interrupted run have this long to end before the next attempt. */
 const ENDING_MS = 2 * SECOND;
+/** Full nodes pass a run back and forth no more often than this. */
+const PASS_MS_MIN = 1 * MINUTE;
 /** A command gives up after losing so many swaps. */
 const SWAPS_MAX = 10;
 
@@ -52,6 +54,7 @@ export class ScheduleDriver {
   readonly #mutex = new KeyedMutex();
   /** The failed attempts of this node's last run. An attempt that a deploy has ended is none. */
   #failures = { id: "", count: 0 };
+  #passedAtMs = -Infinity;
   #isStale = true;
   #isReviewing = false;
   #isClosed = false;
@@ -129,7 +132,7 @@ export class ScheduleDriver {
       }
       throw new CellError(
         "UNAVAILABLE",
-        "another node is changing the schedule, or has not reported the end of this run. Try again",
+        "another node is changing the schedule, or has not reported the end of this run. Try again, or remove that node if it is gone",
       );
     });
   }
@@ -152,7 +155,8 @@ export class ScheduleDriver {
     } catch (error) {
       const others = view().hosts.filter((node) => node !== self).sort();
       const publisher = others.find((node) => node > self) ?? others[0];
-      if (this.problem !== undefined && publisher !== undefined) {
+      if (this.problem !== undefined && publisher !== undefined && performance.now() - this.#passedAtMs > PASS_MS_MIN) {
+        this.#passedAtMs = performance.now();
         await this.#replaceWaiting(run.id, (waiting) => [{ ...waiting, publisher }]);
       }
       throw error;

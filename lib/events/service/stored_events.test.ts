@@ -189,7 +189,7 @@ test("a schedule that cannot be retried keeps no other letter dead", async () =>
   );
   expect(await Array.fromAsync(ann.stored.retryDeadLetters(["ledger.report", "ledger.book"]))).toEqual([
     { retried: ["ledger.book"], problem: null },
-    { retried: [], problem: "ann: its schedules: the store is away" },
+    { retried: [], problem: "ann: ledger.report: the store is away" },
   ]);
 });
 

@@ -100,10 +100,12 @@ export class StoredEventsService implements StoredEventsApi {
   ): AsyncGenerator<{ retried: string[]; problem?: string }, void, void> {
     const schedules = ids.filter((id) => handlerParts(id).event === CRON_EVENT);
     yield* this.#retryPages(node, ids.filter((id) => !schedules.includes(id)));
-    try {
-      yield* this.#retryPages(node, schedules);
-    } catch (error) {
-      yield { retried: [], problem: `${name}: its schedules: ${toCellError(error).message}` };
+    for (const id of schedules) {
+      try {
+        yield* this.#retryPages(node, [id]);
+      } catch (error) {
+        yield { retried: [], problem: `${name}: ${handlerParts(id).handler}: ${toCellError(error).message}` };
+      }
     }
   }
 
