@@ -23,9 +23,11 @@ export class RetiredServers {
 
   /** Resolves when all connections have ended, or after `timeoutMs`. */
   async untilUnused(timeoutMs: number): Promise<void> {
-    const deadlineMs = performance.now() + timeoutMs;
-    while (this.#connections.size + this.#stopping.size > 0 && performance.now() < deadlineMs) {
+    for (let leftMs = timeoutMs; leftMs > 0 && this.#connections.size + this.#stopping.size > 0;) {
+      const beganMs = performance.now();
       await Bun.sleep(POLL_MS);
+      // While the machine is paused, no client can be asked to leave.
+      leftMs -= Math.min(performance.now() - beganMs, 5 * POLL_MS);
       this.#sweep();
     }
   }

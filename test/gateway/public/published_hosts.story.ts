@@ -51,6 +51,7 @@ beforeAll(async () => {
   await cluster.form();
   await deployShop(board);
   gateway = await PublicGateway.start(vps);
+  await until(async () => (await gateway.get("/state")).status === 200, "the site of the other node");
   await deployTyped("typed");
 });
 
