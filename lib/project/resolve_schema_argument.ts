@@ -7,7 +7,7 @@ import { connectService, readSchema } from "../service/mod.ts";
 import { withoutProxyMethods } from "../service/proxy_protocol/mod.ts";
 
 /** A service that runs answers within this time. */
-const CONNECT_TIMEOUT_MS = 5 * SECOND;
+const CONNECT_TIMEOUT_MS = 10 * SECOND;
 
 const DOCUMENT_NAME = /\.json$/i;
 const SOURCE_NAME = /\.[cm]?[jt]sx?$/;

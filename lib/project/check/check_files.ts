@@ -23,7 +23,7 @@ import { excerptOf, type Problem, sortedProblems } from "./problem.ts";
 import { typeCheck } from "./type_check.ts";
 
 /** A service that runs answers within this time. */
-const CONNECT_TIMEOUT_MS = 5 * SECOND;
+const CONNECT_TIMEOUT_MS = 10 * SECOND;
 /** What a file is called whose own name is not valid: a script need not have one. */
 const NAMELESS = "script";
 /** Import types whose default export is text: the content of a file, or the path of its copy. */
