@@ -32,7 +32,9 @@ for (const commit of RELEASED_COMMITS) {
           expect(await membersOn(node)).toEqual(members);
           const service = `on-${peer.name}`;
           await until(async () => (await node.discover(service)).length > 0, `${node.name} to discover ${service}`);
-          expect(await node.call<string>(service, "where")).toBe(peer.name);
+          // 5e40779 reports a service as missing if its own agent takes 2 s to answer.
+          const call = () => node.call<string>(service, "where").catch(() => undefined);
+          expect(await until(call, `${node.name} to call ${service}`)).toBe(peer.name);
         }
 
         await founder.ok(["members", "remove", joinerName]);
