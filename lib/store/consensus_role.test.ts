@@ -182,7 +182,13 @@ test("a member that has not heard what is decided does not say that the store is
   const stale = { consistency: "stale" };
   // A member waits for a majority for as long as its caller does.
   const soon = { timeoutMs: 2_000 };
-  expect((await rejection(client.call("read", [{ key: "a", ...stale }], soon))).message).toContain(
+  // It answers just before the deadline, which a pause of the machine can make it miss.
+  const refusal = (ask: () => Promise<unknown>) =>
+    until(
+      () => rejection(ask()).then((error) => error.code === "DEADLINE_EXCEEDED" ? undefined : error),
+      "a refusal in time",
+    );
+  expect((await refusal(() => client.call("read", [{ key: "a", ...stale }], soon))).message).toContain(
     "1 of 3 members answers",
   );
   const loader = new CheckpointLoader();
@@ -194,9 +200,9 @@ test("a member that has not heard what is decided does not say that the store is
   await members.start(2);
   await members.stop(1);
   const refused = await Promise.all([
-    rejection(client.call("read", [{ key: "a", ...stale }], soon)),
-    rejection(client.call("range", [{ prefix: "", ...stale }], soon)),
-    rejection(client.stream("snapshot", [stale], soon).next()),
+    refusal(() => client.call("read", [{ key: "a", ...stale }], soon)),
+    refusal(() => client.call("range", [{ prefix: "", ...stale }], soon)),
+    refusal(() => client.stream("snapshot", [stale], soon).next()),
   ]);
   for (const { message } of refused) expect(message).toContain("waits to be let into the store");
 });

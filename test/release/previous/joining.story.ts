@@ -32,7 +32,7 @@ for (const commit of RELEASED_COMMITS) {
           expect(await membersOn(node)).toEqual(members);
           const service = `on-${peer.name}`;
           await until(async () => (await node.discover(service)).length > 0, `${node.name} to discover ${service}`);
-          // 5e40779 reports a service as missing if its own agent takes 2 s to answer.
+          // Just after a join, 5e40779 can report a service as missing that it has listed already.
           const call = () => node.call<string>(service, "where").catch(() => undefined);
           expect(await until(call, `${node.name} to call ${service}`)).toBe(peer.name);
         }
