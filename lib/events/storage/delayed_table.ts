@@ -84,7 +84,7 @@ export interface DelayedCount {
 /** One node's events, for comparison with those of another. */
 export interface Comparison {
   readonly heads: readonly DelayedHead[];
-  /** Which node keeps an event that both have. */
+  /** The node that keeps an event if both nodes have it. */
   readonly keeper: "asker" | "answerer" | "both";
 }
 
@@ -136,7 +136,7 @@ export class DelayedTable {
       .map((row) => ({ ...row, hasCopies: Boolean(row.hasCopies) }));
   }
 
-  /** Those of `ids` that are stored. */
+  /** The ids among `ids` whose events this table has. */
   among(ids: readonly string[]): string[] {
     return ids.filter((id) => this.#all("SELECT 1 FROM delayed WHERE id = ?", id).length > 0);
   }
