@@ -24,7 +24,7 @@ cell health
 
 # A new version takes over while callers go on calling; it is rolled back when it fails to start or to answer.
 sed 's/Hello, /Welcome, /' "$here/hello.ts" >"$work/hello.ts"
-cell swap hello "$work/hello.ts"
+cell deploy "$work/hello.ts"
 cell call hello greet name=World
 cell logs hello -n 5
 

@@ -39,7 +39,7 @@ on cid cell join "$token"
 on ann cell members
 
 # Three instances, as far from each other as they can be.
-on ann cell deploy "$here/hello.ts" --instances 3 --spread region
+on ann cell deploy "$here/hello.ts" --keep 3 --spread region
 on cid cell discover hello
 on bob cell topology
 

@@ -17,6 +17,6 @@ exec scripts/deno.sh check \
   lib/cluster/gossip/catalog/mod.ts \
   lib/cluster/fleet/core/mod.ts \
   lib/events/core/mod.ts lib/events/schedule_core/mod.ts \
-  lib/dht/core/mod.ts \
+  lib/dht/core/mod.ts lib/gateway/notify/core/mod.ts \
   lib/agent/core/mod.ts \
   lib/agent/autoscaler/core/mod.ts

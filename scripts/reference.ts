@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { GIB, MINUTE, orElse, SECOND } from "../lib/base/mod.ts";
 import { type ListenAddress, NODE_KEYS } from "../lib/host/home/mod.ts";
 import { type Key, type KeyTable, rowsOf } from "../lib/host/toml/mod.ts";
+import { APP_KEYS } from "../lib/project/app/mod.ts";
 import { CELL_KEYS } from "../lib/project/package/config/cell_keys.ts";
 
 /** One page: its keys, and the prose around them. */
@@ -19,11 +20,12 @@ interface Page {
 export const PAGES: { readonly [path: string]: Page } = {
   "docs/reference/cell-toml.md": {
     file: "cell.toml",
-    keys: CELL_KEYS,
+    keys: { ...CELL_KEYS, ...APP_KEYS },
     introduction:
       "`cell.toml` stands beside a service's source, in any letter case. An option of the command line wins over its key. " +
       "[deploying.md](../deploying.md#celltoml) has an example, and says which settings a later deploy keeps.",
     tables: {
+      app: "This table makes the folder an [application](../applications.md). Such a file has no `[cell]`.",
       "cell.biology": "The number of instances. Each target is per instance: [scaling.md](../scaling.md).",
       "cell.access": "Without this table every service may call.",
       "cell.routing": "How all callers call this service: [routing.md](../routing.md). A table `[cell.routing.NAME]` " +

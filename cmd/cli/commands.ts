@@ -1,5 +1,13 @@
 import type { CommandUnknownOpts } from "@commander-js/extra-typings";
 import type { AnyCommand, Program } from "./command.ts";
+import {
+  FOREGROUND,
+  type Placement,
+  placeOfCall,
+  placeOfMeasurement,
+  placeOfRole,
+  REPLACES_STATE,
+} from "../remote/placement.ts";
 
 /**
  * What one operand of a command names, so that tab completion knows what to offer. "supervised" is a deployed service or
@@ -44,6 +52,8 @@ export interface CommandEntry {
   readonly group: "Services" | "Node" | "Cluster" | "Development" | "Roles";
   /** What a newcomer needs has a line in `cell --help`; the others are named there and listed by `cell help commands`. */
   readonly isEssential?: true;
+  /** Another form of a command. `cell --help` leaves it out. */
+  readonly isAlternative?: true;
   /** As the help shows them. */
   readonly usage: string;
   readonly summary: string;
@@ -52,6 +62,8 @@ export interface CommandEntry {
   readonly operandsRepeat?: true;
   /** The process goes on when the action has returned, until nothing is left to do. */
   readonly keepsRunning?: true;
+  /** Where it runs under `--remote`. */
+  readonly remote: Placement;
   load(): Promise<CommandModule>;
 }
 
@@ -65,6 +77,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     summary: "serve what a file exports, or run a script",
     operands: ["file"],
     keepsRunning: true,
+    remote: "local",
     load: () => import("../run/run.ts"),
   },
   {
@@ -75,6 +88,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     summary: "call a method",
     operands: ["service", "method", "argument"],
     operandsRepeat: true,
+    remote: placeOfCall,
     load: () => import("../call/call.ts"),
   },
   {
@@ -84,6 +98,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "deploy FILE|FOLDER",
     summary: "keep instances of a service running",
     operands: ["source"],
+    remote: "client",
     load: () => import("../deploy/deploy.ts"),
   },
   {
@@ -93,6 +108,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "ps [SERVICE]",
     summary: "list instances: state, calls, latency, memory",
     operands: ["service"],
+    remote: "server",
     load: () => import("../observe/ps.ts"),
   },
   {
@@ -102,6 +118,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "logs SERVICE",
     summary: "show what a service prints",
     operands: ["placed"],
+    remote: "server",
     load: () => import("../observe/logs.ts"),
   },
   {
@@ -110,14 +127,17 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "scale SERVICE COUNT",
     summary: "change how many instances run",
     operands: ["deployed", "count"],
+    remote: "server",
     load: () => import("../deploy/scale.ts"),
   },
   {
     name: "swap",
     group: "Services",
+    isAlternative: true,
     usage: "swap SERVICE FILE|FOLDER",
-    summary: "replace a version without losing a call",
+    summary: "another form of deploy FILE --name SERVICE",
     operands: ["deployed", "file"],
+    remote: "client",
     load: () => import("../deploy/swap.ts"),
   },
   {
@@ -126,6 +146,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "stop SERVICE",
     summary: "stop all instances, keep the service deployed",
     operands: ["deployed"],
+    remote: "server",
     load: () => import("../deploy/stop.ts"),
   },
   {
@@ -134,6 +155,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "restart SERVICE",
     summary: "start every instance afresh, without a gap",
     operands: ["supervised"],
+    remote: "server",
     load: () => import("../deploy/restart.ts"),
   },
   {
@@ -142,6 +164,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "rm SERVICE",
     summary: "stop a service and forget it",
     operands: ["deployed"],
+    remote: "server",
     load: () => import("../deploy/rm.ts"),
   },
   {
@@ -150,6 +173,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "rollback SERVICE",
     summary: "bring back an earlier release of a service",
     operands: ["deployed"],
+    remote: "client",
     load: () => import("../deploy/rollback.ts"),
   },
   {
@@ -158,6 +182,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "move SERVICE FROM TO",
     summary: "move a kept service to another node",
     operands: ["kept", "node", "node"],
+    remote: "server",
     load: () => import("../deploy/move.ts"),
   },
   {
@@ -166,7 +191,17 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "top [SERVICE]",
     summary: "watch the instances live",
     operands: ["service"],
+    remote: "server",
     load: () => import("../observe/top.ts"),
+  },
+  {
+    name: "exec",
+    group: "Services",
+    usage: "exec SERVICE -- CMD",
+    summary: "run a command in a service's folder and sandbox",
+    operands: ["service"],
+    remote: "client",
+    load: () => import("../exec/exec.ts"),
   },
   {
     name: "forward",
@@ -174,6 +209,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "forward SERVICE [PORT]",
     summary: "open a local port that leads to a service",
     operands: ["service", "word"],
+    remote: "client",
     load: () => import("../forward/forward.ts"),
   },
   {
@@ -182,6 +218,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "data [ACTION] SERVICE",
     summary: "show, fetch and restore a service's files",
     operands: ["action"],
+    remote: "client",
     load: () => import("../data/data.ts"),
   },
   {
@@ -190,7 +227,17 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "domains [cert|renew]",
     summary: "show the public hosts and their certificates",
     operands: ["action"],
+    remote: "client",
     load: () => import("../domains/domains.ts"),
+  },
+  {
+    name: "notify",
+    group: "Services",
+    usage: "notify add|ls|rm|test",
+    summary: "post problems to Slack, Discord or ntfy",
+    operands: ["action"],
+    remote: "client",
+    load: () => import("../notify/notify.ts"),
   },
   {
     name: "publish",
@@ -200,6 +247,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     summary: "publish an event to its handlers",
     operands: ["event", "word"],
     operandsRepeat: true,
+    remote: placeOfCall,
     load: () => import("../events/publish.ts"),
   },
   {
@@ -208,6 +256,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "events [dead|retry|drop]",
     summary: "show events, their handlers and dead letters",
     operands: ["action"],
+    remote: "server",
     load: () => import("../events/events.ts"),
   },
   {
@@ -217,15 +266,16 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "up",
     summary: "start the agent that keeps services running",
     operands: [],
+    remote: "server",
     load: () => import("../node/up.ts"),
   },
   {
     name: "down",
     group: "Node",
-    isEssential: true,
     usage: "down",
     summary: "stop the deployed services and the agent",
     operands: [],
+    remote: "server",
     load: () => import("../node/down.ts"),
   },
   {
@@ -234,6 +284,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "status",
     summary: "show the agent and the deployed services",
     operands: [],
+    remote: "server",
     load: () => import("../observe/status.ts"),
   },
   {
@@ -242,6 +293,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "health",
     summary: "say whether all is well, and if not why",
     operands: [],
+    remote: "server",
     load: () => import("../observe/health.ts"),
   },
   {
@@ -250,6 +302,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "init",
     summary: "lay out the home directory",
     operands: [],
+    remote: "server",
     load: () => import("../node/init.ts"),
   },
   {
@@ -258,6 +311,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "nucleus",
     summary: "run the agent in the foreground",
     operands: [],
+    remote: FOREGROUND,
     load: () => import("../node/nucleus.ts"),
   },
   {
@@ -266,10 +320,29 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "worker",
     summary: "run an agent that has no other role",
     operands: [],
+    remote: FOREGROUND,
     load: async () => {
       const { workerCommand } = await import("../node/nucleus.ts");
       return { command: workerCommand };
     },
+  },
+  {
+    name: "setup",
+    group: "Services",
+    usage: "setup [host]",
+    summary: "install Cell as a service of a machine",
+    operands: [],
+    remote: "local",
+    load: () => import("../setup/setup.ts"),
+  },
+  {
+    name: "upgrade",
+    group: "Services",
+    usage: "upgrade",
+    summary: "bring every node to this version of Cell",
+    operands: [],
+    remote: "option",
+    load: () => import("../upgrade/upgrade.ts"),
   },
   {
     name: "doctor",
@@ -277,6 +350,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "doctor",
     summary: "check what this machine and home lack",
     operands: [],
+    remote: "server",
     load: () => import("../node/doctor.ts"),
   },
   {
@@ -285,6 +359,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "backup FILE",
     summary: "save this node and its services in one file",
     operands: ["file"],
+    remote: "client",
     load: () => import("../node/backup.ts"),
   },
   {
@@ -293,6 +368,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "restore FILE",
     summary: "bring back what a backup has",
     operands: ["file"],
+    remote: REPLACES_STATE,
     load: () => import("../node/restore.ts"),
   },
   {
@@ -302,6 +378,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "token create|ls|revoke",
     summary: "let other machines join this one",
     operands: ["token action", "token"],
+    remote: "server",
     load: () => import("../cluster/token.ts"),
   },
   {
@@ -311,6 +388,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "join TOKEN [HOST:PORT]",
     summary: "make this machine a node of their cluster",
     operands: ["word", "word"],
+    remote: "server",
     load: () => import("../cluster/join.ts"),
   },
   {
@@ -319,6 +397,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "members [ACTION NODE]",
     summary: "list the nodes; remove, promote or demote one",
     operands: ["members action", "members operand"],
+    remote: "client",
     load: () => import("../cluster/members.ts"),
   },
   {
@@ -327,6 +406,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "topology",
     summary: "show regions, nodes and instances as a tree",
     operands: [],
+    remote: "client",
     load: () => import("../cluster/topology.ts"),
   },
   {
@@ -335,6 +415,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "discover [SERVICE]",
     summary: "list the instances in the cluster",
     operands: ["discovered"],
+    remote: "server",
     load: () => import("../cluster/discover.ts"),
   },
   {
@@ -343,6 +424,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "rtt [NODE] [NODE]",
     summary: "estimate the round trip between nodes",
     operands: ["node", "node"],
+    remote: "server",
     load: () => import("../cluster/rtt.ts"),
   },
   {
@@ -351,6 +433,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "drain NODE",
     summary: "move all kept services off a node",
     operands: ["node"],
+    remote: "server",
     load: () => import("../cluster/drain.ts"),
   },
   {
@@ -359,6 +442,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "leave",
     summary: "say goodbye to the other nodes",
     operands: [],
+    remote: "server",
     load: () => import("../cluster/leave.ts"),
   },
   {
@@ -367,6 +451,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "secret set|ls|rm SERVICE",
     summary: "give a service passwords and keys",
     operands: ["action"],
+    remote: "client",
     load: () => import("../secret/secret.ts"),
   },
   {
@@ -375,6 +460,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "kv put|get|del|ls|watch|txn",
     summary: "keep keys that several machines agree on",
     operands: ["action"],
+    remote: (args) => args.includes("txn") ? "server-stdin" : "server",
     load: () => import("../store/kv/kv.ts"),
   },
   {
@@ -384,7 +470,18 @@ export const COMMANDS: readonly CommandEntry[] = [
     summary: "run a command that runs only once at a time",
     operands: ["word", "file"],
     operandsRepeat: true,
+    remote: "client",
     load: () => import("../store/lock.ts"),
+  },
+  {
+    name: "dev",
+    group: "Development",
+    isEssential: true,
+    usage: "dev [FOLDER]",
+    summary: "run an application, and restart what changes",
+    operands: ["file"],
+    remote: "local",
+    load: () => import("../dev/dev.ts"),
   },
   {
     name: "describe",
@@ -393,6 +490,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "describe SERVICE|FILE",
     summary: "show methods, types and docs",
     operands: ["reference"],
+    remote: "client",
     load: () => import("../project/describe.ts"),
   },
   {
@@ -403,6 +501,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     summary: "check types, and calls of services as they run",
     operands: ["file"],
     operandsRepeat: true,
+    remote: "client",
     load: () => import("../project/check.ts"),
   },
   {
@@ -412,6 +511,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     summary: "apply the macros that types name with @expand",
     operands: ["file"],
     operandsRepeat: true,
+    remote: "client",
     load: () => import("../project/expand.ts"),
   },
   {
@@ -420,6 +520,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "diff OLD NEW",
     summary: "show what a change of types breaks",
     operands: ["reference", "reference"],
+    remote: "client",
     load: () => import("../project/diff.ts"),
   },
   {
@@ -429,6 +530,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "generate SERVICE",
     summary: "write a client in Python, Go, Rust and more",
     operands: ["reference"],
+    remote: "client",
     load: () => import("../project/generate.ts"),
   },
   {
@@ -438,6 +540,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     summary: "run tests, with mocks of other services",
     operands: ["file"],
     operandsRepeat: true,
+    remote: "local",
     load: () => import("../project/test.ts"),
   },
   {
@@ -446,6 +549,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "new NAME",
     summary: "start a service that every editor type-checks",
     operands: ["new"],
+    remote: "local",
     load: () => import("../project/new.ts"),
   },
   {
@@ -455,6 +559,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     summary: "measure latency and throughput of a method",
     operands: ["service", "method", "argument"],
     operandsRepeat: true,
+    remote: placeOfMeasurement,
     load: () => import("../call/bench.ts"),
   },
   {
@@ -464,6 +569,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     summary: "show which instances get the calls, and why",
     operands: ["service", "method", "argument"],
     operandsRepeat: true,
+    remote: placeOfMeasurement,
     load: () => import("../call/route.ts"),
   },
   {
@@ -472,6 +578,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "registry ACTION",
     summary: "publish, find and install signed services",
     operands: ["action"],
+    remote: (args) => args[0] === "install" ? "client" : "local",
     load: () => import("../registry/registry.ts"),
   },
   {
@@ -480,6 +587,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     usage: "completions bash|zsh|fish",
     summary: "print tab completion for a shell",
     operands: ["shell"],
+    remote: "local",
     load: () => import("../completions/completions.ts"),
   },
 ];
@@ -501,6 +609,7 @@ export function commandsOf({ roles }: Pick<Program, "roles">): readonly CommandE
       usage: role.name,
       summary: role.summary,
       operands: ["action"],
+      remote: (args) => placeOfRole(role.name, args),
       load: async () => {
         const { roleCommand } = await import("./role_command.ts");
         const subcommands = await ROLE_SUBCOMMANDS[role.name]?.();

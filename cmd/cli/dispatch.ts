@@ -1,4 +1,5 @@
 import type { Program } from "./command.ts";
+import { hideDebuggerFromChildren } from "./debugger_variables.ts";
 import { postponeCompiling } from "./jit_policy.ts";
 import { noteHome } from "./wrong_home_hint_loader.ts";
 
@@ -13,7 +14,9 @@ const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Progr
   __schema: () => import("../hidden/schema.ts"),
   __serve: () => import("../hidden/serve.ts"),
   __trial: () => import("../hidden/trial.ts"),
+  __upgrade: () => import("../hidden/upgrade.ts"),
   __worker: () => import("../hidden/worker.ts"),
+  "ssh-server": () => import("../remote/server/serve.ts"),
 };
 
 /** Those of them that go on when their own part is done. */
@@ -24,6 +27,7 @@ const LONG_RUNNING: ReadonlySet<string> = new Set(["__serve", "__worker"]);
  * and the reports of errors are loaded when they are needed: a service begins here, too, and keeps what it has loaded.
  */
 export async function dispatch(program: Program, name: string | undefined, args: string[]): Promise<void> {
+  hideDebuggerFromChildren();
   try {
     const keepsRunning = await run(program, name, args);
     if (keepsRunning) return;
@@ -54,6 +58,7 @@ async function run(program: Program, name: string | undefined, args: string[]): 
   const [file, ...scriptArgs] = args;
   if (isPlain && name === "run" && file !== undefined) {
     await noteHome();
+    if (scriptArgs.length > 0) (await import("../run/further_services.ts")).warnOfFurtherServices(file, scriptArgs);
     await (await import("../run/serve_file.ts")).serveFile(file, { args: scriptArgs });
     return true;
   }

@@ -13,11 +13,11 @@ const USAGE_WIDTH = Math.max(...COMMANDS.map(({ usage }) => usage.length)) + 2;
 export function helpText(version: string, style: Style): string {
   const groups = GROUPS.flatMap((group) => {
     const entries = COMMANDS.filter((entry) => entry.group === group);
-    const others = entries.filter((entry) => !entry.isEssential).map(({ name }) => name);
+    const others = entries.filter((entry) => !entry.isEssential && !entry.isAlternative).map(({ name }) => name);
     const also = others.join(", ");
     // A long list begins further left, and a longer one takes two lines.
     const leftmost = HELP_WIDTH - "also: ".length - also.length;
-    const column = leftmost > group.length ? Math.min(USAGE_WIDTH + 2, leftmost) : USAGE_WIDTH + 2;
+    const column = leftmost > group.length ? Math.min(USAGE_WIDTH + 2, leftmost) : group.length + 2;
     const list = Bun.wrapAnsi(also, HELP_WIDTH - column - "also: ".length)
       .replaceAll("\n", `\n${" ".repeat(column + "also: ".length)}`);
     return [
@@ -44,7 +44,8 @@ export function commandsText(commands: readonly CommandEntry[], style: Style): s
     ...groups,
     "`cell COMMAND --help` shows options and examples, `cell help exit-codes` what\n" +
     "exit codes mean, `cell help environment` the variables that are read. Data goes\n" +
-    "to stdout, all else to stderr; listings take --json.",
+    "to stdout, all else to stderr; listings take --json. With --remote HOST, a\n" +
+    "command goes to another machine over ssh.",
   ].join("\n");
 }
 
@@ -56,6 +57,8 @@ function commandLine({ usage, summary }: CommandEntry): string {
 export const ENVIRONMENT_TEXT = `Environment variables
 
   CELL_HOME           the home directory; ~/.cell without it
+  CELL_REMOTE         the ssh host that commands go to, like --remote HOST
+  CELL_STAGE          the stage, as --stage; production without it
   CELL_TRANSPORT      what calls go over:
                       uds   a Unix socket: reaches this machine only
                       shm   shared memory, or connecting fails: likewise
@@ -86,6 +89,7 @@ export const EXIT_CODES_TEXT = `Exit codes
   6  \`cell kv\`, \`cell dht\`: there is no such key
   7  \`cell kv\`, \`cell dht\`: the conditions did not hold, nothing was written
 
+\`cell exec\` exits with the code of its command.
 \`cell lock\` exits with the code of its command, else with one of these:
 
   124  somebody else has the lock

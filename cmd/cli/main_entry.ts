@@ -1,12 +1,21 @@
 import type { Program } from "./command.ts";
+import { AGENT_BINARY, COMMAND_BINARY } from "../setup/layout.ts";
 
 /**
  * Picks the command from the arguments and loads only that one: `cell --version` starts as fast as a program that does
  * nothing, and a running service carries no code of the other commands.
  */
 export async function runProgram(program: Program): Promise<void> {
-  const [first, ...rest] = process.argv.slice(2);
+  let [first, ...rest] = process.argv.slice(2);
   try {
+    if (process.execPath === COMMAND_BINARY && !first?.startsWith("__") && await Bun.file(AGENT_BINARY).exists()) {
+      const { routeToSystemNode } = await import("../setup/system_node.ts");
+      if (await routeToSystemNode(program, process.argv.slice(2)) === undefined) process.exit();
+    }
+    if (mayBeRemote(process.argv.slice(2))) {
+      const words = await (await import("../remote/route_command.ts")).routeCommand(program, process.argv.slice(2));
+      [first, ...rest] = words ?? process.exit();
+    }
     if (first === "--version" || first === "-V" || first === "-v") {
       if (rest.includes("--json")) return await (await import("./version_json.ts")).printVersionJson(program.version);
       const line = `cell ${program.version}\n`;
@@ -26,4 +35,10 @@ export async function runProgram(program: Program): Promise<void> {
   } catch (thrown) {
     (await import("./exit_with_error.ts")).exitWithError(thrown, program, first);
   }
+}
+
+/** The arguments of a hidden command are not the user's options. */
+function mayBeRemote(words: readonly string[]): boolean {
+  if (words[0]?.startsWith("__")) return false;
+  return process.env["CELL_REMOTE"] !== undefined || words.some((word) => word.startsWith("--remote"));
 }

@@ -11,7 +11,9 @@ export async function parse(command: AnyCommand, args: readonly string[]): Promi
   const [first = ""] = args;
   const action = names.includes(first) ? first : undefined;
   if (names.length > 0 && command.registeredArguments.length === 0 && action === undefined && isWord(first)) {
-    throw new UsageError(`expected ${names.join(", ")}; found "${first}".${didYouMeanWord(first, names)}`);
+    // A URL may be a secret, as that of a webhook is.
+    const found = first.includes("://") ? "a URL" : `"${first}"`;
+    throw new UsageError(`expected ${names.join(", ")}; found ${found}.${didYouMeanWord(first, names)}`);
   }
   const help: string[] = [];
   for (const one of withActions(command)) {

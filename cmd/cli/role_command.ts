@@ -39,13 +39,13 @@ export function roleCommand(entry: RoleEntry, subcommands: readonly AnyCommand[]
   return command;
 }
 
-/** A wrong value of an option is wrong usage. And a role has no file that `cell swap` could take. */
+/** A wrong value of an option is wrong usage. And a role has no file to deploy. */
 function forCommand(error: unknown, { name: role, options = [] }: RoleEntry): unknown {
   if (!(error instanceof CellError)) return error;
   const { code, message, data } = error;
   if (code === "INVALID_ARGUMENT" && options.some(({ variable }) => message.includes(variable))) {
     return new UsageError(message);
   }
-  const swap = `cell swap ${role} FILE`;
-  return message.includes(swap) ? new CellError(code, message.replace(swap, `cell deploy ${role}`), { data }) : error;
+  const hint = `cell deploy FILE --name ${role}`;
+  return message.includes(hint) ? new CellError(code, message.replace(hint, `cell deploy ${role}`), { data }) : error;
 }

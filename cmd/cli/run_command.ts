@@ -5,6 +5,7 @@ import { EXIT } from "./exit_code.ts";
 import { noteHome } from "./wrong_home_hint_loader.ts";
 import { say } from "../terminal/stderr.ts";
 import { printLines } from "../terminal/stdout.ts";
+import { withStageOption } from "../options/stage_option.ts";
 
 /** Runs a command of the list, or shows help. Returns true when the process goes on after the command's own part is done. */
 export async function runCommand(program: Program, name: string | undefined, args: string[]): Promise<boolean> {
@@ -18,10 +19,10 @@ export async function runCommand(program: Program, name: string | undefined, arg
   const commands = commandsOf(program);
   if (name === "help") return await help(program, commands, args);
   const entry = await find(commands, name, args);
-  if (entry.group !== "Development" && !args.includes("--help")) await noteHome();
+  if (entry.group !== "Development" && name !== "setup" && !args.includes("--help")) await noteHome();
   const { command } = await entry.load();
   const { parse } = await import("./parse_command.ts");
-  await parse(command(program), args);
+  await parse(withStageOption(name, command(program)), args);
   return entry.keepsRunning === true;
 }
 

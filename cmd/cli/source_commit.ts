@@ -24,6 +24,11 @@ export function sourceCommit(): string | null {
   return git("status", "--porcelain", "--untracked-files=normal", "--", ...SOURCES) === "" ? commit : `${commit}-dirty`;
 }
 
+/** The time of that commit. Null outside of a git clone. */
+export function sourceCommitTimeMs(): number | null {
+  return sourceCommit() === null ? null : Date.parse(git("log", "-1", "--no-show-signature", "--format=%cI")!);
+}
+
 function git(...args: string[]): string | undefined {
   const { success, stdout } = Bun.spawnSync(["git", "--no-optional-locks", ...args], { cwd: ROOT, stderr: "ignore" });
   return success ? stdout.toString().trim() : undefined;

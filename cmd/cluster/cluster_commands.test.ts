@@ -616,12 +616,12 @@ test("options of deploy that contradict each other are wrong usage", async () =>
   for (
     const [args, message] of [
       [["--spread", "moon", "--replicas", "2"], "Allowed choices are region, zone, node"],
-      [["--spread", "node"], "how many? --replicas 6"],
+      [["--spread", "node"], "how many? --keep 6"],
       [["--spread", "node", "-i", "0"], "expected at least 1 replica"],
       [["--spread", "node", "-i", "2", "--replicas", "3"], "give one of them"],
       [["--spread", "node", "-i", "2", "--on", "vps"], "give one of them"],
       [["--spread", "node", "-i", "2", "--min", "3"], "--replicas 2 is less than the minimum, 3"],
-      [["--replicas", "2"], "--replicas belongs to --spread"],
+      [["--replicas", "2"], "--replicas: write --keep"],
     ] as const
   ) {
     const refused = await cluster.cell(["deploy", "hello.ts", ...args]);

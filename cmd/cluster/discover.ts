@@ -1,5 +1,5 @@
 import { Option } from "@commander-js/extra-typings";
-import type { CatalogInstance } from "../../lib/service/agent_api/mod.ts";
+import { type CatalogInstance } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, didYouMean } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
@@ -10,7 +10,7 @@ import { formatLoad, styleHealth } from "./instance_health_format.ts";
 import { locationText } from "./members.ts";
 import { pollValues, watchValues } from "./agent_watch_loops.ts";
 import { traceHome, traceSearch } from "./discover_debug_log.ts";
-import { parseServiceName } from "../options/service_name.ts";
+import { isListed, parseObservedName } from "../options/service_name.ts";
 import { whereaboutsOf } from "../deploy/kept/fleet_queries.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
@@ -51,7 +51,7 @@ export function command(): AnyCommand {
       "What sleeps is not listed, and woken by a call. A restricted service answers\n" +
       "only to those in its [cell.access].",
   })
-    .argument("[name]", "only this service", parseServiceName)
+    .argument("[name]", "only this service", parseObservedName)
     .option("--wide", "also show where they listen, in the order of trying")
     .option("--near <node>", "sort by the estimated round trip from this node")
     .option("-w, --watch", "go on showing them as they change")
@@ -71,17 +71,19 @@ export function command(): AnyCommand {
       await traceSearch(agent);
       const lines = (found: readonly Discovered[], width: number | undefined, style: Style): string[] =>
         discoverLines(found, wide === true, width, style);
+      const listed = (found: CatalogInstance[]) =>
+        found.filter((one) => service !== undefined || isListed(one.service));
       if (watch) {
         // Estimates change while the catalog does not.
         const values = near === undefined
           ? watchValues(async function* () {
-            for await (const found of agent.watch(service)) yield withoutRtt(found);
+            for await (const found of agent.watch(service)) yield withoutRtt(listed(found));
           })
-          : pollValues(async () => await sortedNear(agent, await agent.discover(service), near, "member"));
+          : pollValues(async () => await sortedNear(agent, listed(await agent.discover(service)), near, "member"));
         const changeKey = (found: readonly Discovered[]): string => JSON.stringify(found);
         return await watchFrames({ values, lines, changeKey, asJson: json === true });
       }
-      const found = await agent.discover(service);
+      const found = listed(await agent.discover(service));
       if (found.length === 0 && service !== undefined) found.push(...await sleepingOrNew(agent, service));
       const shown = near === undefined ? withoutRtt(found) : await sortedNear(agent, found, near, "source");
       if (json) return await printJson(shown);

@@ -10,6 +10,7 @@ import { Deadline } from "../options/deadline.ts";
 import { TOPICS } from "../cli/help.ts";
 import { MEMBERS_SUBCOMMANDS } from "../cluster/members_subcommands.ts";
 import { withoutProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";
+import { withStageOption } from "../options/stage_option.ts";
 
 /** Somebody waits with a finger on the key: what is not known by then is left out. */
 const ANSWER_TIMEOUT_MS = 3 * SECOND;
@@ -58,10 +59,11 @@ export async function complete(words: readonly string[], program: Program): Prom
   const entry = commands.find((candidate) => candidate.name === name);
   if (entry === undefined) return NOTHING;
   const word = rest.at(-1) ?? "";
-  const command = (await entry.load()).command(program);
+  const command = withStageOption(name, (await entry.load()).command(program));
   const action = command.commands.find((each) => rest.length > 1 && each.name() === rest[0]);
   const { options, operands, choices, valueOf } = parseWords(action ?? command, rest.slice(action ? 1 : 0, -1));
   if (choices !== undefined) return { candidates: choices.map((value) => ({ value })), files: false };
+  if (rest.at(-2) === "--stage") return { candidates: await stageCandidates(), files: false };
   if (valueOf === "node") return { candidates: await nodeCandidates(), files: false };
   if (valueOf === "count|mode") return { candidates: KEEP_CANDIDATES, files: false };
   if (valueOf === "label=value") return { candidates: await labelCandidates(), files: false };
@@ -244,6 +246,11 @@ async function deployedCandidates(): Promise<Candidate[]> {
 async function keptCandidates(): Promise<Candidate[]> {
   const services = (await ask((agent) => agent.fleet()))?.services ?? [];
   return services.map(({ name, up, wanted }) => ({ value: name, about: `kept, ${up} of ${wanted} up` }));
+}
+
+async function stageCandidates(): Promise<Candidate[]> {
+  const services = (await ask((agent) => agent.fleet()))?.services ?? [];
+  return [...new Set(services.flatMap(({ stage }) => stage ?? []))].map((value) => ({ value }));
 }
 
 async function labelCandidates(): Promise<Candidate[]> {

@@ -33,7 +33,7 @@ printf '%s\\n' "\${COMPREPLY[@]}"`;
 }
 
 test("commands and topics", async () => {
-  expect(await offered("cell de")).toEqual(["deploy", "describe"]);
+  expect(await offered("cell de")).toEqual(["deploy", "dev", "describe"]);
   expect(await offered("cell ")).toEqual(expect.arrayContaining(["run", "call", "help"]));
   expect(await offered("cell help exit")).toEqual(["exit-codes"]);
   expect(await offered("cell help comm")).toEqual(["commands"]);
@@ -42,7 +42,7 @@ test("commands and topics", async () => {
 
 test("options, where a word begins with a dash and no value is due", async () => {
   expect(await offered("cell call --t")).toEqual(["--timeout"]);
-  expect(await offered("cell ps --")).toEqual(["--all", "--on", "--near", "--wide", "--json", "--help"]);
+  expect(await offered("cell ps --")).toEqual(["--all", "--on", "--near", "--wide", "--json", "--stage", "--help"]);
   expect(await offered("cell call --timeout ")).toEqual([]);
 });
 

@@ -38,15 +38,18 @@ import { UsageError } from "../cli/usage_error.ts";
 import { readEnvironmentFile } from "../options/env_file.ts";
 import { warn } from "../terminal/warn.ts";
 import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
+import { stageVariables } from "../../lib/host/home/mod.ts";
 
 /** A canary gets few calls, so it is watched for longer than other releases. */
 const CANARY_OBSERVE_MS = 1 * MINUTE;
 const NODE_ADVICE = "--parallel runs the new beside the old, each for its own callers; --force replaces whatever runs";
 
 /** How a release is built. */
-export interface BuildTerms extends Pick<ReleaseOptions, "on" | "dryRun">, Pick<BuildOptions, "guardsOf"> {
+export interface BuildTerms extends Pick<ReleaseOptions, "on" | "dryRun">, Pick<BuildOptions, "guardsOf" | "stage"> {
   /** Whether the command line gives variables. */
   readonly hasVariables?: boolean;
+  /** The deploy of an application has called `prepareSource` already, and takes no `--env-file`. */
+  readonly isInApp?: boolean;
 }
 
 /** Checks the options, and reads what they say of the environment; undefined when they say nothing. Throws UsageError. */
@@ -61,7 +64,7 @@ export async function buildRelease(
   terms: BuildTerms = {},
 ): Promise<BuiltPackage> {
   const built = typeof source === "string" ? await build(source, name, terms) : await pack(source, name);
-  warn([...built.warnings, ...(terms.hasVariables ? [] : unreadEnvFiles(built))]);
+  warn([...built.warnings, ...(terms.hasVariables || terms.isInApp ? [] : unreadEnvFiles(built))]);
   if (typeof source === "string" && built.folder !== undefined) warn(ignoredConfigWarning(source, built.folder));
   for (const note of built.notes) say(stderrStyle().dim(note));
   return built;
@@ -111,12 +114,15 @@ export function deployPackage(
   { canary }: Pick<ReleaseOptions, "canary">,
   tell?: (lines: readonly string[]) => void,
 ): Promise<DeployAnswer> {
-  const { scaling, ...plain } = request;
+  const { scaling: given, ...plain } = request;
+  // `near` is a key of [cell.cluster], which a deploy to one node does not use.
+  const { nearMs: _, ...ofLoad } = given ?? {};
+  const scaling = given && ofLoad;
   const deployPlain = () => canary === undefined ? agent.deploy(plain) : agent.deployCanary(plain, canary);
   const deploy = () =>
     scaling === undefined ? deployPlain() : callScalingRpc(
       `deploying ${request.service} with its scaling rules`,
-      () => agent.deployScaled(request, canary),
+      () => agent.deployScaled({ ...plain, scaling }, canary),
       // An agent that cannot scale has no rules to remove.
       Object.keys(scaling).length === 0 ? deployPlain : undefined,
     );
@@ -160,7 +166,7 @@ export async function namingBreaks<Answer>(
 }
 
 /** What a release would break, and of which one that runs; an agent of an earlier version does not say the latter. */
-function refusalOf(error: unknown): { changes: Change[]; release: number | undefined } | undefined {
+export function refusalOf(error: unknown): { changes: Change[]; release: number | undefined } | undefined {
   if (!(error instanceof CellError) || error.code !== "FAILED_PRECONDITION") return undefined;
   const data = error.data as { changes?: unknown; release?: unknown } | null | undefined;
   if (!Array.isArray(data?.changes)) return undefined;
@@ -168,7 +174,7 @@ function refusalOf(error: unknown): { changes: Change[]; release: number | undef
 }
 
 /** A warning for the `.env` beside the source, or at the root of its project: people expect it to be read. */
-function unreadEnvFiles({ folder, config }: BuiltPackage): string[] {
+function unreadEnvFiles({ service, folder, config }: BuiltPackage): string[] {
   if (folder === undefined || config.files?.includes(".env")) return [];
   const project = dirname(findAbove(folder, "package.json").path ?? join(folder, "package.json"));
   const found = [folder, project].map((place) => join(place, ".env")).find((path) =>
@@ -177,7 +183,7 @@ function unreadEnvFiles({ folder, config }: BuiltPackage): string[] {
   if (found === undefined) return [];
   const shown = relative(process.cwd(), found);
   return [
-    `${shown} is neither packed nor read. To give its variables to the service: --env-file ${shown} (later releases keep them)`,
+    `${shown} is neither packed nor read. To give its variables to the service: cell secret set ${service} --env-file ${shown}`,
   ];
 }
 
@@ -185,15 +191,23 @@ async function pack(entry: RoleEntry, name = entry.name): Promise<BuiltPackage> 
   return packRole({ role: entry.name, schema: await roleSchema(entry, name), swap: entry.swap, env: entry.env });
 }
 
-async function build(
+/** Runs `[cell] build` of a source, and installs its missing dependencies. An application installs them after its checks. */
+export async function prepareSource(
   path: string,
   name: string | undefined,
-  { on, dryRun, guardsOf }: BuildTerms,
-): Promise<BuiltPackage> {
+  { on, dryRun, stage, isInApp }: BuildTerms,
+): Promise<void> {
   warnUntrustedFiles([path]);
-  await runBuildCommand(path, say);
-  await dependenciesOfSource(path, name, { dryRun, node: on });
-  const source = serviceSource(path, name);
+  // The build asks the services that the source imports, and has to know which of them are shared.
+  Object.assign(process.env, stageVariables(stage));
+  await runBuildCommand(path, say, stage);
+  await dependenciesOfSource(path, name, { dryRun, node: on, isDeferred: isInApp });
+}
+
+async function build(path: string, name: string | undefined, terms: BuildTerms): Promise<BuiltPackage> {
+  const { guardsOf, stage } = terms;
+  if (!terms.isInApp) await prepareSource(path, name, terms);
+  const source = serviceSource(path, name, stage);
   const files = source.kind === "typescript" ? [source.file] : [];
   warn(await verifyPins(files));
   const line = new ProgressLine();
@@ -205,6 +219,7 @@ async function build(
       trialCommand: selfCommand("__trial"),
       ...(name === undefined ? {} : { name }),
       ...guardsOf && { guardsOf },
+      stage,
     });
     // A type may have been edited meanwhile.
     await verifyPins(files);

@@ -1,6 +1,9 @@
+import { Option } from "@commander-js/extra-typings";
 import { INSTANCES_MAX } from "../../lib/host/home/mod.ts";
+import { isAppFolder } from "../../lib/project/app/mod.ts";
 import { CELL_KEYS } from "../../lib/project/package/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
+import { assertAppOptions } from "../options/app_options.ts";
 import { addKeyOptions } from "../options/key_options.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { addReleaseOptions, type ReleaseOptions } from "./deploy_options.ts";
@@ -10,42 +13,61 @@ import { addRoleOptions, withRoleVariables } from "../options/role_options.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import type { Release, SourceTarget } from "./pipeline.ts";
 import { UsageError } from "../cli/usage_error.ts";
+import { remoteSession } from "../remote/current_session.ts";
 
 interface DeployOptions extends ReleaseOptions, KeepOptions {
   name?: string;
   replicas?: number;
   leaveData?: true;
+  prune?: true;
+  breaking?: true;
 }
+
+const APP_OPTIONS = ["prune", "breaking", "force", "observe", "leave-data", "dry-run", "json"];
 
 /** `cell deploy` */
 export function command({ roles }: Program): AnyCommand {
   const deploy = createCommand("deploy", {
     description: "Keep instances of a service running, of a copy of a FILE or FOLDER (cell.toml). " +
-      "A name that is deployed gets a new release, which takes over as by `cell swap`.",
+      "A name that is deployed gets a new release, which takes over without losing a call, or is rolled back.",
     examples: [
+      ["cell deploy .", "all services of an application"],
       ["cell deploy hello.ts -i 3", "returns when three answer"],
       ["cell deploy shop/ --min 0 --idle 5m", "a folder; sleeps when nobody calls"],
       ["cell deploy hello.ts --on pi-kitchen", "built here, runs there"],
       ["cell deploy hello.ts --keep 3 --where disk=ssd", "three, whichever node is lost"],
       ["cell deploy probe.ts --keep every-node", "also on nodes that join later"],
-      ["cell deploy hello.ts --spread zone --replicas 6", "placed once, in every zone"],
+      ["cell deploy hello.ts --canary 5%", "try a release on a few calls first"],
     ],
     notes: "With --keep the cluster places the replicas, replaces lost ones, and rolls each\n" +
       "release out node by node; later commands for the name mean the cluster, on any\n" +
-      "node (docs/fleet.md). Without it, --spread gives every node that is alive its\n" +
-      "share, once. --min and --max are shared out like the replicas.",
+      "node (docs/fleet.md). Passwords belong in `cell secret`.",
   })
     .argument("<path>")
     .option("-n, --name <name>", "the service's name (default: the file's)", parseServiceName);
   for (const role of roles) addRoleOptions(deploy, role, "hidden");
   return addKeyOptions(addReleaseOptions(deploy), CELL_KEYS.cluster)
     .option("--leave-data", "let --where take it off a node with its files in data/")
-    .option("--replicas <count>", "with --spread: how many on all nodes together", parseReplicas)
+    .option("--breaking", "allow changes that break only the application's callers")
+    .addOption(new Option("--replicas <count>").argParser(parseReplicas).hideHelp())
+    .option("--prune", "remove the services that have left the application")
     .action(async (path: string, { name, ...given }: DeployOptions) => {
+      if (isAppFolder(path)) {
+        assertAppOptions(deploy, APP_OPTIONS, "Write settings into a service's cell.toml, or deploy its folder alone");
+        return await (await import("./app/mod.ts")).deployApp(path, given);
+      }
+      const stray = (["prune", "breaking"] as const).find((option) => given[option]);
+      if (stray) throw new UsageError(`--${stray} is for an application, and ${path} has no cell.toml with [app]`);
       const options: DeployOptions = withRoleVariables(given, path, roles);
       const counted = { ...options, ...options.replicas !== undefined && { instances: options.replicas } };
       assertKeepable(counted);
       const release = { mode: "deploy", source: deploySource(path, roles), name } as const;
+      const remote = remoteSession();
+      // The steps before and after the deploy of such a role read the node's home.
+      if (remote !== undefined && typeof release.source !== "string" && release.source.admit !== undefined) {
+        if (options.envFile === undefined) return await remote.runOnServer();
+        throw new UsageError(`--env-file: with --remote, give the variables of ${path} by --env`);
+      }
       const { buildAndDeploy } = await import("./pipeline.ts");
       const { clusterTarget, isForCluster } = await import("./kept/cluster_target.ts");
       const target = await isForCluster(release, options)
@@ -61,7 +83,7 @@ async function nodesOf({ source, name }: Release, options: DeployOptions): Promi
   assertNoKeepOptions(options);
   if (options.leaveData) throw new UsageError("--leave-data is for a service that the cluster keeps");
   if (spread === undefined && options.replicas !== undefined) {
-    throw new UsageError("--replicas belongs to --spread; on one node it is --instances");
+    throw new UsageError("--replicas: write --keep for the cluster, or --instances for one node");
   }
   const replicas = spread === undefined ? instances : replicasOf(options);
   const { admitRole, isSpreadByItself } = await import("./role_deploy_hooks.ts");
@@ -80,7 +102,7 @@ function replicasOf({ replicas, instances, on }: DeployOptions): number {
     throw new UsageError("--replicas and --instances say the same with --spread: give one of them");
   }
   const count = replicas ?? instances;
-  if (count === undefined) throw new UsageError("--spread: how many? --replicas 6 makes it six on all nodes together");
+  if (count === undefined) throw new UsageError("--spread: how many? --keep 6 makes it six on all nodes together");
   if (count === 0) throw new UsageError("--spread: expected at least 1 replica");
   return count;
 }

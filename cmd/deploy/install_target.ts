@@ -5,12 +5,13 @@ import type { DeployReleases } from "../../lib/registry/mod.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
 import { followAnswer, reportOnNode } from "./node_target.ts";
 import { deployTo, type Target } from "./pipeline.ts";
+import { remoteSession } from "../remote/current_session.ts";
 
 /** Deploys the releases of an installation to this node, or to the one of `--on`. Adds the agent's previews to `previews`. */
 export function installer(options: ReleaseOptions, previews: DeployPreview[] = []): DeployReleases {
   const target: Target<InstallRequest[], DeployAnswer[]> = {
     async preview(agent, requests) {
-      for (const { package: sha256 } of options.on === undefined ? [] : requests) {
+      for (const { package: sha256 } of options.on === undefined && remoteSession() === undefined ? [] : requests) {
         await agent.storePackage(sha256, readArchive(sha256));
       }
       const answers = await unlessTooOld(agent.previewInstall(requests));

@@ -29,7 +29,7 @@ export function requireReleases(agent: AgentClient, service: string, on: string 
     const { node, services } = await agent.status();
     const names = services.map(({ name }) => name);
     if (!names.includes(service)) {
-      const near = didYouMean(service, [...names, ...await keptNames(agent)]);
+      const near = didYouMean(service, [...names, ...await keptNames(agent)].filter((name) => name !== service));
       throw new CellError("NOT_FOUND", `no service named ${service} is kept, or deployed here.${near}`);
     }
     if (releases === undefined) throw tooOldFor(node, "a service that is not kept");

@@ -1,6 +1,6 @@
 import type { DeployAnswer, DeployChange, Progress, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, counted } from "../../lib/base/mod.ts";
+import { CellError, counted, formatPercentage } from "../../lib/base/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
 import { followProgress } from "./follow_progress.ts";
@@ -16,17 +16,19 @@ import { warnOfFilesElsewhere } from "./kept/file_warnings.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
+import { remoteSession } from "../remote/current_session.ts";
 
 /** This node, or the one of `--on`. */
 export function nodeTarget(options: ReleaseOptions): SourceTarget {
   const { on } = options;
+  const isHere = on === undefined && remoteSession() === undefined;
   return {
-    reach: on === undefined ? "here" : "elsewhere",
+    reach: isHere ? "here" : "elsewhere",
     connect: () => connectToAgent({ node: on }),
     async preview(agent, { source, built, request }) {
-      if (on !== undefined) {
+      if (!isHere) {
         const line = new ProgressLine();
-        line.update(`sending ${built.service} to ${on}`);
+        line.update(`sending ${built.service} to ${on ?? "the server"}`);
         await sendPackage(agent, built).finally(() => line.clear());
       }
       if (typeof source === "string") await warnOfFilesElsewhere(agent, built.service);
@@ -180,5 +182,5 @@ function announce(
 function takeoverText({ parallel, canary }: ReleaseOptions): string {
   if (parallel) return "runs beside it";
   if (canary === undefined) return "takes over";
-  return `gets ${Number((100 * canary).toPrecision(3))} % of the calls, then takes over unless they fail`;
+  return `gets ${formatPercentage(canary)} of the calls, then takes over unless they fail`;
 }

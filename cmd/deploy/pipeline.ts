@@ -21,11 +21,13 @@ import type { DeploySource } from "./deploy_source.ts";
 import { InheritedGuards } from "./inherited_guards.ts";
 import { validationChanges } from "./input_validation_changes.ts";
 import type { KeepOptions } from "./kept/keep_options.ts";
+import { assertSecretsSet } from "./missing_secrets.ts";
 import { sayPublicPorts } from "./public_addresses.ts";
 import { keepingGuards, withGivenFlags } from "./role_guards.ts";
 import { assertOneDatabase } from "./single_database.ts";
 import { saySiteAddresses } from "./site_addresses.ts";
 import { sayIfUnvisited } from "./unvisited_trial.ts";
+import { stageOfSource } from "./stage/source_stage.ts";
 
 /** A source, and the name that it is deployed under. */
 export interface Release {
@@ -69,11 +71,23 @@ export async function deployTo<Request, Report>(
 ): Promise<{ changes: DeployChange[]; isSwap: boolean; report?: Report }> {
   const previews = await target.preview(agent, request);
   const isSwap = previews.some(({ preview }) => preview?.isSwap);
+  const changes = await sayPreviews(agent, previews, packages, { dryRun }, role);
+  return dryRun ? { changes, isSwap } : { changes, isSwap, report: await target.apply(agent, request, changes) };
+}
+
+/** Says what the packages of a deploy change, and returns the changes of their settings. */
+export async function sayPreviews(
+  agent: AgentClient,
+  previews: readonly NodePreview[],
+  packages: readonly Pick<BuiltPackage, "service" | "schema">[],
+  { dryRun }: { dryRun?: true | undefined },
+  role?: RoleEntry,
+): Promise<DeployChange[]> {
   const changes = sayChanges(previews, dryRun === true, role);
   for (const one of packages) {
     for (const change of await validationChanges(agent, one)) say(`  ${schemaChangeLine(change, stderrStyle())}`);
   }
-  return dryRun ? { changes, isSwap } : { changes, isSwap, report: await target.apply(agent, request, changes) };
+  return changes;
 }
 
 /** Builds a release, and deploys it to a target. */
@@ -87,7 +101,12 @@ export async function buildAndDeploy(
   await using agent = await target.connect();
   const guards = new InheritedGuards(agent, target.reach === "cluster");
   const guardsOf = (service: string) => guards.of(service);
-  const built = await buildRelease(release, { ...options, hasVariables: env !== undefined, guardsOf });
+  const built = await buildRelease(release, {
+    ...options,
+    hasVariables: env !== undefined,
+    guardsOf,
+    stage: stageOfSource(release.source),
+  });
   guards.assertKept(built, options.force === true);
   const { service, species, schema, config, folder, sha256 } = built;
   if (target.reach === "cluster") assertOneDatabase(built, options);
@@ -98,6 +117,7 @@ export async function buildAndDeploy(
       uses.filter((used) => used !== service),
     );
   }
+  await assertSecretsSet(agent, [built], { env, on: options.on });
   await checkEvents(built, options);
   // The agent checks the paths, too, but does not know their lines.
   if (target.reach === "here" && folder !== undefined && config.capsid) assertCapsidPaths(folder, config.capsid);

@@ -11,7 +11,7 @@ import { warnOfNetwork, withNetwork } from "../node/network_status_notes.ts";
 import { ON_NODE, onNode } from "../options/on_node_option.ts";
 import { warnOfPorts } from "./lost_port_warnings.ts";
 import { runningAgent } from "../node/agent_status_probe.ts";
-import { parseServiceName } from "../options/service_name.ts";
+import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { sayingWhere } from "../cluster/service_elsewhere_hints.ts";
 
@@ -29,9 +29,13 @@ export function command(): AnyCommand {
       ["cell restart nucleus", "the agent executes its binary anew"],
     ],
     notes: "The agent keeps its pid and its workers: this is how a new binary is put to use\n" +
-      "(docs/operations.md). A service that the cluster keeps restarts on all nodes.",
+      "(docs/upgrading.md). A service that the cluster keeps restarts on all nodes.",
   })
-    .argument("<service>", "a deployed service, or nucleus", parseServiceName)
+    .argument(
+      "<service>",
+      "a deployed service, or nucleus",
+      (name) => name === NUCLEUS ? name : parseDeployedName(name),
+    )
     .option("-d, --detach", "do not wait until it is done")
     .option("--on <node>", ON_NODE)
     .action(async (service, { detach, on }) => {

@@ -6,7 +6,7 @@ import { confirmKeyRemoval } from "./kept/backup_key.ts";
 import { meansCluster, whereaboutsOf } from "./kept/fleet_queries.ts";
 import { removeKept } from "./kept/lifecycle_commands.ts";
 import { ON_NODE, onNode } from "../options/on_node_option.ts";
-import { parseDeployedName } from "../options/service_name.ts";
+import { parseDeployedName, parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { removalWarnings } from "../events/release_warnings.ts";
@@ -21,15 +21,30 @@ export function command(program: Program): AnyCommand {
     examples: [
       ["cell rm hello", "all of it"],
       ["cell rm hello --species a7474d0577529b8c", "one of several"],
+      ["cell rm --stage pr-17", "its services, events and keys"],
       ["cell stop hello", "stop it, but keep it deployed"],
     ],
     notes: "A service that the cluster keeps is removed from all nodes.",
   })
-    .argument("<service>", "a deployed service", parseDeployedName)
-    .option("--species <species>", "only the releases of this species, see `cell status`", parseSpecies)
+    .argument("[service]", "a deployed service", parseDeployedName)
+    .option("--species <species>", "only the releases of this species, see `cell status [--all]`", parseSpecies)
     .option("--on <node>", ON_NODE)
+    .option("--app <name>", "only this application's (default: this folder's)", parseServiceName)
+    .option("--delete-data", "delete the stage's files in data/, on all nodes")
     .option("--yes", "do not ask before deleting the key of a backup")
-    .action(async (service, { species, on, yes }) => {
+    .action(async (service, { species, on, yes, app, deleteData }, rm) => {
+      if (service === undefined) {
+        // CELL_STAGE is not enough: `cell rm $UNSET` must not remove a whole stage.
+        const stage = rm.getOptionValue("stage");
+        if (typeof stage !== "string") {
+          throw new UsageError("missing required argument 'service'. Write `cell rm <service>`");
+        }
+        if ((species ?? on) !== undefined) throw new UsageError("--species and --on are about one service: name it");
+        return await (await import("./stage/remove_stage.ts")).removeStage(program, stage, { app, deleteData, yes });
+      }
+      if (app !== undefined || deleteData) {
+        throw new UsageError("--app and --delete-data are for a whole stage: give --stage, and no service");
+      }
       await using agent = await connectToAgent({ node: on });
       if (species === undefined && on === undefined) warn(await removalWarnings(agent, service));
       if (await meansCluster(agent, service, on)) {

@@ -1,7 +1,12 @@
+import { existsSync } from "node:fs";
+import { relative } from "node:path";
+import { isServiceName } from "../../lib/host/home/mod.ts";
+import { appFolderAround, isAppFolder } from "../../lib/project/app/mod.ts";
 import type { KeptRelease, KeptService } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
+import { assertAppOptions } from "../options/app_options.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { formatDuration } from "../options/duration.ts";
 import { knownParties, rollbackWarnings } from "../events/release_warnings.ts";
@@ -36,23 +41,35 @@ const COLUMNS: readonly Column[] = [
 /** `cell rollback` */
 export function command({ roles }: Program): AnyCommand {
   return createCommand("rollback", {
-    description: "Bring back an earlier release of a service, under a new number and without losing a call. " +
-      "Five releases are remembered. A kept service goes back on all nodes at once.",
+    description: "Bring back an earlier release under a new number, without losing a call. " +
+      "Five are remembered. A kept service goes back on all nodes at once.",
     examples: [
       ["cell rollback hello", "the release before the one that runs"],
-      ["cell rollback hello --list", "the releases to choose from"],
-      ["cell rollback hello --to 4", "that one"],
+      ["cell rollback hello --to 4", "one of those that --list shows"],
+      ["cell rollback .", "the last deploy of an application"],
     ],
     notes:
       "Code and variables go back; on one node also scaling rules and the swap mode.\nThe number of instances and the secrets stay.",
   })
-    .argument("<service>", "a deployed, installed or kept service", parseDeployedName)
+    .argument(
+      "<service>",
+      "a deployed service, or the path of an application",
+      parseTarget,
+    )
     .option("--to <release>", "its number", (text) => parseCount(text, 1, RELEASE_NUMBER_MAX))
     .option("-l, --list", "only list the releases")
     .option("-d, --detach", "do not wait until it is done")
+    .option("--dry-run", "of an application: only say what would go back")
     .option("--json", "print { service, release, again, skipped, ... }, or the list")
     .option("--on <node>", ON_NODE)
-    .action(async (service, { to, list, ...options }) => {
+    .action(async (service, { to, list, ...options }, command) => {
+      if (isAppPath(service)) {
+        assertAppOptions(command, ["dry-run", "json"], "Name the service instead of the folder");
+        return await (await import("./app/mod.ts")).rollBackApp(service, options);
+      }
+      if (options.dryRun) {
+        throw new UsageError("--dry-run is for an application. --list shows the releases of a service");
+      }
       if (list && to !== undefined) throw new UsageError("--list changes nothing, --to does: give one of them");
       await using agent = await connectToAgent({ node: options.on });
       const isKept = await meansCluster(agent, service, options.on);
@@ -84,6 +101,21 @@ export function command({ roles }: Program): AnyCommand {
       say(`${service}: release ${answer.release} ${what}, ${up}`);
       if (preview?.changes.some(({ key }) => key === "http.hosts")) await saySiteAddresses(agent, service, false);
     });
+}
+
+function parseTarget(text: string): string {
+  if (isAppPath(text)) return text;
+  if (isServiceName(text) || !existsSync(text)) return parseDeployedName(text);
+  const app = appFolderAround(text);
+  const whole = app === undefined
+    ? ""
+    : `, or the application's folder: ${relative(".", app).replace(/^(?!\.)/, "./")}`;
+  throw new UsageError(`${text} has no cell.toml with [app]. Give the name of a service${whole}`);
+}
+
+/** A word that can be a service's name always means that service. */
+function isAppPath(text: string): boolean {
+  return text !== "" && !isServiceName(text) && isAppFolder(text);
 }
 
 async function historyOnNode(agent: AgentClient, service: string, on: string | undefined): Promise<History> {

@@ -1,5 +1,5 @@
 import type { ScalingReport } from "../../lib/service/agent_api/mod.ts";
-import { isScaling } from "../../lib/service/scaling_rules/mod.ts";
+import { hasLoadRule, isScaling } from "../../lib/service/scaling_rules/mod.ts";
 import type { Style } from "../terminal/color.ts";
 import { formatDuration } from "../options/duration.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
@@ -42,8 +42,12 @@ export function boundsText({ min, max, isKept }: ScalingReport): string {
 
 function headline(report: ScalingReport, style: Style): string {
   const { service, mode, wanted, cooldownMs } = report;
+  const { nearMs } = report.rules;
+  const near = nearMs === undefined ? "" : `within ${formatDuration(nearMs)} of its callers`;
   const how = {
-    auto: `by its load: ${boundsText(report)}, cooldown ${formatDuration(cooldownMs)}`,
+    auto: hasLoadRule(report.rules)
+      ? `by its load${near && ` and ${near}`}: ${boundsText(report)}, cooldown ${formatDuration(cooldownMs)}`
+      : `${near}: ${boundsText(report)}`,
     fixed: `fixed by cell scale. To free it: cell scale ${service} --auto`,
     manual: isScaling(report.rules)
       ? "as kept: every-node and exactly-one ignore targets"

@@ -1,6 +1,6 @@
 import type { ScaledDeployRequest, ScalingReport } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
-import { isScaling } from "../../lib/service/scaling_rules/mod.ts";
+import { hasLoadRule, isScaling } from "../../lib/service/scaling_rules/mod.ts";
 import { onOption } from "../options/on_node_option.ts";
 import { boundsText } from "./scaling_explanation.ts";
 import { say } from "../terminal/stderr.ts";
@@ -19,12 +19,18 @@ export async function withScalingWarnings<Answer>(
   const answer = await deploy();
   const after = scaling === undefined && before === null ? null : await report();
   if (after === null) return answer;
-  if (before !== null && isScaling(before.rules) && !isScaling(after.rules)) {
+  if (before !== null && hasLoadRule(before.rules) && !hasLoadRule(after.rules)) {
     say(`${service} no longer follows its load: cell.toml has no target`);
   }
-  if (after.mode === "auto" && replicas !== undefined && after.wanted > replicas) {
+  if (before?.rules.nearMs !== undefined && after.rules.nearMs === undefined) {
+    say(`${service} no longer follows its callers: cell.toml has no near`);
+  }
+  if (after.mode === "auto" && hasLoadRule(after.rules) && replicas !== undefined && after.wanted > replicas) {
     say(`${service} follows its load, ${boundsText(after)}: ${after.wanted} instances stay until that falls.`);
     say(`To fix the number: cell scale ${service} ${replicas}${onOption(on)}`);
+  }
+  if (after.rules.nearMs !== undefined && (await agent.kept(service))?.keep === after.max) {
+    warn([`no replica of ${service} can start near its callers: keep and max_replicas are both ${after.max}`]);
   }
   warn(warningsOf(after));
   return answer;

@@ -5,15 +5,8 @@ import { parseDeployedName } from "../options/service_name.ts";
 /** `cell swap` */
 export function command(): AnyCommand {
   const swap = createCommand("swap", {
-    description: "Replace a deployed service by a new version: it starts beside the old one, takes " +
-      "over when it is healthy, and is rolled back when it fails. No call is lost that ends within drain_timeout (8 s).",
-    examples: [
-      ["cell swap hello hello.ts", "the new hello.ts"],
-      ["cell swap hello new.ts --observe 30s", "watch its errors for longer"],
-      ["cell swap hello new.ts --canary 5%", "try it on a few calls first"],
-      ["cell swap hello v2.ts --parallel", "both species, each for its own"],
-    ],
-    notes: "A service that the cluster keeps is replaced on all nodes: on 1, then 2, 4, ...",
+    description: "Another form of `cell deploy PATH --name SERVICE`. It refuses a service that is not deployed yet.",
+    examples: [["cell swap hello new.ts", "as cell deploy new.ts --name hello"]],
   })
     .argument("<service>", "", parseDeployedName)
     .argument("<path>");

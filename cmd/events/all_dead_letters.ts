@@ -5,6 +5,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { waitReason } from "./backlog_reasons.ts";
+import { isHandlerListed } from "../options/service_name.ts";
 
 /** The dead letters of all nodes, oldest first. Warns of those that may be missing. */
 export async function listDeadLetters(agent: AgentClient): Promise<DeadLetter[]> {
@@ -27,7 +28,7 @@ export async function listDeadLetters(agent: AgentClient): Promise<DeadLetter[]>
 /** `cell events retry --all`, for the `named` handlers or else for all. Throws after the others if some letters stay dead. */
 export async function retryAll(agent: AgentClient, named: readonly string[], json: boolean): Promise<void> {
   const [{ handlers: rows }, parties] = await Promise.all([agent.eventsStatus(), agent.eventParties()]);
-  const known = rows.map(({ handler }) => handler);
+  const known = rows.filter(isHandlerListed).map(({ handler }) => handler);
   const unknown = named.find((name) => !known.includes(name));
   if (unknown !== undefined) {
     const advice = didYouMean(unknown, known) || " cell events lists them, as SERVICE.METHOD.";

@@ -9,6 +9,9 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
 import { askEvents } from "./agent_query.ts";
+import { isListed } from "../options/service_name.ts";
+import { stagedEvent } from "../../lib/schema/mod.ts";
+import { currentStage } from "../../lib/host/home/mod.ts";
 
 /** `cell events delayed` */
 export function delayedCommand(): AnyCommand {
@@ -16,19 +19,22 @@ export function delayedCommand(): AnyCommand {
     description: "List the delayed events, the next one first. cell events drop ID cancels one.",
     examples: [["cell events delayed", "of all names"], ["cell events delayed reminder", "of one name"]],
   })
-    .argument("[event]", "the name of an event")
+    .argument("[event]", "the name of an event", (name) => stagedEvent(name, currentStage()))
     .option("--json", "print [{ id, event, key, node, dueAt }]")
     .action(async (name, _, delayed) => {
-      const [{ events, silent }, counts] = await askEvents(
+      const [{ events: all, silent }, counts] = await askEvents(
         "listing delayed events",
         (agent) => Promise.all([agent.delayedEvents(name), agent.delayedStatus()]),
       );
+      const events = all.filter(({ event }) => isListed(event));
       const columns = ["ID", "EVENT", "KEY", "NODE", "DUE"].map((title) => ({ title, align: "left" as const }));
       const rows = events.map(({ id, event, key, node, dueAt }) => [id, event, key ?? "-", node, timeText(dueAt)]);
       if (delayed.optsWithGlobals().json) await printJson(events);
       else if (events.length === 0) say("there are no delayed events");
       else await printLines(titledTable(columns, rows, stdoutStyle()));
-      const total = sum(counts.filter(({ event }) => event === (name ?? event)).map(({ count }) => count));
+      const total = sum(
+        counts.filter(({ event }) => event === (name ?? event) && isListed(event)).map(({ count }) => count),
+      );
       if (total > events.length) warn([`these are ${events.length} of ${total}: each node lists its next 1,000`]);
       if (silent.length > 0) warn([`the events of ${silent.join(", ")} are not listed: no answer came`]);
     });

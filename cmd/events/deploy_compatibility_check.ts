@@ -4,7 +4,7 @@ import { CellError, MIB, SECOND } from "../../lib/base/mod.ts";
 import type { BuiltPackage } from "../../lib/project/package/mod.ts";
 import { type Handling, NO_EVENTS } from "../../lib/schema/mod.ts";
 import { type Problem, problemLines, SchemaErrors } from "../../lib/schema/typescript/mod.ts";
-import { type DeclaredEvents, eventIncompatibilities, readParties } from "../../lib/service/mod.ts";
+import { type DeclaredEvents, eventIncompatibilities, type Party, readParties } from "../../lib/service/mod.ts";
 import { warn } from "../terminal/warn.ts";
 import { askEvents } from "./agent_query.ts";
 import { needsAboveLimits } from "./handler_resource_check.ts";
@@ -16,10 +16,12 @@ const ASK_MS_MAX = 5 * SECOND;
 /**
  * Refuses a release whose events do not fit those of the cluster, or whose handlers need more than any node has. Throws
  * SchemaErrors with the places in the source; with `force` it warns. It also warns of harm to events that wait.
+ * `together` are the releases of the same deploy. They count in place of those that they replace.
  */
 export async function checkEvents(
   { service, events, eventPlaces, config }: BuiltPackage,
   { force }: { force?: true | undefined },
+  together: readonly Party[] = [],
 ): Promise<void> {
   if (events === undefined || eventPlaces === undefined) {
     await using agent = await connectToAgent();
@@ -29,8 +31,9 @@ export async function checkEvents(
   const problems = await askEvents(`deploying ${service}`, async (agent) => {
     const parties = readParties(await agent.eventParties());
     warn(await backlogWarnings(agent, { service, ...events }, parties));
+    const remaining = parties.filter((party) => !together.some((other) => other.service === party.service));
     return [
-      ...eventIncompatibilities(declared, parties),
+      ...eventIncompatibilities(declared, [...remaining, ...together]),
       ...needsAboveLimits(declared, config),
       ...await needsProblems(agent, declared),
     ];

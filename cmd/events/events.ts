@@ -1,4 +1,6 @@
 import { CellError, didYouMean } from "../../lib/base/mod.ts";
+import { currentStage } from "../../lib/host/home/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { readParties } from "../../lib/service/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../cli/command.ts";
@@ -12,6 +14,7 @@ import { delayedCommand, delayedLine, noneIfOld } from "./delayed.ts";
 import { runCommand, scheduleLine } from "./schedules.ts";
 import { deadLines, letterJson, letterLines, statusLines } from "./status_format.ts";
 import { withReasons } from "./backlog_reasons.ts";
+import { isHandlerListed, isListed, stagedHandler } from "../options/service_name.ts";
 
 /** `cell events` */
 export function command(): AnyCommand {
@@ -46,7 +49,13 @@ async function showStatus(json: boolean): Promise<void> {
       agent.delayedStatus().catch(noneIfOld),
       agent.schedules().catch(noneIfOld),
     ]);
-    return { handlers: await withReasons(agent, handlers, parties), silent, parties, delayed, schedules };
+    return {
+      handlers: await withReasons(agent, handlers.filter(isHandlerListed), parties),
+      silent,
+      parties: parties.filter(({ service }) => isListed(service)),
+      delayed: delayed.filter(({ event }) => isListed(event)),
+      schedules: schedules.filter(isHandlerListed),
+    };
   });
   const published = new Set(readParties(parties).flatMap(({ publishes }) => Object.keys(publishes)));
   const unhandled = [...published].filter((name) => !handlers.some(({ event }) => event === name)).sort();
@@ -76,7 +85,8 @@ function deadCommand(): AnyCommand {
     .action(async (id, _, dead) => {
       const letters = await askEvents(
         "listing dead letters",
-        (agent) => id === undefined ? listDeadLetters(agent) : agent.deadLetters(id),
+        async (agent) =>
+          (await (id === undefined ? listDeadLetters(agent) : agent.deadLetters(id))).filter(isHandlerListed),
       );
       if (id !== undefined && letters.length === 0) {
         throw new CellError("NOT_FOUND", `there is no dead letter ${id}: cell events dead lists them`);
@@ -115,9 +125,13 @@ function settleCommand(action: keyof typeof SETTLE): AnyCommand {
   return command.action(async (ids, options, settle) => {
     const { json } = settle.optsWithGlobals();
     if ("all" in options) {
-      return await askEvents("cell events retry --all", (agent) => retryAll(agent, ids, json === true));
+      return await askEvents(
+        "cell events retry --all",
+        (agent) => retryAll(agent, ids.map(stagedHandler), json === true),
+      );
     }
     if (ids.length === 0) throw new UsageError(`name the id of an event${action === "retry" ? ", or use --all" : ""}`);
+    if (currentStage() !== undefined) await askEvents(`cell events ${action}`, (agent) => assertInStage(agent, ids));
     const settled = [];
     for (const id of new Set(ids)) {
       const handlers = await askEvents(`cell events ${action}`, (agent) => agent[`${action}Event`](id));
@@ -126,4 +140,14 @@ function settleCommand(action: keyof typeof SETTLE): AnyCommand {
     }
     if (json) await printJson(settled);
   });
+}
+
+/** Throws NOT_FOUND for a dead or delayed event outside of the command's stage. */
+async function assertInStage(agent: AgentClient, ids: readonly string[]): Promise<void> {
+  const { events: delayed } = await agent.delayedEvents();
+  for (const id of ids) {
+    const isOwn = (await agent.deadLetters(id)).every(isHandlerListed) &&
+      delayed.every((one) => one.id !== id || isListed(one.event));
+    if (!isOwn) throw new CellError("NOT_FOUND", `the event ${id} is outside of the stage ${currentStage()}`);
+  }
 }

@@ -1,6 +1,6 @@
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, didYouMean, jsonText } from "../../lib/base/mod.ts";
-import { NUCLEUS } from "../../lib/host/home/mod.ts";
+import { currentStage, NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
   assertEventName,
   DELAY_MS_MAX,
@@ -18,6 +18,8 @@ import { printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 import { eventOfArguments, eventOfJson } from "./parse_event.ts";
+import { isListed } from "../options/service_name.ts";
+import { stagedEvent } from "../../lib/schema/mod.ts";
 
 /** `cell publish` */
 export function command(): AnyCommand {
@@ -31,7 +33,7 @@ export function command(): AnyCommand {
     notes: "The event is checked against the types of its publishers and handlers. An event\n" +
       "without handlers is no error, and is not kept. See docs/events.md.",
   })
-    .argument("<event>", "the event's name")
+    .argument("<event>", "the event's name", (name) => stagedEvent(name, currentStage()))
     .argument("[fields...]", "key=text, key:=json, JSON, or - for stdin")
     .option("--after <duration>", "deliver it after this time, at most 366d", durationWithin(0, DELAY_MS_MAX))
     .option("--json", "print { id, event, handlers } on a line")
@@ -60,7 +62,7 @@ export function command(): AnyCommand {
       }
       if (handlersMax !== 0 || json) return;
       const handled = readParties(await agent.eventParties()).flatMap(({ handles }) => Object.values(handles));
-      const names = [...new Set(handled.map(({ on }) => on))];
+      const names = [...new Set(handled.map(({ on }) => on))].filter(isListed);
       say(
         names.includes(name)
           ? `no handler of ${name} wants this key, so nothing is kept`

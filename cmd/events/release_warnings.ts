@@ -5,11 +5,12 @@ import { eventsFolder } from "../../lib/host/home/mod.ts";
 import { packageManifest } from "../../lib/project/package/mod.ts";
 import { keyRuleOf, NO_EVENTS } from "../../lib/schema/mod.ts";
 import { incompatibilitiesOfReleases, type Party, readParties, withoutEvents } from "../../lib/service/mod.ts";
+import { remoteSession } from "../remote/current_session.ts";
 
 /** The events of the cluster's releases; none if the agent has never met an event, or is too old for them. */
 export async function knownParties(agent: AgentClient): Promise<Party[]> {
   // The question would make the agent load its code for events.
-  if (!existsSync(eventsFolder())) return [];
+  if (!(await remoteSession()?.client.call("hasEvents", []) ?? existsSync(eventsFolder()))) return [];
   try {
     return readParties(await agent.eventParties());
   } catch (error) {

@@ -5,6 +5,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { askEvents } from "./agent_query.ts";
 import { timeText } from "./delayed.ts";
+import { stagedHandler } from "../options/service_name.ts";
 
 /** `cell events run` */
 export function runCommand(): AnyCommand {
@@ -13,7 +14,7 @@ export function runCommand(): AnyCommand {
       "Add a run of a scheduled method or program, and print its id. It starts when no other run is going on.",
     examples: [["cell events run shop.report", "a method"], ["cell events run cleanup", "a service with one schedule"]],
   })
-    .argument("<handler>", "SERVICE.METHOD, or SERVICE")
+    .argument("<handler>", "SERVICE.METHOD, or SERVICE", stagedHandler)
     .option("--json", "print { id }")
     .action(async (handler, _, run) => {
       const id = await askEvents(`running ${handler}`, (agent) => agent.runSchedule(handler));

@@ -1,12 +1,12 @@
 import { Argument } from "@commander-js/extra-typings";
 import { SECOND } from "../../lib/base/mod.ts";
 import type { TokenRecord } from "../../lib/gateway/mod.ts";
-import { NUCLEUS } from "../../lib/host/home/mod.ts";
+import { currentStage, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { durationWithin, formatDuration } from "../options/duration.ts";
-import { parseServiceName } from "../options/service_name.ts";
+import { isListed, parseObservedName, parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { stdinLines } from "../terminal/stdin_lines.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
@@ -61,12 +61,16 @@ export function tokenCommand(): AnyCommand {
         );
       }
       if (action === "create" || action === "add") return await store(action, terms, json);
-      const [stray] = Object.keys(terms);
+      const [stray] = Object.keys(terms).filter((name) => name !== "stage");
       if (stray !== undefined) throw new UsageError(`--${stray} belongs to cell gateway token create`);
       const { listTokens, revokeToken } = await import("../../lib/gateway/mod.ts");
-      if (action === "ls") return await list(listTokens(), json);
+      if (action === "ls") return await list(listTokens().filter(isTokenListed), json);
       say(`token ${revokeToken(id!)} is revoked`);
     });
+}
+
+function isTokenListed({ services }: TokenRecord): boolean {
+  return currentStage() === undefined || services.some(isListed);
 }
 
 async function store(
@@ -77,10 +81,14 @@ async function store(
   if (service.length === 0 && !observe) {
     throw new UsageError("say what the token may do: --service NAME to call, --observe for the dashboard and metrics");
   }
+  if (currentStage() !== undefined && (service.length === 0 || service.includes("*"))) {
+    throw new UsageError("a token for all services would reach production: name those of the stage with --service");
+  }
+  const services = service.map((one) => one === "*" ? one : parseObservedName(one));
   const { newToken, storeToken } = await import("../../lib/gateway/mod.ts");
   const expiresAtMs = ttl === undefined ? null : Date.now() + ttl;
   const token = action === "create" ? newToken() : await tokenOfStdin();
-  const record = storeToken(token, { services: service, observes: observe === true, rate, expiresAtMs, name });
+  const record = storeToken(token, { services, observes: observe === true, rate, expiresAtMs, name });
   if (json) return await printJson({ token, ...shown(record) });
   if (action === "add") return say(`token ${record.id} works on this node, too`);
   await printLines([token]);

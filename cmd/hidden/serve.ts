@@ -2,13 +2,15 @@ import { inheritClaim } from "../../lib/host/home/mod.ts";
 import { serveFile } from "../run/serve_file.ts";
 
 /**
- * `cell __serve [--folder FOLDER] FILE NAME LOCK_FD PARENT_FD ARG...`: what `cell run --watch` starts after every change. The parent holds
- * the name; its lock is open here as LOCK_FD, and PARENT_FD is a pipe that ends with the parent. FOLDER has the
- * `cell.toml`, if a folder was named.
+ * `cell __serve [--inspect] [--folder FOLDER] FILE NAME LOCK_FD PARENT_FD ARG...`: what `cell run --watch` starts after every
+ * change. The parent holds the name; its lock is open here as LOCK_FD, and PARENT_FD is a pipe that ends with the parent.
+ * FOLDER has the `cell.toml`, if a folder was named.
  */
-export async function main(words: string[]): Promise<void> {
+export async function main(given: string[]): Promise<void> {
+  const inspect = given[0] === "--inspect";
+  const words = given.slice(inspect ? 1 : 0);
   const folder = words[0] === "--folder" ? words[1] : undefined;
   const [file = "", name = "", lockFd = "", parentFd = "", ...args] = words.slice(folder === undefined ? 0 : 2);
   const parent = { claim: inheritClaim(name, Number(lockFd)), fd: Number(parentFd) };
-  await serveFile(file, { name, parent, args, folder });
+  await serveFile(file, { name, parent, args, folder, inspect });
 }

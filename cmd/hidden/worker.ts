@@ -1,8 +1,22 @@
 import { runWorker } from "../../lib/agent/worker/mod.ts";
+import type { Package } from "../../lib/project/package/mod.ts";
+import { DEV_VARIABLE } from "../../lib/service/agent_api/mod.ts";
 import type { Program } from "../cli/command.ts";
 
-/** `cell __worker SERVICE NUMBER RELEASE PACKAGE`: one instance of a deployed service, as the agent starts it. */
+/**
+ * `cell __worker SERVICE NUMBER RELEASE PACKAGE`: one instance of a deployed service, as the agent starts it. With `--task` it is
+ * the runner of one command, and with `--script` a file that such a runner has started.
+ */
 export async function main(args: string[], { roles }: Program): Promise<void> {
   const [sdk, { url }] = await Promise.all([import("../../sdk/mod.ts"), import("../run/service_thread_preload.ts")]);
-  await runWorker({ args, sdk, threadPreload: url, roles });
+  const runtime = { sdk, threadPreload: url };
+  const dev = process.env[DEV_VARIABLE];
+  const prepare = !dev?.startsWith("{")
+    ? undefined
+    : async (opened: Package) => (await import("../dev/dev_worker.ts")).prepareDevWorker(opened, JSON.parse(dev));
+  if (args[0] !== "--task" && args[0] !== "--script") return await runWorker({ ...runtime, args, roles, prepare });
+  const { runScript, runTask } = await import("../../lib/agent/tasks/mod.ts");
+  if (args[0] === "--script") return await runScript(args.slice(1), runtime);
+  const { selfCommand } = await import("../cli/self_exec_argv.ts");
+  process.exit(await runTask(runtime, selfCommand("__worker", "--script")));
 }

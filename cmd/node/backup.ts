@@ -4,6 +4,8 @@ import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { formatMemory } from "../observe/process_table.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
+import { remoteSession } from "../remote/current_session.ts";
+import { fetchBackup } from "../remote/backup_transfer.ts";
 
 /** `cell backup` */
 export function command(): AnyCommand {
@@ -25,7 +27,8 @@ export function command(): AnyCommand {
     .option("--no-data", "without the folders of services, and without events")
     .option("--json", "print { file, bytes, services, warnings }")
     .action(async (file, { json, ...options }) => {
-      const written = await writeBackup(file, options);
+      const remote = remoteSession()?.client;
+      const written = await (remote ? fetchBackup(remote, file, options) : writeBackup(file, options));
       for (const warning of written.warnings) say(`warn: ${warning}`);
       if (json) return await printJson(written);
       say(`${written.file}: ${counted(written.services.length, "service")}, ${formatSize(written.bytes)}`);

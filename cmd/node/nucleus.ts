@@ -3,12 +3,15 @@ import { totalmem } from "node:os";
 import { setProcessTitle } from "../../lib/service/agent_client/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import { LogFile } from "../../lib/host/logs/mod.ts";
+import { TreeWatcher } from "../../lib/host/sys/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { selfCommand } from "../cli/self_exec_argv.ts";
 import { say } from "../terminal/stderr.ts";
 
 /** What `cell up` adds. */
 export const DETACHED = "--detached";
+/** The additions that `cell dev` makes to the agent. */
+export const WITH_PARENT = "--with-parent";
 /**
  * `cell worker` sets it to "off" and goes on as `cell nucleus`: other programs, earlier versions too, know an agent by that
  * command, and the environment stays when the binary is executed anew.
@@ -30,7 +33,8 @@ export function command({ version, roles }: Program): AnyCommand {
       "agent takes them over.",
   })
     .addOption(new Option(DETACHED, "write into the log only").hideHelp())
-    .action(({ detached }) => runAgent(selfCommand(...process.argv.slice(2)), { version, roles }, detached === true));
+    .addOption(new Option(WITH_PARENT, "end with standard input, and leave no process").hideHelp())
+    .action((options) => runAgent(selfCommand(...process.argv.slice(2)), { version, roles }, options));
 }
 
 /** `cell worker` */
@@ -45,16 +49,24 @@ export function workerCommand(program: Program): AnyCommand {
   })
     .action(() => {
       process.env[ROLES_VARIABLE] = "off";
-      return runAgent(selfCommand(NUCLEUS), program, false);
+      return runAgent(selfCommand(NUCLEUS), program, {});
     });
 }
 
 /** `command` is what the process is executed as when the binary was replaced. */
-async function runAgent(command: string[], { version, roles }: Program, detached: boolean): Promise<void> {
+async function runAgent(
+  command: string[],
+  { version, roles }: Program,
+  { detached = false, withParent = false }: { detached?: boolean; withParent?: boolean },
+): Promise<void> {
   setProcessTitle(command);
   const { runNodeAgent } = await import("../../lib/agent/mod.ts");
   // In the background, standard output and error are this file, too.
   const file = new LogFile(NUCLEUS, { takesOutput: detached });
+  if (withParent) {
+    new TreeWatcher().addTree();
+    void Bun.stdin.bytes().then(() => process.kill(process.pid, "SIGTERM"));
+  }
   await runNodeAgent({
     version,
     roles: process.env[ROLES_VARIABLE] === "off" ? undefined : roles,

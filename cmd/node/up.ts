@@ -22,7 +22,7 @@ export function command(): AnyCommand {
       ["cell up --json", "{ node, pid, version, services, ... }"],
       ["cell logs nucleus -f", "what the agent does"],
     ],
-    notes: "Nobody starts it again after a reboot: docs/operations.md has a systemd unit.",
+    notes: "Nobody starts it again after a reboot: `cell setup` installs a systemd unit.",
   })
     .option("--region <region>", REGION)
     .option("--zone <zone>", ZONE)

@@ -2,6 +2,7 @@ import type { FleetNode, FleetStatus, KeptService } from "../../lib/service/agen
 import type { Style } from "../terminal/color.ts";
 import { nameCell, nameList } from "../terminal/name_list.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
+import { type ServiceWithSpecies, speciesLines } from "./species_status.ts";
 
 const SERVICE_COLUMNS: readonly Column[] = ["SERVICE", "KEEP", "UP", "RELEASE", "NODES", "NOTE"]
   .map((title) => ({ title, align: "left" }));
@@ -9,12 +10,13 @@ const SERVICE_COLUMNS: readonly Column[] = ["SERVICE", "KEEP", "UP", "RELEASE", 
 const NODE_COLUMNS: readonly Column[] = ["NODE", "CAPACITY", "REPLICAS", "LABELS", "NOTE"]
   .map((title) => ({ title, align: "left" }));
 
-/** The lines of `cell status --all`: kept services, nodes, and dropped records if there are any. */
-export function fleetLines(fleet: FleetStatus, style: Style): string[] {
+/** The lines of `cell status --all`: kept services, their species, nodes, and dropped records if there are any. */
+export function fleetLines(fleet: FleetStatus & { services: ServiceWithSpecies[] }, style: Style): string[] {
   const { services, nodes } = fleet;
   const refused = refusedText(fleet);
   const parts = [
     services.length === 0 ? [] : titledTable(SERVICE_COLUMNS, services.map((kept) => serviceRow(kept, style)), style),
+    speciesLines(services, Date.now(), style),
     titledTable(NODE_COLUMNS, nodes.map((node) => nodeRow(node, services, style)), style),
     refused === undefined ? [] : [refused],
   ];

@@ -1,6 +1,7 @@
 import { abridged, CellError, didYouMean, jsonText } from "../../lib/base/mod.ts";
 import { INSTANCE_NUMBER_MAX, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
+  ALL_SERVICES,
   assertInstanceLogged,
   followLogs,
   LINES_MAX,
@@ -12,11 +13,16 @@ import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { durationWithin } from "../options/duration.ts";
-import { parseServiceName } from "../options/service_name.ts";
+import { parseObservedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { StreamOutput } from "../terminal/stdout.ts";
 import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
 import { UsageError } from "../cli/usage_error.ts";
+import type { LogQuery } from "../../lib/service/agent_api/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import type { NodeLine } from "./merged_logs/line_order.ts";
+import { type LogNodes, namedNode, nodesFor } from "./merged_logs/log_nodes.ts";
+import { mergedLines } from "./merged_logs/merged_lines.ts";
 
 const LINES_DEFAULT = 100;
 /** More commands than this do not help. */
@@ -28,21 +34,25 @@ export function command(): AnyCommand {
     description: "Show what instances of a service print, and what the agent notes about them.",
     examples: [
       ["cell logs hello", "the last lines of all instances"],
-      ["cell logs hello --since 5m --instance 2", "of hello@2"],
+      ["cell logs --all -f", "every service on every node"],
       ["cell logs pi-kitchen/hello -f -n 10", "10 lines of another node, then more"],
     ],
-    notes: "What `cell run` starts prints into its own terminal. A terminal is shown control\n" +
-      "characters instead of being steered by them; a pipe gets them as they are.",
+    notes: "What `cell run` starts prints into its own terminal.",
   })
-    .argument("<service>", "a deployed service, or nucleus; NODE/SERVICE", parsePlacedName)
+    .argument("[service]", "a deployed service, or nucleus; NODE/SERVICE", parsePlacedName)
+    .option("--all", "of all nodes; without a name, of all services")
     .option("-f, --follow", "go on with what is printed from now on")
     .option("-n, --lines <count>", `how many (default: ${LINES_DEFAULT}, all with --since)`, parseLines)
     .option("--since <duration>", "only what is not older, such as 5m", durationWithin(0, Infinity))
     .option("--instance <number>", "only one instance", parseNumber)
     .option("--access", "the requests at the public listeners of all nodes")
     .option("--on <node>", "of another node of the cluster, as NODE/SERVICE")
-    .option("--json", "print { instance, time, stream, text } per line")
-    .action(async ({ node: named, service }, { follow, lines, since, instance, access, on, json }) => {
+    .option("--json", "print { instance, time, stream, text, node } lines")
+    .action(async (placed, { all, follow, lines, since, instance, access, on, json }) => {
+      if (placed === undefined && (!all || access || instance !== undefined)) {
+        throw new UsageError(all ? "--access and --instance need a service's name" : "name a service, or give --all");
+      }
+      const { node: named, service } = placed ?? { service: ALL_SERVICES };
       if (named !== undefined && on !== undefined) throw new UsageError(`--on ${on}: ${named}/ names a node already`);
       const node = named ?? on;
       const wanted = {
@@ -50,20 +60,26 @@ export function command(): AnyCommand {
         ...(since === undefined ? {} : { sinceMs: Date.now() - since }),
         ...(instance === undefined ? {} : { instance }),
       };
+      const { sinceMs, ...rest } = wanted;
+      const query = {
+        service,
+        ...rest,
+        follow: follow === true,
+        ...sinceMs !== undefined && { since: new Date(sinceMs) },
+      };
       if (access) {
         if (instance !== undefined) throw new UsageError("--instance: an access log belongs to the whole service");
         const { printAccessLog } = await import("./access_log.ts");
-        const from = wanted.sinceMs === undefined ? {} : { since: new Date(wanted.sinceMs) };
-        return await printAccessLog(
-          { service, last: wanted.last, follow: follow === true, ...from },
-          node,
-          json === true,
-        );
+        return await printAccessLog(query, node, json === true);
       }
+      const found = node === undefined ? await nodesFor(all ? ALL_SERVICES : service) : await namedNode(node);
+      if (found.isCluster || service === ALL_SERVICES) return await printMerged(query, found, { all, json });
       const style = stdoutStyle();
-      const format = json ? jsonLine : (line: LogLine): string => textLine(line, style);
-      if (node !== undefined) return await printRemote(node, service, { ...wanted, follow: follow === true }, format);
+      const format = (line: LogLine): string =>
+        json ? jsonLine({ ...line, node: found.nodes[0]!.name }) : textLine(line, style);
+      if (node !== undefined) return await printRemote(node, query, format);
       if (!loggedServices().includes(service)) return await nothingLogged(service);
+      if (found.note !== undefined) say(`note: ${found.note}`);
       if (instance !== undefined && !follow) assertInstanceLogged(service, instance);
       const output = new StreamOutput();
       if (!follow) await output.writeData(readLogs(service, wanted).map(format).join(""));
@@ -83,8 +99,38 @@ export function textLine({ instance, time, stream, text }: LogLine, style: Style
   return `${prefix} ${stream === "system" ? style.yellow(`-- ${text}`) : text}\n`;
 }
 
-function jsonLine(line: LogLine): string {
+function jsonLine(line: NodeLine): string {
   return `${jsonText(line)}\n`;
+}
+
+/** Prints the lines of several nodes or services. This node's lines name it only with `--all` in a cluster. */
+async function printMerged(
+  query: LogQuery,
+  { nodes, isCluster, note }: LogNodes,
+  { all, json }: Record<"all" | "json", true | undefined>,
+): Promise<void> {
+  if (note !== undefined) say(`note: ${note}`);
+  const style = stdoutStyle();
+  const own = nodes.find(({ isSelf }) => isSelf && !all);
+  const unnamed = (nodes.length === 1 ? nodes[0] : own)?.name;
+  const format = json
+    ? jsonLine
+    : (line: NodeLine): string =>
+      textLine(line.node === unnamed ? line : { ...line, instance: `${line.node}/${line.instance}` }, style);
+  const laterNodes = async () => isCluster ? (await nodesFor(ALL_SERVICES)).nodes : [];
+  const output = new StreamOutput();
+  for await (const lines of mergedLines(query, nodes, laterNodes, query.follow ? outputAbortSignal() : undefined)) {
+    if (lines.length === 0 && query.last > 0 && query.since === undefined && query.service !== ALL_SERVICES) {
+      const name = query.instance === undefined ? query.service : `${query.service}@${query.instance}`;
+      const text = `no node that answers has a log of ${name}`;
+      const isKnown = query.instance === undefined && (!all || loggedServices().includes(query.service));
+      if (!query.follow) await (await import("../cluster/service_elsewhere_hints.ts")).assertNotAway(query.service);
+      if (!query.follow && !isKnown) throw new CellError("NOT_FOUND", text);
+      say(`note: ${text} yet`);
+    }
+    await output.writeData(lines.map(format).join(""));
+  }
+  await output.end();
 }
 
 /** Why there is nothing to show; throws NOT_FOUND, which says on which nodes there is, when there is no such service. */
@@ -106,21 +152,9 @@ async function nothingLogged(service: string): Promise<void> {
 }
 
 /** Lines of another node's logs, as its agent gives them. */
-async function printRemote(
-  node: string,
-  service: string,
-  { last, sinceMs, instance, follow }: { last: number; sinceMs?: number; instance?: number; follow: boolean },
-  format: (line: LogLine) => string,
-): Promise<void> {
-  const { connectToAgent } = await import("../../lib/service/agent_client/mod.ts");
+async function printRemote(node: string, query: LogQuery, format: (line: LogLine) => string): Promise<void> {
   await using agent = await connectToAgent({ node });
-  const lines = agent.logs({
-    service,
-    last,
-    follow,
-    ...(sinceMs === undefined ? {} : { since: new Date(sinceMs) }),
-    ...(instance === undefined ? {} : { instance }),
-  });
+  const lines = agent.logs(query);
   const output = new StreamOutput();
   const aborted = outputAbortSignal();
   aborted.addEventListener("abort", () => void lines.return());
@@ -131,9 +165,9 @@ async function printRemote(
 /** `NODE/SERVICE`, or the service alone for this node. Throws UsageError. */
 function parsePlacedName(text: string): { node: string | undefined; service: string } {
   const slash = text.lastIndexOf("/");
-  if (slash === -1) return { node: undefined, service: parseServiceName(text) };
+  if (slash === -1) return { node: undefined, service: parseObservedName(text) };
   if (slash === 0) throw new UsageError(`expected NODE/SERVICE, found "${text}"`);
-  return { node: text.slice(0, slash), service: parseServiceName(text.slice(slash + 1)) };
+  return { node: text.slice(0, slash), service: parseObservedName(text.slice(slash + 1)) };
 }
 
 function parseLines(text: string): number {

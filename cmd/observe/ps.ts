@@ -14,7 +14,7 @@ import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { clusterTable, processTable } from "./process_table.ts";
 import { gapNotes, withSandboxes } from "./sandbox_columns.ts";
-import { parseServiceName } from "../options/service_name.ts";
+import { isListed, parseObservedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
@@ -35,8 +35,8 @@ export function command(): AnyCommand {
       "MEMORY: private memory. ERRORS: failed calls and 5xx so far, if any. CALLS/S and\n" +
       "CPU: of the last heartbeat interval; with `cell run`, of half a second.",
   })
-    .argument("[service]", "only this service", parseServiceName)
-    .option("-a, --all", "of every node; exit code 1 if one does not answer or has failed")
+    .argument("[service]", "only this service", parseObservedName)
+    .option("-a, --all", "of every node; exit code 1 if one is silent or has failed")
     .option("--on <node>", "of another node of the cluster: its name or id")
     .option("--near <node>", "as --all, the nearest to this node first")
     .option("-w, --wide", "add the sandbox and the limits that each instance got")
@@ -63,7 +63,7 @@ export function command(): AnyCommand {
 
 function wanted<T extends ServiceProcess>(processes: readonly T[], service: string | undefined): T[] {
   return processes.filter((process) =>
-    service === undefined ? process.service !== NUCLEUS : process.service === service
+    service === undefined ? process.service !== NUCLEUS && isListed(process.service) : process.service === service
   );
 }
 
@@ -78,7 +78,7 @@ async function listCluster(
   const { processes, services, answers, failed } = await clusterProcesses(nearNode, isWide);
   const shown = await withMeasuredRates(wanted(processes, service));
   const idle = services.filter(({ node, name }) =>
-    (service === undefined || name === service) &&
+    (service === undefined ? isListed(name) : name === service) &&
     !shown.some((process) => process.node === node && process.service === name)
   );
   const isComplete = sayUnanswered(answers);
@@ -164,7 +164,7 @@ function notes(
   service: string | undefined,
 ): string[] {
   const withoutInstances = (node?.services ?? [])
-    .filter(({ name }) => service === undefined || name === service)
+    .filter(({ name }) => service === undefined ? isListed(name) : name === service)
     .filter(({ name }) => !shown.some((process) => process.service === name))
     .map(({ name, state }) => `${name} (${state}${idleAdvice(state)})`);
   const silence = refusal === undefined ? "the nucleus does not answer" : `the nucleus refuses (${refusal})`;

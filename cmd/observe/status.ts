@@ -4,6 +4,7 @@ import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { formatDuration } from "../options/duration.ts";
 import { askFleet, keptNames } from "../deploy/kept/fleet_queries.ts";
+import { withSpecies } from "./species_status.ts";
 import { fleetLines } from "./fleet_status_lines.ts";
 import { nameList } from "../terminal/name_list.ts";
 import { networkNotes } from "../node/network_status_notes.ts";
@@ -12,6 +13,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
+import { isListed } from "../options/service_name.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "SERVICE", align: "left" },
@@ -40,28 +42,33 @@ export function command(): AnyCommand {
       "is being started and becomes active when it has proved healthy.\n" +
       "Exit code 3 when no agent runs. For the instances: `cell ps`.",
   })
-    .option("-a, --all", "the kept services and the nodes of the whole cluster")
+    .option("-a, --all", "the cluster's kept services, their species, and its nodes")
     .option("--on <node>", "the agent of another node of the cluster: its name or id")
     .option("--json", "print one object")
     .action(async ({ all, on, json }) => {
       await using agent = await connectToAgent({ node: on });
       if (all) return await showFleet(agent, json);
-      const status = await agent.status();
+      const status = ofStage(await agent.status());
       if (json) return await printJson(status);
       const style = stdoutStyle();
       await printLines(statusLines(status, stdoutWidth(), style));
       if (status.services.length > 0) return;
-      const kept = await keptNames(agent);
+      const kept = (await keptNames(agent)).filter(isListed);
       if (kept.length > 0) say(`nothing is deployed here; the cluster keeps ${nameList(kept)}: cell status --all`);
       else say("nothing is deployed; `cell deploy FILE` deploys a service");
     });
 }
 
 async function showFleet(agent: AgentClient, json: true | undefined): Promise<void> {
-  const fleet = await askFleet(agent);
+  const listed = ofStage(await askFleet(agent));
+  const fleet = { ...listed, services: await withSpecies(agent, listed.services) };
   if (json) return await printJson(fleet);
   await printLines(fleetLines(fleet, stdoutStyle()));
   if (fleet.services.length === 0) say("no service is kept; `cell deploy FILE --keep 2` keeps one");
+}
+
+function ofStage<Status extends { services: { name: string }[] }>(status: Status): Status {
+  return { ...status, services: status.services.filter(({ name }) => isListed(name)) };
 }
 
 /** What `cell status` prints. */

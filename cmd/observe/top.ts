@@ -11,7 +11,7 @@ import {
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { EventQueue } from "../terminal/event_queue.ts";
-import { parseServiceName } from "../options/service_name.ts";
+import { isListed, parseObservedName } from "../options/service_name.ts";
 import { printLines } from "../terminal/stdout.ts";
 import { hasCursor, isTerminal, STDOUT, stdoutWidth } from "../terminal/tty.ts";
 import { openScreen, SIGNAL_EXIT_CODES, type TerminalEvent } from "../terminal/terminal_events.ts";
@@ -37,7 +37,7 @@ export function command(): AnyCommand {
       "with TERM=dumb is not. Rates and latencies are those of the last five seconds,\n" +
       "as on the dashboard of `cell gateway`; --once shows the figures of `cell ps`.",
   })
-    .argument("[service]", "only this service", parseServiceName)
+    .argument("[service]", "only this service", parseObservedName)
     .option("--once", "print one frame and end")
     .action(async (service, { once }) => {
       if (once) {
@@ -55,7 +55,9 @@ export function command(): AnyCommand {
 
 async function snapshotOf(service: string | undefined): Promise<Snapshot> {
   const snapshot = await takeSnapshot();
-  const isShown = (name: string): boolean => (service === undefined ? name !== NUCLEUS : name === service);
+  const isShown = (
+    name: string,
+  ): boolean => (service === undefined ? name !== NUCLEUS && isListed(name) : name === service);
   return { ...snapshot, processes: snapshot.processes.filter((process) => isShown(process.service)) };
 }
 

@@ -5,13 +5,13 @@ import { readBoundedFile } from "../terminal/read_bounded.ts";
 /** The variables of a service have 128 KiB and its secrets 256 KiB. A file also has comments, and may be in UTF-16. */
 export const ENV_FILE_BYTES_MAX = 1 * MIB;
 
-/** The text of the file that `--env-file` names. Throws UsageError. */
-export function readEnvironmentFile(path: string): string {
+/** The text of the file that `--env-file` names, or of a `.env`. Throws a UsageError that begins with `prefix`. */
+export function readEnvironmentFile(path: string, prefix = "--env-file: "): string {
   const tooLong = `${path}: the file is too long: expected at most ${ENV_FILE_BYTES_MAX / MIB} MiB`;
   try {
     return decodeText(readBoundedFile(path, ENV_FILE_BYTES_MAX, tooLong), path);
   } catch (error) {
-    if (error instanceof CellError) throw new UsageError(`--env-file: ${error.message}`);
-    throw new UsageError(`--env-file: reading ${path}: ${(error as Error).message}`);
+    if (error instanceof CellError) throw new UsageError(`${prefix}${error.message}`);
+    throw new UsageError(`${prefix}reading ${path}: ${(error as Error).message}`);
   }
 }

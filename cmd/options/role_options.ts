@@ -4,13 +4,14 @@ import type { RoleEntry, RoleOption } from "../../lib/service/role/mod.ts";
 import type { AnyCommand } from "../cli/command.ts";
 import type { ReleaseOptions } from "../deploy/deploy_options.ts";
 import { UsageError } from "../cli/usage_error.ts";
+import { remoteSession } from "../remote/current_session.ts";
 
 /** Adds the options of a role to a command. `cell deploy` takes those of all roles, and leaves them to the roles' help. */
 export function addRoleOptions(command: AnyCommand, { options = [] }: RoleEntry, shown?: "hidden"): void {
   const isHidden = shown === "hidden";
   for (const one of options) {
     const option = new Option(one.flags, one.description).hideHelp(isHidden);
-    const parse = one.flags.endsWith("<file>") ? (path: string) => resolve(path) : joined;
+    const parse = one.flags.endsWith("<file>") ? (path: string) => pathOnNode(path, one) : joined;
     // Two roles may have the same flag.
     if (!command.options.some(({ flags }) => flags === one.flags)) {
       command.addOption(option.required ? option.argParser(parse) : option);
@@ -48,6 +49,12 @@ export function withRoleVariables(given: ReleaseOptions, source: string, roles: 
   }
   const env = Object.entries(own ? roleVariables(own, given) : {}).map(([name, value]) => `${name}=${value}`);
   return env.length === 0 ? given : { ...given, env: [...given.env ?? [], ...env] };
+}
+
+/** A role opens the file on its own node, where a path of this machine means nothing under `--remote`. */
+function pathOnNode(path: string, { variable }: RoleOption): string {
+  if (remoteSession() === undefined) return resolve(path);
+  throw new UsageError(`the role cannot read a file of this machine. Name one of its node: --env ${variable}=PATH`);
 }
 
 function joined(value: string, before: string | undefined): string {

@@ -1,5 +1,5 @@
-import { CellError } from "../../lib/base/mod.ts";
-import { assertServiceName, NUCLEUS, parseInstanceId } from "../../lib/host/home/mod.ts";
+import { CellError, serviceInStage, stagedName } from "../../lib/base/mod.ts";
+import { assertServiceName, currentStage, NUCLEUS, ownStage, parseInstanceId } from "../../lib/host/home/mod.ts";
 import { parseForeignName } from "../../lib/service/federation/mod.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
@@ -13,9 +13,29 @@ export function parseServiceName(name: string): string {
   }
 }
 
-/** Like `parseServiceName`, for what is done to deployed services and cannot be done to the agent. */
+/** The service that a command looks at: that of its stage, unless it is one of Cell's own. */
+export function parseObservedName(name: string): string {
+  return parseServiceName(serviceInStage(parseServiceName(name), ownStage()));
+}
+
+/** Whether a list shows a service or an event: all do without a stage, else those of the stage. */
+export function isListed(name: string): boolean {
+  return stagedName(name, currentStage()) === name;
+}
+
+/** SERVICE.METHOD or SERVICE, in the command's stage. */
+export function stagedHandler(handler: string): string {
+  return handler.replace(/^[^.]+/, (service) => stagedName(service, currentStage()));
+}
+
+/** `isListed` for a row with SERVICE.METHOD. */
+export function isHandlerListed({ handler }: { readonly handler: string }): boolean {
+  return stagedHandler(handler) === handler;
+}
+
+/** The deployed service that a command changes. It is never the agent, and in a stage never one of production. */
 export function parseDeployedName(name: string): string {
-  if (name !== NUCLEUS) return parseServiceName(name);
+  if (name !== NUCLEUS) return parseServiceName(stagedName(parseServiceName(name), currentStage()));
   throw new UsageError(
     `${NUCLEUS} is the agent, no deployed service: \`cell down\` ends it, \`cell restart ${NUCLEUS}\` executes it anew`,
   );
@@ -33,7 +53,7 @@ export function parseCalledName(name: string): string {
   if (mark === "/") {
     throw new UsageError(`"${name}": write the service's name alone. A call finds it on whichever node it runs`);
   }
-  return parseServiceName(name);
+  return parseObservedName(name);
 }
 
 /** What to write for one instance, as `cell ps` lists them; undefined when `name` is none. */

@@ -1,8 +1,8 @@
 import { counted, orElse } from "../../lib/base/mod.ts";
 import { expand, pinsFit, reportLines, verifyPins } from "../../lib/project/macros/mod.ts";
-import { checkFiles, type Problem } from "../../lib/project/mod.ts";
+import { checkFiles } from "../../lib/project/mod.ts";
 import { serviceSource, sourceEntry } from "../../lib/project/package/mod.ts";
-import { displayPath } from "../../lib/host/sys/mod.ts";
+import { isAppFolder } from "../../lib/project/app/mod.ts";
 import { stderrStyle, stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { EXIT } from "../cli/exit_code.ts";
@@ -10,6 +10,8 @@ import { dependenciesToCheck } from "../registry/install_dependencies.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { problemLines } from "./problem_lines.ts";
 import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 
 /** `cell check` */
@@ -19,6 +21,7 @@ export function command(): AnyCommand {
       'their calls fit the services they import from "cell:NAME" as these run now.',
     examples: [
       ["cell check hello.ts", "one file, and what it imports"],
+      ["cell check .", "an application, against its own sources"],
       ["cell check *.ts --offline", "against .cell/types as it is"],
       ["cell check shop.ts --json", "problems for a program"],
     ],
@@ -26,21 +29,27 @@ export function command(): AnyCommand {
       "the services are written to .cell/types, for editors and --offline.\n" +
       "Types with @expand that have changed are expanded anew, except with --offline.",
   })
-    .argument("<files...>", "TypeScript files")
+    .argument("<files...>", "TypeScript files, or the folder of an application")
     .option("--offline", "do not ask running services; use what .cell/types has")
     .option("--json", "print { files, services, problems, warnings }")
     .action(async (files, { offline, json }) => {
       warnUntrustedFiles(files);
       files.forEach(assertNoForeignFolder);
-      const report = await checkFiles(
-        files,
-        offline ? { offline, expand: verifyPins } : { dependenciesOf: dependenciesToCheck, expand: expandStale },
-      );
+      const app = files.find(isAppFolder);
+      if (app !== undefined && files.length > 1) throw new UsageError(`${app} is an application: check it alone`);
+      const options = offline
+        ? { offline, expand: verifyPins }
+        : { dependenciesOf: dependenciesToCheck, expand: expandStale };
+      const report = app === undefined
+        ? await checkFiles(files, options)
+        : await (await import("../deploy/app/mod.ts")).checkApp(app, options);
       if (json) await printJson(report);
       else {
         warn(report.warnings);
         await printLines(report.problems.flatMap((problem) => problemLines(problem, stdoutStyle())));
-        say(summary(report.problems.length, files, report.services.map(({ name }) => name), stderrStyle()));
+        say(
+          summary(report.problems.length, files, [...new Set(report.services.map(({ name }) => name))], stderrStyle()),
+        );
       }
       if (report.problems.length > 0) process.exitCode = EXIT.failed;
     });
@@ -56,17 +65,6 @@ async function expandStale(files: readonly string[]): Promise<string[]> {
   const report = await expand(files, { isImplied: true });
   for (const line of reportLines(report)) say(line);
   return report.warnings;
-}
-
-function problemLines(problem: Problem, style: Style): string[] {
-  const { file, line, column, code, message, hint, excerpt } = problem;
-  const place = file === undefined ? "" : `${displayPath(file)}:${line}:${column}: `;
-  return [
-    `${style.bold(place)}${message}${code === undefined ? "" : style.dim(` (${code})`)}`,
-    ...(hint === undefined ? [] : [style.cyan(`    ${hint}`)]),
-    ...(excerpt === undefined ? [] : excerpt.split("\n").map((text) => style.dim(`    ${text}`))),
-    "",
-  ];
 }
 
 function summary(problems: number, files: readonly string[], services: readonly string[], style: Style): string {

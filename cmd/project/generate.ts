@@ -1,6 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
 import { basename, extname } from "node:path";
-import { CellError, counted, didYouMean, jsonText } from "../../lib/base/mod.ts";
+import { CellError, counted, didYouMean, jsonText, plainName } from "../../lib/base/mod.ts";
 import {
   generateClient,
   type GeneratedClient,
@@ -19,6 +19,7 @@ import { printData } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
+import { currentStage } from "../../lib/host/home/mod.ts";
 
 const NAMES = LANGUAGES.map(({ name }) => name);
 
@@ -56,7 +57,7 @@ export function command(): AnyCommand {
       const { schema, path, warnings = [] } = await readReference(reference);
       if (path !== undefined) file?.assertIsNot(path);
       if (!force) file?.assertGenerated();
-      const named = { ...schema, name: options.name ?? schema.name };
+      const named = { ...schema, name: options.name ?? plainName(schema.name, currentStage()) };
       const client = generated(named, language, options.package ?? (language.hasPackages && file?.packageName));
       warn([...warnings, ...client.warnings, ...misnamed(client, language, output)]);
 

@@ -1,5 +1,5 @@
 import { relative } from "node:path";
-import { createService } from "../../lib/project/mod.ts";
+import { createApp, createService } from "../../lib/project/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
@@ -14,18 +14,34 @@ export function command(): AnyCommand {
     examples: [
       ["cell new hello", "hello/hello.ts and what it needs"],
       ["cell new billing --in .", "billing.ts in this folder"],
+      ["cell new shop --app", "an application, for cell dev"],
     ],
   })
-    .argument("<name>", "the service's name", parseServiceName)
-    .option("--in <folder>", "the folder (default: one with the service's name)")
+    .argument("<name>", "the name of the service or application", parseServiceName)
+    .option("--in <folder>", "the folder (default: one with that name)")
+    .option("--app", "a web page, a typed service with SQLite, and a test")
     .action(async (name, options) => {
       const here = process.cwd();
-      const { file, created, kept, advice } = await createService(name, options.in ?? name);
+      const folder = options.in ?? name;
+      const { file, created, kept, advice } = await (options.app ? createApp : createService)(name, folder);
       const shown = (path: string): string => relative(here, path) || path;
       for (const path of created) say(`created ${shown(path)}`);
       for (const path of kept) say(`kept    ${shown(path)}, which was there already`);
       if (advice !== undefined) warn([advice]);
       warnUntrustedFiles([file]);
-      say(`\nNext:\n  cell run ${shown(file)} --watch\n  cell call ${name} greet name=World`);
+      const steps = options.app
+        ? appSteps(relative(here, folder))
+        : [`cell run ${shown(file)} --watch`, `cell call ${name} greet name=World`];
+      say(["\nNext:", ...steps].join("\n  "));
     });
+}
+
+function appSteps(folder: string): string[] {
+  return [
+    ...folder === "" ? [] : [`cd ${Bun.$.escape(folder)}`],
+    "cell dev                           # runs it, and prints the page's URL",
+    "cell test",
+    "cell check .                       # the types, also between the services",
+    "cell deploy . --remote USER@HOST   # or here: cell up && cell deploy .",
+  ];
 }

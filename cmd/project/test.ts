@@ -1,6 +1,7 @@
 import { statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { answerWithin, SECOND, TIMER_MS_MAX } from "../../lib/base/mod.ts";
+import { isAppFolder } from "../../lib/project/app/mod.ts";
 import { configIn, macroFailuresOfTests } from "../../lib/project/package/mod.ts";
 import { testCommand } from "../../lib/project/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
@@ -28,45 +29,75 @@ export function command(): AnyCommand {
     notes: "A service without a mock is called where it runs on this machine.",
   })
     .argument("[paths...]", "files of tests, or folders with them")
-    .option("-f, --filter <pattern>", "only tests whose names match this expression")
+    .option(
+      "-f, --filter <pattern>",
+      "only tests whose names match this expression",
+    )
     .option("-w, --watch", "run again when a file changes")
-    .option("--timeout <duration>", "the longest that one test may take (default: 5s)", durationWithin(1, TIMER_MS_MAX))
+    .option(
+      "--timeout <duration>",
+      "the longest that one test may take (default: 5s)",
+      durationWithin(1, TIMER_MS_MAX),
+    )
     .option("--coverage", "say which lines the tests have run")
     .option("--update-snapshots", "write snapshots anew")
     .option("--junit <file>", "write a report for CI")
-    .action(async (paths, { filter, watch, timeout, coverage, updateSnapshots, junit }) => {
-      const places = paths.length === 0 ? ["."] : paths;
-      warnUntrustedFiles(places);
-      const { command, env, runtimeOptions } = await testCommand(paths, [
-        ...(filter === undefined ? [] : [`--test-name-pattern=${filter}`]),
-        ...(watch ? ["--watch"] : []),
-        ...(timeout === undefined ? [] : [`--timeout=${Math.ceil(timeout)}`]),
-        ...(coverage ? ["--coverage"] : []),
-        ...(updateSnapshots ? ["--update-snapshots"] : []),
-        ...(junit === undefined ? [] : ["--reporter=junit", `--reporter-outfile=${junit}`]),
-      ]);
-      const signals = new SignalRelay();
-      const runner = Bun.spawn(command, {
-        env: { ...environmentBeside(paths[0] ?? "."), ...process.env, ...env },
-        stdio: ["inherit", "inherit", "inherit"],
-      });
-      signals.onSignal = (signal) => runner.kill(signal);
-      const isSlow = await answerWithin(runner.exited.then(() => false), MACRO_CHECK_AFTER_MS, () => true);
-      // The runner drops the message of a macro that throws. If a test imports the calling file, it also never ends.
-      const failures = isSlow || runner.exitCode === EXIT.failed
-        ? await macroFailuresOfTests(places, runtimeOptions, selfCommand("__macros")).catch((error) =>
-          giveUp(runner, error)
-        )
-        : [];
-      for (const line of failures) say(line);
-      if (failures.length > 0 && runner.exitCode === null) say("The tests may hang because of that. Ctrl-C ends them.");
-      await runner.exited;
-      process.exitCode = runner.exitCode ?? signalExitCode(runner.signalCode!);
-    });
+    .action(
+      async (
+        paths,
+        { filter, watch, timeout, coverage, updateSnapshots, junit },
+      ) => {
+        const places = paths.length === 0 ? ["."] : paths;
+        warnUntrustedFiles(places);
+        const { command, env, runtimeOptions } = await testCommand(paths, [
+          ...(filter === undefined ? [] : [`--test-name-pattern=${filter}`]),
+          ...(watch ? ["--watch"] : []),
+          ...(timeout === undefined ? [] : [`--timeout=${Math.ceil(timeout)}`]),
+          ...(coverage ? ["--coverage"] : []),
+          ...(updateSnapshots ? ["--update-snapshots"] : []),
+          ...(junit === undefined ? [] : ["--reporter=junit", `--reporter-outfile=${junit}`]),
+        ]);
+        const signals = new SignalRelay();
+        const runner = Bun.spawn(command, {
+          env: {
+            ...environmentBeside(paths[0] ?? "."),
+            ...process.env,
+            ...env,
+          },
+          stdio: ["inherit", "inherit", "inherit"],
+        });
+        signals.onSignal = (signal) => runner.kill(signal);
+        const isSlow = await answerWithin(
+          runner.exited.then(() => false),
+          MACRO_CHECK_AFTER_MS,
+          () => true,
+        );
+        // The runner drops the message of a macro that throws. If a test imports the calling file, it also never ends.
+        const failures = isSlow || runner.exitCode === EXIT.failed
+          ? await macroFailuresOfTests(
+            places,
+            runtimeOptions,
+            selfCommand("__macros"),
+          ).catch((error) => giveUp(runner, error))
+          : [];
+        for (const line of failures) say(line);
+        if (failures.length > 0 && runner.exitCode === null) {
+          say(
+            "The tests may hang because of that. Ctrl-C ends them.",
+          );
+        }
+        await runner.exited;
+        process.exitCode = runner.exitCode ??
+          signalExitCode(runner.signalCode!);
+      },
+    );
 }
 
 /** Ends a runner that hangs in a macro, and throws `error`. A runner that has ended by itself keeps its result. */
-async function giveUp(runner: Bun.Subprocess, error: unknown): Promise<string[]> {
+async function giveUp(
+  runner: Bun.Subprocess,
+  error: unknown,
+): Promise<string[]> {
   if (runner.exitCode !== null || runner.signalCode !== null) return [];
   new ProcessTree(runner).signal("SIGKILL");
   await runner.exited;
@@ -76,5 +107,6 @@ async function giveUp(runner: Bun.Subprocess, error: unknown): Promise<string[]>
 /** `[cell.env]` of the working directory, and over it that of the folder of the tests. */
 function environmentBeside(path: string): Record<string, string> {
   const folder = statSync(path).isDirectory() ? resolve(path) : dirname(resolve(path));
-  return { ...configIn(process.cwd()).env, ...configIn(folder).env };
+  const variablesOf = (place: string) => isAppFolder(place) ? {} : configIn(place).env;
+  return { ...variablesOf(process.cwd()), ...variablesOf(folder) };
 }

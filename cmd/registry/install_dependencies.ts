@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { CellError, tolerating } from "../../lib/base/mod.ts";
-import { serviceNameOf } from "../../lib/host/home/mod.ts";
+import { ownStage, serviceNameOf } from "../../lib/host/home/mod.ts";
 import {
   configFile,
   configIn,
@@ -14,6 +14,7 @@ import {
 import type { DependencyOptions, DeployReleases, InstallOutcome } from "../../lib/registry/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
 import type { DeployPreview } from "../../lib/service/agent_api/mod.ts";
+import { assertKeepsProduction, assertShared } from "../deploy/stage/stage_dependencies.ts";
 import { onNode, onOption } from "../options/on_node_option.ts";
 import { say } from "../terminal/stderr.ts";
 import { UsageError } from "../cli/usage_error.ts";
@@ -23,6 +24,8 @@ type Options = Omit<DependencyOptions, "warn" | "deploy"> & {
   readonly json?: true | undefined;
   /** Only says what would be installed. */
   readonly dryRun?: true | undefined;
+  /** Writes `cell.lock` and the types, and leaves the installation to a later call. */
+  readonly isDeferred?: boolean | undefined;
   /** Gets the agent's previews. */
   readonly previews?: DeployPreview[];
 };
@@ -135,14 +138,18 @@ async function provideAndTell(source: Source, options: Options): Promise<Readonl
 async function provide({ config: { dependencies = {} }, ...source }: Source, options: Options) {
   const { authorTitle, provideDependencies } = await import("../../lib/registry/mod.ts");
   const { installer } = await import("../deploy/install_target.ts");
-  const { node: on, json, dryRun, previews } = options;
+  const { node: on, json, dryRun, isDeferred, previews } = options;
+  const stage = ownStage();
+  if (stage && options.install === "yes") assertShared(source.name, Object.keys(dependencies), stage);
   const install = installer({ on, json, ...dryRun && { dryRun } }, previews);
-  const deploy: DeployReleases = (agent, requests) => {
+  const deploy: DeployReleases = async (agent, requests) => {
+    if (stage) assertKeepsProduction(requests, await agent.origins(), stage.name);
+    if (isDeferred && !dryRun) return undefined;
     for (const { name, origin: { service, release, authority } } of dryRun ? requests : []) {
       const alias = name === service ? "" : ` as ${name}`;
       say(`the dependency ${service} ${release} of ${authorTitle(authority)} would be installed${alias}${onNode(on)}`);
     }
-    return install(agent, requests);
+    return await install(agent, requests);
   };
   return await provideDependencies({ ...source, dependencies }, { ...options, deploy, warn: (line) => warn([line]) });
 }

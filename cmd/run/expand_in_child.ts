@@ -12,7 +12,7 @@ import { warn } from "../terminal/warn.ts";
  */
 export async function expandInChild(file: string): Promise<boolean> {
   if (pinsFit([file])) return false;
-  const child = Bun.spawn(selfCommand("__expand", file), { stdio: ["pipe", "pipe", "inherit"] });
+  const child = Bun.spawn(selfCommand("__expand", file), { env: process.env, stdio: ["pipe", "pipe", "inherit"] });
   const [output, exitCode] = await Promise.all([child.stdout.text(), child.exited]);
   if (exitCode !== EXIT.ok) {
     throw new CellError("INTERNAL", `expanding ${file}: the process ended with ${child.signalCode ?? exitCode}`);

@@ -61,7 +61,8 @@ function dataFolderOf(service: string): string {
   return folder;
 }
 
-function wantedPort(text: string): number {
+/** Reads the value of `$PORT`. Throws UsageError. */
+export function wantedPort(text: string): number {
   if (/^\d+$/.test(text) && Number(text) <= PORT_MAX) return Number(text);
   throw new UsageError(`$PORT: expected a number up to ${PORT_MAX}, found ${JSON.stringify(text)}`);
 }

@@ -4,11 +4,14 @@ import { orElse } from "../../lib/base/mod.ts";
 import { serviceNameOf } from "../../lib/host/home/mod.ts";
 import { findTomlFile } from "../../lib/host/toml/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { HAS_DEBUGGER } from "../cli/debugger_variables.ts";
 import { reportError } from "../cli/report_error.ts";
 import { selfCommand } from "../cli/self_exec_argv.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
+import { warn } from "../terminal/warn.ts";
+import { warnOfFurtherServices } from "./further_services.ts";
 import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
 
 /** `cell run` */
@@ -18,7 +21,6 @@ export function command(): AnyCommand {
       "A file that exports none is run as a script, or as the server it starts.",
     examples: [
       ["cell run hello.ts", "serve hello.ts as hello"],
-      ["cell run hello.ts --watch", "start again on every change"],
       ["cell run web", "serve the folder web, and print its URL"],
       ["cell run report.ts -- --month 7", "run a script with arguments"],
     ],
@@ -31,11 +33,14 @@ export function command(): AnyCommand {
     .argument("[args...]", "arguments of a script, after --")
     .option("-n, --name <name>", "the service's name (default: the file's)", parseServiceName)
     .option("-w, --watch", "start again when the file, or one that it imports, changes")
-    .action(async (path, args, { name: givenName, watch }) => {
+    .option("--inspect", "let a debugger attach, and print its address")
+    .action(async (path, args, { name: givenName, watch, inspect }) => {
+      if (!process.argv.includes("--")) warnOfFurtherServices(path, args);
       if (!watch) {
         const { serveFile } = await import("./serve_file.ts");
-        return await serveFile(path, { args, ...(givenName === undefined ? {} : { name: givenName }) });
+        return await serveFile(path, { args, inspect, ...(givenName === undefined ? {} : { name: givenName }) });
       }
+      if (HAS_DEBUGGER) warn(["BUN_INSPECT reaches only the process that watches. For the service, give --inspect"]);
       const { file, name, folder } = await watchedFile(path, givenName);
       // Their types are needed before the file is read.
       if (existsSync(file) && existsSync(findTomlFile(dirname(file), "cell.toml"))) {
@@ -44,7 +49,11 @@ export function command(): AnyCommand {
       const { superviseFile } = await import("../../lib/service/watch/mod.ts");
       process.exitCode = await superviseFile(file, {
         name: name ?? serviceNameOf(file),
-        serveCommand: [...selfCommand("__serve"), ...folder === undefined ? [] : ["--folder", folder]],
+        serveCommand: [
+          ...selfCommand("__serve"),
+          ...inspect ? ["--inspect"] : [],
+          ...folder === undefined ? [] : ["--folder", folder],
+        ],
         schemaCommand: selfCommand("__schema"),
         expand: async (path) => (await import("./expand_in_child.ts")).expandInChild(path),
         args,

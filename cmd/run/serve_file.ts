@@ -1,7 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { orElse, SECOND } from "../../lib/base/mod.ts";
-import { type Claim, serviceNameOf } from "../../lib/host/home/mod.ts";
+import { type Claim, currentStage, serviceNameOf } from "../../lib/host/home/mod.ts";
 import type { ServiceConfig } from "../../lib/project/package/mod.ts";
 import {
   callHandlersAfter,
@@ -29,6 +29,8 @@ export interface ServeOptions {
   folder?: string | undefined;
   /** What a script finds in `process.argv` behind its own path. */
   args?: readonly string[];
+  /** Whether a debugger may attach. @default false */
+  inspect?: boolean | undefined;
 }
 
 /** What a process that was started by `cell run --watch` got from it. */
@@ -49,7 +51,7 @@ export async function serveFile(path: string, options: ServeOptions): Promise<vo
   }
   const { builtSource, serveFolder } = await import("./serve_folder.ts");
   const source = await builtSource(path, options.name);
-  if (source.kind !== "typescript") return await serveFolder(source, options.args ?? []);
+  if (source.kind !== "typescript") return await serveFolder(source, options);
   await serveEntry(source.file, source.folder, source.config, { ...options, name: source.name });
 }
 
@@ -58,11 +60,12 @@ async function serveEntry(
   file: string,
   folder: string,
   given: ServiceConfig | undefined,
-  { name, parent, args = [] }: ServeOptions,
+  { name, parent, args = [], inspect }: ServeOptions,
 ): Promise<void> {
   process.argv.splice(1, Infinity, resolve(file), ...args);
   const log = (line: string): void => say(line);
   warnUntrustedFiles([file]);
+  if (currentStage() !== undefined) (await import("../deploy/stage/source_stage.ts")).shareServicesOf(file);
   const config = await configBeside(resolve(file), given);
   const { allow, isPublic, routing, drainTimeoutMs, env = {}, dependencies } = config;
   if (dependencies !== undefined) {
@@ -73,6 +76,7 @@ async function serveEntry(
   const program: LocalProgram | undefined = config.hasProgram
     ? await (await import("./local_program.ts")).localProgram(name ?? serviceNameOf(file), config, folder)
     : undefined;
+  if (inspect) (await import("./open_inspector.ts")).openInspector();
   const outcome = await runFile(file, {
     ...(name === undefined ? {} : { name }),
     ...(parent === undefined ? {} : { claim: parent.claim }),

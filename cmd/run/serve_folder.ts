@@ -23,7 +23,11 @@ export async function builtSource(folder: string, name: string | undefined): Pro
 }
 
 /** Serves a foreign program or a site until it is told to stop; then the process ends. */
-export async function serveFolder({ name, config, folder }: ServiceSource, args: readonly string[]): Promise<void> {
+export async function serveFolder(
+  { name, config, folder }: ServiceSource,
+  { args = [], inspect }: { args?: readonly string[]; inspect?: boolean | undefined },
+): Promise<void> {
+  if (inspect) throw new UsageError(`--inspect needs a TypeScript entry, and ${name} has none`);
   if (args.length > 0) {
     throw new UsageError(`only a script takes arguments. Those of ${name} stand in [cell] command of its cell.toml`);
   }

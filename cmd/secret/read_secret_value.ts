@@ -13,11 +13,16 @@ const ENDING = new Set(["\r", "\n", "\x04"]);
 const CTRL_C = "\x03";
 const CTRL_U = "\x15";
 
-/** The value of a secret: asked for without echo at a terminal, else all of stdin. Throws UsageError for an empty one. */
-export async function readSecret(name: string): Promise<string> {
-  const value = process.stdin.isTTY
-    ? await askUnseen(`Value of ${name} (not shown): `)
+/** Asks for a text without echo at a terminal, and otherwise reads all of stdin. */
+export async function readUnseen(label: string): Promise<string> {
+  return process.stdin.isTTY
+    ? await askUnseen(`${label} (not shown): `)
     : valueIn(await readStdin(INPUT_BYTES_MAX, "the value is too long: expected at most 128 KiB"));
+}
+
+/** The value of a secret, by `readUnseen`. Throws UsageError for an empty one. */
+export async function readSecret(name: string): Promise<string> {
+  const value = await readUnseen(`Value of ${name}`);
   if (value !== "") return value;
   throw new UsageError(`the value of ${name} is empty. It is read from stdin: cell secret set SERVICE ${name} < FILE`);
 }
@@ -70,7 +75,8 @@ export function secretsIn(text: string, source: string): { name: string; value: 
   return secrets;
 }
 
-async function askUnseen(question: string): Promise<string> {
+/** Reads one line at the terminal without echo. Throws CANCELLED at Ctrl-C. */
+export async function askUnseen(question: string, cancelled = "no secret was set"): Promise<string> {
   process.stdin.setRawMode(true);
   process.stdin.setEncoding("utf8");
   prompt(question);
@@ -78,7 +84,7 @@ async function askUnseen(question: string): Promise<string> {
   try {
     for await (const keys of process.stdin.iterator({ destroyOnReturn: false }) as AsyncIterable<string>) {
       for (const [index, key] of [...keys].entries()) {
-        if (key === CTRL_C) throw new CellError("CANCELLED", "no secret was set");
+        if (key === CTRL_C) throw new CellError("CANCELLED", cancelled);
         if (ENDING.has(key)) return assertOneLine([...keys].slice(index + 1).join(""), typed.join(""));
         if (ERASING.has(key)) typed.pop();
         else if (key === CTRL_U) typed = [];

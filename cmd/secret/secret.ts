@@ -11,7 +11,7 @@ import { requireReleases, settleOnNode, type SettleOptions, tooOldFor } from "..
 import { ON_NODE } from "../options/on_node_option.ts";
 import { nameList } from "../terminal/name_list.ts";
 import { collect } from "../options/repeatable.ts";
-import { parseDeployedName } from "../options/service_name.ts";
+import { isListed, parseDeployedName } from "../options/service_name.ts";
 import { ensureAgent } from "../node/start_agent.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
@@ -56,7 +56,7 @@ function setCommand(): AnyCommand {
     .argument("[name]", "the name of its environment variable")
     .allowExcessArguments()
     .option("--env-file <file>", "set all NAME=VALUE lines in one release; - for stdin; repeatable", collect)
-    .option("--new", "also for a service that this node deploys within an hour")
+    .option("--new", "also for a service that this node deploys within a week")
     .option("--detach", DETACH)
     .option("--json", "print the outcome, as cell deploy does")
     .option("--on <node>", ON_NODE)
@@ -158,7 +158,7 @@ async function change(
   if (answer === null) {
     if (options.json) return await printJson({ service, release: null });
     const wait = `; a first cell deploy ${options.on === undefined ? "from this node" : `--on ${options.on}`} ` +
-      `within an hour takes ${secrets.length === 1 ? "it" : "them"} along`;
+      `within a week takes ${secrets.length === 1 ? "it" : "them"} along`;
     return say(`${service}: ${what}${value === null ? "" : wait}`);
   }
   const up = place === "node"
@@ -170,7 +170,7 @@ async function change(
 
 async function allServices(agent: AgentClient): Promise<string[]> {
   const [fleet, status] = await Promise.all([agent.fleet(), agent.status()]);
-  return [...new Set([...fleet.services, ...status.services].map(({ name }) => name))].sort();
+  return [...new Set([...fleet.services, ...status.services].map(({ name }) => name))].filter(isListed).sort();
 }
 
 function rowOf({ name, setAt, setBy, readers, exposedTo }: SecretStatus): string[] {

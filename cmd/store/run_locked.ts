@@ -4,6 +4,7 @@ import { EXIT } from "../cli/exit_code.ts";
 import { OutcomeError } from "../cli/negative_outcome_error.ts";
 import { ProcessTree } from "../cli/process_tree.ts";
 import { signalExitCode, type SignalRelay } from "../cli/signal_relay.ts";
+import { remoteSession } from "../remote/current_session.ts";
 
 /** A terminal sends these to every process in front of it: the command has got them already. */
 const FROM_TERMINAL: ReadonlySet<string> = new Set(["SIGINT", "SIGQUIT"]);
@@ -70,7 +71,12 @@ function start([program = "", ...args]: readonly string[], fence: number): Bun.S
   try {
     return Bun.spawn([program, ...args], {
       stdio: ["inherit", "inherit", "inherit"],
-      env: { ...process.env, CELL_FENCE: String(fence) },
+      env: {
+        ...process.env,
+        CELL_HOME: remoteSession()?.ownHome ?? process.env["CELL_HOME"],
+        CELL_REMOTE: remoteSession()?.hostVariable,
+        CELL_FENCE: String(fence),
+      },
     });
   } catch (error) {
     const isMissing = errorCode(error) === "ENOENT";

@@ -2,13 +2,31 @@ import { writeSync } from "node:fs";
 import { escapeControls, withStyles } from "./escape_controls.ts";
 
 const STDERR_FD = 2;
+/** The commands in hints that name no service. Typed without the stage, they would mean production. */
+const STAGELESS_HINT = /\bcell (?:deploy (?:FILE|FOLDER|\.)|rollback \.|kv ls|secret set SERVICE)(?![\w/]|.*--stage)/g;
+const CLEAR_LINE = "\r\x1b[K";
+const CLEAR_LINE_ABOVE = "\x1b[A\x1b[K";
+
+let footer: readonly string[] = [];
 
 /**
  * Writes a line for people; control characters in it are shown. The console would do, but on a terminal the runtime paints its errors red, all of them, and
  * `process.stderr` takes milliseconds to make. A reader that has gone, or does not keep up, misses the line.
  */
 export function say(line: string): void {
-  writeStderr(`${withStyles(escapeControls(line))}\n`);
+  writeStderr(
+    `${footer.length === 0 ? "" : footerEraser()}${withStyles(escapeControls(withStage(line)))}\n${footer.join("\n")}`,
+  );
+}
+
+/** Replaces the lines that a terminal shows below all that is said. They are written as they are, and must not wrap. */
+export function setFooter(lines: readonly string[]): void {
+  writeStderr(footerEraser() + lines.join("\n"));
+  footer = lines;
+}
+
+function footerEraser(): string {
+  return CLEAR_LINE + CLEAR_LINE_ABOVE.repeat(Math.max(footer.length - 1, 0));
 }
 
 /** Writes a question without a line end: the answer is typed behind it. */
@@ -23,4 +41,10 @@ export function writeStderr(text: string): void {
   } catch {
     // There is nobody left to tell.
   }
+}
+
+/** Many hints come from the agent, which does not know the command's stage. */
+function withStage(line: string): string {
+  const stage = process.env["CELL_STAGE"];
+  return stage ? line.replace(STAGELESS_HINT, (hint) => `${hint} --stage ${stage}`) : line;
 }

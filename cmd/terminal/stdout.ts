@@ -1,3 +1,4 @@
+import { fstatSync, writeSync } from "node:fs";
 import { jsonText } from "../../lib/base/mod.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { isTerminal, STDOUT } from "./tty.ts";
@@ -25,14 +26,30 @@ export async function printData(data: string | Uint8Array): Promise<void> {
  */
 async function writeAll(data: string | Uint8Array): Promise<void> {
   let rest = typeof data === "string" ? new TextEncoder().encode(data) : data;
+  // `Bun.write` reserves room in a file first, so under `>>` it would append behind a gap of zeros.
+  const isFile = fstatSync(STDOUT).isFile();
   while (rest.length > 0) {
     try {
-      rest = rest.subarray(await Bun.write(Bun.stdout, rest));
+      rest = rest.subarray(isFile ? writeSync(STDOUT, rest) : await Bun.write(Bun.stdout, rest));
     } catch (error) {
       endIfClosed(error);
       throw error;
     }
   }
+}
+
+/**
+ * A writer for the output of a program that the user has started. A terminal gets its control characters too, as from ssh. Signals
+ * are handled while a write waits for the reader.
+ */
+export function programOutput(name: "stdout" | "stderr"): (bytes: Uint8Array) => Promise<void> {
+  const stream = process[name].on("error", endIfClosed);
+  return async (bytes) => {
+    const error = await new Promise((resolve) => stream.write(bytes, resolve));
+    if (!error) return;
+    endIfClosed(error);
+    throw error;
+  };
 }
 
 /** Writes lines to stdout. */

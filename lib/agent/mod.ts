@@ -28,6 +28,7 @@
  *     doctor/         the checks of `cell doctor`
  *     process/        starts, signals and finds the workers' processes
  *     deployed/       the deployed services and their settings, in memory
+ *     tasks/          runs one command as a process of a service: `cell exec`, `before_release`
  *     autoscaler/     sets the number of instances by the load
  *     supervisor/     tells the core what happens, and performs its effects
  *     health/         the problems of disk, sandbox, store and gateway that `cell health` reports
@@ -35,6 +36,7 @@
  *     api/            the handlers of the agent's RPC methods
  *     data_adapter/   ties the copies of services' data to the leases
  *     fleet_adapter/  ties the fleet to the supervisor
+ *     upgrade/        replaces the binary, and puts the node back if that fails
  *     daemon/         the agent's own process, which puts the other parts together
  */
 

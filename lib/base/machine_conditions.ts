@@ -6,19 +6,31 @@ import { type Labels, unmetCondition } from "./node_labels.ts";
 
 const PROGRAMS = "_programs";
 const PLATFORM = "_platform";
+const BEFORE_RELEASE = "_before";
 const DATA = "_data";
 const CRON = "_cron";
+const STAGE = "_stage";
+const SPECIES = "_species";
 const LACKS = "_lacks/";
 /** Every node meets it. */
 const ONE_PER_NODE = "_replicas!=many";
 /** The names that fit into a condition and a label. */
 const PROGRAM_PATTERN = /^[\w./+@-]{1,100}$/;
 
+/** The condition of a package with `before_release`. */
+export const BEFORE_RELEASE_CONDITION: string = `${BEFORE_RELEASE}=1`;
+
 /** The condition of a package with `[cell.data]`. */
 export const COPIES_CONDITION: string = `${DATA}=1`;
 
 /** The condition of a package with a schedule. */
 export const CRON_CONDITION: string = `${CRON}=1`;
+
+/** The condition of a package of a stage. */
+export const STAGE_CONDITION: string = `${STAGE}=1`;
+
+/** The condition of a service with old species or a canary. */
+export const SPECIES_CONDITION: string = `${SPECIES}=1`;
 
 /** Why a service with `[cell.data]` cannot be deployed in another way. */
 export const COPIES_TEXT: string =
@@ -54,7 +66,10 @@ export function machineLabels(platform: string, lacking: readonly string[]): Lab
     [PROGRAMS]: "1",
     [PLATFORM]: platform,
     ...platform.startsWith("linux-") && { [DATA]: "1" },
+    [BEFORE_RELEASE]: "1",
     [CRON]: "1",
+    [STAGE]: "1",
+    [SPECIES]: "1",
     ...Object.fromEntries(lacking.map((name) => [LACKS + name, "1"])),
   };
 }
@@ -84,7 +99,10 @@ export function unmetText(conditions: readonly string[], labels: Labels): string
   const unmet = unmetCondition(conditions, labels);
   if (unmet === undefined) return undefined;
   if (unmet.startsWith(PROGRAMS)) return "runs a cell that is too old for programs, HTTP and TCP";
+  if (unmet === BEFORE_RELEASE_CONDITION) return "runs a cell that is too old for before_release";
   if (unmet === CRON_CONDITION) return "runs a cell that is too old for schedules";
+  if (unmet === STAGE_CONDITION) return "runs a cell that is too old for stages";
+  if (unmet === SPECIES_CONDITION) return "runs a cell that is too old for --parallel and --canary";
   if (unmet === COPIES_CONDITION) {
     const isLinux = labels[PLATFORM]?.startsWith("linux-") ?? true;
     return isLinux

@@ -37,6 +37,7 @@ export {
   withBuiltInLabels,
 } from "./node_labels.ts";
 export {
+  BEFORE_RELEASE_CONDITION,
   COPIES_CONDITION,
   COPIES_TEXT,
   CRON_CONDITION,
@@ -47,6 +48,8 @@ export {
   machineLabels,
   ONE_PER_NODE_TEXT,
   programsIn,
+  SPECIES_CONDITION,
+  STAGE_CONDITION,
   unmetText,
 } from "./machine_conditions.ts";
 export { CONTROLS, escapeControl } from "./control_characters.ts";
@@ -66,7 +69,7 @@ export { type Bounds, optionError, validateOptions } from "./validate_options.ts
 export { seededRandom } from "./seeded_random.ts";
 export { formatPublicKey, parsePublicKey, publicKeyIn } from "./public_key_text.ts";
 export { setBounded } from "./bounded_map_insert.ts";
-export { parsePercentage } from "./parse_percentage.ts";
+export { formatPercentage, parsePercentage } from "./parse_percentage.ts";
 export { parseSizeBytes } from "./parse_size.ts";
 export { SpareBuffer } from "./spare_buffer.ts";
 export { sum } from "./sum.ts";
@@ -84,3 +87,14 @@ export { backoffMs } from "./backoff.ts";
 export { LineQuota } from "./line_quota.ts";
 export { isLocalName, wildcardOf } from "./host_names.ts";
 export { parseRetryAfterMs } from "./parse_retry_after.ts";
+export {
+  assertStageName,
+  CLUSTER_SERVICES,
+  plainName,
+  serviceInStage,
+  type Stage,
+  STAGE_KEYS,
+  stagedName,
+  stageKeyPrefix,
+  stageSuffix,
+} from "./stage_names.ts";

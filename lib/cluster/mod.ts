@@ -39,7 +39,13 @@
  * **Invariants.** An instance is certified only while its process holds its lock. An instance's published entry ends
  * with its process. No call to a service passes through this module, except those that are relayed.
  */
-export { type Condition, type LocalNode, type PeerCaller, SEALED_FILE_BYTES_MAX } from "./peer_api/mod.ts";
+export {
+  type Condition,
+  type LocalNode,
+  type PeerCaller,
+  SEALED_FILE_BYTES_MAX,
+  SPECIES_CALLERS_MAX,
+} from "./peer_api/mod.ts";
 export { Cluster } from "./lifecycle/mod.ts";
 export { ClusterService } from "./agent_methods/mod.ts";
 export type { EventTransport } from "./network/mod.ts";

@@ -21,6 +21,6 @@
  *
  * **Nothing is loaded** in an agent that has no handler, no stored event and no question about either.
  */
-export { EventHub, EventsService, StoredEventsService } from "./service/mod.ts";
+export { DeadLetterProblems, EventHub, EventsService, StoredEventsService } from "./service/mod.ts";
 export type { LocalParty } from "./instances/mod.ts";
 export type { EventCluster } from "./peers/mod.ts";

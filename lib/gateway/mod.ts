@@ -4,7 +4,7 @@
  * `docs/discovery.md` are the manuals.
  *
  *     acme/          a client of certificate authorities
- *     certificates/  orders, renews and shares certificates; the only part that runs in the agent, with `acme/`
+ *     certificates/  orders, renews and shares certificates; runs in the agent, with `acme/`
  *     http_mapping/  how arguments and errors are written in HTTP
  *     cluster/       the gateway's view of the nodes and their services
  *     access/        the gate: Host, Origin and tokens
@@ -16,9 +16,10 @@
  *     port/          a public listening socket whose certificates can change
  *     public/        the listeners at ports 80 and 443, which reach only published hosts
  *     catalog/       the cluster's services for Consul's API, DNS and Prometheus's discovery
- *     poller/        readings of the processes of all nodes, for the next two
+ *     poller/        readings of the processes of all nodes, for the next three
  *     metrics/       `/metrics`: this node's processes
  *     dashboard/     the page at `/`: all nodes, and their troubles
+ *     notify/        posts those troubles to webhooks; runs in the agent
  *     role/          reads the settings and starts the other parts
  *
  * **Every request passes the gate** before a route sees it. The gate gives the route a `Grant`: the services that the

@@ -15,12 +15,13 @@ import {
   writeSdkDeclaration,
   writeTestDeclaration,
 } from "./editor_setup/mod.ts";
+import { APP_MAIN_FILE, appFiles } from "./app_template.ts";
 import { DEFAULT_COMPILER_OPTIONS } from "./check/mod.ts";
 
 /** The rest of `.cell` is committed: a clone builds with it while no other service runs. */
-const IGNORED = "node_modules/\n";
+const IGNORED = "node_modules/\n.env\n";
 
-/** What `createService` made. */
+/** The result of `createService` or `createApp`. */
 export interface CreatedService {
   /** The service's file. */
   file: string;
@@ -36,36 +37,53 @@ export interface CreatedService {
  * Makes a service in a folder: its file, and what an editor needs unless it is there. Throws ALREADY_EXISTS before
  * anything is written when the service's file exists.
  */
-export async function createService(name: string, folder: string): Promise<CreatedService> {
+export function createService(name: string, folder: string): Promise<CreatedService> {
+  const main = `${name}.ts`;
+  return create(name, resolve(folder), { kind: "service", main, files: { [main]: serviceText(name) } });
+}
+
+/** Makes an application of two services, like `createService`. Throws ALREADY_EXISTS if any of its files exists. */
+export function createApp(name: string, folder: string): Promise<CreatedService> {
+  return create(name, resolve(folder), { kind: "application", main: APP_MAIN_FILE, files: appFiles(name) });
+}
+
+interface Template {
+  readonly kind: "service" | "application";
+  /** The texts, by relative path. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The file for which the editor is set up. */
+  readonly main: string;
+}
+
+async function create(name: string, root: string, template: Template): Promise<CreatedService> {
   assertServiceName(name);
-  const root = resolve(folder);
-  const file = join(root, `${name}.ts`);
-  if (existsSync(file)) {
+  const taken = Object.keys(template.files).map((path) => join(root, path)).find((path) => existsSync(path));
+  if (taken !== undefined) {
     throw new CellError(
       "ALREADY_EXISTS",
-      `${file} exists already and is left as it is. Choose another name or folder.`,
+      `${taken} exists already and is left as it is. Choose another name or folder.`,
     );
   }
   refuseForeignTypes(root);
   const created: string[] = [];
   try {
-    return await writeService(name, file, created);
+    return await writeTemplate(root, template, created);
   } catch (error) {
     // A file that stays would refuse the next try, and may be empty.
     for (const path of created) rmSync(path, { force: true });
     if (error instanceof CellError) throw error;
-    throw new CellError("FAILED_PRECONDITION", `making the service ${name}: ${toCellError(error).message}`, {
+    throw new CellError("FAILED_PRECONDITION", `making the ${template.kind} ${name}: ${toCellError(error).message}`, {
       cause: error,
     });
   }
 }
 
 /** Adds each file to `created` as soon as it exists. */
-async function writeService(name: string, file: string, created: string[]): Promise<CreatedService> {
-  const root = dirname(file);
+async function writeTemplate(root: string, { files, main }: Template, created: string[]): Promise<CreatedService> {
+  const file = join(root, main);
   const kept: string[] = [];
   const write = (path: string, text: string): void => {
-    if (path !== file && existsSync(path)) return void kept.push(path);
+    mkdirSync(dirname(path), { recursive: true });
     // "wx" fails where somebody else has made the file since.
     const fd = openSync(path, "wx");
     created.push(path);
@@ -75,12 +93,13 @@ async function writeService(name: string, file: string, created: string[]): Prom
       closeSync(fd);
     }
   };
-  mkdirSync(root, { recursive: true });
-  write(file, serviceText(name));
+  for (const [path, text] of Object.entries(files)) write(join(root, path), text);
   // A new one would hide the one above from this folder.
-  write(configFileOf(file) ?? join(root, "tsconfig.json"), configurationText());
+  const tsconfig = configFileOf(file) ?? join(root, "tsconfig.json");
+  if (existsSync(tsconfig)) kept.push(tsconfig);
+  else write(tsconfig, configurationText());
   if (kept.length === 0 && !existsSync(join(root, ".gitignore"))) write(join(root, ".gitignore"), IGNORED);
-  const project = created.length > 1 ? root : projectFolder(file);
+  const project = kept.length === 0 ? root : projectFolder(file);
   writeSdkDeclaration(project);
   writeTestDeclaration(project);
   if (!hasInstalledRuntimeTypes(file)) await writeRuntimeTypes(join(typesFolder(project), "node_modules"));

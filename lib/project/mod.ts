@@ -6,6 +6,7 @@
  *     codegen/       `cell generate`: clients and models in other languages
  *     package/       `cell deploy`: packs sources into a package that is named by its hash
  *     editor_setup/  writes the files that editors, type checkers and Node need in the project
+ *     app/           an application: a folder of services that are deployed together
  *     check/         `cell check`: reads the schemas and checks the types
  *     macros/        `cell expand`: runs the macros that tags in the sources name
  *
@@ -19,8 +20,8 @@
  * **Invariants.** `cell new`, `cell check` and `cell test` never overwrite what a user wrote; `macros/` states its own rule.
  * A file whose content would not change is not touched, so that editors do not check again for nothing.
  */
-export { checkFiles, type CheckReport, type Problem } from "./check/mod.ts";
-export { createService } from "./create_service.ts";
+export { checkFiles, type CheckOptions, type CheckReport, type Problem } from "./check/mod.ts";
+export { createApp, createService } from "./create_service.ts";
 export { recordServices } from "./editor_setup/mod.ts";
 export { isFile, schemaOf, type SchemaSource } from "./resolve_schema_argument.ts";
 export { testCommand } from "./test_command.ts";

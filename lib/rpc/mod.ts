@@ -7,6 +7,7 @@
  *     connection/       deadlines, streams and keep-alive, for both ends
  *     admission/        queues, concurrency limits and load shedding of a server
  *     stats/            latency histograms and counters of a server
+ *     recording/        keeps a few spans in memory, for the dashboard
  *     server/           answers calls
  *     client/           makes calls over one link
  *     routing/          the client of a service: balancing, connection pool, retries, hedging
@@ -86,6 +87,7 @@ export {
   detached,
   type Handler,
   type HandlerOptions,
+  markHealthCheck,
   openCall,
   outsideCalls,
   type ProcessOrigin,

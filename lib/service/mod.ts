@@ -24,8 +24,24 @@
  *     inspect/        the processes of this machine, for `cell ps` and `cell top`
  *     watch/          `cell run --watch`
  */
-export { assertOwnSandbox, isAllowed, isSandboxed, originOf, parseAccessList } from "./access/mod.ts";
-export { chooseDirectory, type Instance, listInstances } from "./discovery/mod.ts";
+export {
+  assertOwnSandbox,
+  assertStageReaches,
+  isAllowed,
+  isSandboxed,
+  originOf,
+  parseAccessList,
+  stageOfPeer,
+  stageRefusal,
+} from "./access/mod.ts";
+export {
+  chooseDirectory,
+  type Instance,
+  KEPT_SPECIES_SUFFIX,
+  listInstances,
+  remoteNode,
+  useRemoteNode,
+} from "./discovery/mod.ts";
 export { errorText, ownerOfPortIn, userFrames } from "./errors/mod.ts";
 export {
   callHandlersAfter,
@@ -104,8 +120,10 @@ export {
   liveSchema,
   openPortably,
   openService,
+  plainStoreAnswer,
   remoteFunctions,
   type ServiceRouting,
   setCallerRouting,
+  stagedStoreArguments,
   usableServiceRouting,
 } from "./client/mod.ts";

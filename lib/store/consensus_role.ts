@@ -2,7 +2,7 @@ import { answerWithin, SECOND, toCellError } from "../base/mod.ts";
 import { dataDirectory } from "../host/home/mod.ts";
 import type { Role, RoleHost } from "../service/role/mod.ts";
 import type { Schema } from "../schema/mod.ts";
-import { AdminAndPeerService, StoreService } from "./service/mod.ts";
+import { AdminAndPeerService, StagedStoreService } from "./service/mod.ts";
 import document from "./role_schema.json" with { type: "json" };
 import { type ExitKind, StoreMember } from "./member/mod.ts";
 import { AUTOMATIC, AutomaticMembers, GroupMembership, type SendPackage } from "./membership/mod.ts";
@@ -51,7 +51,7 @@ export class ConsensusRole implements Role {
       this.#automatic = new AutomaticMembers(member, membership, env, this.sendPackage, log);
       this.#automatic.start((error) => this.#warnOnce("changing the members", error));
     }
-    return [new StoreService(member), new AdminAndPeerService(name, member, membership, isAutomatic)];
+    return [new StagedStoreService(member), new AdminAndPeerService(name, member, membership, isAutomatic)];
   }
 
   /** A member that is stopped stays one. One that its node shall not have any more leaves the group first. */

@@ -39,6 +39,7 @@ const PURE = [
   "lib/events/core",
   "lib/events/schedule_core",
   "lib/dht/core",
+  "lib/gateway/notify/core",
   "lib/agent/core",
   "lib/agent/autoscaler/core",
 ];

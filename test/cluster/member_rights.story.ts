@@ -39,6 +39,9 @@ test("a member reads the names, addresses and load of everything", async () => {
 test("a member deploys only on nodes that take it for a manager", async () => {
   const source = "export const ping = (): number => 1;";
   await owner.deploy("guest", source, ["--on", "member"]);
+  expect((await member.cell(["exec", "bank", "--on", "owner", "--", "true"])).stderr).toContain(
+    "not among the managers",
+  );
   const refused = await member.cell(["deploy", member.write("intruder.ts", source), "--on", "owner"]);
   expect(refused.stderr).toContain("not among the managers");
   expect((await owner.status()).services.map(({ name }) => name)).toEqual(["bank"]);

@@ -71,7 +71,8 @@ test("what the README shows of three machines is what three nodes print", async 
       await until(async () => (await found()).length === 4, "all instances to be known");
     }
     await cluster.untilAgreed();
-    const { stdout } = await cluster.node(name).ok(args);
-    expect(withoutFigures(stdout)).toBe(withoutFigures(printed));
+    const { stdout, stderr } = await cluster.node(name).ok(args);
+    if (printed.startsWith("...\n")) expect(stderr).toContain(printed.slice("...\n".length));
+    else expect(withoutFigures(stdout)).toBe(withoutFigures(printed));
   }
 });

@@ -3,11 +3,12 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from "
 import { join } from "node:path";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { COMMANDS } from "../../cmd/cli/commands.ts";
+import { UNIT_TEXT } from "../../cmd/setup/systemd_unit.ts";
 import { Machine, processesOf, until } from "../harness/mod.ts";
 
 const ROOT = join(import.meta.dir, "../..");
 const GUIDE = readFileSync(join(ROOT, "docs/operations.md"), "utf8");
-const UNITS = [...GUIDE.matchAll(/```ini\n([\s\S]*?)```/g)].map(([, text = ""]) => text);
+const UNITS = [UNIT_TEXT, ...[...GUIDE.matchAll(/```ini\n([\s\S]*?)```/g)].map(([, text = ""]) => text)];
 const [SYSTEM = "", USER = ""] = UNITS;
 
 /** What a unit sets, by key; the last one counts. */
@@ -41,11 +42,10 @@ test("both systemd units keep services running when one runs out of memory or th
   expect([user["User"], user["StateDirectory"]]).toEqual([undefined, undefined]);
 });
 
-test("each unit starts the binary where install.sh puts it for that kind of user", () => {
+test("a user's unit starts the binary where install.sh puts it", () => {
   const script = readFileSync(join(ROOT, "scripts/install.sh"), "utf8");
-  const [, ofRoot, ofUser] = /= 0 \]; then prefix=(\S+); else prefix=\$HOME(\S+); fi/.exec(script) ?? [];
-  expect(UNITS.map((unit) => settingsOf(unit)["ExecStart"]))
-    .toEqual([`${ofRoot}/bin/cell nucleus`, `%h${ofUser}/bin/cell nucleus`]);
+  const [, ofUser] = /= 0 \]; then prefix=\S+; else prefix=\$HOME(\S+); fi/.exec(script) ?? [];
+  expect(settingsOf(USER)["ExecStart"]).toBe(`%h${ofUser}/bin/cell nucleus`);
 });
 
 test("systemd goes on starting an agent that fails at a boot, as it does on a full disk", () => {
@@ -83,7 +83,9 @@ test("while the binary is replaced as the guide and the Makefile do it, every st
   const binary = join(bin, "cell");
   mkdirSync(bin, { recursive: true });
   copyFileSync(machine.binary, binary);
-  const lines = GUIDE.split("\n").filter((line) => /^ {4}(install|mv) .*\/usr\/local\/bin\//.test(line));
+  const lines = readFileSync(join(ROOT, "docs/upgrading.md"), "utf8").split("\n").filter((line) =>
+    /^ {4}(install|mv) .*\/usr\/local\/bin\//.test(line)
+  );
   expect(lines).toHaveLength(2);
   const guide = lines.join("\n").replaceAll("/usr/local", join(machine.folder, "usr/local"))
     .replace("cell-new", machine.binary);

@@ -80,10 +80,11 @@ test.concurrent("a program that exits with 3 is a dead letter and a problem, unt
     async () => (await node.ok(["logs", "cleanup"])).stdout.split(`run ${id}`).length > 2,
     "two attempts in the log",
   );
+  await until(async () => (await problems()).includes("cleanup: cleanup.run has dead letters: 1 "), "the dead letter");
   writeFileSync(mended, "");
   await node.ok(["events", "retry", id]);
   await untilResult(node, id);
-  expect(await problems()).not.toContain("cleanup.run");
+  await until(async () => !(await problems()).includes("cleanup.run"), "no warning");
 }, LIMIT_MS);
 
 test.concurrent("a run from a node without the service fails once, and a drop clears its warning", async () => {

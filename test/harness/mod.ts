@@ -23,3 +23,4 @@ export { whyNoLan, whyNoRouter } from "./network_namespaces.ts";
 export { Running } from "./running_process.ts";
 export { type Finished } from "./run_to_end.ts";
 export { until } from "./until.ts";
+export { lacksSsh, SshServer } from "./ssh_server.ts";

@@ -68,8 +68,8 @@ describe.skipIf(lacksPublicStage() || lacksTools("faketime", "ss"))("renewals on
   /** Runs `fault` when the authority has carried out a step, and the orderer waits for the answer. */
   async function interrupt(step: AcmeStep, fault: () => Promise<void>): Promise<void> {
     using held = front.hold(step);
-    if (step !== "account") hastenRenewal();
-    await held.reached(LIFE_MS);
+    // An order that reuses an authorization skips steps, so the renewal after it has to come early too.
+    await held.reached(LIFE_MS, step === "account" ? undefined : hastenRenewal);
     const { stdout } = await stage.runOn(orderer, ["ss", "-Htn", "dst", new URL(stage.pebble.url).host]);
     expect(stdout).toContain(INTERNET_ADDRESS);
     await fault();

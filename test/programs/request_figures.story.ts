@@ -5,6 +5,9 @@ import { TestCluster } from "../harness/mod.ts";
 const APP = `export default {
   fetch: ({ url }: Request) => new Response("page", { status: url.endsWith("/up") ? 200 : Number(process.env.STATUS) }),
 };`;
+const HANGING_APP = `export default {
+  fetch: ({ url }: Request) => process.env.HANGS && !url.endsWith("/up") ? new Promise(() => {}) : new Response("page"),
+};`;
 
 test("a release that passes its health check and answers 500 is rolled back", async () => {
   await using machines = TestCluster.ofHomes({ node: {} });
@@ -30,4 +33,27 @@ test("a release that passes its health check and answers 500 is rolled back", as
   await traffic;
   expect([exit, stderr]).toEqual([1, expect.stringContaining("release 3 is rolled back")]);
   expect(await page()).toBe(200);
+});
+
+test("a release whose visitors give up waiting is rolled back", async () => {
+  await using machines = TestCluster.ofHomes({ node: {} });
+  const node = machines.node("node");
+  await node.up();
+  node.write("web/index.ts", HANGING_APP);
+  node.write("web/cell.toml", '[cell.http]\nhosts = ["web.example.com"]\nhealth = "/up"');
+  const gateway = await TestGateway.start(node, []);
+  await node.ok(["deploy", "web"]);
+  let isDecided = false;
+  const visit = async (): Promise<void> => {
+    while (!isDecided) {
+      const options = { headers: { host: "web.example.com" }, signal: AbortSignal.timeout(4_000) };
+      // A visitor who gives up is the subject of this test.
+      await gateway.fetch("/", options).then((response) => response.text()).catch(() => {});
+    }
+  };
+  const visitors = Array.from({ length: 8 }, visit);
+  const { exit, stderr } = await node.cell(["deploy", "web", "--env", "HANGS=1", "--observe", "45s"]);
+  isDecided = true;
+  await Promise.all(visitors);
+  expect([exit, stderr]).toEqual([1, expect.stringContaining("release 2 is rolled back")]);
 });

@@ -216,3 +216,29 @@ test("a path or a version in place of a name exits with 2", async () => {
   expect(path).toMatchObject({ exit: 2, stderr: expect.stringContaining("is a path") });
   expect(version).toMatchObject({ exit: 2, stderr: expect.stringContaining("write the name alone") });
 });
+
+test("an application installs only after its checks, and its stage changes no installed service", async () => {
+  const source = "export const rate = (): number => 1;";
+  const first = await publish(alice, { name: "rates", source }, mirror);
+  const writePrices = (body: string) => {
+    node.write("store/prices/index.ts", `import { rate } from "cell:rates";\nexport const price = ${body};`);
+  };
+  node.write("store/cell.toml", "[app]\n");
+  node.write("store/prices/cell.toml", `[cell]\nrates = { authority = "${first.authority}", mirrors = ["${mirror}"] }`);
+  const deploy = async (...args: string[]) => (await node.cell(["deploy", "store", "--observe", "0", ...args])).stderr;
+  writePrices("(): Promise<string> => rate()");
+  expect(await deploy()).toContain("Nothing was changed");
+  expect(await releasesOf("rates")).toBeUndefined();
+  writePrices("(): Promise<number> => rate()");
+  expect(await deploy("--stage", "pr-17")).toContain('[app] shared = ["rates"]');
+  expect(await deploy()).toContain("store is deployed");
+  expect(await node.call<number>("prices", "price")).toBe(1);
+
+  node.write("store/cell.toml", '[app]\nshared = ["rates"]\n');
+  const second = await publish(alice, { name: "rates", source: source.replace("1", "2") });
+  node.write("store/prices/cell.lock", `rates ${second.authority} 2 ${second.package}\n`);
+  expect(await deploy("--stage", "pr-17")).toContain("a stage does not change production");
+  expect(await releasesOf("rates")).toEqual([first.package]);
+  node.write("store/cell.toml", "[app]\n[stage.pr-17.prices.dependencies]\n");
+  expect(await deploy("--stage", "pr-17")).toContain("the same services from the registry as production");
+});

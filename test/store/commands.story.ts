@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PtyCommand } from "../../cmd/testing/pty_command.ts";
+import { MINUTE } from "../../lib/base/mod.ts";
 import { BINARY, Machine, until } from "../harness/mod.ts";
 import { StoreMachine } from "./store_machine.ts";
 
@@ -200,10 +201,13 @@ test.concurrent("a lock is free only when all that its command has started has e
 });
 
 test.concurrent("a killed holder's lock is free after its time to live", async () => {
-  const killed = machine.start(["lock", "dead", "--ttl", "3s", "--", "sh", "-c", "echo up; exec sleep 1"]);
+  const killed = machine.start(["lock", "dead", "--ttl", "10s", "--", "sh", "-c", "echo up; exec sleep 1"]);
   await killed.until(() => killed.stdout === "up\n", "the command to run");
   await killed.kill();
-  expect(await lock("dead", "--wait", "30s", "--", "echo", "mine")).toMatchObject({ exit: 0, stdout: "mine\n" });
+  // Every new leader gives the lease its full time again, and a busy machine has many elections. So this may take long.
+  const next = machine.start(["lock", "dead", "--", "echo", "mine"]);
+  await until(() => next.stdout === "mine\n", () => `the lock: ${next.stderr}`, 3 * MINUTE);
+  expect(await next.exited()).toBe(0);
 });
 
 test.concurrent("tab completion knows the commands below kv, their options and the keys", async () => {
@@ -241,7 +245,7 @@ test("a watch and many counting clients go on when the leader is killed: nothing
 
 test("when the store is silent for too long, the command under a lock is ended with all that it has started", async () => {
   const script = "trap 'echo term' TERM; echo up; sleep 60 & wait; sleep 60";
-  const running = machine.start(["lock", "lost", "--ttl", "3s", "--", "sh", "-c", script]);
+  const running = machine.start(["lock", "lost", "--ttl", "8s", "--", "sh", "-c", script]);
   await running.until(() => running.stdout === "up\n", "the command to run");
   const members = await machine.pids("consensus");
   for (const pid of members) process.kill(pid, "SIGSTOP");

@@ -1,8 +1,9 @@
-import type { DeployChange, KeepRequest } from "../../../lib/service/agent_api/mod.ts";
+import type { DeployChange, DeployPreview, KeepRequest, KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
 import { CellError, COPIES_TEXT, orElse, toCellError } from "../../../lib/base/mod.ts";
 import {
   BACKUP_KEY_SECRET,
+  beforeReleaseOf,
   dataSettings,
   packageManifest,
   programSettings,
@@ -14,7 +15,7 @@ import type { ReleaseOptions } from "../deploy_options.ts";
 import { warnOfNodes } from "../node_warnings.ts";
 import { warnOfTakeoverLosses } from "../other_deployments.ts";
 import type { Prepared, Release, SourceTarget } from "../pipeline.ts";
-import { namingBreaks } from "../build_and_upload.ts";
+import { namingBreaks, sendPackage } from "../build_and_upload.ts";
 import { isAbsent } from "../../node/agent_status_probe.ts";
 import { withScalingWarnings } from "../scaling_warnings.ts";
 import { ableMembers } from "../unfit_nodes.ts";
@@ -26,19 +27,28 @@ import { warn } from "../../terminal/warn.ts";
 import { assertKeyCanBeShown, withBackupKey } from "./backup_key.ts";
 import { droppedTableWarning, fewNodesWarnings } from "./copy_warnings.ts";
 import { connectFleet, findKept, meansCluster } from "./fleet_queries.ts";
-import { warnOfFiles, warnOfSeparateFiles } from "./file_warnings.ts";
+import { warnOfFiles, warnOfSeparateFiles, warnOfUnmigratedFiles } from "./file_warnings.ts";
 import { settleRelease } from "./follow_rollout.ts";
 import { type KeepOptions, sizeOf } from "./keep_options.ts";
-import { upText } from "./status_text.ts";
+import { arrivalText, upText } from "./status_text.ts";
+import { remoteSession } from "../../remote/current_session.ts";
+import { stageOfSource } from "../stage/source_stage.ts";
+import { checkStage } from "../stage/stage_checks.ts";
 
 const FIRST_DATA_ADVICE =
   "\nIf it needs other data to start: deploy with --instances 0, then cell data push or cell data restore";
-const ADVICE = "--force replaces it all the same";
+const ADVICE = "--parallel keeps the old species beside it, --force replaces it all the same";
 
-type ClusterOptions = KeepOptions & ReleaseOptions & { leaveData?: true };
+type ClusterOptions = KeepOptions & ReleaseOptions & { leaveData?: true; takesHostsFrom?: string[] };
 
-/** Whether a deploy goes to the cluster: by `--keep`, because the name is kept already, or by its cell.toml. */
+/** Whether a deploy goes to the cluster: in a stage, by `--keep`, because the name is kept already, or by its cell.toml. */
 export async function isForCluster(release: Release, options: KeepOptions & ReleaseOptions): Promise<boolean> {
+  if (stageOfSource(release.source) !== undefined) {
+    if (options.on === undefined) return true;
+    throw new UsageError(
+      `--on: the cluster keeps the services of a stage. To keep it there: --where node=${options.on}`,
+    );
+  }
   if (options.keep !== undefined) return true;
   const entry = entryOf(release);
   if (entry === undefined) return false;
@@ -60,7 +70,6 @@ export async function isForCluster(release: Release, options: KeepOptions & Rele
 /** The cluster, which places the replicas and rolls the release out. Throws UsageError for options that it cannot follow. */
 export function clusterTarget(release: Release, options: ClusterOptions): SourceTarget {
   const { source } = release;
-  assertOneRelease(options);
   if (typeof source !== "string" && source.dismiss !== undefined) {
     throw new UsageError(`${source.name} chooses its members itself, and cannot be kept. Give --instances COUNT`);
   }
@@ -74,7 +83,9 @@ export function clusterTarget(release: Release, options: ClusterOptions): Source
   const requestOf = ({ request }: Prepared): KeepRequest => ({
     ...request,
     ...size,
+    ...options.canary !== undefined && { canary: options.canary },
     ...options.leaveData && { leaveData: true },
+    ...options.takesHostsFrom && { takesHostsFrom: options.takesHostsFrom },
   });
   return {
     reach: "cluster",
@@ -87,10 +98,21 @@ export function clusterTarget(release: Release, options: ClusterOptions): Source
           `${BACKUP_KEY_SECRET} is a secret, not a variable. Set it with: cell secret set ${request.service} ${BACKUP_KEY_SECRET}`,
         );
       }
+      const before = await findKept(agent, request.service);
+      await checkStage(agent, request.package, before);
       await assertKeyCanBeShown(agent, prepared.built);
       await ableMembers((await agent.members()).filter(({ state }) => state === "alive"), request);
-      const preview = await namingBreaks(request.service, () => unlessTooOld(agent.previewKeep(request)), ADVICE);
-      const before = await findKept(agent, request.service);
+      const preview = await sendAndPreview(agent, prepared, request, before);
+      // Such an agent would drop the share, and give the release all calls.
+      if (preview === undefined && request.canary !== undefined) {
+        throw new CellError(
+          "FAILED_PRECONDITION",
+          "--canary: the agent is too old for canaries of kept services. Upgrade it first",
+        );
+      }
+      if (request.canary !== undefined && programSettings(prepared.built.config).http !== undefined) {
+        warn(["each request goes to either release, so both have to serve the files that the other's pages name"]);
+      }
       if (before?.copies !== undefined && dataSettings(prepared.built.config) === undefined) {
         if (!prepared.built.hasConfig) throw noConfigError(request.service);
         warn([droppedTableWarning(request.service)]);
@@ -107,6 +129,19 @@ export function clusterTarget(release: Release, options: ClusterOptions): Source
     apply: (agent, prepared, changes) =>
       withBackupKey(agent, prepared.built, options, () => keep(agent, requestOf(prepared), changes, options)),
   };
+}
+
+/** Under `--remote` this sends the package first. That of the current release is sent only if the node cannot do without. */
+async function sendAndPreview(
+  agent: AgentClient,
+  { built }: Prepared,
+  request: KeepRequest,
+  before: KeptService | null,
+): Promise<DeployPreview | undefined> {
+  const preview = () => namingBreaks(request.service, () => unlessTooOld(agent.previewKeep(request)), ADVICE);
+  if (remoteSession() === undefined) return await preview();
+  const sendFirst = () => sendPackage(agent, built).then(preview);
+  return await (before?.releases[0]?.package === built.sha256 ? preview().catch(sendFirst) : sendFirst());
 }
 
 async function keep(
@@ -127,7 +162,10 @@ async function keep(
   const record = () => namingBreaks(service, () => agent.keep(request), ADVICE);
   const answer = { ...await withScalingWarnings(agent, request, undefined, record), changes };
   const { action, release } = answer;
-  if (action === "swapping") say(`${service}: release ${release} rolls out`);
+  if (action === "swapping") say(`${service}: release ${release} ${arrivalText(request)}`);
+  if (action === "created" && request.canary !== undefined) {
+    say(`${service} has no release yet, so this one is no canary`);
+  }
   if (action === "configured") say(`${service} has this code already: release ${release} gets its new settings`);
   if (action === "unchanged") say(`${service} has this code and these settings already`);
   if (options.keep === undefined && request.keep !== undefined && before !== null && before.keep !== request.keep) {
@@ -148,6 +186,7 @@ async function keep(
     say(`${service} is kept: release ${release}, stopped. cell restart ${service} starts it`);
     return false;
   }
+  if (action !== "unchanged" && beforeReleaseOf(packageManifest(request.package))) warnOfUnmigratedFiles(kept);
   // Such a service gets more replicas only once its release has passed.
   if (action === "swapping" && before?.keep === "exactly-one") warnOfSeparateFiles(before, kept);
   if (action === "swapping" && options.observe !== 0 && programSettings(packageManifest(request.package)).http) {
@@ -180,15 +219,10 @@ async function isKeptAlready(service: string, on: string | undefined): Promise<b
 /** The name and the cell.toml of a source; undefined if they cannot be read. The build then says why. */
 function entryOf({ source, name }: Release): { name: string; config: ServiceConfig } | undefined {
   if (typeof source !== "string") return { name: name ?? source.name, config: {} };
-  return orElse(() => serviceIdentity(source, name), name === undefined ? undefined : { name, config: {} });
-}
-
-function assertOneRelease({ parallel, canary }: ReleaseOptions): void {
-  if (parallel) {
-    throw new UsageError("--parallel: a kept service has one release. Deploy the new species under another --name");
-  }
-  if (canary === undefined) return;
-  throw new UsageError("--canary: a kept service tries each release on one node first. --observe makes that longer");
+  return orElse(
+    () => serviceIdentity(source, name, stageOfSource(source)),
+    name === undefined ? undefined : { name, config: {} },
+  );
 }
 
 function assertWithinBounds(keep: KeepOptions["keep"], min: number | undefined, max: number | undefined): void {

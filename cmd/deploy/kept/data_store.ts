@@ -1,5 +1,5 @@
 /** The store that a service with `[cell.data]` needs. */
-import { counted, toCellError } from "../../../lib/base/mod.ts";
+import { counted, MINUTE, toCellError } from "../../../lib/base/mod.ts";
 import { type AgentClient, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { findRole } from "../../../lib/service/role/mod.ts";
 import { foundAutomaticStore, settledMembers } from "../../../lib/store/mod.ts";
@@ -8,17 +8,32 @@ import { STORE, withStore } from "../../store/kv/open_store.ts";
 import { say } from "../../terminal/stderr.ts";
 import { warn } from "../../terminal/warn.ts";
 import { buildRelease, deployPackage, requestOf, sendPackage } from "../build_and_upload.ts";
+import { remoteSession } from "../../remote/current_session.ts";
+
+const FOUNDING_MS_MAX = 5 * MINUTE;
 
 /** Founds the store if the cluster has none, and says so. */
 export async function provideStore(agent: AgentClient, service: string): Promise<void> {
-  const node = await foundAutomaticStore(agent, STORE, async ({ id, name, isSelf }, env) => {
+  const announce = (name: string): void =>
     say(`${service} needs the store, which decides who owns its data: founding it on ${name}`);
+  const remote = remoteSession()?.client;
+  const node = remote === undefined
+    ? await foundStore(agent, announce)
+    : await remote.call("foundStore", [], { timeoutMs: FOUNDING_MS_MAX }) as string;
+  if (!node) return;
+  if (remote !== undefined) announce(node);
+  say("the store is founded. It has three members whenever the cluster has three nodes");
+}
+
+/** Founds the store if the cluster has none, and returns the node of its member. It reads the home, so it has to run on a node. */
+export function foundStore(agent: AgentClient, announce?: (node: string) => void): Promise<string | undefined> {
+  return foundAutomaticStore(agent, STORE, async ({ id, name, isSelf }, env) => {
+    announce?.(name);
     const built = await buildRelease({ source: findRole(ROLES, STORE) });
     await using first = await connectToAgent({ node: isSelf ? undefined : id });
     await sendPackage(first, built);
     await deployPackage(first, requestOf("deploy", built, env, {}), {});
   });
-  if (node !== undefined) say("the store is founded. It has three members whenever the cluster has three nodes");
 }
 
 /**

@@ -40,6 +40,18 @@ export function warnOfSeparateFiles(before: KeptService, after: KeptService): vo
   ]);
 }
 
+/** Of a release with `before_release`: says so if replicas on several nodes may each have files to migrate. */
+export function warnOfUnmigratedFiles({ name, holders }: KeptService): void {
+  const chosen = holders.filter(({ wanted }) => wanted > 0);
+  if (chosen.length < 2 || !chosen.some(({ hasData }) => hasData)) return;
+  warn([
+    `${name} has its own folder on each of ${
+      nameList(chosen.map(({ node }) => node))
+    }, and before_release runs on only one. ` +
+    `To change the files of another: cell exec ${name} --on NODE -- COMMAND`,
+  ]);
+}
+
 /** Before a deploy to one node: names the other nodes that have the files of another deployment of the name. */
 export async function warnOfFilesElsewhere(agent: AgentClient, service: string): Promise<void> {
   const { filesOn: nodes } = await whereaboutsOf(agent, service);

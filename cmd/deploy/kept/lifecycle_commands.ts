@@ -1,5 +1,6 @@
 /** `cell scale`, `stop`, `restart` and `rm` of a kept service: each records its change, and follows it on all nodes. */
-import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
+import { HOUR } from "../../../lib/base/mod.ts";
+import { type AgentClient, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../../cli/exit_code.ts";
 import { nameList } from "../../terminal/name_list.ts";
 import { OutcomeError } from "../../cli/negative_outcome_error.ts";
@@ -8,6 +9,8 @@ import { warn } from "../../terminal/warn.ts";
 import { warnOfFiles } from "./file_warnings.ts";
 import { followRollout, settleKept } from "./follow_rollout.ts";
 import { answeringNodes, nodeReasonText, upText } from "./status_text.ts";
+
+const RECENT_CALL_MS = 1 * HOUR;
 
 /** Sets the number of replicas in the whole cluster. */
 export async function scaleKept(agent: AgentClient, service: string, count: number, detach?: true): Promise<void> {
@@ -44,15 +47,32 @@ export async function restartKept(agent: AgentClient, service: string, detach?: 
   say(`${service}: restarted, ${upText(await settleKept(agent, service))}`);
 }
 
-/** Forgets the service on all nodes. The agent refuses a `species`: a kept service has only one. */
+/** Forgets the service on all nodes, or one of its species. */
 export async function removeKept(agent: AgentClient, service: string, species?: string): Promise<void> {
   const before = await agent.kept(service);
+  if (species !== undefined) await warnOfCallers(agent, service, species);
   await agent.remove(service, species);
+  if (species !== undefined) {
+    await settleKept(agent, service);
+    return say(`${service}: species ${species} removed from all nodes${await lateNote(agent)}`);
+  }
   await followRollout(agent, service);
   say(`${service}: removed from all nodes${await lateNote(agent)}`);
   const withFiles = [...before?.holders.filter(({ hasData }) => hasData) ?? [], ...before?.copies ?? []];
   const nodes = [...new Set(withFiles.map(({ node }) => node))].sort();
   if (nodes.length > 0) say(`its files stay on ${nameList(nodes)}, in data/${service}`);
+}
+
+/** Warns before a species ends that has had calls lately. */
+async function warnOfCallers(agent: AgentClient, service: string, species: string): Promise<void> {
+  const uses = await unlessTooOld(agent.speciesUse(service));
+  const callers = uses?.find((use) => use.species === species)?.callers
+    .filter(({ lastCallAt }) => Date.now() - lastCallAt.getTime() < RECENT_CALL_MS).map((caller) => caller.service);
+  if (!callers?.length) return;
+  warn([
+    `${nameList(callers)} called this species within the last hour, and such calls fail from now on. ` +
+    `To bring it back: cell rollback ${service}`,
+  ]);
 }
 
 /** Names the nodes that are off: they learn of the change later. */

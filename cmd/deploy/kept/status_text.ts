@@ -1,9 +1,19 @@
-import type { HolderState, KeptHolder, KeptService } from "../../../lib/service/agent_api/mod.ts";
+import { formatPercentage } from "../../../lib/base/mod.ts";
+import type { HolderState, KeepRequest, KeptHolder, KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { nameList, nodesText } from "../../terminal/name_list.ts";
 
 /** `2 of 3 up`, or `3 up, 2 wanted` while surplus instances wait for their end. */
 export function upText({ up, wanted }: KeptService): string {
   return up > wanted ? `${up} up, ${wanted} wanted` : `${up} of ${wanted} up`;
+}
+
+/** How a new release comes in, in words that follow its number. */
+export function arrivalText({ parallel, canary }: KeepRequest): string {
+  if (parallel) return "rolls out beside the old species";
+  if (canary === undefined) return "rolls out";
+  return `gets ${
+    formatPercentage(canary)
+  } of the cluster's calls, then rolls out unless it fails more often than the release before`;
 }
 
 /** The service's nodes that are in one of these states. */
@@ -25,9 +35,11 @@ export function stepText(kept: KeptService): string {
   };
   if (kept.isStopped) return ", stopping";
   const parts = [
+    ...(kept.canary === undefined ? [] : [`a canary has ${formatPercentage(kept.canary)} of the calls`]),
     ...(kept.isRollingOut ? [`${nodesIn(kept, "up").length} of ${chosen.length} nodes done`] : []),
     ...kept.problems.filter((problem) => problem.startsWith("its data is being copied")),
     ...where("starting"),
+    ...nodesIn(kept, "starting").flatMap(({ reason }) => reason === "before_release runs" ? [reason] : []),
     ...where("leaving"),
   ];
   return parts.map((part) => `, ${part}`).join("");

@@ -11,10 +11,12 @@ import type {
   InstanceStatus,
   NodeStatus,
   ProcessReading,
+  ProcessSpans,
   Progress,
   ReadingsApi,
   Registration,
   RegistrationAnswer,
+  SpanCursors,
 } from "../../service/agent_api/mod.ts";
 import { CellError, SPECIES_PATTERN } from "../../base/mod.ts";
 import {
@@ -46,6 +48,7 @@ import {
   type LocalServices,
   previewDeploy,
   type ReleaseRequest,
+  retryBeforeRelease,
   singleInstanceError,
   staysStopped,
   withError,
@@ -69,8 +72,8 @@ const GONE: ServiceProgress = {
 export interface AgentProcess {
   readonly heartbeatMs: number;
   status(): NodeStatus;
-  /** The lines of `cell health` about certificates and copies of data. */
-  warnings(): string[];
+  /** The lines of `cell health` about certificates, copies of data and events. */
+  warnings(): Promise<string[]>;
   /** Ends the agent and all workers; resolves when the workers have ended. */
   shutdown(): Promise<void>;
   /** Executes the binary anew; resolves just before that. */
@@ -103,6 +106,10 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     return await (await import("../../service/inspect/mod.ts")).readProcesses();
   }
 
+  async spans(cursors: SpanCursors): Promise<ProcessSpans[]> {
+    return await (await import("../../service/inspect/mod.ts")).readSpans(cursors);
+  }
+
   async sandboxes(): Promise<InstanceSandbox[]> {
     return (await import("../../service/inspect/mod.ts")).instanceSandboxes();
   }
@@ -117,10 +124,11 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     });
     const lostHosts = this.local.sites.owners().losses();
     const instances = this.local.instances();
-    const [gatewayLines, ofStore, { failing, exposed }] = await Promise.all([
+    const [gatewayLines, ofStore, { failing, exposed }, ofAgent] = await Promise.all([
       this.#gatewayProblems.of("gateway", instances),
       storeProblems(instances),
       programProblems(instances),
+      this.agent.warnings(),
     ]);
     const ofPrograms = exposed.map(({ service, warning }) => `${service}: ${warning}`);
     const ofGateway = gatewayLines.map((line) => `gateway: ${line}`);
@@ -130,7 +138,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
       ...lostHosts,
       ...ofPrograms,
       ...ofGateway,
-      ...this.agent.warnings(),
+      ...ofAgent,
       ...ofStore,
       ...diskProblems(),
     ];
@@ -187,6 +195,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
   async restart(service: string): Promise<void> {
     if (service === NUCLEUS) return await this.agent.upgrade();
     await this.#change(`restarting ${service}`, service, (stored) => {
+      retryBeforeRelease(this.local.store, service, stored.releases.at(-1)!);
       if (stored.stopped) this.local.store.configure(service, { stopped: staysStopped(stored) });
     });
     this.#supervisor.restart(service);

@@ -1,4 +1,4 @@
-import type { LoadSample, ScalingApi, ScalingChange, ScalingReport } from "../../service/agent_api/mod.ts";
+import type { CallsByNode, LoadSample, ScalingApi, ScalingChange, ScalingReport } from "../../service/agent_api/mod.ts";
 import { isScaling, rulesAfter, type ScalingRules } from "../../service/scaling_rules/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import type { DesiredStateEditor, Fleet, RuleCheck } from "../../cluster/fleet/mod.ts";
@@ -7,7 +7,7 @@ import { assertOwnSandbox } from "../../service/mod.ts";
 import { packageSchema, roleOf } from "../../project/package/mod.ts";
 import { hasSingleRelease, type LocalServices, singleInstanceError } from "../services/mod.ts";
 import { checkBounds, type Settings, settingsAfter, unknownServiceError } from "../deployed/mod.ts";
-import { assertRulesFit } from "../autoscaler/mod.ts";
+import { assertNotNear, assertRulesFit } from "../autoscaler/mod.ts";
 
 /** The cluster as far as the methods need it. */
 export interface ScalingDependencies {
@@ -44,6 +44,12 @@ export class ScalingService implements ScalingApi {
     const id = parseInstanceId(instance);
     assertOwnSandbox("reporting the load of another service", id?.service);
     if (id !== undefined) this.local.supervisor.scaled.onReport(id.service, pid, sample);
+    return Promise.resolve();
+  }
+
+  reportCallers(service: string, callers: CallsByNode): Promise<void> {
+    assertOwnSandbox("reporting the callers of another service", service);
+    this.local.supervisor.scaled.onCallers(service, callers);
     return Promise.resolve();
   }
 
@@ -89,6 +95,7 @@ export class ScalingService implements ScalingApi {
       });
       const { rules, maxReplicas } = freed(stored);
       const idleMemoryBytes = given.memoryTargetBytes === undefined ? undefined : scaled.idleMemoryBytes(service);
+      assertNotNear(service, rules);
       assertRulesFit(rules, { schema: await packageSchema(sha256), maxReplicas, idleMemoryBytes });
       local.store.adjust(service, freed);
       local.supervisor.reload(service);

@@ -1,10 +1,21 @@
-import { decodeDemand, encodeDemand, type Member, type Outcome } from "./core/mod.ts";
-import { decodeRules } from "../../service/scaling_rules/mod.ts";
-import { MINUTE } from "../../base/mod.ts";
+import {
+  beyondPlacement,
+  decodeDemand,
+  encodeDemand,
+  type Member,
+  type NearRecord,
+  type Outcome,
+  shortId,
+} from "./core/mod.ts";
+import type { CallsByNode, Coordinates } from "../../service/agent_api/mod.ts";
+import { decodeRules, hasLoadRule } from "../../service/scaling_rules/mod.ts";
+import { MINUTE, sum } from "../../base/mod.ts";
 import { type Fleet, type Plan, scoreOf, sha256OfText } from "../../cluster/fleet/mod.ts";
 import { type DeployedServices, scalingModeOf } from "../deployed/mod.ts";
-import type { ScalingSettings } from "./effective_policy.ts";
-import type { NodePosition, Scope } from "./scaling_scope.ts";
+import { effectivePolicy, type ScalingSettings } from "./effective_policy.ts";
+import { nearNotesOf, nearReasonOf, NearReplicas } from "./near_replicas.ts";
+import { NodeDistances } from "./node_distances.ts";
+import type { LocalFacts, NodePosition, Scope } from "./scaling_scope.ts";
 
 /** A node that could not start its share takes no new instances for this long. */
 const BLOCKED_MS = 1 * MINUTE;
@@ -14,6 +25,8 @@ interface Own {
   blockedUntil: number;
   /** The extras of all nodes as the placement has them. */
   told: string;
+  /** Of a service with `near`. */
+  near?: NearReplicas | undefined;
 }
 
 /** The scope of kept services. Demand travels as the fleet's notes, and each node's extras go on top of the fleet's placement. */
@@ -21,7 +34,12 @@ export class ClusterScope implements Scope {
   /** Of the services whose load decides. */
   readonly #own = new Map<string, Own>();
 
-  constructor(private readonly fleet: Fleet, private readonly deployed: DeployedServices) {}
+  constructor(
+    private readonly fleet: Fleet,
+    private readonly deployed: DeployedServices,
+    private readonly coordinates: () => Coordinates["nodes"],
+    private readonly log: (line: string) => void,
+  ) {}
 
   self(): string {
     return this.fleet.session?.core.self.id ?? "";
@@ -65,7 +83,7 @@ export class ClusterScope implements Scope {
     this.#tellExtras(service);
   }
 
-  positionOf(service: string): NodePosition {
+  positionOf(service: string, { room }: LocalFacts): NodePosition {
     const plan = this.fleet.plan(service);
     const own = this.#own.get(service);
     if (plan === undefined) return { members: [], extra: 0, isBlocked: true };
@@ -73,12 +91,43 @@ export class ClusterScope implements Scope {
       own.extra = Math.min(own.extra, this.#beyondBase(plan, this.deployed.get(service)?.replicas ?? 0));
       own.blockedUntil = performance.now() + BLOCKED_MS;
     }
+    const members = this.#membersOf(plan);
+    const near = own && this.#followCallers(plan, own, members, room);
     return {
-      members: this.#membersOf(plan),
+      members,
+      near,
+      staysAwake: own?.near?.staysAwake === true,
+      // A target for the load may replace them at once. `near` alone leaves them to `replace_after`.
+      awaited: hasLoadRule(this.settingsOf(service)!.rules)
+        ? 0
+        : sum([...plan.ownShares].map(([node, share]) => plan.live.includes(node) ? 0 : share)),
       extra: own?.extra ?? 0,
       isLive: (node) => this.fleet.session?.core.membership.get(node)?.isLive === true,
       isBlocked: performance.now() < (own?.blockedUntil ?? 0),
     };
+  }
+
+  onCalls(service: string, callers: CallsByNode): void {
+    this.#own.get(service)?.near?.onCalls(callers, (node) => this.fleet.session?.core.membership.has(node) === true);
+  }
+
+  notesOf(service: string): string[] {
+    const [plan, settings] = [this.fleet.plan(service), this.settingsOf(service)];
+    if (plan === undefined || settings === undefined || this.#own.get(service)?.near === undefined) return [];
+    return nearNotesOf(plan, this.#membersOf(plan), this.#distances(), effectivePolicy(settings, new Date()).max);
+  }
+
+  /** The reasons for a service's near replicas, by the id of their node. */
+  nearReasons(service: string): Map<string, string> {
+    const plan = this.#own.get(service)?.near && this.fleet.plan(service);
+    if (plan === undefined) return new Map();
+    const distances = this.#distances();
+    return new Map(
+      this.#membersOf(plan).flatMap((member) => {
+        const reason = nearReasonOf(member, distances);
+        return reason === undefined ? [] : [[member.node, reason] as const];
+      }),
+    );
   }
 
   nameOf(node: string): string {
@@ -96,6 +145,41 @@ export class ClusterScope implements Scope {
   withdraw(service: string): void {
     this.#dropExtras(service);
     if (this.fleet.notes(service).some(({ node }) => node === this.self())) this.fleet.note(service, new Uint8Array());
+  }
+
+  /** Starts or ends this node's near replica. Undefined for a service without `near`. */
+  #followCallers(plan: Plan, own: Own, members: readonly Member[], room: number): NearRecord | undefined {
+    const settings = this.settingsOf(plan.service)!;
+    const { nearMs } = settings.rules;
+    if (nearMs === undefined) return own.near = undefined;
+    const near = own.near ??= new NearReplicas(this.self());
+    const before = near.record?.replica;
+    // A node that fails to start the service gives up its near replica, but not during a roll-out: the other nodes need its
+    // report of the failure to undo the release.
+    const isFailing = plan.trial === undefined && plan.failure === undefined &&
+      plan.reports.get(this.self())?.status.attempt?.release === plan.releases[0]?.id &&
+      plan.reports.get(this.self())?.status.attempt?.state === "failed";
+    if (before !== undefined && isFailing) own.blockedUntil = performance.now() + BLOCKED_MS;
+    const distances = this.#distances();
+    const { max } = effectivePolicy(settings, new Date());
+    const isBlocked = performance.now() < own.blockedUntil;
+    const facts = { nearMs, max, members, distances, extra: own.extra, room, isBlocked };
+    const record = near.tick(plan, facts, performance.now());
+    if (record.replica?.state === "running" && before?.state !== "running") {
+      // An instance that runs here for the load becomes the near replica.
+      own.extra = Math.max(0, own.extra - 1);
+      this.log(`${plan.service}: ${distances.describe(shortId(this.self()), record.replica.cause)}`);
+    }
+    return record;
+  }
+
+  #distances(): NodeDistances {
+    const coordinates = new Map(this.coordinates().map(({ nodeId, coordinate }) => [nodeId, coordinate]));
+    return new NodeDistances(
+      this.fleet.nodes().map(({ id, name, region, zone }) => (
+        { id, name, region, zone, coordinate: coordinates.get(id) }
+      )),
+    );
   }
 
   /** In the order of the placement's scores, so that ties fall to other nodes for each service. */
@@ -117,8 +201,10 @@ export class ClusterScope implements Scope {
   /** The other nodes' extras are those that they have published. */
   #tellExtras(service: string): void {
     const own = this.#own.get(service)!;
-    const heard = this.fleet.notes(service).map(({ node, bytes }) => [node, decodeDemand(bytes)?.extra ?? 0] as const);
-    const extras = [...new Map([...heard, [this.self(), own.extra]])].filter(([, count]) => count > 0);
+    const heard = this.fleet.notes(service)
+      .map(({ node, bytes }) => [node, beyondPlacement(decodeDemand(bytes) ?? { extra: 0 })] as const);
+    const ownCount = beyondPlacement({ extra: own.extra, near: own.near?.record });
+    const extras = [...new Map([...heard, [this.self(), ownCount]])].filter(([, count]) => count > 0);
     const told = extras.join();
     if (told !== own.told) this.fleet.session?.core.setExtras(service, new Map(extras));
     own.told = told;

@@ -35,6 +35,13 @@ export function assertRulesFit(rules: ScalingRules, subject: RuleSubject): void 
   if (error !== undefined) throw error;
 }
 
+/** Throws INVALID_ARGUMENT if a service that the cluster does not keep has `near`. */
+export function assertNotNear(service: string, { nearMs }: ScalingRules): void {
+  if (nearMs === undefined) return;
+  const message = `deploying ${service}: near is for a service that the cluster keeps. Write keep = 1 beside it`;
+  throw new CellError("INVALID_ARGUMENT", message, { data: { started: false } });
+}
+
 /** The error for a memory target that a fresh instance exceeds: it would start instances up to the maximum. */
 export function memoryRefusal(
   { memoryTargetBytes }: ScalingRules,

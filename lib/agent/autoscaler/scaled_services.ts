@@ -1,4 +1,11 @@
-import type { InstanceLoad, LoadSample, Registration, Sampling, ScalingReport } from "../../service/agent_api/mod.ts";
+import type {
+  CallsByNode,
+  InstanceLoad,
+  LoadSample,
+  Registration,
+  Sampling,
+  ScalingReport,
+} from "../../service/agent_api/mod.ts";
 import { Autoscaler, burstOf, type Decision, type Policy, TICK_MS } from "./core/mod.ts";
 import { type CellError, SECOND, toCellError } from "../../base/mod.ts";
 import { usageOf } from "../../service/inspect/mod.ts";
@@ -94,6 +101,10 @@ export class ScaledServices {
     if (sample !== undefined) this.#autoscalers.get(service)?.autoscaler.meter.report(String(pid), sample);
   }
 
+  onCallers(service: string, callers: CallsByNode): void {
+    this.#autoscalers.get(service)?.scope.onCalls?.(service, callers);
+  }
+
   onExit(service: string, pid: number): void {
     this.#workers.get(service)?.forget(pid);
     if (this.#workers.get(service)?.isEmpty === true) this.#workers.delete(service);
@@ -152,6 +163,7 @@ export class ScaledServices {
       view: this.host.core.scaling(service, now) ?? ABSENT,
       explanation: this.#autoscalers.get(service)?.autoscaler.explain(),
       notes: [
+        ...scope.notesOf?.(service) ?? [],
         ...metricFailure === undefined ? [] : [`${settings.rules.metric} is unknown: ${metricFailure}`],
         ...refusal === undefined ? [] : [`the memory target is ignored: ${refusal.message}`],
       ],
@@ -193,8 +205,13 @@ export class ScaledServices {
     if (settings === undefined) return;
     const view = core.scaling(service, now) ?? ABSENT;
     const { serving, isChanging, isCrashLooping } = view;
-    const policy = this.#policyOf(service, settings);
-    const { isBlocked, ...position } = scope.positionOf(service, view.target);
+    const headroom = this.#headroomFor(service, view);
+    const { isBlocked, staysAwake, awaited = 0, ...position } = scope.positionOf(service, {
+      target: view.target,
+      room: headroom.room,
+    });
+    const whole = this.#policyOf(service, settings);
+    const policy = whole.isFixed ? whole : { ...whole, min: Math.max(0, whole.min - awaited) };
     autoscaler.meter.waitingEvents = this.waitingEventsOf(service);
     const outcome = autoscaler.tick({
       policy,
@@ -203,7 +220,7 @@ export class ScaledServices {
       )),
       ...position,
       whyEnded: isBlocked || view.target >= view.ceiling ? "a node cannot run more instances" : undefined,
-      ...this.#headroomFor(service, view),
+      ...headroom,
       ...isBlocked && { room: 0 },
       isChanging,
       isCrashLooping,
@@ -211,8 +228,10 @@ export class ScaledServices {
     scope.publish(service, outcome);
     if (settings.mode === "auto" && outcome.decision !== undefined) this.#tell(service, outcome.decision);
     const latenciesMs = new Map(serving.map(({ number, pid }) => [number, autoscaler.meter.latencyMsOf(String(pid))]));
-    const numbers = adviceOf(outcome, settings, policy, scope !== this.#node);
-    this.host.apply(core.advise(service, { ...numbers, latenciesMs }, now));
+    const { count, least } = adviceOf(outcome, settings, policy, scope !== this.#node);
+    const awake = staysAwake ? 1 : 0;
+    const advice = { count: Math.max(count, awake), least: Math.max(least, awake), latenciesMs };
+    this.host.apply(core.advise(service, advice, now));
   }
 
   /** A fixed number is measured, too: `cell scale --why` shows its load. */

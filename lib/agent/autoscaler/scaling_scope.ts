@@ -1,4 +1,5 @@
-import type { Member, Outcome } from "./core/mod.ts";
+import type { CallsByNode } from "../../service/agent_api/mod.ts";
+import type { Member, NearRecord, Outcome } from "./core/mod.ts";
 import { ALWAYS_ALL, type DeployedServices, scalingModeOf } from "../deployed/mod.ts";
 import type { ScalingSettings } from "./effective_policy.ts";
 
@@ -11,6 +12,20 @@ export interface NodePosition {
   readonly isBlocked: boolean;
   /** See `TickInput.isLive`. */
   isLive?(node: string): boolean;
+  /** Of a service with `near`. */
+  readonly near?: NearRecord | undefined;
+  /** Whether this node's instance must not sleep. @default false */
+  readonly staysAwake?: boolean;
+  /** The replicas of missing nodes that the placement still waits for, and that nothing may replace meanwhile. @default 0 */
+  readonly awaited?: number;
+}
+
+/** The state of a service on this node at a tick. */
+export interface LocalFacts {
+  /** The supervisor's number. */
+  readonly target: number;
+  /** The further instances that this node has memory for. */
+  readonly room: number;
 }
 
 /** The nodes that share a service's number: this one alone, or all that may hold a kept service. */
@@ -26,8 +41,12 @@ export interface Scope {
   isOnTrial(service: string): boolean;
   /** The settings of a measured service may have changed. */
   settle(service: string): void;
-  /** `target` is the supervisor's number. */
-  positionOf(service: string, target: number): NodePosition;
+  /** To be called once in each tick. */
+  positionOf(service: string, local: LocalFacts): NodePosition;
+  /** Takes a worker's count of calls by node. */
+  onCalls?(service: string, callers: CallsByNode): void;
+  /** The scope's own lines for `cell scale --why`. */
+  notesOf?(service: string): string[];
   nameOf(node: string): string;
   /** Makes the outcome of a tick known to the other nodes, and to the cluster's placement. */
   publish(service: string, outcome: Outcome): void;
@@ -73,7 +92,7 @@ export class NodeScope implements Scope {
 
   settle(): void {}
 
-  positionOf(_service: string, target: number): NodePosition {
+  positionOf(_service: string, { target }: LocalFacts): NodePosition {
     return { members: [{ node: SELF, base: 0, capacity: 1, demand: undefined }], extra: target, isBlocked: false };
   }
 

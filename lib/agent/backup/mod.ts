@@ -28,4 +28,4 @@
 export { restoreBackup } from "./restore_backup.ts";
 export { recoverRestore } from "./replace_home.ts";
 export { assertRestoreFinished } from "./unfinished_restore.ts";
-export { writeBackup } from "./write_backup.ts";
+export { type BackupOptions, receiveBackup, writeBackup, type WrittenBackup } from "./write_backup.ts";

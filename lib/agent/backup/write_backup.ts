@@ -9,7 +9,7 @@ import { ArchiveWriter } from "./archive_writer.ts";
 import { DATA } from "./contents/service_data.ts";
 import { EVENTS } from "./contents/events.ts";
 import { unreadable } from "./non_utf8_paths.ts";
-import { KEYS, ownCertificatesAtStake, signingKeysAtStake } from "./contents/keys.ts";
+import { KEYS, notifyUrlsAtStake, ownCertificatesAtStake, signingKeysAtStake } from "./contents/keys.ts";
 import { StagingFolder } from "./staging_folder.ts";
 import { assertNoPendingRestore } from "./replace_home.ts";
 import { checkBackup } from "./read_backup.ts";
@@ -78,13 +78,34 @@ export async function writeBackup(
     if (sealed.length > 0) {
       warnings.push(`without --keys it cannot open the variables and secrets of ${sealed.join(", ")}`);
     }
-    if (!keys) warnings.push(...signingKeysAtStake(), ...await ownCertificatesAtStake());
+    if (!keys) warnings.push(...signingKeysAtStake(), ...notifyUrlsAtStake(), ...await ownCertificatesAtStake());
     await checkBackup(complete);
     renameSync(complete, file);
     syncPath(dirname(file));
     return { file, bytes: statSync(file).size, services, warnings };
   } catch (error) {
     throw failedAttempt(`backing ${home()} up to ${file}`, error);
+  }
+}
+
+/** Saves the backup of another node, which `fetch` writes into the file `draft`. Replaces and throws like `writeBackup`. */
+export async function receiveBackup(
+  path: string,
+  fetch: (draft: string) => Promise<Pick<WrittenBackup, "services" | "warnings">>,
+): Promise<WrittenBackup> {
+  const file = resolve(path);
+  try {
+    await assertReplaceable(file);
+    await using partial = await StagingFolder.beside(file);
+    const draft = join(partial.path, "backup");
+    const summary = await fetch(draft);
+    syncPath(draft);
+    await checkBackup(draft);
+    renameSync(draft, file);
+    syncPath(dirname(file));
+    return { file, bytes: statSync(file).size, ...summary };
+  } catch (error) {
+    throw failedAttempt(`backing up to ${file}`, error);
   }
 }
 

@@ -46,10 +46,13 @@ export interface CoreOptions {
    * @default 8
    */
   readonly startingMax: number;
+  /** `cell dev` sets 0, so that old code stops answering as soon as the new code is up. @default SETTLE_MS */
+  readonly settleMs: number;
 }
 
 /** What holds unless told otherwise. */
 export const DEFAULTS: CoreOptions = {
   heartbeatMs: 5 * SECOND,
   startingMax: 8,
+  settleMs: SETTLE_MS,
 };

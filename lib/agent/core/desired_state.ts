@@ -10,6 +10,8 @@ export class DesiredState {
   /** The autoscaler's bound on idleness. */
   #least = 0;
   #isClosed = false;
+  /** The numbers of the old species that nobody has called for a while. */
+  readonly asleep = new Set<number>();
   /** The target from before a candidate that came with another number. The active releases keep it during the trial. */
   #targetBeforeTrial: number | undefined;
 
@@ -35,6 +37,11 @@ export class DesiredState {
 
   get active(): readonly ReleaseSpec[] {
     return this.spec?.releases.filter(({ role }) => role === "active") ?? [];
+  }
+
+  /** The active releases, without the old species that are asleep. */
+  get awake(): readonly ReleaseSpec[] {
+    return this.active.filter(({ number }) => !this.asleep.has(number));
   }
 
   get candidate(): ReleaseSpec | undefined {
@@ -65,6 +72,9 @@ export class DesiredState {
   change(spec: ServiceSpec | undefined, least: (active: readonly ReleaseSpec[]) => number): void {
     const before = this.spec;
     this.spec = spec;
+    for (const number of this.asleep) {
+      if (!this.active.some((release) => release.number === number && release.maySleep)) this.asleep.delete(number);
+    }
     if (spec === undefined) return;
     this.#holdTarget(before, spec);
     const isResumed = before?.stopped === true && !spec.stopped;
@@ -122,7 +132,7 @@ export class DesiredState {
   of(release: ReleaseSpec): number {
     if (this.isNothing) return 0;
     if (release.role === "candidate") return Math.max(1, this.target);
-    if (this.isStopped || this.target === 0) return 0;
+    if (this.isStopped || this.target === 0 || this.asleep.has(release.number)) return 0;
     // At least one, even if `replicasBeforeTrial` is 0: a caller may be waiting.
     return Math.max(1, this.heldCount ?? this.target);
   }

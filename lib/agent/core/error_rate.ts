@@ -2,6 +2,8 @@
 export interface CallCounts {
   readonly calls: number;
   readonly errors: number;
+  /** Only in the answer to a ping: the requests whose visitors have given up waiting. */
+  readonly unanswered?: number | undefined;
   /** Of `calls`, those that have no answer yet. @default as many as before */
   readonly inFlight?: number;
 }

@@ -49,6 +49,8 @@ export class Rollout {
   phase: "starting" | "alone" | "observing" | "promoted" | "aborted" = "starting";
   /** The releases of before have ended for it. */
   isAlone = false;
+  /** The calls of the release before on other nodes. Callers may prefer those, and leave nothing here to compare with. */
+  elsewhere: CallCounts | undefined;
   #observeUntil = Infinity;
   /** When everybody is asked next. */
   #sampleAt = Infinity;
@@ -92,11 +94,11 @@ export class Rollout {
       for (const slot of [...fresh, ...before]) slot.observe();
     }
     if (this.phase !== "observing") return undefined;
-    const reason = worsening(before, fresh);
+    const reason = worsening(before, fresh, this.elsewhere) ?? hanging(before, fresh);
     if (reason !== undefined) return this.abort(reason);
     if (now >= this.#sampleAt) return this.#sample(fresh, now);
     if (!this.#isLastSample || !areUp || !fresh.every(({ hasReported }) => hasReported)) return undefined;
-    const unserved = unservedCalls(before, fresh);
+    const unserved = unservedCalls(before, fresh, this.elsewhere);
     if (unserved > 0 && now < this.#observeUntil + DOUBT_MS_MAX) {
       this.#isLastSample = false;
       this.#sampleAt = now + SAMPLE_MS;
@@ -126,21 +128,36 @@ export class Rollout {
 }
 
 /** Why the new release is worse, if it is: compared with the old one at the same time, or else with its past. */
-function worsening(before: readonly Slot[], fresh: readonly Slot[]): string | undefined {
+function worsening(
+  before: readonly Slot[],
+  fresh: readonly Slot[],
+  elsewhere: CallCounts | undefined,
+): string | undefined {
   const after = sum(fresh.map(({ load }) => load));
   if (after.errors < ERRORS_MIN) return undefined;
-  const meanwhile = sum(before.map((slot) => slot.observed()));
+  const meanwhile = sum([...before.map((slot) => slot.observed()), elsewhere]);
   const usual = meanwhile.calls > 0 ? meanwhile : sum(before.map(({ load }) => load));
   if (!errorRateJumped(usual, after)) return undefined;
   return `${after.errors} of its ${after.calls} calls failed; of the release before, ${usual.errors} of ${usual.calls}`;
 }
 
+/** Why the new release is worse, if more of its visitors give up waiting than those of the old one at the same time. */
+function hanging(before: readonly Slot[], fresh: readonly Slot[]): string | undefined {
+  if ([...before, ...fresh].some((slot) => slot.unanswered() === undefined)) return undefined;
+  const countsOf = (slots: readonly Slot[]): CallCounts =>
+    sum(slots.map((slot) => ({ calls: slot.observed().calls, errors: slot.unanswered()! })));
+  const [usual, after] = [countsOf(before), countsOf(fresh)];
+  if (usual.calls === 0 || !errorRateJumped(usual, after)) return undefined;
+  return `${after.errors} of its ${after.calls} requests had no answer until their visitors gave up; ` +
+    `of the release before, ${usual.errors} of ${usual.calls}`;
+}
+
 /** How many calls the new release has had, if each has failed or still waits while the old one serves most of its own. */
-function unservedCalls(before: readonly Slot[], fresh: readonly Slot[]): number {
+function unservedCalls(before: readonly Slot[], fresh: readonly Slot[], elsewhere: CallCounts | undefined): number {
   const waiting = (slots: readonly Slot[]): number =>
     slots.reduce((total, { load }) => total + (load?.inFlight ?? 0), 0);
   const after = sum(fresh.map(({ load }) => load));
-  const meanwhile = sum(before.map((slot) => slot.observed()));
+  const meanwhile = sum([...before.map((slot) => slot.observed()), elsewhere]);
   const hasServed = after.calls > after.errors + waiting(fresh);
   return hasServed || meanwhile.calls <= 2 * (meanwhile.errors + waiting(before)) ? 0 : after.calls;
 }

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { SupervisorCore } from "./mod.ts";
+import { active, CoreHarness } from "./testing/core_harness.ts";
 
 const HELLO = { service: "hello", number: 1 };
 const SECOND = { service: "hello", number: 2 };
@@ -48,4 +49,16 @@ test("a species that fails to start does not keep callers from the other", () =>
   const core = wakingWithTwoSpecies();
   core.onExit(SECOND, 8, { code: 1, signal: null }, 4);
   expect(core.isCallable("hello")).toBe(true);
+});
+
+test("an old species without calls sleeps below the minimum, is not counted, and wakes for its own callers only", () => {
+  const harness = new CoreHarness();
+  harness.spec({ minReplicas: 1, idleMs: 1_000, releases: [{ ...active(1), isOld: true, maySleep: true }, active(2)] });
+  harness.up(1, 2);
+  expect(harness.core.service("hello")).toMatchObject({ up: 1, wanted: 1 });
+  harness.wait(1_000);
+  expect([...harness.beat(2), ...harness.beat(1)]).toEqual(["drain 1"]);
+  harness.exit(1, { code: 0, signal: null });
+  expect(harness.demand()).toEqual([]);
+  expect(harness.core.demandRelease("hello", 1, harness.now)).toMatchObject([{ kind: "spawn", release: 1 }]);
 });

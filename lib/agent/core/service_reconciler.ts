@@ -90,6 +90,14 @@ export class ServiceReconciler {
     this.reconcile(context);
   }
 
+  /** Somebody waits for an instance of one release. */
+  demandRelease(release: number, context: StepContext): void {
+    if (this.desired.isNothing) return;
+    this.desired.asleep.delete(release);
+    this.desired.demand();
+    this.reconcile(context);
+  }
+
   /** Forgets what calls and idleness have made of the number of instances. */
   rescale(context: StepContext): void {
     this.desired.reset();
@@ -205,7 +213,8 @@ export class ServiceReconciler {
   /** Slots that want a process now. Of releases whose successor has proved itself, nothing is started any more. */
   ready(now: number): Slot[] {
     return this.slots.all().filter((slot) =>
-      slot.phase === "waiting" && slot.startAt <= now && !this.trial.hasSucceeded(slot.release)
+      slot.phase === "waiting" && slot.startAt <= now && !this.trial.hasSucceeded(slot.release) &&
+      !this.desired.spec?.releases.some(({ number, blocked }) => number === slot.release && blocked !== undefined)
     );
   }
 
@@ -261,13 +270,26 @@ export class ServiceReconciler {
   /** Ends what has had nothing to do, except while the service is being changed. */
   #stopIdle(context: StepContext): void {
     const { desired, slots } = this;
-    const { spec, active, minimum } = desired;
-    if (spec === undefined || desired.target <= minimum || slots.all().some(({ isStale }) => isStale)) return;
-    const surplus = idleSurplus(active.map(({ number }) => slots.of(number)), spec.idleMs);
+    const { spec, minimum } = desired;
+    if (spec === undefined) return;
+    this.#stopUncalled(spec.idleMs, context);
+    if (desired.target <= minimum || slots.all().some(({ isStale }) => isStale)) return;
+    const surplus = idleSurplus(desired.awake.map(({ number }) => slots.of(number)), spec.idleMs);
     // The autoscaler would replace one idle instance among busy ones.
     if ((spec.isScaled === true && surplus < desired.target) || !desired.reduce(surplus)) return;
     context.tell("info", this.name, `idle: ${desired.target} of ${spec.replicas} instances stay`);
     this.reconcile(context);
+  }
+
+  /** Lets each old species sleep whose instances have all had nothing to do. */
+  #stopUncalled(idleMs: number, context: StepContext): void {
+    for (const { number, maySleep } of this.desired.spec!.releases) {
+      const slots = maySleep ? this.slots.of(number) : [];
+      if (slots.length === 0 || idleSurplus([slots], idleMs) < slots.length) continue;
+      this.desired.asleep.add(number);
+      context.tell("info", this.name, `idle: the species ${slots[0]!.species} sleeps until it is called`);
+      this.reconcile(context);
+    }
   }
 
   #onTime(slot: Slot, context: StepContext): void {

@@ -40,10 +40,16 @@ export interface ScalingAdvice {
 export interface ReleaseSpec {
   readonly number: number;
   readonly role: "active" | "candidate";
+  /** An old species of a kept service. It does not count among the service's instances. @default false */
+  readonly isOld?: boolean;
+  /** All its instances end when it has had no calls for `idleMs`, whatever the minimum is. @default false */
+  readonly maySleep?: boolean;
   /** Of a candidate: the numbers of the active releases that stay when it becomes active. It replaces the others. */
   readonly beside: readonly number[];
   /** Of a candidate that replaces others: how long both run side by side before the old ones go. */
   readonly observeMs: number;
+  /** Present while none of its instances may start, because of a `before_release`. With a failure none will. */
+  readonly blocked?: { readonly failure?: string } | undefined;
   /** @default DEFAULT_TIMEOUTS */
   readonly timeouts?: ReleaseTimeouts;
 }

@@ -6,22 +6,26 @@ import type { ServiceView } from "./status_view_types.ts";
 export function serviceView(service: ServiceReconciler): ServiceView {
   const { name, slots, trial, failure } = service;
   const { rollout } = trial;
-  const staying = trial.answering.flatMap(({ number }) => slots.of(number));
+  const counted = trial.answering.filter(({ isOld }) => !isOld);
+  const staying = counted.flatMap(({ number }) => slots.of(number));
   const up = staying.filter(({ isUp }) => isUp).length;
-  const wantedNow = trial.answering.reduce((sum, release) => sum + trial.wantedOf(release), 0);
+  const wantedNow = counted.reduce((sum, release) => sum + trial.wantedOf(release), 0);
   const stuck = staying.find(({ complaint }) => complaint !== undefined);
   const complaint = stuck === undefined ? undefined : `${name}@${stuck.id.number} ${stuck.complaint}`;
   const all = { slots: staying, wanted: wantedNow };
   const coming = rollout === undefined || rollout.isDecided
     ? all
     : { slots: slots.of(rollout.release.number), wanted: trial.wantedOf(rollout.release) };
+  const state = stateOf(service, trial.answering.flatMap(({ number }) => slots.of(number)), wantedNow, up);
+  const blocked = state === "stopped" ? undefined : service.desired.spec?.releases.at(-1)?.blocked;
+  const hasFailed = blocked?.failure !== undefined;
   return {
-    state: stateOf(service, staying, wantedNow, up),
+    state: hasFailed && up === 0 ? "down" : state,
     up,
     wanted: all.wanted,
     arrived: { up: coming.slots.filter(({ isUp, isStale }) => isUp && !isStale).length, wanted: coming.wanted },
-    phase: phaseOf(service, staying),
-    failure: complaint ?? failure,
+    phase: blocked === undefined ? phaseOf(service, staying) : hasFailed ? "settled" : "starting",
+    failure: blocked?.failure ?? complaint ?? failure,
     isChanging: service.downtime.isOpen,
     downtimeMs: service.downtime.lengthMs,
   };

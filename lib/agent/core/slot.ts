@@ -8,7 +8,6 @@ import {
   DEFAULT_TIMEOUTS,
   EVENT_LOOP_LAG_MS_MAX,
   EXIT_MS_MAX,
-  SETTLE_MS,
   SINGLE_LAG_MS_MAX,
 } from "./core_options.ts";
 import { Liveness } from "./liveness.ts";
@@ -83,6 +82,8 @@ export class Slot {
   #hasStarted = false;
   #liveness: Liveness;
   #observedFrom: CallCounts = NONE;
+  /** The count of unanswered requests at the first and the last ping since `observe`. */
+  #unanswered: { readonly first: number; readonly last: number } | undefined;
 
   constructor(readonly id: InstanceId, readonly release: number, now: number, readonly timeouts = DEFAULT_TIMEOUTS) {
     this.since = now;
@@ -252,7 +253,8 @@ export class Slot {
     this.reason = isLate ? `its event loop was blocked for ${Math.round(load.eventLoopLagMs)} ms` : undefined;
   }
 
-  onPingAnswered(counts: CallCounts, now: number): void {
+  onPingAnswered({ unanswered, ...counts }: CallCounts, now: number): void {
+    if (unanswered !== undefined) this.#unanswered = { first: this.#unanswered?.first ?? unanswered, last: unanswered };
     const { inFlight, eventLoopLagMs } = this.load ?? { inFlight: 0, eventLoopLagMs: 0 };
     this.#onLoad({ inFlight, eventLoopLagMs, ...counts }, now);
     this.#liveness.onPingAnswered(now);
@@ -263,8 +265,8 @@ export class Slot {
   }
 
   /** Sees whether it has been up for long enough. */
-  settle({ now }: StepContext): void {
-    this.hasSettled ||= this.phase === "up" && now >= this.since + SETTLE_MS;
+  settle({ now, options }: StepContext): void {
+    this.hasSettled ||= this.phase === "up" && now >= this.since + options.settleMs;
   }
 
   /** What the time that has passed means for an instance that is up. */
@@ -282,6 +284,12 @@ export class Slot {
   /** Counts calls anew, for a comparison of releases. */
   observe(): void {
     this.#observedFrom = this.load ?? NONE;
+    this.#unanswered = undefined;
+  }
+
+  /** The requests since `observe` whose visitors have given up; undefined unless its worker counts them. */
+  unanswered(): number | undefined {
+    return this.#unanswered && Math.max(0, this.#unanswered.last - this.#unanswered.first);
   }
 
   /** Calls since `observe`. */
@@ -299,7 +307,7 @@ export class Slot {
       case "starting":
         return this.#finalCheckAt ?? this.since + this.timeouts.startTimeoutMs;
       case "up":
-        return Math.min(this.hasSettled ? Infinity : this.since + SETTLE_MS, this.#liveness.nextAt(options));
+        return Math.min(this.hasSettled ? Infinity : this.since + options.settleMs, this.#liveness.nextAt(options));
       case "draining":
         return Math.max(this.since, this.prolongedAt) + this.timeouts.drainTimeoutMs + EXIT_MS_MAX;
       case "killing":

@@ -144,6 +144,17 @@ export class SupervisorCore {
     return this.#step(now, (step) => this.#services.get(name)?.demand(step));
   }
 
+  /** Somebody calls one release of a service, which may sleep while the others run. */
+  demandRelease(name: string, release: number, now: number): Effect[] {
+    return this.#step(now, (step) => this.#services.get(name)?.demandRelease(release, step));
+  }
+
+  /** Tells what the release before a canary has answered on other nodes since the canary began. */
+  setCallsElsewhere(name: string, counts: CallCounts): void {
+    const rollout = this.#services.get(name)?.trial.rollout;
+    if (rollout !== undefined) rollout.elsewhere = counts;
+  }
+
   /** As many instances shall run as the spec says, whatever calls and idleness have made of that. */
   rescale(name: string, now: number): Effect[] {
     return this.#step(now, (step) => this.#services.get(name)?.rescale(step));

@@ -10,6 +10,7 @@ import { DomainsAdapter } from "./domains_adapter.ts";
 import { EventHubAdapter } from "./event_hub_adapter.ts";
 import { FleetWiring, heldBackOf } from "../fleet_adapter/mod.ts";
 import { lazyPart } from "./lazy_part.ts";
+import { NotifyAdapter } from "./notify_adapter.ts";
 import { PeerAgentAdapter } from "./peer_agent_adapter.ts";
 import { assertRestoreFinished, recoverRestore } from "../backup/mod.ts";
 import { AgentService, RegistryInstallService, ServiceTrustService } from "../api/mod.ts";
@@ -23,6 +24,7 @@ import {
   ReleaseSandboxes,
   sweepSandboxes,
 } from "../process/mod.ts";
+import { ExecService } from "../tasks/mod.ts";
 import { StateStore } from "../state/mod.ts";
 import { assertAtHome, checkBinary, executeAgain, isResumed } from "./binary_upgrade.ts";
 
@@ -45,6 +47,9 @@ export class Agent implements Role {
   #kept: FleetWiring | undefined;
   #events: EventHubAdapter | undefined;
   #domains: DomainsAdapter | undefined;
+  #notify: NotifyAdapter | undefined;
+  #upgrades: Promise<object> | undefined;
+  #rolesRenewed: Promise<void> | undefined;
   readonly #bridges: BridgeProcesses;
   #isServing = false;
   readonly #stopped = Promise.withResolvers<void>();
@@ -88,6 +93,7 @@ export class Agent implements Role {
       inProcessRoles: roles.inProcess,
       isOff: (service) => roles.isOff(service) || heldBack.has(service.name),
       environmentOf: (service, release) => this.#kept!.environmentOf(service, release),
+      leases: () => this.#kept!.leases,
       onEvent: (service) => this.#kept?.fleet.requestReconcile(service),
       onApplied: () => this.#events?.scheduleRefresh(),
       workerCommand,
@@ -133,21 +139,36 @@ export class Agent implements Role {
     );
     this.services.announce = () => events.announce();
     this.#domains = new DomainsAdapter({ ...dependencies, fleet: this.#kept.fleet, log });
+    this.#notify = new NotifyAdapter(this.#cluster, this.#kept.fleet, log);
     parts.push(
       ...this.#kept.parts,
       this.#domains,
+      this.#notify.methods,
       lazyPart("DataTransferApi", async () => (await this.#kept!.leases.load()).transfers),
       lazyPart("DataApi", () => this.#kept!.leases.load()),
+      lazyPart("UpgradeApi", () => this.#upgrades ??= this.#loadUpgrades()),
       events,
       events.methods,
       events.storedMethods,
       new ClusterService(this.#cluster),
       new ServiceTrustService(this.services.supervisor, this.#cluster, this.#home!.id),
       new SyncService(this.services.supervisor, (service, fence) => this.#kept!.leases.sync(service, fence)),
+      new ExecService(this.services.supervisor.tasks, this.services.supervisor.deployed, log),
       new AuthorityService(this.#cluster),
       new ReachRpcHandler(this.#bridges),
     );
     return parts;
+  }
+
+  async #loadUpgrades(): Promise<object> {
+    const { UpgradeService } = await import("../upgrade/mod.ts");
+    return new UpgradeService(this.options.command[0]!, {
+      supervisor: this.services.supervisor,
+      follow: (service) => this.#service!.follow(service),
+      holdsLease: (service) => this.#kept!.leases.holds(service),
+      rememberedNodes: () => this.#cluster!.network?.authorities.remembered() ?? [],
+      rolesRenewed: async () => await this.#rolesRenewed,
+    });
   }
 
   /** Workers can register from now on, so what is missing is started. */
@@ -165,8 +186,9 @@ export class Agent implements Role {
     );
     const begun = this.#cluster!.begin();
     void begun.then(() => this.#kept!.begin());
+    this.#notify!.begin();
     // A gateway's port is closed while it is replaced, and an agent that is turning its network on would prolong that.
-    void begun.then(async () => {
+    this.#rolesRenewed = begun.then(async () => {
       if (this.services.isEnding) return;
       await roles.renew(supervisor, (request) => this.#service!.deploy(request), this.options.log);
       await autodeployGateway(this.#home!.gateway, supervisor, this.#service!, this.options);
@@ -231,6 +253,7 @@ export class Agent implements Role {
     this.services.assertOpen(what);
     this.options.log(`executing ${this.options.command[0]} anew: version ${version} after ${this.options.version}`);
     setTimeout(async () => {
+      await this.#cluster!.network?.drainRelays();
       await this.services.changesDone();
       try {
         this.services.assertOpen(what);
@@ -240,17 +263,18 @@ export class Agent implements Role {
         executeAgain(this.options, this.#host!.claim);
       } catch (error) {
         this.options.log(`error: ${toCellError(error).message}; this program goes on`);
+        this.#cluster!.network?.resumeRelays();
         await this.#cluster!.resume();
         this.services.supervisor.processes.inProcessRoles.resume();
       }
     }, EXECUTE_DELAY_MS);
   }
 
-  warnings(): string[] {
+  async warnings(): Promise<string[]> {
     return [
       ...this.#domains!.problems().map((line) => `gateway: ${line}`),
       ...this.#kept!.leases.node?.problems() ?? [],
-      ...this.#events!.scheduleProblems(),
+      ...await this.#events!.problems(),
     ];
   }
 

@@ -2,7 +2,14 @@ import { existsSync } from "node:fs";
 import { SECOND, toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { type Fleet, obeys } from "../../cluster/fleet/mod.ts";
-import type { EventCluster, EventHub, EventsService, LocalParty, StoredEventsService } from "../../events/mod.ts";
+import type {
+  DeadLetterProblems,
+  EventCluster,
+  EventHub,
+  EventsService,
+  LocalParty,
+  StoredEventsService,
+} from "../../events/mod.ts";
 import { eventsFolder, formatInstanceId, parseInstanceId } from "../../host/home/mod.ts";
 import { packageManifest } from "../../project/package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
@@ -15,6 +22,7 @@ import { lazyPart } from "./lazy_part.ts";
 interface Opened {
   readonly hub: EventHub;
   readonly service: EventsService;
+  readonly deadLetters: DeadLetterProblems;
   readonly stored: StoredEventsService;
 }
 
@@ -83,9 +91,11 @@ export class EventHubAdapter {
     await this.#opened?.hub.store.flushed();
   }
 
-  /** See `Scheduler.problems`. */
-  scheduleProblems(): string[] {
-    return this.#opened?.hub.schedules.problems() ?? [];
+  /** The lines of `cell health` about schedules and dead letters. */
+  async problems(): Promise<string[]> {
+    if (this.#opened === undefined || this.local.isEnding) return [];
+    const { hub, deadLetters } = this.#opened;
+    return [...hub.schedules.problems(), ...await deadLetters.lines()];
   }
 
   async end(): Promise<void> {
@@ -100,7 +110,7 @@ export class EventHubAdapter {
 
   #open(): Promise<Opened> {
     return this.#opening ??= outsideCalls(async () => {
-      const { EventHub, EventsService, StoredEventsService } = await import("../../events/mod.ts");
+      const { DeadLetterProblems, EventHub, EventsService, StoredEventsService } = await import("../../events/mod.ts");
       const cluster = this.#eventCluster();
       const hub = await EventHub.open({
         folder: eventsFolder(),
@@ -122,7 +132,8 @@ export class EventHubAdapter {
         untilDrained: (afterMs: number) => this.#untilDrained(afterMs),
         log: this.log,
       };
-      return this.#opened = { hub, service, stored: new StoredEventsService(hub, service.queries, ports) };
+      const stored = new StoredEventsService(hub, service.queries, ports);
+      return this.#opened = { hub, service, stored, deadLetters: new DeadLetterProblems(hub.store) };
     });
   }
 

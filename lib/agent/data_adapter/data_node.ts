@@ -97,6 +97,17 @@ export class DataNode implements DataApi {
     return copy;
   }
 
+  /** Ends the copy of a removed service, and deletes the store's record of its data. The caller then deletes the files. */
+  async drop(service: string, timeoutMs: number): Promise<void> {
+    const replica = this.replica(service);
+    await replica?.leave(timeoutMs);
+    replica?.close();
+    this.#copies.delete(service);
+    this.onChange(service);
+    this.options.fleet().requestReconcile(service);
+    await this.#records.delete(service);
+  }
+
   /** Throws FAILED_PRECONDITION if a worker of this package would write to a copy behind the back of the others. */
   beforeStart(service: string, sha256: string): void {
     const { disk, replica, folder } = this.#copies.get(service) ?? {};
@@ -178,7 +189,7 @@ export class DataNode implements DataApi {
       isLeaseIdle: () => leases.isIdle(service),
       isRunning: () =>
         supervisor.core.instances().some(({ id, pid }) => id.service === service && pid !== undefined) ||
-        hasLeasedWorker(service),
+        supervisor.tasks.has(service) || hasLeasedWorker(service),
       onOwner: (capture, record) => this.#onOwner(service, capture, record),
       onChange: () => {
         const { hint, mayRun, wantsLease, problem, isPreparing, owner } = this.replica(service)!;

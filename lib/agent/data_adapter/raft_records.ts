@@ -10,7 +10,7 @@ export class RaftRecords {
   #client: Promise<StoreClient> | undefined;
 
   of(service: string): RecordStore {
-    const key = `${KEY_PREFIX}${service}/data`;
+    const key = keyOf(service);
     return {
       read: () =>
         this.#ask(async (client) => {
@@ -35,6 +35,11 @@ export class RaftRecords {
     };
   }
 
+  /** Without its record, the next owner of a service begins with new data. */
+  async delete(service: string): Promise<void> {
+    await this.#ask((client) => client.ask("delete", { key: keyOf(service) }, REQUEST_MS_MAX));
+  }
+
   close(): void {
     void this.#client?.then((client) => client.close()).catch(() => {});
     this.#client = undefined;
@@ -50,6 +55,10 @@ export class RaftRecords {
       throw isSilence(cause) ? new CellError("UNAVAILABLE", toCellError(cause).message, { cause }) : cause;
     });
   }
+}
+
+function keyOf(service: string): string {
+  return `${KEY_PREFIX}${service}/data`;
 }
 
 function parseRecord(key: string, value: unknown): OwnerRecord {

@@ -1,8 +1,15 @@
 import { existsSync } from "node:fs";
 import type { KeepRequest } from "../../service/agent_api/mod.ts";
-import { CellError, counted, programsIn } from "../../base/mod.ts";
+import { CellError, counted, programsIn, STAGE_CONDITION, unmetText } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import type { DeployPort, Release, ReleaseArtifacts, RuleCheck } from "../../cluster/fleet/mod.ts";
+import {
+  assertCanaryRequest,
+  type DeployPort,
+  type Fleet,
+  type Release,
+  type ReleaseArtifacts,
+  type RuleCheck,
+} from "../../cluster/fleet/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
 import {
   assertStaysWritable,
@@ -12,7 +19,7 @@ import {
   packageSchema,
   roleOf,
 } from "../../project/package/mod.ts";
-import { parseSchema } from "../../schema/mod.ts";
+import { parseSchema, type Schema } from "../../schema/mod.ts";
 import { compareServedSchemas } from "../../service/proxy_protocol/mod.ts";
 import { codeOf, type LocalServices, waitForSecretsTrial } from "../services/mod.ts";
 import { checkBounds } from "../deployed/mod.ts";
@@ -25,6 +32,7 @@ export class DeployChecks implements DeployPort {
   constructor(
     private readonly local: LocalServices,
     private readonly cluster: Cluster,
+    private readonly fleet: Fleet,
     private readonly fetchPackage: (service: string, sha256: string) => Promise<void>,
   ) {}
 
@@ -33,13 +41,15 @@ export class DeployChecks implements DeployPort {
     this.local.assertOpen(`deploying ${service}`);
     assertUserServiceName(service);
     checkBounds(request);
-    const { species } = await codeOf(request, "kept");
+    const { species, swap } = await codeOf(request, "kept");
+    assertCanaryRequest(request, swap);
     if (request.keep === "exactly-one" && roleOf(request.package) !== undefined) {
       throw new CellError("INVALID_ARGUMENT", `keeping ${service}: a role cannot be kept as exactly-one`);
     }
+    if (packageManifest(request.package).stage !== undefined) await this.#assertStoreKnowsStages(service);
     await this.local.roles.assertFits(request, this.local.supervisor.deployed.get(service));
     await waitForSecretsTrial(this.local.supervisor, service);
-    await this.assertHostsFree(service, request.package);
+    await this.assertHostsFree(service, request.package, request.takesHostsFrom ?? []);
     return species;
   }
 
@@ -53,8 +63,8 @@ export class DeployChecks implements DeployPort {
     return conditionsOfPackage(manifest, Bun.deepEquals(kept, UNREADABLE) ? { PATH: "" } : kept);
   }
 
-  assertHostsFree(service: string, sha256: string): Promise<void> {
-    return this.local.sites.assertFree(service, sha256);
+  assertHostsFree(service: string, sha256: string, takesFrom: readonly string[] | "siblings"): Promise<void> {
+    return this.local.sites.assertFree(service, sha256, undefined, takesFrom);
   }
 
   /** `species` names the schema of a package that this node may not hold. */
@@ -69,8 +79,8 @@ export class DeployChecks implements DeployPort {
   }
 
   /** A schema that no live node has belongs to no instance that callers could be using. */
-  async assertCompatible({ service, package: sha256 }: KeepRequest, current: Release | undefined): Promise<void> {
-    const { overview } = this.cluster;
+  async assertCompatible({ service, package: sha256 }: KeepRequest, kept: readonly Release[]): Promise<void> {
+    const [{ overview }, [current]] = [this.cluster, kept];
     const schema = await packageSchema(sha256);
     const manifest = packageManifest(sha256);
     if (current !== undefined && manifest.tree?.writable !== undefined) {
@@ -79,17 +89,20 @@ export class DeployChecks implements DeployPort {
     }
     const running = current === undefined
       ? (await overview.instances(service)).map(({ species, release }) => ({ species, number: release }))
-      : [current];
+      : kept;
     if (running.some(({ species }) => species === schema.species)) return;
     for (const { species, number } of new Map(running.map((one) => [one.species, one])).values()) {
       const text = await overview.speciesSchema(species).catch(() => undefined);
-      const changes = text === undefined ? [] : compareServedSchemas(parseSchema(JSON.parse(text)), schema);
+      const served = text === undefined
+        ? await this.#sleepingSchema(service, species, kept)
+        : parseSchema(JSON.parse(text));
+      const changes = served === undefined ? [] : compareServedSchemas(served, schema);
       const breaking = changes.filter(({ compatible }) => !compatible).length;
       if (breaking === 0) continue;
       throw new CellError(
         "FAILED_PRECONDITION",
         `replacing ${service}: ${counted(breaking, "change breaks", "changes break")} its callers. ` +
-          "Deploy it under another name, or replace it nevertheless with --force.",
+          "Keep the old species running with --parallel, or replace it nevertheless with --force.",
         { data: { changes, release: number } },
       );
     }
@@ -112,6 +125,26 @@ export class DeployChecks implements DeployPort {
 
   names(): string[] {
     return this.local.supervisor.deployed.all().map(({ name }) => name);
+  }
+
+  /** The schema of an old species that has no instance. It may still have callers. */
+  async #sleepingSchema(service: string, species: string, kept: readonly Release[]): Promise<Schema | undefined> {
+    const old = kept.slice(1).find((release) => release.species === species);
+    if (old === undefined) return undefined;
+    await this.#manifestOf(service, old.package);
+    return await packageSchema(old.package);
+  }
+
+  /** A member of an earlier version would give production's keys to a client that does not map them. */
+  async #assertStoreKnowsStages(service: string): Promise<void> {
+    await this.fleet.informed();
+    const members = await this.cluster.overview.instances("consensus");
+    const old = this.fleet.nodes().filter(({ id, labels }) =>
+      members.some(({ nodeId }) => nodeId === id) && unmetText([STAGE_CONDITION], labels) !== undefined
+    ).map(({ name }) => name).join(", ");
+    if (old === "") return;
+    const why = `the store runs on ${old} with a cell that is too old to keep a stage out of production's keys`;
+    throw new CellError("FAILED_PRECONDITION", `deploying ${service}: ${why}. Upgrade cell there first`);
   }
 
   async #manifestOf(service: string, sha256: string): Promise<ReturnType<typeof packageManifest>> {

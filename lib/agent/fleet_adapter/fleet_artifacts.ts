@@ -110,6 +110,12 @@ export class FleetArtifacts implements ArtifactsPort {
     return { settings, warnings: shortageOf(service, spread, able) };
   }
 
+  /** Stores settings with the secrets of `release` and the variables of `other`. Every node comes to the same hash. */
+  withVariablesOf(release: ReleaseArtifacts, other: ReleaseArtifacts): Promise<string | undefined> {
+    if (release.settings === other.settings) return Promise.resolve(release.settings);
+    return this.manager.settings.seal({ service: release.service, before: release, envOf: other, readers: [] });
+  }
+
   listedSecrets(release: ReleaseArtifacts): Promise<readonly ListedName[]> {
     return this.manager.settings.listedSecrets(release);
   }

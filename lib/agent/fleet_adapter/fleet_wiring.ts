@@ -6,6 +6,7 @@ import { type NodeSettings, recordsFile } from "../../host/home/mod.ts";
 import { DataLeases } from "../data_adapter/mod.ts";
 import { neededReleases, type ReleaseCode, type StoredService } from "../state/mod.ts";
 import { FleetArtifacts } from "./fleet_artifacts.ts";
+import { AppsService } from "./apps_service.ts";
 import { DeployChecks } from "./deploy_checks.ts";
 import { workerVariables } from "./worker_variables.ts";
 import { LocalCommandRedirect } from "./local_command_redirect.ts";
@@ -19,6 +20,9 @@ import { LocalSealedSettings } from "./local_sealed_settings.ts";
 import { RollbackService } from "./rollback_service.ts";
 import { SitesService } from "./sites_service.ts";
 import { TakeoverSettings } from "./takeover_settings.ts";
+import { SpeciesMonitor } from "./species_monitor.ts";
+import { SpeciesService } from "./species_service.ts";
+import { StandInSockets } from "./stand_in_sockets.ts";
 import { FailoverWait } from "./failover_wait.ts";
 
 /** The parts of the agent that the fleet is put together from. */
@@ -46,6 +50,7 @@ export class FleetWiring {
   readonly takeover: TakeoverSettings;
   /** They answer the agent's methods. */
   readonly parts: readonly object[];
+  readonly #standIns: StandInSockets;
   #artifacts: FleetArtifacts | undefined;
 
   constructor(private readonly options: FleetWiringOptions) {
@@ -57,6 +62,8 @@ export class FleetWiring {
       changesSecrets: (...args: Parameters<FleetArtifacts["changesSecrets"]>) => this.artifacts.changesSecrets(...args),
       endWaiting: (...args: Parameters<FleetArtifacts["endWaiting"]>) => this.artifacts.endWaiting(...args),
       obtain: (...args: Parameters<FleetArtifacts["obtain"]>) => this.artifacts.obtain(...args),
+      withVariablesOf: (...args: Parameters<FleetArtifacts["withVariablesOf"]>) =>
+        this.artifacts.withVariablesOf(...args),
       retain: (...args: Parameters<FleetArtifacts["retain"]>) => this.artifacts.retain(...args),
     };
     const leases = this.leases = new DataLeases({
@@ -67,6 +74,11 @@ export class FleetWiring {
       log,
     });
     const flush = async () => await this.fleet.session?.file.flush();
+    const standIns: StandInSockets = this.#standIns = new StandInSockets(
+      local,
+      (name, one) => species.wakeHere(name, one),
+      log,
+    );
     const host = new OrderExecutor({
       local,
       artifacts,
@@ -74,6 +86,10 @@ export class FleetWiring {
       flush,
       outdatedSecrets: async (name, release) =>
         (await this.editor.missedSecrets(name, release)).map(({ name }) => name),
+      onReloaded: (name) => {
+        standIns.review(name);
+        monitor.review(name);
+      },
       onFiles: (name) => this.fleet.requestReconcile(name),
       log,
     });
@@ -83,6 +99,7 @@ export class FleetWiring {
       scaled.review(name);
       merger.review(name);
       leases.review(name);
+      monitor.review(name);
     };
     const fleet = this.fleet = new Fleet({
       path: recordsFile(),
@@ -96,6 +113,8 @@ export class FleetWiring {
       onSites: () => sites.review(),
       log,
     });
+    const monitor: SpeciesMonitor = new SpeciesMonitor(local, cluster, fleet, standIns, log);
+    const species: SpeciesService = new SpeciesService(local, cluster, fleet, monitor, heldBack);
     const sites: SitesService = new SitesService(local, fleet);
     cluster.answer({
       holdLoad: (caller, service, sha256, sealed) =>
@@ -103,10 +122,12 @@ export class FleetWiring {
       keptPackage: (_caller, sha256) => this.artifacts.manager.servePackage(sha256),
       sealedFile: (caller, id) => this.artifacts.manager.serveFile(id, caller.node),
     });
-    scaled.join(new ClusterScope(fleet, deployed));
+    const scope = new ClusterScope(fleet, deployed, () => cluster.network?.coordinates?.report().nodes ?? [], log);
+    scaled.join(scope);
     const deploys = new DeployChecks(
       local,
       cluster,
+      fleet,
       (service, sha256) => this.artifacts.manager.hold({ service, package: sha256, settings: undefined }),
     );
     const editor = this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
@@ -117,6 +138,7 @@ export class FleetWiring {
       editor,
       deploys,
       members: () => cluster.overview.members(),
+      nearReasons: (name) => scope.nearReasons(name),
       failureText: (name, reason) => host.failures.find(name, reason),
     });
     const scaling = new ScalingService(local, { ownName: () => cluster.name, fleet, editor, deploys });
@@ -144,6 +166,8 @@ export class FleetWiring {
       service,
       sites,
       new RollbackService(local, fleet, service),
+      species,
+      new AppsService(local, cluster, this),
       new SecretsService(local, this),
       new PreviewService(local, node, this),
     ];
@@ -198,6 +222,7 @@ export class FleetWiring {
   /** Gives no more orders. */
   async end(): Promise<void> {
     await this.fleet.end();
+    await this.#standIns.end();
     this.#artifacts?.manager.close();
   }
 }

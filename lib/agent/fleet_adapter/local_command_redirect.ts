@@ -4,6 +4,7 @@ import type {
   ClusterApi,
   DeployAnswer,
   DeployRequest,
+  KeepRequest,
   KeptService,
   Progress,
   ScaledDeployRequest,
@@ -19,6 +20,7 @@ import {
 } from "../../cluster/fleet/mod.ts";
 import { stoppedError } from "../supervisor/mod.ts";
 import type { FailoverWait } from "./failover_wait.ts";
+import { assertStageReaches } from "../../service/mod.ts";
 
 const ROUTED = ["deploy", "deployCanary", "scale", "stop", "restart", "remove", "follow", "activate"] as const;
 type Routed = Pick<AgentApi, typeof ROUTED[number]>;
@@ -51,13 +53,12 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     if (!await this.#isKept(request.service)) {
       return await node.deploy(request).finally(() => fleet.requestReconcile(request.service));
     }
-    const { again: _, id: _id, warnings: _logged, ...answer } = await this.options.editor.keep(request);
-    return answer;
+    return await this.#keep(request);
   }
 
   async deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer> {
     if (!await this.#isKept(request.service)) return await this.options.node.deployCanary(request, share);
-    throw refused(`deploying a canary of ${request.service}`, "It tries each release on one node first");
+    return await this.#keep({ ...request, canary: share });
   }
 
   deployScaled(request: ScaledDeployRequest, canaryShare?: number): Promise<DeployAnswer> {
@@ -81,8 +82,8 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
 
   async remove(service: string, species?: string): Promise<void> {
     if (!await this.#isKept(service)) return await this.#removeHere(service, species);
-    if (species !== undefined) throw refused(`removing a species of ${service}`, "It has only one");
-    await this.options.editor.remove(service);
+    const { editor } = this.options;
+    await (species === undefined ? editor.remove(service) : editor.removeSpecies(service, species));
     await Array.fromAsync(this.options.service.followKept(service));
   }
 
@@ -119,6 +120,7 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
    * with an empty list, which callers take to mean that nobody has it.
    */
   async lookup(service: string): Promise<CatalogInstance[]> {
+    assertStageReaches(service);
     const { failover, fleet, others, isHere } = this.options;
     await failover.untilRunning(service);
     const instances = await others.lookup(service).catch((error: unknown) => {
@@ -130,6 +132,11 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     const absence = session && absenceOf(service, session.core);
     if (absence !== undefined) throw this.#errorOf(absence);
     return instances;
+  }
+
+  async #keep(request: KeepRequest): Promise<DeployAnswer> {
+    const { again: _, id: _id, warnings: _logged, ...answer } = await this.options.editor.keep(request);
+    return answer;
   }
 
   /** An undone first release stays listed until its name is removed from the last node that has it. */
@@ -176,8 +183,4 @@ function assertArrived({ name, undone, holders, problems }: KeptService, wasRoll
   }
   if (holders.every(({ state }) => state !== "failed" && state !== "skipped")) return;
   throw new CellError("ABORTED", `${name}: ${problems.join("; ")}`);
-}
-
-function refused(what: string, why: string): CellError {
-  return new CellError("FAILED_PRECONDITION", `${what}: the cluster keeps it. ${why}`, { data: { started: false } });
 }

@@ -1,8 +1,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, hasCopies, MINUTE, orElse, toCellError } from "../../base/mod.ts";
+import { CellError, hasCopies, MINUTE, orElse, SECOND, toCellError } from "../../base/mod.ts";
 import {
-  type ArtifactsPort,
   type Ending,
   type LocalState,
   NO_VERSION,
@@ -11,10 +10,12 @@ import {
   type SupervisorPort,
 } from "../../cluster/fleet/mod.ts";
 import { home } from "../../host/home/mod.ts";
-import { roleOf } from "../../project/package/mod.ts";
+import { beforeReleaseOf, packageManifest, roleOf } from "../../project/package/mod.ts";
+import type { FleetArtifacts } from "./fleet_artifacts.ts";
+import { areOldSpeciesInPlace, missingOldSpecies, obtainOldSpecies, storeOldSpecies } from "./old_species_installer.ts";
 import { FirstFileWatcher } from "./first_file_watcher.ts";
 import { hasData } from "./service_files.ts";
-import type { ReleaseMarks, StoredService, StoredSettings } from "../state/mod.ts";
+import type { ReleaseCode, ReleaseMarks, StoredRelease, StoredService, StoredSettings } from "../state/mod.ts";
 import { type Code, codeOf, type LocalServices, refuseTaken } from "../services/mod.ts";
 import { RecentFailures } from "./recent_failures.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT } from "../deployed/mod.ts";
@@ -26,10 +27,13 @@ const OF_NODE = /could not be started: |since memory was short|Instances wanted 
 /** Pruning reads all services, so it is done once for many new releases. */
 const PRUNE_AFTER_MS = 1 * MINUTE;
 
+/** How long a node waits before it tries again to fetch an old species. */
+const REFETCH_AFTER_MS = 10 * SECOND;
+
 /** The dependencies of `OrderExecutor`. */
 export interface OrderExecutorOptions {
   readonly local: LocalServices;
-  readonly artifacts: ArtifactsPort;
+  readonly artifacts: Pick<FleetArtifacts, "obtain" | "withVariablesOf">;
   /** Services that the supervisor has not been told of since this agent began. */
   readonly heldBack: Set<string>;
   /** Resolves when the records that led to an order are on the disk. */
@@ -38,6 +42,8 @@ export interface OrderExecutorOptions {
   outdatedSecrets(service: string, release: Release): Promise<string[]>;
   /** Something has changed in the folder of a service that had no files. */
   onFiles(service: string): void;
+  /** The supervisor has been told of a service's releases. */
+  onReloaded(service: string): void;
   log(line: string): void;
 }
 
@@ -46,6 +52,9 @@ export class OrderExecutor implements SupervisorPort {
   readonly failures = new RecentFailures();
   /** Each change waits for the disk, so many of them take turns with the agent's other work. */
   #queue: Promise<unknown> = Promise.resolve();
+
+  /** The last order of each service that has old species. */
+  readonly #orders = new Map<string, Order>();
 
   #pruning: Timer | undefined;
   readonly #firstFiles = new FirstFileWatcher((service) => this.options.onFiles(service));
@@ -74,6 +83,7 @@ export class OrderExecutor implements SupervisorPort {
       active: active?.id ?? NO_VERSION,
       number: active?.number ?? 0,
       candidate: stored.releases.find(({ role }) => role === "candidate")?.marks.kept?.id,
+      awaitingBeforeRelease: stored.releases.flatMap(({ marks }) => (marks.beforeRelease && marks.kept?.id) ?? []),
       replicas: stored.replicas,
       up: view?.up ?? 0,
       isUp: hasArrived && view.up >= view.wanted,
@@ -93,10 +103,13 @@ export class OrderExecutor implements SupervisorPort {
   }
 
   carryOut(service: string, order: Order, done: (trouble: string | undefined) => void): void {
+    if (order.beside.length > 0) this.#orders.set(service, order);
+    else this.#orders.delete(service);
     this.#report(`${service}: release ${order.release.number}`, this.#carryOut(service, order), done);
   }
 
   remove(service: string, ending: Ending, done: (trouble: string | undefined) => void): void {
+    this.#orders.delete(service);
     this.#report(`${service}: its removal`, this.#remove(service, ending), done);
   }
 
@@ -138,11 +151,13 @@ export class OrderExecutor implements SupervisorPort {
   async #carryOut(service: string, order: Order): Promise<void> {
     const { local, artifacts } = this.options;
     const { release, where } = order;
-    const isThere = this.#stored(service)?.releases.some((one) => isOrdered(one, order)) === true;
+    const stored = this.#stored(service);
+    const isThere = stored !== undefined && orderedOf(stored, order) !== undefined;
     // A release that fails may have lost its package or its sealed settings, which other nodes have.
     const isFailing = !order.isStopped && this.view(service)?.failure !== undefined;
     if (isThere && !isFailing && !this.options.heldBack.has(service)) {
-      return await this.#change(service, () => this.#configure(service, order));
+      const olds = await this.#oldSpecies(service, order);
+      return await this.#change(service, () => this.#configure(service, order, olds));
     }
     const outdated = await this.options.outdatedSecrets(service, release);
     if (outdated.length > 0) {
@@ -156,10 +171,14 @@ export class OrderExecutor implements SupervisorPort {
     const code = await codeOf(request, order.isLeased && hasCopies(where) ? "copied" : "here");
     await local.roles.assertFits(request, this.#stored(service));
     const kept = { number: release.number, id: release.id };
-    const marks = { kept, sealed: release.settings, isLeased: order.isLeased || undefined };
+    const beforeRelease = beforeReleaseOf(packageManifest(code.sha256)) && beforeReleaseMark(order);
+    const canary = order.canary &&
+      { share: order.canary.share, replaces: [order.canary.replaces.number], species: order.canary.replaces.species };
+    const marks = { kept, sealed: release.settings, isLeased: order.isLeased || undefined, beforeRelease, canary };
+    const olds = await this.#oldSpecies(service, order);
     await this.#change(
       service,
-      () => (isThere ? this.#configure(service, order) : this.#install(service, order, code, marks)),
+      () => (isThere ? this.#configure(service, order, olds) : this.#install(service, order, code, marks, olds)),
     );
     this.#pruning ??= setTimeout(() => {
       this.#pruning = undefined;
@@ -167,8 +186,35 @@ export class OrderExecutor implements SupervisorPort {
     }, PRUNE_AFTER_MS).unref();
   }
 
+  /** The old species that can be had now. The node fetches the others later, unless the service is stopped. */
+  async #oldSpecies(service: string, order: Order, isRetry = false): Promise<ReleaseCode[]> {
+    const { artifacts, log } = this.options;
+    const { olds, problems } = await obtainOldSpecies(service, order, this.#stored(service)?.releases ?? [], artifacts);
+    if (problems.length === 0 || order.isStopped) return olds;
+    if (!isRetry) log(`warn: ${service}: ${problems.join("; ")}. This node keeps trying`);
+    const refetch = () => this.#report(`${service}: an old species`, this.#refetch(service, order), () => {});
+    setTimeout(refetch, REFETCH_AFTER_MS).unref();
+    return olds;
+  }
+
+  async #refetch(service: string, order: Order): Promise<void> {
+    const isDue = (): boolean =>
+      this.#orders.get(service) === order && this.#stored(service) !== undefined && !this.options.local.isEnding;
+    if (!isDue()) return;
+    const olds = await this.#oldSpecies(service, order, true);
+    await this.#change(service, () => {
+      const { releases } = this.#stored(service) ?? { releases: [] };
+      const newest = releases.at(-1);
+      // The order that follows a trial brings the old species of its outcome.
+      if (!isDue() || newest?.role !== "active" || newest.marks.kept?.id !== order.release.id) return;
+      if (this.options.heldBack.has(service) || areOldSpeciesInPlace(releases, olds)) return;
+      this.options.local.store.atomically(() => storeOldSpecies(this.options.local, service, olds));
+      this.#reload(service);
+    });
+  }
+
   /** A new release is tried beside the old one only where that runs. Elsewhere the old one must not start again. */
-  #install(service: string, order: Order, code: Code, marks: ReleaseMarks): void {
+  #install(service: string, order: Order, code: Code, marks: ReleaseMarks, olds: readonly ReleaseCode[]): void {
     const { store } = this.options.local;
     refuseTaken(service);
     const before = this.#stored(service);
@@ -176,30 +222,38 @@ export class OrderExecutor implements SupervisorPort {
     const swap = order.isLeased ? "after" : code.swap ?? swapBefore ?? "auto";
     const settings = { ...settingsOf(order), swap };
     const predatesSandbox = code.hasCapsid ? undefined : before?.releases.at(-1)?.marks.predatesSandbox;
+    const active = before?.releases.filter(({ role }) => role === "active") ?? [];
+    // Leaves free numbers below the release for its old species.
+    const lacking = missingOldSpecies(active, olds).length + order.beside.length - olds.length;
+    const numberMin = (before?.releases.at(-1)?.number ?? 0) + 1 + lacking;
+    const parallel = olds.length > 0 && active.every(({ species }) => species !== code.species);
     const release = {
       package: code.sha256,
       species: code.species,
       env: {},
       marks: { ...marks, swapBefore, predatesSandbox },
-      numberMin: order.release.number,
+      numberMin: Math.max(order.release.number, numberMin),
     };
     const isTried = before?.stopped === false && !order.isStopped && !this.options.heldBack.has(service);
     store.atomically(() => {
-      if (before === undefined) return store.create(service, settings, release);
-      beginTakeover(store, before);
-      const number = store.addCandidate(service, { ...release, parallel: false, observeMs: order.observeMs });
-      store.configureTrial(service, settings);
-      if (!isTried) store.promote(service, number);
+      if (before === undefined) store.create(service, settings, release);
+      else {
+        beginTakeover(store, before);
+        const number = store.addCandidate(service, { ...release, parallel, observeMs: order.observeMs });
+        store.configureTrial(service, settings);
+        if (!isTried) store.promote(service, number);
+      }
+      if (!isTried) storeOldSpecies(this.options.local, service, olds);
     });
     this.options.log(`${service}: this node takes the cluster's release ${order.release.number}`);
     this.#reload(service);
   }
 
-  /** The ordered release is here already. Every other one goes, but for the one that it is still tried against. */
-  #configure(service: string, order: Order): void {
+  /** The ordered release is here already. Every other one goes, but for its old species and those that it is still tried against. */
+  #configure(service: string, order: Order, olds: readonly ReleaseCode[]): void {
     const { store, supervisor } = this.options.local;
     const before = this.#stored(service)!;
-    const ordered = before.releases.findLast((release) => isOrdered(release, order));
+    const ordered = orderedOf(before, order);
     // The supervisor has given it up meanwhile. The fleet's reconciler sees that, and why.
     if (ordered === undefined) return;
     const isHeldBack = this.options.heldBack.has(service);
@@ -208,15 +262,19 @@ export class OrderExecutor implements SupervisorPort {
     const isSame = Object.entries(settings).every(([key, value]) =>
       Bun.deepEquals(before[key as keyof StoredSettings], value)
     );
-    if (!isSame || isHeldBack || (!isTried && before.releases.length > 1)) {
+    const beforeRelease = beforeReleaseMark(order);
+    const hasOtherTurn = typeof ordered.marks.beforeRelease === "string" && order.beforeRelease !== undefined &&
+      ordered.marks.beforeRelease !== beforeRelease;
+    if (!isSame || hasOtherTurn || isHeldBack || (!isTried && !areOldSpeciesInPlace(before.releases, olds))) {
       store.atomically(() => {
+        if (hasOtherTurn) store.mark(service, { beforeRelease }, ordered.number);
         if (isTried) return store.configureTrial(service, settings);
         store.configure(service, settings);
         if (ordered.role === "candidate") store.promote(service, ordered.number);
-        for (const { number, role, species } of store.service(service)!.releases) {
+        for (const { number, role } of store.service(service)!.releases) {
           if (role === "candidate") store.abort(service, number, "the cluster has given it up");
-          else if (species !== ordered.species) store.removeSpecies(service, species);
         }
+        storeOldSpecies(this.options.local, service, olds);
       });
       this.#reload(service);
     } else if (order.isRestart || supervisor.deployed.failureOf(service) !== undefined) this.#reload(service);
@@ -264,6 +322,7 @@ export class OrderExecutor implements SupervisorPort {
   #reload(service: string): void {
     this.options.heldBack.delete(service);
     this.options.local.supervisor.reload(service);
+    this.options.onReloaded(service);
   }
 
   #stored(service: string): StoredService | undefined {
@@ -272,8 +331,15 @@ export class OrderExecutor implements SupervisorPort {
   }
 }
 
-function isOrdered({ marks }: StoredService["releases"][number], { release: { id }, isLeased }: Order): boolean {
-  return marks.kept?.id === id && (marks.isLeased ?? false) === isLeased;
+function beforeReleaseMark({ beforeRelease }: Order): ReleaseMarks["beforeRelease"] {
+  return beforeRelease === "done" ? undefined : beforeRelease;
+}
+
+/** The ordered release, if the node has it. One that is an old species here has to be installed again, as the newest. */
+function orderedOf({ releases }: StoredService, { release: { id }, isLeased }: Order): StoredRelease | undefined {
+  const newest = releases.findLast(({ role }) => role === "active");
+  return releases.filter((one) => one === newest || one.role === "candidate")
+    .findLast(({ marks }) => marks.kept?.id === id && (marks.isLeased ?? false) === isLeased);
 }
 
 /** The order of swapping that a release takes over. That of an undone release, or of a lease, does not outlive it. */

@@ -39,7 +39,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
 
   async previewDeploy(request: ScaledDeployRequest, canary?: number): Promise<DeployPreview> {
     return await (await this.parts.fleet.isKept(request.service)
-      ? this.previewKeep(request)
+      ? this.previewKeep({ ...request, canary })
       : this.node.preview({ ...request, ...canary !== undefined && { canary } }));
   }
 

@@ -1,5 +1,5 @@
 import type { KeepAnswer, SecretsApi, SecretSetting, SecretStatus } from "../../service/agent_api/mod.ts";
-import { CellError } from "../../base/mod.ts";
+import { CellError, stageSuffix } from "../../base/mod.ts";
 import type { Reader } from "../../cluster/fleet/artifacts/mod.ts";
 import type { DesiredStateEditor, Fleet } from "../../cluster/fleet/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
@@ -63,6 +63,11 @@ export class SecretsService implements SecretsApi {
       readers: [...new Set(readers.flatMap((reader) => memberOf(reader)?.name ?? []))].sort(),
       exposedTo: readers.filter((reader) => memberOf(reader) === undefined).map(({ name }) => name).sort(),
     }));
+  }
+
+  dropStageSecrets(stage: string): Promise<number> {
+    const { settings } = this.parts.artifacts.manager;
+    return Promise.resolve(settings.dropAllWaiting((service) => stageSuffix(service) === stage));
   }
 
   /** Changes the secrets of a kept service, or those that wait for a first release. */

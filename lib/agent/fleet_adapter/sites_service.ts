@@ -1,5 +1,13 @@
 import { DAY, programsIn, unmetText } from "../../base/mod.ts";
-import { type Fleet, ownMachineLabels, publishClaims, recordedClaims } from "../../cluster/fleet/mod.ts";
+import {
+  AppJournal,
+  type Fleet,
+  ownMachineLabels,
+  publishClaims,
+  recordedClaims,
+  sha256OfText,
+  type SiteClaim,
+} from "../../cluster/fleet/mod.ts";
 import { hasProgram } from "../../project/package/mod.ts";
 import type { HttpSite, SitesApi } from "../../service/agent_api/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
@@ -14,8 +22,10 @@ export class SitesService implements SitesApi {
       informed: () => fleet.informed(),
       claims: () => {
         this.#publish();
-        return fleet.session && recordedClaims(fleet.session.core.context, fleet.session.core.self.id);
+        const core = fleet.session?.core;
+        return core && this.#withoutYielded(recordedClaims(core.context, core.self.id));
       },
+      areSiblings: (one, other) => this.#areSiblings(one, other),
     };
     local.supervisor.deployed.onChange = (name) => {
       if (local.sites.reload(name)) this.review();
@@ -39,6 +49,23 @@ export class SitesService implements SitesApi {
   review(): void {
     this.#published = undefined;
     setImmediate(() => this.#publish());
+  }
+
+  /** A rollback stops a service that the deploy has created. That service yields its hosts to the sibling that had them before. */
+  #withoutYielded(claims: readonly SiteClaim[]): SiteClaim[] {
+    const isStopped = (service: string): boolean => this.fleet.plan(service)?.size.isStopped === true;
+    const bySite = Map.groupBy(claims, ({ host, path }) => host + path);
+    return claims.filter(({ service, host, path }) =>
+      host === "" ||
+      !bySite.get(host + path)!.some(({ service: other }) =>
+        other !== service && isStopped(service) && !isStopped(other) && this.#areSiblings(service, other)
+      )
+    );
+  }
+
+  #areSiblings(one: string, other: string): boolean {
+    const core = this.fleet.session?.core;
+    return core !== undefined && new AppJournal(core, sha256OfText).areSiblings(one, other);
   }
 
   #publish(): void {

@@ -1,4 +1,9 @@
-import { CANARY_VARIABLE, FENCE_VARIABLE, INSTALLED_VARIABLE } from "../../service/agent_api/mod.ts";
+import {
+  CANARY_SPECIES_VARIABLE,
+  CANARY_VARIABLE,
+  FENCE_VARIABLE,
+  INSTALLED_VARIABLE,
+} from "../../service/agent_api/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import type { ReleaseCode } from "../state/mod.ts";
@@ -20,6 +25,7 @@ export function workerVariables(service: string, { env, marks }: ReleaseCode, so
     ...sealed !== undefined && sources.open(service, sealed),
     ...origin && { [INSTALLED_VARIABLE]: JSON.stringify(origin) },
     ...canary && { [CANARY_VARIABLE]: [canary.share, ...canary.replaces].join(" ") },
+    ...canary?.species !== undefined && { [CANARY_SPECIES_VARIABLE]: canary.species },
   };
   if (!isLeased) return opened;
   const fence = sources.fenceOf(service);

@@ -20,6 +20,7 @@ import { workerEnvironment } from "./worker_environment.ts";
 import { InProcessRoles } from "./in_process_roles.ts";
 import { ownPlaces, type ReleaseSandboxes } from "./release_sandboxes.ts";
 import { WorkerProcesses } from "./worker_processes.ts";
+import { prepareStage } from "./release_stage.ts";
 
 /** The one role that inherits the right to open ports below 1024. Its worker runs no code of a package. */
 const LOW_PORTS_ROLE = "gateway";
@@ -155,7 +156,7 @@ export class ProcessManager {
   #start(id: InstanceId, code: WorkerCode, plan: SandboxPlan | undefined): WorkerProcesses {
     const instance = formatInstanceId(id);
     const cwd = dataDirectory(id.service);
-    const own = { ...ownPlaces(id.service, plan), ...code.env };
+    const own = { ...ownPlaces(id.service, plan), ...code.env, ...prepareStage(id.service, code.package) };
     const worker: Launch = {
       command: [...this.options.workerCommand, id.service, String(id.number), String(code.release), code.package],
       env: workerEnvironment(instance, own, code.isHeld ? { [DELAYED_START_VARIABLE]: "1" } : {}),
@@ -215,7 +216,7 @@ function signalName(signal: NodeJS.Signals | number | null): string | null {
  * When memory is short, the kernel ends the largest process, weighed with this. The agent is larger than most workers, and
  * without it nobody starts the others again. What a worker starts is as expendable as the worker.
  */
-function makeExpendable(pid: number): void {
+export function makeExpendable(pid: number): void {
   try {
     writeFileSync(`/proc/${pid}/oom_score_adj`, EXPENDABLE);
   } catch {

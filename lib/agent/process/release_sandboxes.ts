@@ -91,7 +91,7 @@ export class ReleaseSandboxes {
   }
 
   /** Makes the files that a worker cannot make in its sandbox, and plans it. The caller removes the plan's own folder. */
-  prepare(id: InstanceId, code: SandboxedCode, chosen: ChosenSandbox): SandboxPlan {
+  prepare(id: InstanceId, code: SandboxedCode, chosen: ChosenSandbox, log: "log" | "no log" = "log"): SandboxPlan {
     const instance = formatInstanceId(id);
     const [executable, script] = this.launcher.filter((word) => isAbsolute(word));
     const isConfined = chosen.level !== "none";
@@ -109,7 +109,7 @@ export class ReleaseSandboxes {
       program: [executable!, ...script === undefined ? [] : [dirname(script)], ...collectorAuthorityFiles()],
       package: packagePath(code.package),
       showsFiles,
-      logs: isConfined ? makeLogFiles(instance) : [],
+      logs: isConfined && log === "log" ? makeLogFiles(instance) : [],
       copies: chosen.level === "bubblewrap" && chosen.view === "own" ? this.#resolverCopies() : undefined,
       ownFolder: makeOwnFolder(),
     });

@@ -2,7 +2,9 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import { orElse } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
+import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
 import { TRANSPORT_VARIABLE } from "../../rpc/routing/mod.ts";
+import { DEV_VARIABLE } from "../../service/agent_api/mod.ts";
 
 /** What a worker gets of the agent's environment: where it is, who it is, how it speaks. No secrets of whoever started it. */
 const PASSED_ON = new Set(["PATH", "HOME", "USER", "LOGNAME", "SHELL", "LANG", "TZ", "TMPDIR", TRANSPORT_VARIABLE]);
@@ -27,7 +29,8 @@ export function workerEnvironment(
   told: { readonly [name: string]: string } = {},
 ): Record<string, string> {
   const passedOn = Object.entries(process.env).filter(([name]) =>
-    PASSED_ON.has(name) || name.startsWith("LC_") || TRACE_SETTING.test(name)
+    PASSED_ON.has(name) || name.startsWith("LC_") || name === TRACES_VARIABLE || name === DEV_VARIABLE ||
+    TRACE_SETTING.test(name)
   );
   // The temporary folder of the session that started the agent may be gone.
   const usable = passedOn.filter(([name, value = ""]) =>

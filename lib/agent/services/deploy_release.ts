@@ -1,12 +1,19 @@
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
-import type { DeployAnswer, DeployPreview, DeployRequest } from "../../service/agent_api/mod.ts";
+import {
+  type DeployAnswer,
+  type DeployPreview,
+  type DeployRequest,
+  DEV_VARIABLE,
+  MIGRATION_VARIABLE,
+} from "../../service/agent_api/mod.ts";
 import { CellError, COPIES_TEXT, orElse } from "../../base/mod.ts";
 import { home, nameOwners } from "../../host/home/mod.ts";
 import {
   assertHasProgram,
   assertRunsHere,
   assertStaysWritable,
+  beforeReleaseOf,
   dataSettings,
   openPackage,
   packageManifest,
@@ -20,7 +27,7 @@ import { type Code, type DeployPlan, planDeploy, type ReleaseRequest } from "./d
 import { previewOf } from "./deploy_changes.ts";
 import type { LocalServices } from "./local_services.ts";
 import { waitForSecretsTrial } from "./trial_wait.ts";
-import { assertRulesFit } from "../autoscaler/mod.ts";
+import { assertNotNear, assertRulesFit } from "../autoscaler/mod.ts";
 import type { StateStore, StoredRelease, StoredService } from "../state/mod.ts";
 
 /**
@@ -119,10 +126,11 @@ async function checkedPlan(
       assertStaysWritable(running, packageManifest(code.sha256), join(home(), "data", service));
     }
   }
-  await sites.assertFree(service, code.sha256, plan.marks.origin);
+  await sites.assertFree(service, code.sha256, plan.marks.origin, plan.marks.kept === undefined ? [] : "siblings");
   const sandboxWarnings = supervisor.sandboxes?.choose({ package: code.sha256, marks: plan.marks })?.warnings ?? [];
   const { rules, maxReplicas } = plan.settings;
   const idleMemoryBytes = plan.release === undefined ? undefined : supervisor.scaled.idleMemoryBytes(service);
+  assertNotNear(service, rules);
   assertRulesFit(rules, { schema: code.schema, maxReplicas, idleMemoryBytes });
   return { before, plan, sandboxWarnings };
 }
@@ -136,7 +144,10 @@ function storePlan(
   before: StoredService | undefined,
 ): number {
   const { action, settings, env, marks, parallel, observeMs, release } = plan;
-  const code = { package: sha256, species, env, marks };
+  const due = beforeReleaseOf(packageManifest(sha256)) && !isMigrated(plan, before) &&
+    { beforeRelease: "due" as const };
+  const code = { package: sha256, species, env, marks: { ...marks, ...due } };
+  if (release !== undefined) retryBeforeRelease(store, service, release);
   switch (action) {
     case "created":
       store.create(service, { ...settings, stopped: false }, code);
@@ -155,6 +166,18 @@ function storePlan(
     case "unchanged":
       return release!.number;
   }
+}
+
+/** Whether `cell dev` has run the same `before_release` with success, for the release before this one. */
+function isMigrated({ env }: DeployPlan, before: StoredService | undefined): boolean {
+  const last = before?.releases.at(-1);
+  return DEV_VARIABLE in process.env && MIGRATION_VARIABLE in env && last?.marks.beforeRelease === undefined &&
+    Bun.deepEquals(env, last?.env);
+}
+
+/** Makes a `before_release` that has failed due again. Only a user's command does this. */
+export function retryBeforeRelease(store: StateStore, service: string, { marks, number }: StoredRelease): void {
+  if (marks.beforeRelease !== undefined) store.mark(service, { beforeRelease: "due" }, number);
 }
 
 /**

@@ -92,7 +92,7 @@ export class LocalRoles {
         const isNew = renewed.sha256 !== sha256 && releases.at(-1)!.marks.kept === undefined;
         // The old types went with the old program: no process can answer their callers.
         if (isNew) await deploy({ service: name, package: renewed.sha256, mode: "deploy", force: true });
-        else if (!pidsOf(name, supervisor).every(runsThisProgram)) await restartWhenUp(name, supervisor);
+        else if (runsOtherProgram(name, supervisor)) await restartWhenUp(name, supervisor);
       } catch (error) {
         log(`error: renewing the role ${name}: ${toCellError(error).message}`);
       }
@@ -107,8 +107,11 @@ export async function restartWhenUp(service: string, supervisor: Supervisor): Pr
   if (supervisor.core.service(service) !== undefined) supervisor.restart(service);
 }
 
-function pidsOf(service: string, { core }: Supervisor): number[] {
-  return core.instances().flatMap(({ id, pid }) => id.service === service && pid !== undefined ? [pid] : []);
+/** Whether an instance of a service runs another binary than the agent, and is not on its way out. */
+export function runsOtherProgram(service: string, { core }: Supervisor): boolean {
+  return core.instances().some(({ id, pid, state }) =>
+    id.service === service && state !== "draining" && pid !== undefined && !runsThisProgram(pid)
+  );
 }
 
 /** Whether a process was started from the same file as this one, which may have been replaced since. */

@@ -10,12 +10,14 @@ export interface ClusterSites {
   informed(): Promise<unknown>;
   /** With this node's own; undefined for a single machine. */
   claims(): readonly SiteClaim[] | undefined;
+  /** Whether two services belong to one application. */
+  areSiblings(one: string, other: string): boolean;
 }
 
 /** The hosts and paths that this node's services claim, and the check of a new claim. */
 export class LocalSites {
   /** Set before the agent answers calls. */
-  cluster: ClusterSites = { informed: () => Promise.resolve(), claims: () => undefined };
+  cluster: ClusterSites = { informed: () => Promise.resolve(), claims: () => undefined, areSiblings: () => false };
   /** By service. Read at the first need, because that opens the manifest of every service. */
   #claims: Map<string, readonly SiteClaim[]> | undefined;
 
@@ -41,13 +43,25 @@ export class LocalSites {
     return new SiteOwners(this.cluster.claims() ?? this.claims());
   }
 
-  /** Throws ALREADY_EXISTS, with the owner's name, if a package claims a host and path of another service. */
-  async assertFree(service: string, sha256: string, origin?: Origin): Promise<void> {
+  /**
+   * Throws ALREADY_EXISTS, with the owner's name, if a package claims a host and path of another service. The services of
+   * `takesFrom` are about to give theirs up.
+   */
+  async assertFree(
+    service: string,
+    sha256: string,
+    origin?: Origin,
+    takesFrom: readonly string[] | "siblings" = [],
+  ): Promise<void> {
     const claims = claimsOfPackage(service, sha256, origin).filter(({ host }) => host !== "");
     if (claims.length === 0) return;
     await this.cluster.informed();
     const owners = this.owners();
-    const taken = claims.find((claim) => owners.rivalOf(claim) !== undefined);
+    const taken = claims.find((claim) => {
+      const rival = owners.rivalOf(claim);
+      if (rival === undefined) return false;
+      return !(takesFrom === "siblings" ? this.cluster.areSiblings(service, rival) : takesFrom.includes(rival));
+    });
     if (taken === undefined) return;
     const owner = owners.rivalOf(taken);
     throw new CellError(

@@ -9,8 +9,8 @@
  */
 export { type Code, previousOf, type ReleaseRequest } from "./deploy_plan.ts";
 export { type ComparedManifest, comparedManifest, previewOf, type ServiceDescription } from "./deploy_changes.ts";
-export { codeOf, deploy, previewDeploy, refuseTaken, staysStopped } from "./deploy_release.ts";
-export { LocalRoles, restartWhenUp, type RolesOptions } from "./local_roles.ts";
+export { codeOf, deploy, previewDeploy, refuseTaken, retryBeforeRelease, staysStopped } from "./deploy_release.ts";
+export { LocalRoles, restartWhenUp, type RolesOptions, runsOtherProgram } from "./local_roles.ts";
 export { LocalServices } from "./local_services.ts";
 export { changeSecrets, earlierRelease, historyOf, rollBack } from "./repeat_release.ts";
 export type { SealedPort, SecretValues } from "./sealed_port.ts";

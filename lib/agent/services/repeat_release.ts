@@ -89,7 +89,8 @@ async function repeat(
   const service = find(local, name);
   refuseTaken(name);
   const { origin, predatesSandbox, isLeased } = marks;
-  const code = { package: sha256, species, env, marks: { origin, predatesSandbox, isLeased, sealed, again } };
+  const due = marks.beforeRelease && { beforeRelease: "due" as const };
+  const code = { package: sha256, species, env, marks: { origin, predatesSandbox, isLeased, sealed, again, ...due } };
   const warnings = supervisor.sandboxes?.choose(code)?.warnings.map((line) => `${name}: ${line}`) ?? [];
   const release = store.atomically(() => {
     const number = store.addCandidate(name, { ...code, parallel: false, observeMs });

@@ -3,9 +3,10 @@ import type { Link } from "../../net/mod.ts";
 import { type Directory, DOUBT_MS, type Endpoint } from "../../rpc/routing/mod.ts";
 import { DEFAULT_LIMITS } from "../../rpc/mod.ts";
 import { isSandboxed } from "../../service/mod.ts";
-import { type GoawayReason, writeGoaway } from "../../net/wire/mod.ts";
 import { dialBest } from "./best_instance.ts";
+import { instancesForConnection } from "./instances_for_connection.ts";
 import type { BridgeTarget } from "./bridge_target.ts";
+import { refuse } from "./refuse_client.ts";
 import { BridgedConnection } from "./bridged_connection.ts";
 
 const GOING_DOWN = "the node agent of this machine is going down";
@@ -54,9 +55,9 @@ export class Bridge {
     // A directory that has listed once hears of changes.
     await this.directory.list(service);
     // An instance of this machine would take the bridge for the caller, and believe the name that a request gives.
-    const found = (await this.directory.find(service)).filter(({ distance }) =>
-      distance > 0 || !isSandboxed(client.peer)
-    );
+    const found = (await instancesForConnection(this.directory, service, species, Math.random())).filter((
+      { distance },
+    ) => distance > 0 || !isSandboxed(client.peer));
     if (found.length === 0) {
       throw new CellError("UNAVAILABLE", `${service} runs on this machine now: connect to it there`);
     }
@@ -76,17 +77,4 @@ export class Bridge {
       if (distance > 0 && !isWell) connection.doubt(DOUBT_MS);
     }
   }
-}
-
-/**
- * The call id 0 tells the client that none of its calls has started. The link stays open until the client's first frame: a
- * client whose connect fails would never read the reason.
- */
-function refuse(client: Link, reason: GoawayReason, message: string): void {
-  writeGoaway(client.writer, 0, reason, message);
-  client.commit();
-  const close = (): void => client.close();
-  const timer = setTimeout(close, DEFAULT_LIMITS.handshakeMs).unref();
-  const onClose = (): void => clearTimeout(timer);
-  client.start({ onFrame: close, onOversized: close, onViolation: close, onWritable: () => {}, onClose }, 0);
 }

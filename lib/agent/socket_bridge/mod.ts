@@ -22,3 +22,4 @@
 export { BridgeProcesses } from "./bridge_processes.ts";
 export { ReachRpcHandler } from "./reach_rpc_handler.ts";
 export { runBridge } from "./run_bridge.ts";
+export { refuse } from "./refuse_client.ts";

@@ -5,8 +5,9 @@ import { storedSandboxes } from "../../host/sandbox/mod.ts";
 import { assertServiceName, parseInstanceId, runDirectory } from "../../host/home/mod.ts";
 import type { Endpoint } from "../../rpc/routing/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
-import { chooseDirectory, isSandboxed, originOf } from "../../service/mod.ts";
+import { assertStageReaches, chooseDirectory, isSandboxed, originOf } from "../../service/mod.ts";
 import type { BridgeProcesses } from "./bridge_processes.ts";
+import { instancesForConnection } from "./instances_for_connection.ts";
 import { bestFirst } from "./best_instance.ts";
 
 /** What the agent answers `reach` with. */
@@ -15,11 +16,12 @@ export class ReachRpcHandler implements Pick<AgentMethods, "reach"> {
 
   async reach(service: string, species?: string): Promise<string> {
     assertServiceName(service);
+    assertStageReaches(service);
     if (species !== undefined && !SPECIES_PATTERN.test(species)) {
       throw new CellError("INVALID_ARGUMENT", `reaching ${service}: expected a species of 16 hexadecimal digits`);
     }
     const peer = currentCall()?.peer;
-    const found = await find(service);
+    const found = await find(service, species);
     const [best] = bestFirst(found, species);
     if (best!.distance === 0) return join(runDirectory(), `${best!.id}.sock`);
     const caller = peer?.kind === "process" ? originOf(peer)?.service() : undefined;
@@ -50,10 +52,10 @@ function hasNoNetwork(service: string): boolean {
 }
 
 /** The agent looks as every other client does, so the same services are woken and the errors are the same. */
-async function find(service: string): Promise<Endpoint[]> {
+async function find(service: string, species: string | undefined): Promise<Endpoint[]> {
   const directory = chooseDirectory(service, "auto");
   try {
-    return await directory.find(service);
+    return await instancesForConnection(directory, service, species, Math.random());
   } finally {
     directory.close?.();
   }

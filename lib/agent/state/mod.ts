@@ -33,7 +33,7 @@
  */
 export { assertOwnLog } from "./wal_mismatch_check.ts";
 export { neededReleases, remembered, survivingReleases } from "./surviving_releases.ts";
-export { type OpenOptions } from "./open_database.ts";
+export { formatOf, type OpenOptions } from "./open_database.ts";
 export { StateStore } from "./state_store.ts";
 export { SIDE_FILES } from "./format_1.ts";
 export { settingsOf } from "./row_mapping.ts";

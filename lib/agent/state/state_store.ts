@@ -13,6 +13,7 @@ import type {
   Deployment,
   NewCandidate,
   NewRelease,
+  ReleaseCode,
   ReleaseMarks,
   StoredRelease,
   StoredService,
@@ -162,6 +163,24 @@ export class StateStore implements Disposable {
     });
   }
 
+  /** Adds an active release under a free number below that of the newest one. Throws FAILED_PRECONDITION for any other number. */
+  addOlder(name: string, number: number, release: ReleaseCode): void {
+    this.#write(`deploying ${name}`, () => {
+      const numbers = this.#releases(name).map((one) => one.number);
+      if (numbers.includes(number) || number > Math.max(...numbers)) {
+        throw new CellError("FAILED_PRECONDITION", `deploying ${name}: the number ${number} is taken, or too high`);
+      }
+      this.#putRelease(name, {
+        ...release,
+        number,
+        role: "active",
+        parallel: false,
+        observeMs: 0,
+        createdAt: new Date(),
+      });
+    });
+  }
+
   /**
    * Makes a candidate active; of the others, `survivingReleases` stay, and the rest are remembered for a rollback.
    * Throws FAILED_PRECONDITION when it is no candidate.
@@ -225,11 +244,12 @@ export class StateStore implements Disposable {
     });
   }
 
-  /** Changes the marks that are given in all releases of a service; one that is given as undefined is taken off. */
-  mark(name: string, marks: ReleaseMarks): void {
+  /** Changes the marks that are given in all releases of a service, or in one; one that is given as undefined is taken off. */
+  mark(name: string, marks: ReleaseMarks, number?: number): void {
     this.#write(`changing ${name}`, () => {
       this.#known(name);
       for (const release of this.#releases(name)) {
+        if (number !== undefined && release.number !== number) continue;
         this.#putRelease(name, { ...release, marks: { ...release.marks, ...marks } });
       }
     });

@@ -66,6 +66,8 @@ export interface ReleaseMarks {
    * undone release and after a take-over.
    */
   readonly kept?: { readonly number: number; readonly id: string } | undefined;
+  /** Its `before_release` has not succeeded: this node is to run it, another node is, or it has failed. No instance starts. */
+  readonly beforeRelease?: "due" | "awaited" | { readonly failure: string } | undefined;
   /** It is kept as `exactly-one`: its worker runs only while the node has the lease. */
   readonly isLeased?: true | undefined;
   /** The number of the release whose code and variables it repeats: after a rollback, or with other secrets. */
@@ -76,8 +78,12 @@ export interface ReleaseMarks {
   readonly sealed?: string | undefined;
   /** It was installed from a registry. It sees only its own files, and its package cannot widen its sandbox. */
   readonly origin?: Origin | undefined;
-  /** The share of calls that it gets as a canary, and the numbers of the releases that it replaces. */
-  readonly canary?: { readonly share: number; readonly replaces: readonly number[] } | undefined;
+  /** The share of calls that it gets as a canary, and the releases that it replaces. A kept one also names their species. */
+  readonly canary?:
+    | { readonly share: number; readonly replaces: readonly number[]; readonly species?: string }
+    | undefined;
+  /** It is an old species of a kept service, and sleeps while nobody calls it. */
+  readonly maySleep?: true | undefined;
   /** Its service was deployed before Cell had a sandbox. It runs without one until its package has `[cell.capsid]`. */
   readonly predatesSandbox?: true | undefined;
 }

@@ -1,9 +1,9 @@
 import { join } from "node:path";
-import type { IdleLoad, InstanceLoad } from "../../service/agent_api/mod.ts";
-import { CellError, type Code, SECOND, toCellError } from "../../base/mod.ts";
+import { DEV_VARIABLE, type IdleLoad, type InstanceLoad } from "../../service/agent_api/mod.ts";
+import { answerWithin, CellError, type Code, SECOND, toCellError } from "../../base/mod.ts";
 import type { StoredSandbox } from "../../host/sandbox/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
-import { checkDataDisk, formatInstanceId, runDirectory } from "../../host/home/mod.ts";
+import { checkDataDisk, formatInstanceId, recordStage, runDirectory } from "../../host/home/mod.ts";
 import { appendSystemLine, removeLogs } from "../../host/logs/mod.ts";
 import { commandOf } from "../../host/sys/mod.ts";
 import { ActivationWaiters, type Availability, endingError, isStopped, stoppedError } from "./activation_waiters.ts";
@@ -25,6 +25,8 @@ import { TickTimer } from "./tick_timer.ts";
 import { StartPermissionWaiters } from "./start_permission_waiters.ts";
 import { recordRolloutResult, type ResultEffect } from "./record_rollout_result.ts";
 import { WorkerStats } from "./worker_stats.ts";
+import { type BeforeReleaseRuns, type TaskLeases, Tasks } from "../tasks/mod.ts";
+import { beforeReleaseRunsOf, blockOf } from "./before_release.ts";
 
 /** What could not be written, because the disk is full, is tried again after this time. */
 const STORE_RETRY_MS = 5 * SECOND;
@@ -40,6 +42,7 @@ export interface SupervisorOptions {
   readonly isOff: (service: StoredService) => boolean;
   /** The variables of a worker of a release. An error fails its start. */
   environmentOf?(service: string, release: ReleaseCode): Variables;
+  leases?(): TaskLeases;
   /** Something has happened to an instance of a service. */
   onEvent?(service: string): void;
   /** The services or their instances may have changed. */
@@ -68,8 +71,10 @@ export class Supervisor {
   readonly sandboxes: ReleaseSandboxes | undefined;
   readonly lostPorts: LostPortDetector;
   readonly scaled: ScaledServices;
+  readonly tasks: Tasks;
   /** Services whose logs stay when they end here: nobody has removed them. */
   readonly sparedLogs = new Set<string>();
+  #beforeRelease: BeforeReleaseRuns | undefined;
   readonly #restarts: RestartCounts;
   readonly #queue: Effect[] = [];
   #isApplying = false;
@@ -83,11 +88,19 @@ export class Supervisor {
     this.sandboxes = options.sandboxes;
     this.deployed = new DeployedServices(store, isOff);
     this.#restarts = new RestartCounts(store, log);
-    this.core = new SupervisorCore({ heartbeatMs }, Math.random, () => this.#memory.startHeadroom());
+    const timing = { heartbeatMs, ...DEV_VARIABLE in process.env && { settleMs: 0 } };
+    this.core = new SupervisorCore(timing, Math.random, () => this.#memory.startHeadroom());
     for (const { name } of this.deployed.all()) this.core.setRestarts(name, this.#restarts.read(name));
     this.pages = new HeartbeatPages(heartbeatMs, (id, pid, load, ageMs) => this.#onIdleHeartbeat(id, pid, load, ageMs));
     this.lostPorts = new LostPortDetector(this.core, this.deployed, (effects) => this.apply(effects));
     this.scaled = new ScaledServices(this, heartbeatMs, log);
+    this.tasks = new Tasks({
+      workerCommand,
+      sandboxes: this.sandboxes,
+      leases: () => options.leases?.(),
+      environmentOf: (service, code) => options.environmentOf?.(service, code) ?? code.env,
+      isDeployed: (service) => this.deployed.get(service) !== undefined,
+    });
     this.processes = new ProcessManager({
       workerCommand,
       sandboxes: this.sandboxes,
@@ -115,6 +128,7 @@ export class Supervisor {
   begin(): void {
     this.scaled.review();
     for (const service of this.deployed.all()) this.apply(this.core.setSpec(this.#specOf(service), this.now()));
+    this.#beforeRelease = beforeReleaseRunsOf(this, this.options.store);
     this.tick();
   }
 
@@ -196,6 +210,7 @@ export class Supervisor {
     this.#isApplying = false;
     this.#attempt("answering who waits", () => this.activations.settle((service) => this.#availability(service)));
     this.#attempt("looking for lost ports", () => this.lostPorts.check(this.now()));
+    this.#attempt("starting before_release", () => this.#beforeRelease?.review());
     this.followers.wake();
     this.options.onApplied?.();
     this.#timer.set(this.core.nextTickAt() - this.now());
@@ -218,11 +233,12 @@ export class Supervisor {
     this.#onAllEnded = resolve;
     this.#isEnding = true;
     this.scaled.end();
+    const tasksEnded = this.tasks.end();
     this.apply(this.core.drainAll(this.now()));
     if (this.processes.size === 0) resolve();
     const killing = setTimeout(() => this.processes.killAll(), timeoutMs);
     const leaving = setTimeout(resolve, timeoutMs + KILLED_MS_MAX);
-    await promise;
+    await Promise.all([promise, answerWithin(tasksEnded, timeoutMs)]);
     clearTimeout(killing);
     clearTimeout(leaving);
     this.#timer.clear();
@@ -324,6 +340,11 @@ export class Supervisor {
   }
 
   #failure(code: Code, service: string, reason: string): CellError {
+    const mark = this.deployed.get(service)?.releases.at(-1)?.marks.beforeRelease;
+    // Callers of the service get only the first line, because the output may hold secrets.
+    if (typeof mark === "object" && code === "ABORTED" && mark.failure.startsWith(reason)) {
+      return new CellError(code, `${service}: ${mark.failure}`);
+    }
     return failureError(code, service, reason, this.core.instances());
   }
 
@@ -360,11 +381,20 @@ export class Supervisor {
 
   /** What the core wants to know of a service. */
   #specOf(service: StoredService): ServiceSpec {
+    const newest = service.releases.findLast(({ role }) => role === "active");
     const releases = service.releases.map((release) => {
+      const isOld = release.role === "active" && release !== newest && newest?.marks.kept !== undefined;
+      const ofSpecies = { isOld, maySleep: isOld && release.marks.maySleep === true };
       const beside = release.role === "active"
         ? []
         : survivingReleases(service.releases, release).map(({ number }) => number);
-      return { ...release, beside, timeouts: timeoutsOf(release.package) };
+      return {
+        ...release,
+        ...ofSpecies,
+        beside,
+        timeouts: timeoutsOf(release.package),
+        blocked: blockOf(service, release),
+      };
     });
     const mode = scalingModeOf(service);
     const minReplicas = Math.min(mode === "fixed" ? Infinity : service.minReplicas, service.replicas);
@@ -384,6 +414,7 @@ export class Supervisor {
   /** Nothing is kept of a service that was removed and whose last instance has ended, but its data. */
   #forget(service: string): void {
     if (this.deployed.get(service) !== undefined || this.core.service(service) !== undefined) return;
+    this.#attempt(`forgetting the stage of ${service}`, () => recordStage(service, undefined));
     if (!this.sparedLogs.has(service)) this.#attempt(`removing the logs of ${service}`, () => removeLogs(service));
   }
 

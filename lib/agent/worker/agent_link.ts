@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import {
+  type CallsByNode,
   type InstanceLoad,
   type LoadSample,
   PROCESS_SCHEMA,
@@ -69,10 +70,12 @@ export class AgentLink {
   }
 
   /** Sends a report for the autoscaler, unless one is on its way. A lost one is made up for by the next. */
-  async send(sample: LoadSample): Promise<void> {
+  async send(sample: LoadSample, callers: CallsByNode): Promise<void> {
     if (!this.#isRegistered || this.#isSending) return;
     this.#isSending = true;
     await this.#client?.call("reportLoad", [this.worker.instance, process.pid, sample]).catch(() => {});
+    // An older agent has no such method.
+    if (callers.length > 0) await this.#client?.call("reportCallers", [this.worker.service, callers]).catch(() => {});
     this.#isSending = false;
   }
 

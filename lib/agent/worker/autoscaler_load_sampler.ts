@@ -1,4 +1,4 @@
-import type { LoadSample } from "../../service/agent_api/mod.ts";
+import type { CallsByNode, LoadSample } from "../../service/agent_api/mod.ts";
 import { answerWithin, MS, SECOND } from "../../base/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
 import type { RunningService } from "../../service/mod.ts";
@@ -30,11 +30,12 @@ export class LoadSampler {
   #asking: { readonly since: number; readonly done: Promise<void> } | undefined;
 
   constructor(
-    private readonly service: Pick<RunningService, "stats" | "totals" | "inFlight">,
+    private readonly service: Pick<RunningService, "stats" | "totals" | "inFlight" | "takeCallsByNode">,
     private readonly metric: Pick<Handler, "fn" | "self"> | undefined,
-    private readonly send: (sample: LoadSample) => void,
+    private readonly send: (sample: LoadSample, callers: CallsByNode) => void,
   ) {
     this.#before = countersOf(service);
+    service.takeCallsByNode();
   }
 
   stop(): void {
@@ -79,7 +80,7 @@ export class LoadSampler {
     if (isAsBefore && ++this.#skipped < QUIET_REPORTS) return;
     this.#skipped = 0;
     this.#last = sample;
-    this.send(sample);
+    this.send(sample, [...this.service.takeCallsByNode()]);
   }
 
   #pollInFlight(): void {

@@ -89,7 +89,7 @@ class Beat implements Heartbeat {
     this.#sampler?.stop();
     if (metric === undefined || this.#isStopped) return;
     const handler = metric !== null && Object.hasOwn(this.handlers, metric) ? this.handlers[metric] : undefined;
-    this.#sampler = new LoadSampler(this.service, handler, (sample) => void this.#agent.send(sample));
+    this.#sampler = new LoadSampler(this.service, handler, (...report) => void this.#agent.send(...report));
   }
 
   #schedule(): void {

@@ -22,4 +22,4 @@
  * compiler and no database, and it reports its load over one connection with the codecs of a few methods.
  */
 export { runRoleInProcess } from "./run_role_in_process.ts";
-export { runWorker } from "./run_worker.ts";
+export { enterPackage, openRelease, prepareTree, runWorker, type WorkerOptions } from "./run_worker.ts";

@@ -1,13 +1,21 @@
 import { join } from "node:path";
 import {
+  CANARY_SPECIES_VARIABLE,
   CANARY_VARIABLE,
   DELAYED_START_VARIABLE,
   FENCE_VARIABLE,
   type Origin,
   originIn,
 } from "../../service/agent_api/mod.ts";
-import { answerWithin, CellError } from "../../base/mod.ts";
-import { claimInstance, markDescendants, markSandboxed, ownFolder, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
+import { answerWithin, CellError, plainName } from "../../base/mod.ts";
+import {
+  claimInstance,
+  currentStage,
+  markDescendants,
+  markSandboxed,
+  ownFolder,
+  SANDBOX_VARIABLE,
+} from "../../host/home/mod.ts";
 import { LogFile } from "../../host/logs/mod.ts";
 import {
   assertRunsHere,
@@ -57,6 +65,8 @@ export interface WorkerOptions {
   readonly threadPreload: string;
   /** The roles that this program has. */
   readonly roles: readonly RoleEntry[];
+  /** Runs just before the service's code, and returns the file to load. @default the package's entry */
+  readonly prepare?: ((opened: Package) => Promise<string>) | undefined;
 }
 
 /**
@@ -138,16 +148,14 @@ interface StartCondition extends Pick<Signals, "onEarlyStart"> {
 async function start(
   worker: WorkerArguments,
   { isHeld, untilAllowed, leaseEnding, onEarlyStart }: StartCondition,
-  { sdk, threadPreload, roles }: WorkerOptions,
+  { sdk, threadPreload, roles, prepare }: WorkerOptions,
   children: WorkerChildren,
   note: (line: string) => void,
   fail: (error: unknown) => never,
 ): Promise<{ service: RunningService; handlers?: Record<string, Handler> }> {
   const { service, number, release } = worker;
-  const installed = originIn(process.env);
-  const opened = installedPackage(await openPackage(worker.package), service, installed);
-  const { entry, manifest, schema } = opened;
-  assertRunsHere(manifest);
+  const opened = await openRelease(service, worker.package);
+  const { manifest, schema } = opened;
   children.isWatched = manifest.capsid?.limits.processes === undefined;
   if (ownFolder() === undefined) markDescendants(service);
   else markSandboxed(service);
@@ -166,28 +174,19 @@ async function start(
   if (folder !== undefined && process.env[SANDBOX_VARIABLE] === "bubblewrap") scopeOwnSignals();
   // Whoever ends this process, user code included, leaves nothing behind.
   process.on("exit", () => claim.release());
-  process.argv.splice(1, Infinity, entry);
-  setOwnService(service, claim.instance);
-  setCallerRouting(manifest.routing);
+  enterPackage(opened, claim.instance, sdk);
   const [share, ...replaces] = process.env[CANARY_VARIABLE]?.split(" ").map(Number) ?? [];
-  const canary = share === undefined ? undefined : { share, replaces };
+  const canary = share === undefined ? undefined : { share, replaces, species: process.env[CANARY_SPECIES_VARIABLE] };
+  delete process.env[CANARY_SPECIES_VARIABLE];
   delete process.env[CANARY_VARIABLE];
-  const schemas = new Map([...Object.entries(manifest.imports), [installed?.service ?? service, schema] as const]);
-  installModules({
-    sdk,
-    schemas,
-    importedNames: manifest.remoteImports,
-    packageFolder: opened.path,
-    exportedNames: Object.values(manifest.origins).map((origin) => origin.export),
-    aliases: installed?.aliases,
-    publishes: manifest.events?.publishes,
-  });
   const parser = manifest.settings && await import("./lazy_release_settings.ts");
   const settings = parser?.releaseSettings(manifest);
   await untilAllowed(schema.species, parser?.dataSettings(manifest));
   const startedAtMs = isHeld ? performance.now() : 0;
   prepareTree(opened, threadPreload);
   linkFiles(opened, release, note);
+  const entry = await prepare?.(opened) ?? opened.entry;
+  process.argv.splice(1, Infinity, entry);
   const serving = {
     allow: manifest.allow,
     isPublic: manifest.isPublic,
@@ -199,7 +198,7 @@ async function start(
   };
   if (manifest.format === PROGRAM_FORMAT) {
     const { runProgram } = await import("./run_program.ts");
-    return await runProgram(opened, { claim, serving, children, startedAtMs, leaseEnding, note });
+    return await runProgram({ ...opened, entry }, { claim, serving, children, startedAtMs, leaseEnding, note });
   }
   if (Object.keys(schema.methods).length === 0) {
     // A program may await at its top level for as long as it runs.
@@ -216,8 +215,42 @@ async function start(
   return { service: await serve(schema, handlers, claim, note, serving), handlers };
 }
 
+/** Opens the package of a release, and checks that it runs here. */
+export async function openRelease(service: string, sha256: string): Promise<Package> {
+  const installed = originIn(process.env);
+  const opened = installedPackage(await openPackage(sha256), service, installed);
+  const { manifest } = opened;
+  assertRunsHere(manifest);
+  return opened;
+}
+
+/** Makes this process call as the package's service, and lets it import "cell" and "cell:NAME". */
+export function enterPackage(opened: Package, instance: string, sdk: object): void {
+  const { manifest, manifest: { service }, schema } = opened;
+  const installed = originIn(process.env);
+  setOwnService(service, instance);
+  if (manifest.stage?.name !== currentStage()) {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `starting ${service}: the agent did not give it the stage of its package`,
+    );
+  }
+  setCallerRouting(manifest.routing);
+  const ownName = installed?.service ?? plainName(service, manifest.stage?.name);
+  const schemas = new Map([...Object.entries(manifest.imports), [ownName, schema] as const]);
+  installModules({
+    sdk,
+    schemas,
+    importedNames: manifest.remoteImports,
+    packageFolder: opened.path,
+    exportedNames: Object.values(manifest.origins).map((origin) => origin.export),
+    aliases: installed?.aliases,
+    publishes: manifest.events?.publishes,
+  });
+}
+
 /** Has the runtime treat the files of a tree as `cell run` treats a project. A bundle is compiled, and starts no threads. */
-function prepareTree({ path, manifest }: Package, threadPreload: string): void {
+export function prepareTree({ path, manifest }: Package, threadPreload: string): void {
   if (manifest.tree === undefined) return;
   setRuntimeOptions(withPaths(manifest.tree.options, (name) => join(path, name)));
   const own = Object.keys(manifest.files).filter((name) => /(?<!\/node_modules\/.*)\.[cm]?[jt]sx?$/.test(name));

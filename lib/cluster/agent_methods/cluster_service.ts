@@ -18,6 +18,7 @@ import { logLines } from "./serve_node_logs.ts";
 import type { Cluster } from "../lifecycle/mod.ts";
 import type { MembershipApi } from "../authorities/mod.ts";
 import { issueCredentials, ProcessAttestor } from "../credentials/mod.ts";
+import { assertStageReaches } from "../../service/mod.ts";
 
 /** The agent's methods about the other machines; `AuthorityService` answers those of membership. */
 export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "leave" | "lookup"> {
@@ -32,6 +33,7 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "l
   }
 
   discover(service?: string): Promise<CatalogInstance[]> {
+    if (service !== undefined) assertStageReaches(service);
     return this.clusterOfNode.overview.instances(service);
   }
 
@@ -40,6 +42,7 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "l
   }
 
   watch(service?: string): AsyncGenerator<CatalogInstance[], void, void> {
+    if (service !== undefined) assertStageReaches(service);
     return this.clusterOfNode.overview.watch(service, currentCall()!.signal);
   }
 

@@ -2,6 +2,7 @@ import type { LogQuery, RemoteLogLine } from "../../service/agent_api/mod.ts";
 import { CellError, didYouMean } from "../../base/mod.ts";
 import { assertServiceName, INSTANCE_NUMBER_MAX } from "../../host/home/mod.ts";
 import {
+  ALL_SERVICES,
   assertInstanceLogged,
   followLogs,
   isAccessLogName,
@@ -20,7 +21,7 @@ let following = 0;
  * The lines of this node's logs that are asked for, the oldest first; with `follow` until `signal` is aborted. Throws
  * NOT_FOUND, with near names, for a service that has no log here, INVALID_ARGUMENT for what cannot be asked, and
  * RESOURCE_EXHAUSTED when too many follow logs already. `signal` is that of the running call where none is given: nothing
- * else ends a stream whose service prints nothing. `service` may also be the name of an access log, such as "web.access".
+ * else ends a stream whose service prints nothing. `service` may also be `ALL_SERVICES`, or an access log: "web.access".
  */
 export function logLines(
   query: LogQuery,
@@ -28,11 +29,11 @@ export function logLines(
 ): AsyncGenerator<RemoteLogLine, void, void> {
   const { service, instance, last, since, follow } = query;
   // An access log is empty until its first request.
-  const isAccessLog = isAccessLogName(service);
-  if (!isAccessLog) assertServiceName(service);
+  const isService = service !== ALL_SERVICES && !isAccessLogName(service);
+  if (isService) assertServiceName(service);
   assertWhole("last", last, 0, LINES_MAX);
   if (instance !== undefined) assertWhole("instance", instance, 1, INSTANCE_NUMBER_MAX);
-  if (!isAccessLog) assertLogged(service, instance, follow);
+  if (isService) assertLogged(service, instance, follow);
   const wanted = {
     last,
     ...(since === undefined ? {} : { sinceMs: since.getTime() }),

@@ -20,10 +20,9 @@ export interface PromotionRequest {
 export async function promoteMember(request: PromotionRequest, member: Member): Promise<RootId> {
   const { what, network: { authorities, remoteNodes } } = request;
   if (member.state === "failed" || member.state === "left") {
-    throw new CellError(
-      "UNAVAILABLE",
-      `${what}: it has ${member.state}, and has to run to make its key. Start it first.`,
-    );
+    // The command waits, because an agent that restarts for its update can count as failed for a moment.
+    const reason = `Node ${member.name} has ${member.state}, and has to run to make its key. Start it first`;
+    throw new CellError("UNAVAILABLE", `${what}: ${reason}.`, { data: { waitsFor: [reason] } });
   }
   await assertUnderstood(request);
   if (member.isSelf) return await grant(request, authorities.rootStore.makeKey(), member.id);

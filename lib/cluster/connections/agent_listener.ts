@@ -35,6 +35,9 @@ export interface AgentListenerOptions {
  * to be members come over TLS without one and can ask to join, and nothing else.
  */
 export class AgentListener {
+  /** The other ends of this node's reverse tunnels. */
+  readonly #carriers = new WeakSet<Link["peer"]>();
+
   private constructor(
     private readonly ports: NodePorts,
     private readonly members: RpcServer,
@@ -60,6 +63,7 @@ export class AgentListener {
 
   /** Answers a member over a link that did not come through the port. */
   accept(link: Link): void {
+    this.#carriers.add(link.peer);
     this.members.accept(link);
   }
 
@@ -68,10 +72,20 @@ export class AgentListener {
     this.ports.tls.closeWhere((peer) => peer.node === node, error);
   }
 
+  /** Tells a caller to start no more calls over its connection. A reverse tunnel stays, because many callers share it. */
+  dismiss(peer: Link["peer"], why: string): void {
+    if (!this.#carriers.has(peer)) this.members.dismissClients(why, peer);
+  }
+
+  /** Lets the members' calls finish, also those in the connections that this agent relays, and refuses new ones. */
+  drain(): Promise<void> {
+    return this.members.drain(DRAIN_MS_MAX);
+  }
+
   /** Stops listening and ends what is open. */
   async close(): Promise<void> {
     await Promise.all([this.ports.quic.close(), this.ports.tls.close()]);
-    await Promise.all([this.members.drain(DRAIN_MS_MAX), this.joiners.drain(DRAIN_MS_MAX)]);
+    await Promise.all([this.drain(), this.joiners.drain(DRAIN_MS_MAX)]);
   }
 }
 

@@ -19,3 +19,4 @@ export { isBehindRouter, rankRelays, RELAYS_PER_NODE } from "./relay_ranking.ts"
 export { relayToSandbox, sandboxSocketOf } from "./relay_to_sandbox.ts";
 export { ReverseTunnels } from "./reverse_tunnels.ts";
 export { TransportSelector } from "./transport_selector.ts";
+export { RelayTable } from "./relay_table.ts";

@@ -229,3 +229,14 @@ test("a renewed connection takes the next call at once, and the old one finishes
   expect(dialed).toEqual(["a", "a"]);
   await peers.close();
 });
+
+test("a call that waits for a connection takes a reverse tunnel that arrives meanwhile", async () => {
+  const { peers: other, servers } = world({ probe: () => Promise.resolve(true) });
+  await other.of(at("a")).probe();
+  const peers = new PeerPool(() => new Promise(() => {}));
+  const answer = peers.of(at("a")).probe();
+  const [there, here] = memoryLinks();
+  servers.get("a")!.accept(there);
+  peers.takeReverseTunnel("a", here);
+  expect(await answer).toBe(true);
+});

@@ -19,6 +19,10 @@ export type DialAgent = (target: StreamTarget, signal: AbortSignal) => Promise<L
 interface Connection {
   readonly link: Promise<Link>;
   readonly client: Promise<RpcClient>;
+  /** Gives the calls that wait for the dial a client. */
+  divert(client: RpcClient): void;
+  /** `client`, or that of `divert` if it came first. */
+  readonly first: Promise<RpcClient>;
   open: RpcClient | undefined;
   openLink?: Link;
   /** Where the node was, and which of its agents it was, when this was begun; undefined while nobody knew. */
@@ -47,16 +51,26 @@ export class PeerPool {
     private readonly onRoundTrip: (node: string, rttMs: number) => void = () => {},
   ) {}
 
+  get hasReverseTunnels(): boolean {
+    return this.#reverseTunnels.size > 0;
+  }
+
   /** The other agent's methods. Its connection is made by the first call. */
   of(target: StreamTarget): PeerApi {
     return peerClient(() => this.#client(target), (method, tookMs) => this.#onAnswer(target, method, tookMs));
   }
 
   /** Calls a node's agent over `link` for as long as that lives. An earlier reverse tunnel of the node is ended. */
-  takeReverseTunnel(node: string, link: Link): void {
+  takeReverseTunnel(node: string, link: Link, onDraining?: () => void): void {
     this.#reverseTunnels.get(node)?.link.destroy(moved(node));
-    const client = clientOver(link, node);
+    const client = clientOver(link, node, onDraining);
     this.#reverseTunnels.set(node, { link, client });
+    // A dial to a node behind a router fails only after seconds, and writes may wait for that node's copy.
+    const dialing = this.#connections.get(node);
+    if (dialing !== undefined && dialing.open === undefined) {
+      dialing.divert(client);
+      this.#dropAt(node);
+    }
     void client.closed.then(() => {
       if (this.#reverseTunnels.get(node)?.link === link) this.#reverseTunnels.delete(node);
     });
@@ -147,7 +161,7 @@ export class PeerPool {
     this.#connections.delete(key);
     this.#connections.set(key, connection);
     if (this.#connections.size > PEER_CONNECTIONS_MAX) this.#evictIdle(connection);
-    return connection.client;
+    return connection.first;
   }
 
   /** An instant answer is a sample. After any other, QUIC's own estimate is one. */
@@ -169,7 +183,8 @@ export class PeerPool {
     const link = this.dial(target, this.#ending.signal);
     const client: Promise<RpcClient> = link.then((made) => clientOver(connection.openLink = made, key));
     const whereabouts = target.node === undefined ? undefined : this.whereabouts(target.node);
-    const connection: Connection = { link, client, open: undefined, whereabouts, usedAtMs: 0 };
+    const { promise: first, resolve: divert, reject } = Promise.withResolvers<RpcClient>();
+    const connection: Connection = { link, client, first, divert, open: undefined, whereabouts, usedAtMs: 0 };
     const forget = () => {
       if (this.#connections.get(key) === connection) this.#connections.delete(key);
     };
@@ -177,6 +192,7 @@ export class PeerPool {
       connection.open = open;
       void open.closed.then(forget);
     }, forget);
+    client.then(divert, reject);
     return connection;
   }
 
@@ -189,8 +205,8 @@ export class PeerPool {
   }
 }
 
-function clientOver(link: Link, key: string): RpcClient {
-  return createClient(link, { schema: PEER_SCHEMA, service: `the agent of node ${key.slice(0, 8)}` });
+function clientOver(link: Link, key: string, onDraining: () => void = () => {}): RpcClient {
+  return createClient(link, { schema: PEER_SCHEMA, service: `the agent of node ${key.slice(0, 8)}`, onDraining });
 }
 
 function moved(node: string): CellError {

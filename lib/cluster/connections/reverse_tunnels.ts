@@ -66,6 +66,15 @@ export class ReverseTunnels implements Disposable {
     this.checkSoon();
   }
 
+  get isBehindRouter(): boolean {
+    return this.#isBehindRouter;
+  }
+
+  /** The ids of the members to which a tunnel is open. */
+  get carriers(): string[] {
+    return [...this.#relays].filter(([, { link }]) => link !== undefined).map(([node]) => node);
+  }
+
   /** Members have changed. */
   checkSoon(afterMs: number = SETTLE_MS): void {
     if (!this.#isEnded) this.#soon ??= setTimeout(() => this.#check(), afterMs).unref();

@@ -57,12 +57,15 @@ export interface DeployPort {
   inspect(request: KeepRequest): Promise<string>;
   /** The conditions that a node has to meet to run a release, with `env` in place of its variables. Fetches the package. */
   conditionsOf(release: Omit<ReleaseArtifacts, "where">, env?: KeepRequest["env"]): Promise<string[]>;
-  /** Throws ALREADY_EXISTS if a package claims a host and path of another service. */
-  assertHostsFree(service: string, sha256: string): Promise<void>;
+  /** Throws ALREADY_EXISTS if a package claims a host and path of another service than those of `takesFrom`. */
+  assertHostsFree(service: string, sha256: string, takesFrom: readonly string[] | "siblings"): Promise<void>;
   /** The check of scaling rules against the code of a package. */
   ruleCheck(service: string, sha256: string): Promise<RuleCheck>;
-  /** Throws FAILED_PRECONDITION when the package breaks the callers of `current`, or of a deployment that it takes over. */
-  assertCompatible(request: KeepRequest, current: Release | undefined): Promise<void>;
+  /**
+   * Throws FAILED_PRECONDITION if the package breaks the callers of one of the releases `running`, which come newest first. If
+   * that list is empty, it checks the callers of the deployment by hand that the package takes over.
+   */
+  assertCompatible(request: KeepRequest, running: readonly Release[]): Promise<void>;
   /** The variables of a service that was deployed here by hand; undefined if it has none beside its sealed settings. */
   environmentOf(service: string): Readonly<Record<string, string>> | undefined;
   /** The sealed settings of the release that runs here, and whether the fleet has started it. */

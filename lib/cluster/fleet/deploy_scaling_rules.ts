@@ -1,3 +1,4 @@
+import { CellError, hasCopies, isOnePerNode } from "../../base/mod.ts";
 import type { KeepRequest, ScalingChange } from "../../service/agent_api/mod.ts";
 import {
   decodeRules,
@@ -21,6 +22,31 @@ export function withRules(sizing: Sizing, request: KeepRequest, check: RuleCheck
     ? before.fixedAfter
     : undefined;
   return { ...sizing, policy: encodeRules({ rules, fixedAfter }), isFixed: fixedAfter !== undefined };
+}
+
+/**
+ * Throws FAILED_PRECONDITION for a size with `near` whose service cannot have further replicas. `before` is its size so far, and
+ * `filesOn` names a node on which it has files.
+ */
+export function assertMayFollowCallers(
+  service: string,
+  { keep, where, policy }: Sizing,
+  before: Sizing | undefined,
+  filesOn: string | undefined,
+): void {
+  if (decodeRules(policy).rules.nearMs === undefined) return;
+  // A service that has `near` already is not refused for files: they only keep its near replicas from starting.
+  const isNew = before === undefined || decodeRules(before.policy).rules.nearMs === undefined;
+  const why = hasCopies(where) || isOnePerNode(where)
+    ? "it has data, which a further replica would lack"
+    : typeof keep !== "number"
+    ? `it is kept as ${keep}, which fixes its replicas`
+    : isNew && filesOn !== undefined
+    ? `it has files on ${filesOn}, which a further replica would lack`
+    : undefined;
+  if (why === undefined) return;
+  const message = `keeping ${service} near its callers: ${why}. Remove near from [cell.cluster] in cell.toml`;
+  throw new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
 }
 
 /** The size with a fixed number. A scaled service remembers the number before it. */

@@ -1,16 +1,37 @@
 import type { KeepAnswer, KeepRequest, ScalingChange } from "../../service/agent_api/mod.ts";
-import { CellError, hasCopies, isMachineTerm, KeyedMutex, SECOND } from "../../base/mod.ts";
-import type { Change, Release, SecretChange, Sizing } from "./core/mod.ts";
+import { CellError, hasCopies, isMachineTerm, KeyedMutex } from "../../base/mod.ts";
+import {
+  canaryOf,
+  type Change,
+  isDeployedByHand,
+  nodesWithWantedData,
+  OBSERVE_MS_DEFAULT,
+  type Release,
+  reportsOf,
+  runningSpeciesOf,
+  type SecretChange,
+  type Sizing,
+} from "./core/mod.ts";
 import type { Fleet } from "./fleet.ts";
 import type { FleetSession } from "./core_io_session.ts";
 import { asExactlyOne, assertReplicas, sizingOf, withinBounds } from "./sizing_validation.ts";
-import { type RuleCheck, withFixedNumber, withFreeNumber, withRules } from "./deploy_scaling_rules.ts";
+import {
+  assertMayFollowCallers,
+  type RuleCheck,
+  withFixedNumber,
+  withFreeNumber,
+  withRules,
+} from "./deploy_scaling_rules.ts";
 import { readRepair } from "./read_repair.ts";
 import type { ArtifactsPort, DeployPort, LeasePort, PreparedSettings, ReleaseArtifacts } from "./agent_interfaces.ts";
 import { inheritedSettings, TRIAL_WAIT_MS_MAX, waitForSecretsRollout } from "./secret_safety_checks.ts";
-
-/** How long old and new run side by side on each node where nobody says. */
-const OBSERVE_MS_DEFAULT = 2 * SECOND;
+import {
+  assertCanary,
+  assertMayOverlap,
+  assertParallel,
+  assertPlainTakeover,
+  conditionsBeside,
+} from "./species_checks.ts";
 
 /** The dependencies of a `DesiredStateEditor`. */
 export interface EditorOptions {
@@ -40,7 +61,7 @@ export class DesiredStateEditor {
       const { changes, core } = session;
       await this.#mergeIfPossible(session, service);
       const warnings = await waitForSecretsRollout(fleet, artifacts, service, untilMs);
-      const { current, sizing, sizingNow } = await this.#checked(session, request, check);
+      const { current, sizing, sizingNow, canary } = await this.#checked(session, request, species, check);
       const wasCopied = hasCopies(fleet.plan(service)?.size.where ?? []);
       if (hasCopies(sizing.where) && !wasCopied) await this.options.leases.assertPossible(service);
       const env = request.env ?? (current === undefined ? deploys.environmentOf(service) : undefined);
@@ -52,8 +73,16 @@ export class DesiredStateEditor {
       warnings.push(...ofArtifacts);
       this.#assertStill(session, service, current);
       const code = core.records.table.get("code", service);
-      if (current?.package === sha256 && current.settings === settings && core.records.canTravel(code!)) {
-        const resized = changes.configure(service, sizingNow());
+      const isSame = current?.package === sha256 && current.settings === settings && core.records.canTravel(code!);
+      const share = isSame ? canaryOf(changes.require(service))?.share : undefined;
+      // The code of a canary begins again with another share, and rolls out without one.
+      if (isSame && (share === undefined || share === canary)) {
+        // No canary starts, so the service does not need the nodes that one would.
+        const configured = share === canary
+          ? sizingNow
+          : (await this.#checked(session, { ...request, canary: undefined }, species, check)).sizingNow;
+        this.#assertStill(session, service, current);
+        const resized = changes.configure(service, configured());
         await session.commit(service, resized);
         return answerOf(service, current, resized.length === 0 ? "unchanged" : "configured", warnings);
       }
@@ -61,6 +90,8 @@ export class DesiredStateEditor {
         service,
         { package: sha256, species, settings },
         request.observeMs ?? OBSERVE_MS_DEFAULT,
+        0,
+        { ...request, canary },
       );
       await session.commit(service, changes.publish(service, sizingNow(), next));
       if (current === undefined) artifacts.endWaiting(service, next.id);
@@ -71,10 +102,10 @@ export class DesiredStateEditor {
   /** Throws what `keep` would refuse, and returns the size before and after it, and the release whose variables go on. */
   async check(request: KeepRequest): Promise<{ size: Sizing | undefined; sizing: Sizing; tried: Release | undefined }> {
     const { service } = request;
-    await this.options.deploys.inspect(request);
+    const species = await this.options.deploys.inspect(request);
     const check = await this.options.deploys.ruleCheck(service, request.package);
     return await this.#serialized(service, async (session) => {
-      const { sizing } = await this.#checked(session, request, check);
+      const { sizing } = await this.#checked(session, request, species, check);
       return {
         size: session.changes.current(service)?.size,
         sizing,
@@ -83,42 +114,85 @@ export class DesiredStateEditor {
     });
   }
 
-  /** See `FleetApi.rollback`. */
-  rollback(service: string, to: number | undefined): Promise<KeepAnswer> {
+  /** See `FleetApi.rollback`. With `restored`, these settings come back too, and code that runs already gets no new release. */
+  rollback(service: string, to: number | undefined, restored?: Partial<Sizing>): Promise<KeepAnswer> {
     return this.#serialized(service, async (session) => {
       const { changes } = session;
       await this.#mergeIfPossible(session, service);
-      const { releases: [current], size, before, trial } = changes.require(service);
+      const { releases: [current], trial } = changes.require(service);
       const earlier = changes.earlier(service, to);
-      if (earlier.id === current?.id && trial === undefined) return answerOf(service, earlier, "unchanged", []);
-      const asked = (before?.size ?? size).where;
-      const where = withConditions(asked, await this.options.deploys.conditionsOf({ ...earlier, service }));
-      if (hasCopies(where) && size.keep !== "exactly-one") await this.options.leases.assertPossible(service);
-      // Such a rollback brings back the settings from before the trial.
-      if (before !== undefined && earlier.id !== trial?.id && hasCopies(where) !== hasCopies(asked)) {
-        const why =
-          `release ${earlier.number} differs in [cell.data], and a roll-out is under way. Roll that back first`;
-        throw new CellError("FAILED_PRECONDITION", `rolling ${service} back: ${why}`, { data: { started: false } });
+      if (earlier.id === current?.id && trial === undefined && !restored) {
+        return answerOf(service, earlier, "unchanged", []);
       }
-      const release = { service, package: earlier.package, settings: earlier.settings, where };
-      const { settings, warnings } = await this.options.artifacts.prepare(release, { env: undefined, current });
-      await this.options.deploys.assertHostsFree(service, earlier.package);
-      this.#assertStill(session, service, current);
-      const code = changes.rollback(service, earlier, settings);
-      const sizing = {
-        ...changes.require(service).size,
-        where,
-        ...hasCopies(where) && { keep: "exactly-one" as const },
-      };
-      if (where.join() !== asked.join()) {
-        changes.assertPlaceable(service, sizing);
-        changes.assertDataStays(service, sizing);
-        changes.assertOneSetOfFiles(service, sizing);
-      }
-      changes.assertOnePerNode(service, sizing);
-      await session.commit(service, changes.publish(service, sizing, code));
-      return answerOf(service, code.releases[0]!, "swapping", warnings);
+      return await this.#repeat(
+        session,
+        service,
+        [earlier, ...changes.survivors(service, earlier.species, "rollback")],
+        restored,
+      );
     });
+  }
+
+  /** Ends one species. The newest of the others becomes a new release. Throws NOT_FOUND and FAILED_PRECONDITION. */
+  removeSpecies(service: string, species: string): Promise<KeepAnswer> {
+    return this.#serialized(service, async (session) => {
+      await this.#mergeIfPossible(session, service);
+      return await this.#repeat(session, service, session.changes.withoutSpecies(service, species), undefined);
+    });
+  }
+
+  /** Brings the first of these releases back under a new number, with the others beside it. */
+  async #repeat(
+    session: FleetSession,
+    service: string,
+    [first, ...beside]: readonly Release[],
+    restored: Partial<Sizing> | undefined,
+  ): Promise<KeepAnswer> {
+    const [{ changes }, { deploys }, earlier] = [session, this.options, first!];
+    const { releases: [current], size, before, trial } = changes.require(service);
+    const asked = (before?.size ?? size).where;
+    const where = withConditions(
+      restored?.where ?? asked,
+      await conditionsBeside(service, await deploys.conditionsOf({ ...earlier, service }), beside, deploys),
+    );
+    if (beside.length > 0) {
+      assertMayOverlap(`rolling ${service} back beside its other species`, {
+        keep: restored?.keep ?? size.keep,
+        where,
+      });
+    }
+    if (hasCopies(where) && size.keep !== "exactly-one") await this.options.leases.assertPossible(service);
+    // Such a rollback brings back the settings from before the trial.
+    if (before !== undefined && earlier.id !== trial?.id && hasCopies(where) !== hasCopies(asked)) {
+      const why = `release ${earlier.number} differs in [cell.data], and a roll-out is under way. Roll that back first`;
+      throw new CellError("FAILED_PRECONDITION", `rolling ${service} back: ${why}`, { data: { started: false } });
+    }
+    const release = { service, package: earlier.package, settings: earlier.settings, where };
+    const { settings, warnings } = await this.options.artifacts.prepare(release, { env: undefined, current });
+    await this.options.deploys.assertHostsFree(service, earlier.package, restored ? "siblings" : []);
+    this.#assertStill(session, service, current);
+    const code = changes.rollback(service, earlier, settings, beside);
+    const runsAlready = trial === undefined && current?.package === earlier.package && current.settings === settings;
+    // The code that is being replaced has never run beside another instance.
+    const isExactlyOne = hasCopies(where) || (size.keep === "exactly-one" && !runsAlready);
+    const sizing = {
+      ...restored ? changes.sizing(service, { ...restored, where }) : changes.require(service).size,
+      where,
+      ...isExactlyOne && { keep: "exactly-one" as const },
+    };
+    if (where.join() !== asked.join()) {
+      changes.assertPlaceable(service, sizing);
+      changes.assertDataStays(service, sizing);
+      changes.assertOneSetOfFiles(service, sizing);
+    }
+    changes.assertOnePerNode(service, sizing);
+    if (restored && runsAlready) {
+      const resized = changes.resize(service, sizing);
+      await session.commit(service, resized);
+      return answerOf(service, current, resized.length === 0 ? "unchanged" : "configured", warnings);
+    }
+    await session.commit(service, changes.publish(service, sizing, code));
+    return answerOf(service, code.releases[0]!, "swapping", warnings);
   }
 
   /**
@@ -134,6 +208,7 @@ export class DesiredStateEditor {
     const untilMs = performance.now() + TRIAL_WAIT_MS_MAX;
     return this.#serialized(service, async (session) => {
       const { changes, core, secrets } = session;
+      secrets.assertNoCanary(service);
       await this.#mergeIfPossible(session, service);
       const warnings = await waitForSecretsRollout(this.options.fleet, this.options.artifacts, service, untilMs);
       if (core.plan(service)?.releases[0] === undefined) return await setAside().then(() => null);
@@ -215,6 +290,14 @@ export class DesiredStateEditor {
     });
   }
 
+  /** Removes a service whose first deploy is taken back. `saveSecrets` runs first. */
+  withdraw(service: string, saveSecrets: () => Promise<void>): Promise<void> {
+    return this.#serialized(service, async (session) => {
+      await saveSecrets();
+      await session.commit(service, session.changes.remove(service));
+    });
+  }
+
   /** `from` and `to` are ids. */
   move(service: string, from: string, to: string, leavesData: boolean): Promise<void> {
     const move = (session: FleetSession) =>
@@ -226,21 +309,41 @@ export class DesiredStateEditor {
   async #checked(
     { changes, core }: FleetSession,
     request: KeepRequest,
+    species: string,
     check: RuleCheck,
-  ): Promise<{ current: Release | undefined; sizing: Sizing; sizingNow(): Sizing }> {
+  ): Promise<{ current: Release | undefined; canary: number | undefined; sizing: Sizing; sizingNow(): Sizing }> {
     const { service } = request;
     const { deploys, leases } = this.options;
     const tried = changes.tried(service, request.package);
-    const conditions = await deploys.conditionsOf(
+    const ofPackage = await deploys.conditionsOf(
       { service, package: request.package, settings: tried?.settings },
       request.env ?? (tried === undefined ? deploys.environmentOf(service) : undefined),
     );
     const before = changes.current(service);
-    const given = sizingOf(hasCopies(conditions) ? asExactlyOne(request) : request, before?.size.keep);
+    const proved = changes.proved(service);
+    const beside = changes.survivors(service, species, request.parallel ? "parallel" : "deploy");
+    // A first release has nothing to be compared with.
+    const canary = proved.length === 0 ? undefined : request.canary;
+    const conditions = await conditionsBeside(
+      service,
+      ofPackage,
+      [...beside, ...proved.slice(0, Number(canary !== undefined))],
+      deploys,
+    );
+    const given = sizingOf(hasCopies(ofPackage) ? asExactlyOne(request) : request, before?.size.keep);
     const asked = { ...given, where: withConditions(given.where ?? before?.size.where ?? [], conditions) };
     const sizingNow = () =>
       withRules(withinBounds(service, changes.sizing(service, asked), asked.keep !== undefined), request, check);
     const sizing = sizingNow();
+    const [filesOn] = deploys.hasData(service) ? [core.self] : nodesWithWantedData(reportsOf(service, core.context));
+    assertMayFollowCallers(service, sizing, before?.size, filesOn?.name);
+    if (proved.length === 0 && isDeployedByHand(service, core)) assertPlainTakeover(request);
+    if (beside.length > 0) assertMayOverlap(`deploying ${service} beside its other species`, before!.size, sizing);
+    if (request.parallel) assertParallel(service, species, proved);
+    if (canary !== undefined) {
+      assertMayOverlap(`deploying a canary of ${service}`, before!.size, sizing);
+      assertCanary(service, species, proved, before!.size, sizing);
+    }
     changes.assertPlaceable(service, sizing);
     changes.assertOnePerNode(service, sizing);
     changes.assertOneSetOfFiles(service, sizing);
@@ -253,8 +356,11 @@ export class DesiredStateEditor {
     // A release that runs nowhere and fails has no callers that another one could break.
     const holders = before && core.report(before).service.holders;
     const isDown = holders?.every(({ state, up }) => state === "failed" && up === 0) && holders.length > 0;
-    if (!request.force && !isDown) await deploys.assertCompatible(request, current);
-    return { current, sizing, sizingNow };
+    // The failure of the newest release says nothing of the callers of old species.
+    const running = runningSpeciesOf(before?.releases ?? []);
+    const isReplacing = !request.parallel && (!isDown || running.length > 1);
+    if (!request.force && isReplacing) await deploys.assertCompatible(request, running);
+    return { current, canary, sizing, sizingNow };
   }
 
   async #merge(session: FleetSession, service: string): Promise<void> {

@@ -32,6 +32,8 @@ export interface FleetServiceOptions {
   readonly deploys: DeployPort;
   readonly merger: SecretMerger;
   members(): Promise<Member[]>;
+  /** See `KeptHolder.near`. By the id of the node. */
+  nearReasons(service: string): ReadonlyMap<string, string>;
   /** See `FleetApi.keptFailure`. */
   failureText(service: string, reason: string): string | undefined;
 }
@@ -48,6 +50,10 @@ export class FleetService implements Omit<FleetApi, "releases"> {
       const { service } = progressOf(core, name);
       const failure = this.options.merger.failureOf(name);
       if (failure !== undefined) service?.problems.push(failure);
+      for (const [id, near] of this.options.nearReasons(name)) {
+        const holder = service?.holders.find(({ nodeId }) => nodeId === id);
+        if (holder !== undefined) holder.near = near;
+      }
       if (service !== null) services.push(service);
     }
     const nodes = [...core?.membership.values() ?? []].map(fleetNodeOf).sort((

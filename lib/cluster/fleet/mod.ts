@@ -24,9 +24,14 @@
  *
  * **Hosts** (`core/site_claims.ts`). Each node signs the hosts and paths of its services, kept or not. The oldest claim wins.
  *
+ * **Applications** (`core/app_journal.ts`). Records say which application has deployed a service, and what it was before.
+ *
  * **A roll-out** (`core/rollout_waves.ts`) goes through the chosen nodes in waves of 1, 2, 4. Each node reads the
  * statuses of the nodes before it. One status that says "failed" takes every node back to the release before. The
  * writer or its deputy then signs the outcome into the code record (`core/record_endorser.ts`), and later failures undo nothing.
+ *
+ * **Species and canaries** (`core/old_species.ts`, `core/canary.ts`). A release lists the old species that run beside it on its
+ * nodes. A canary is a first wave that callers on all nodes give a fixed share.
  *
  * **Invariants**, checked in the simulation:
  * - A node carries out a record only if its author and its signer are among its managers. Otherwise it leaves the service
@@ -45,13 +50,17 @@
 export {
   type Absence,
   absenceOf,
+  AppJournal,
   type Candidate,
+  type CodeRecord,
   type CopyHint,
+  deployedSettings,
   type Ending,
   type FleetLeases,
   type ListedName,
   type LocalState,
   NO_VERSION,
+  nodesWithWantedData,
   obeys,
   type Order,
   place,
@@ -59,8 +68,10 @@ export {
   publishClaims,
   recordedClaims,
   type Release,
+  runningSpeciesOf,
   scoreOf,
   type SecretChange,
+  type Signed,
   type SiteClaim,
   SiteOwners,
   siteText,
@@ -70,6 +81,9 @@ export {
 export { Fleet } from "./fleet.ts";
 export { DesiredStateEditor } from "./desired_state_editor.ts";
 export { FleetService } from "./fleet_service.ts";
+export { canaryOf } from "./core/mod.ts";
+export { assertCanaryRequest } from "./species_checks.ts";
+export { readRepair } from "./read_repair.ts";
 export { SecretMerger } from "./secret_merger.ts";
 export type { RuleCheck } from "./deploy_scaling_rules.ts";
 export type { ArtifactsPort, DeployPort, LeasePort, PreparedSettings, ReleaseArtifacts } from "./agent_interfaces.ts";

@@ -9,9 +9,6 @@ const REPLACE_AFTER_MS_MIN = 1 * SECOND;
 export function sizingOf(request: KeepRequest, keptAs?: Keep): Partial<Sizing> {
   const keep = keepOf(request, keptAs);
   const { service, spread, where, replaceAfterMs, minReplicas, maxReplicas, idleMs } = request;
-  if (request.parallel) {
-    throw invalid(service, "a kept service has one release. Deploy the new species under another name");
-  }
   if (typeof keep === "number") assertReplicas(service, keep, 1);
   if (
     typeof replaceAfterMs === "number" && !(replaceAfterMs >= REPLACE_AFTER_MS_MIN && replaceAfterMs <= TIMER_MS_MAX)

@@ -80,7 +80,15 @@ export function makePortHandlers(context: NetworkContext, admission: Admission):
     coordinates: () => context.coordinates?.statements() ?? [],
     isBehindRouter: (caller) => isBehindRouter(context.startedGossip().member(caller.node), callerHost(), reaches),
   });
-  handlers.answer(pipeMethods({ node, advertisements, instanceHost, peers, peerOf, nodePort: () => context.nodePort }));
+  handlers.answer(pipeMethods({
+    relayTable: context.relayTable,
+    node,
+    advertisements,
+    instanceHost,
+    peers,
+    peerOf,
+    nodePort: () => context.nodePort,
+  }));
   return handlers.guarded({
     isManager: (id) => admission.isManager(id),
     nameOf: (id) => context.remoteNodes.nameOf(id),

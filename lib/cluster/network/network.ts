@@ -1,5 +1,5 @@
 import { findMember } from "../../service/agent_api/mod.ts";
-import { CellError, type Notifier, toCellError } from "../../base/mod.ts";
+import { CellError, type Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import { NODE_PORT } from "../../host/home/mod.ts";
 import {
   type AdoptedIdentity,
@@ -35,6 +35,9 @@ import {
 } from "./component_factories.ts";
 import { shutOut } from "./member_change_handlers.ts";
 import { NetworkContext, type NetworkInputs } from "./network_context.ts";
+
+/** A relayed call has as long to end as a call to an instance that drains. */
+const RELAY_DRAIN_MS_MAX = 8 * SECOND;
 
 /** What a network is made from, and whom it tells that it has to end. */
 export interface NetworkOptions extends NetworkInputs {
@@ -205,6 +208,22 @@ export class Network implements CredentialsIssuer {
     for (const one of both) one.removeEventListener("abort", onAbort);
   }
 
+  /** Before a restart of the agent: lets the relayed calls finish, while the rest of the network still works for them. */
+  async drainRelays(): Promise<void> {
+    const { relayTable, reverseTunnels, remoteNodes } = this.#context;
+    const drained = relayTable.drain(RELAY_DRAIN_MS_MAX);
+    // The callers of a carrier that is too old, or does not answer, hear of the restart when the tunnel drains.
+    void Promise.allSettled(
+      reverseTunnels?.carriers.map(async (id) => await remoteNodes.agentOf(id).dismissCallers()) ?? [],
+    );
+    await drained;
+  }
+
+  /** Undoes `drainRelays`. */
+  resumeRelays(): void {
+    this.#context.relayTable.endDrain();
+  }
+
   /** Ends everything, whatever goes wrong on the way. With "goodbye" the others are told before, within a bound. */
   async stop(how: "goodbye" | "silently"): Promise<void> {
     const context = this.#context;
@@ -212,9 +231,13 @@ export class Network implements CredentialsIssuer {
     this.#ended.abort();
     this.authorities[Symbol.dispose]();
     this.#periodicRefresh?.[Symbol.dispose]();
-    context.reverseTunnels?.[Symbol.dispose]();
     context.renewer?.[Symbol.dispose]();
     context.coordinates?.stop();
+    // The workers go on, and their calls in flight need the reverse tunnels.
+    if (how === "silently" && (context.reverseTunnels?.isBehindRouter || context.peers.hasReverseTunnels)) {
+      await context.listener.drain();
+    }
+    context.reverseTunnels?.[Symbol.dispose]();
     if (how === "goodbye") await context.gossip?.leave();
     context.gossip?.stop();
     const closed = await Promise.allSettled([context.listener?.close(), context.peers.close()]);

@@ -28,6 +28,7 @@ import {
   isLoopbackOnly,
   ownAddresses,
   PeerPool,
+  RelayTable,
   type ReverseTunnels,
   TransportSelector,
 } from "../connections/mod.ts";
@@ -76,6 +77,7 @@ export class NetworkContext {
   readonly links = new LinkRegistry();
   readonly transports = new TransportSelector((node) => this.#onTransport(node));
   readonly peers: PeerPool;
+  readonly relayTable = new RelayTable((peer, why) => this.listener.dismiss(peer, why));
   /** Answers calls from other agents. It has the handlers of `options`, and this network's components add their own. */
   readonly handlers: PeerHandlers;
   readonly known: KnownMembers;

@@ -8,6 +8,7 @@ import { until } from "../../../test/harness/until.ts";
 import { agentPeer, PEER_SCHEMA, PeerHandlers } from "../peer_api/mod.ts";
 import { NODE_RELAYS_MAX, NODE_TUNNELS_MAX, pipeMethods } from "./pipe_methods.ts";
 import { PeerPool } from "../connections/peer_pool.ts";
+import { RelayTable } from "../connections/relay_table.ts";
 import { AdvertisementTable } from "../service_discovery/advertisement_table.ts";
 
 const OTHER = "b".repeat(32);
@@ -17,6 +18,7 @@ function world() {
   const accepted: Link[] = [];
   const advertisements = new AdvertisementTable(() => {});
   const pipes = pipeMethods({
+    relayTable: new RelayTable(() => {}),
     node: { acceptAgent: (link) => accepted.push(link) },
     advertisements,
     instanceHost: "127.0.0.1",

@@ -2,8 +2,9 @@ import { type Link, type RemotePeer, tunnelLink } from "../../net/mod.ts";
 import { CellError, ConnectionQuota } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { pipeToTcp } from "../../net/tls/mod.ts";
+import { currentCall } from "../../rpc/mod.ts";
 import type { LocalNode, PeerAnswers } from "../peer_api/mod.ts";
-import { type PeerPool, relayToSandbox, sandboxSocketOf } from "../connections/mod.ts";
+import { type PeerPool, type RelayTable, relayToSandbox, sandboxSocketOf } from "../connections/mod.ts";
 import type { AdvertisementTable } from "../service_discovery/mod.ts";
 
 /** Connections that are carried to instances of this node at once, and how many of them from one node. */
@@ -23,6 +24,7 @@ export interface PipeEnds {
   /** Where instances of this node listen, as seen from here. */
   readonly instanceHost: string;
   readonly peers: Pick<PeerPool, "takeReverseTunnel" | "overReverseTunnel">;
+  readonly relayTable: RelayTable;
   /** The port of this agent. */
   nodePort(): number;
   /** The agent of a node, as the other end of a link. */
@@ -44,6 +46,7 @@ export function pipeMethods(ends: PipeEnds): PeerAnswers {
         });
       }
       using _slot = relays.take(caller.node, `relaying to ${instance}`);
+      using _entry = ends.relayTable.add({ peer: currentCall()!.peer, instance });
       yield* port ? pipeToTcp(bytes, { host: ends.instanceHost, port }) : relayToSandbox(bytes, socket!);
     },
 
@@ -56,12 +59,19 @@ export function pipeMethods(ends: PipeEnds): PeerAnswers {
         });
       }
       using _slot = relays.take(caller.node, what);
+      using _entry = ends.relayTable.add({ peer: currentCall()!.peer, instance, node });
       yield* agent.relay(instance, bytes);
     },
 
+    dismissCallers: ({ node }) => (ends.relayTable.dismissCallersOf(node, "drained"), true),
+
     async *tether({ node }, bytes) {
       using _slot = reverseTunnels.take(node, "keeping a connection to this agent");
-      yield* carry(ends.peerOf(node), bytes, (link) => ends.peers.takeReverseTunnel(node, link));
+      yield* carry(
+        ends.peerOf(node),
+        bytes,
+        (link) => ends.peers.takeReverseTunnel(node, link, () => ends.relayTable.dismissCallersOf(node, "all")),
+      );
     },
 
     async *agent({ node }, bytes) {

@@ -27,5 +27,6 @@ export {
   OUTDATED_MAX,
   type PeerMethod,
   SEALED_FILE_BYTES_MAX,
+  SPECIES_CALLERS_MAX,
 } from "./peer_methods.ts";
 export { PEER_SCHEMA, type PeerApi, type PeerValue } from "./peer_schema.ts";

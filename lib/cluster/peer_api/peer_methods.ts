@@ -26,6 +26,8 @@ export const OUTDATED_MAX = 16;
 export const CERTIFICATE_RECORDS_MAX = 8192;
 /** The maximum number of them in one call. */
 export const CERTIFICATE_BATCH_MAX = 16;
+/** The maximum number of callers that a node remembers of one species. */
+export const SPECIES_CALLERS_MAX = 128;
 
 const bytes = (maxLength: number) => ({ kind: "bytes", maxLength } as const);
 const text = (maxLength: number) => ({ kind: "string", maxLength } as const);
@@ -56,6 +58,26 @@ const sessionHeader = {
     fence: { type: count },
     startChecksum: { type: name },
   },
+} as const;
+const speciesCalls = {
+  kind: "object",
+  properties: {
+    species: { type: name },
+    up: { type: count },
+    calls: { type: count },
+    errors: { type: count },
+    callers: {
+      type: {
+        kind: "array",
+        items: { kind: "object", properties: { service: { type: name }, agoMs: { type: count } } },
+        maxItems: SPECIES_CALLERS_MAX,
+      },
+    },
+  },
+} as const;
+const serviceCalls = {
+  kind: "object",
+  properties: { watchedMs: { type: count }, species: { type: { kind: "array", items: speciesCalls, maxItems: 16 } } },
 } as const;
 const copyMessage = {
   kind: "object",
@@ -109,6 +131,21 @@ export const PEER_METHODS = {
   },
   /** Starts an instance of a sleeping service. Returns false if the service is not deployed here. */
   wake: { from: "agent", params: [{ name: "service", type: name }], result: boolean, idempotent: true },
+  /** Starts an instance of one species of a kept service. Returns false if this node does not have the species. */
+  wakeSpecies: {
+    from: "agent",
+    params: [{ name: "service", type: name }, { name: "species", type: name }],
+    result: boolean,
+    idempotent: true,
+  },
+  /** The calls of this node's instances of a kept service, while it has old species or a canary. */
+  serviceCalls: {
+    from: "agent",
+    params: [{ name: "service", type: name }],
+    result: serviceCalls,
+    idempotent: true,
+    timeoutMs: 3 * SECOND,
+  },
   /** The schema of a species as JSON; empty if this node does not have it. */
   speciesSchema: {
     from: "agent",
@@ -182,6 +219,14 @@ export const PEER_METHODS = {
     idempotent: true,
     timeoutMs: 5 * SECOND,
   },
+  /** Takes, renews or gives up the lease on an application. Returns the node through which another command has it, or "". */
+  leaseApp: {
+    from: "manager",
+    params: [{ name: "app", type: name }, { name: "token", type: name }, { name: "isWanted", type: boolean }],
+    result: name,
+    idempotent: true,
+    timeoutMs: 5 * SECOND,
+  },
   /** An item of the registry, such as "packages/HASH". Throws NOT_FOUND if this node does not offer it. */
   lend: { from: "agent", params: [{ name: "item", type: name }], result: piece, resultStream: true },
 
@@ -203,6 +248,15 @@ export const PEER_METHODS = {
     result: certificateRecords,
     idempotent: true,
     timeoutMs: 5 * SECOND,
+  },
+
+  /** Merges the caller's state of `cell notify`, and returns this node's. Both are JSON, and contain the URLs. */
+  exchangeNotify: {
+    from: "manager",
+    params: [{ name: "json", type: text(1 * MIB) }],
+    result: text(1 * MIB),
+    idempotent: true,
+    timeoutMs: 4 * SECOND,
   },
 
   /** Makes this node a follower of the caller's data. Returns the id of its copy, and then its table of files in pieces. */
@@ -248,6 +302,8 @@ export const PEER_METHODS = {
   isBehindRouter: { from: "agent", params: [], result: boolean, idempotent: true, timeoutMs: 5 * SECOND },
   /** Opens a reverse tunnel, over which this agent calls the caller's methods. */
   tether: { from: "agent", params: [pipe], result: piece, resultStream: true },
+  /** The caller is about to restart: this agent dismisses the callers that it passes on to that node's services. */
+  dismissCallers: { from: "agent", params: [], result: boolean, idempotent: true, timeoutMs: 2 * SECOND },
   /** Connects a command on the calling node to this agent's methods, as for `--on`. */
   agent: { from: "manager", params: [pipe], result: piece, resultStream: true },
 } as const satisfies Record<string, PeerMethod>;

@@ -1,4 +1,4 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
 import { ChangeNotifier } from "./change_notifier.ts";
 import { InstanceWatchers, WATCHERS_MAX } from "./instance_watchers.ts";
@@ -52,6 +52,8 @@ test("a thousand watchers of one service refresh once at a change, and none at o
 });
 
 test("what changes a hundred times in a moment is looked at twice, and the last is what is heard", async () => {
+  // A pause of the machine would make the moment last.
+  using _clock = spyOn(performance, "now").mockReturnValue(performance.now());
   const { watchers, set, state } = world();
   const abort = new AbortController();
   const stream = watchers.watch("hello", abort.signal);

@@ -125,3 +125,15 @@ test("a follower that has missed a heartbeat asks the store whether it is still 
   await world.run(9 * SECOND);
   expect(bob.replica!.hint?.state).toBe("behind");
 });
+
+test("a write waits while the owner's new agent waits for the store, as long as the worker has its lease", async () => {
+  const { world, ann } = await started(3);
+  ann.cutFrom.add("store");
+  ann.startAgent();
+  let outcome = "waiting";
+  ann.replica!.sync(ann.worker!.fence).then(() => outcome = "answered", (error: Error) => outcome = error.message);
+  await world.run(10.5 * SECOND);
+  ann.cutFrom.clear();
+  await world.run(5 * SECOND);
+  expect(outcome).toBe("answered");
+});

@@ -1,4 +1,4 @@
-import { CellError, DAY, HOUR, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, DAY, HOUR, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import { type Claim, claim, force, forcedClaim, recordDetachment, recordTakeover } from "./claim.ts";
 import { SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
 import { Follower } from "./follower.ts";
@@ -15,6 +15,8 @@ const PROCESS_POLL_MS = 10 * MS;
 const VERIFY_MS = 1 * DAY;
 /** Sending a whole folder may take so long. */
 const TRANSFER_MS_MAX = 1 * HOUR;
+/** After a restart of the agent, a write waits so long for the store and for the reading of the folder. */
+const RESUME_MS_MAX = 5 * MINUTE;
 
 /** The placement of a service on this node. "unused": no release has the table any more. */
 export type Placement = "chosen" | "elsewhere" | "unused";
@@ -36,6 +38,8 @@ export class Replica {
   #placement: Placement;
   /** Whether the folder is that of an owner, and may have lost writes that were not synced. */
   #hasCrashed: boolean;
+  /** The fence of the worker that the agent before this one has left, for as long as an owner may still confirm its writes. */
+  #resumedFence: number | undefined;
   #isVerified = false;
   #verifiedAtMs: number;
   /** The epoch in which another copy has told of a later one. The store may not know of that yet. */
@@ -50,6 +54,7 @@ export class Replica {
   constructor(private readonly ports: ReplicaPorts, isResumed: boolean) {
     const wasOwner = ports.disk.state?.role === "owner";
     this.wantsLease = this.mayRun = wasOwner && isResumed;
+    this.#resumedFence = this.mayRun ? ports.disk.state!.fence : undefined;
     this.#placement = this.mayRun ? "chosen" : "elsewhere";
     this.#judgedId = ports.disk.state?.id;
     this.#hasCrashed = wasOwner && !isResumed;
@@ -108,7 +113,7 @@ export class Replica {
 
   /** See `Owner.sync`. `fence` is the worker's. After a restart of the agent it waits for the new owner. */
   async sync(fence: number): Promise<void> {
-    if (this.owner === undefined) await this.#until(() => this.owner !== undefined || !this.mayRun, SYNC_MS_MAX);
+    if (this.owner === undefined) await this.#until(() => this.owner !== undefined || !this.#isResuming, RESUME_MS_MAX);
     if (this.owner?.header.fence !== fence) throw notOwner();
     await this.owner.sync();
   }
@@ -153,8 +158,14 @@ export class Replica {
     this.wake();
   }
 
+  /** Whether the worker of the agent before this one still runs, and waits for this node to own the data again. */
+  get #isResuming(): boolean {
+    return this.#resumedFence !== undefined && this.#placement === "chosen" && this.wantsLease;
+  }
+
   async #step(): Promise<void> {
     const { disk, clock } = this.ports;
+    if (!this.#isResuming || !this.ports.isRunning()) this.#resumedFence = undefined;
     if (this.#task !== undefined) await this.#runTask(this.#task);
     if (disk.state?.isForced && disk.isIntact()) return await this.#stepForced();
     if (this.#placement !== "chosen") {
@@ -232,7 +243,9 @@ export class Replica {
     this.#publish();
     const fence = this.wantsLease ? this.ports.fence() : undefined;
     this.mayRun &&= fence !== undefined;
-    return this.ports.settings() !== undefined && (this.mayRun || !this.ports.isRunning()) ? fence : undefined;
+    // A late renewal leaves a gap without a fence. The same fence afterwards proves that no other node had the lease.
+    const isResumed = this.mayRun || (this.#isResuming && fence === this.#resumedFence);
+    return this.ports.settings() !== undefined && (isResumed || !this.ports.isRunning()) ? fence : undefined;
   }
 
   /** Owns the data for as long as this node is chosen and has this fence. */
@@ -255,6 +268,7 @@ export class Replica {
       revision ?? 0,
     );
     try {
+      this.#resumedFence = undefined;
       const onEnd = ports.onOwner(capture, record);
       ports.log(`this node owns its data${isForced ? ", without the store" : ""}`);
       [this.mayRun, this.#hasCrashed] = [this.#placement === "chosen", false];

@@ -76,6 +76,7 @@ export interface Questions {
   dead: [id: string | null, DeadRow[]];
   retry: [id: string, handlers: string[]];
   drop: [id: string, handlers: string[]];
+  purge: [{ services: string[]; delayed: string[] }, count: number];
   totals: [null, StoredTotals];
   /** The sender's totals, and its events that wait for a place on the receiver. */
   backlog: [{ totals: StoredTotals; demand: { handler: string; events: number }[] }, null];
@@ -199,6 +200,7 @@ export const QUESTIONS: {
   dead: [codecOf(orNull(name)), codecOf(listOf(deadRow))],
   retry: [codecOf(name), codecOf(listOf(name))],
   drop: [codecOf(name), codecOf(listOf(name))],
+  purge: [codecOf(object({ services: listOf(name), delayed: listOf(name) })), codecOf(number)],
   totals: [NOTHING, codecOf(totals)],
   backlog: [codecOf(object({ totals, demand: { kind: "array", items: demand, maxItems: DEMANDS_MAX } })), NOTHING],
   deadPage: [codecOf(number), codecOf(object({ letters: listOf(deadRow), next: orNull(number) }))],

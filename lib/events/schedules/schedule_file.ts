@@ -32,6 +32,15 @@ export class ScheduleFile {
     return this.#results;
   }
 
+  handlers(): string[] {
+    return [...this.#copies.keys()];
+  }
+
+  delete(handler: string): void {
+    this.#copies.delete(handler);
+    this.setAttempt(handler, undefined);
+  }
+
   copyOf(handler: string): RecordCopy | undefined {
     return this.#copies.get(handler);
   }

@@ -97,6 +97,16 @@ export class Scheduler {
     }
   }
 
+  /** Deletes the records of removed schedules, so that a later service of the same name has missed no run. */
+  async forget(isMeant: (handler: string) => boolean): Promise<void> {
+    for (const handler of this.#file.handlers().filter(isMeant)) {
+      this.#drivers.get(handler)?.close();
+      this.#drivers.delete(handler);
+      await this.#records.delete(handler);
+    }
+    if (this.#drivers.size === 0) this.#records.close();
+  }
+
   /** See `EventsApi.runSchedule`. */
   async runNow(name: string): Promise<string> {
     const names = [...this.#drivers.keys()].map((id) => handlerParts(id).handler);

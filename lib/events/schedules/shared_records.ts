@@ -57,6 +57,18 @@ export class SharedRecords {
     return await this.#readCopies(handler);
   }
 
+  /** Deletes this node's copy, and the store's key. Throws like `read`. */
+  async delete(handler: string): Promise<void> {
+    try {
+      const { client, prefix } = await connect();
+      await using store = client;
+      await store.ask("delete", { key: keyOf(prefix, handler) });
+    } catch (error) {
+      if (toCellError(error).code !== "NOT_FOUND") throw error;
+    }
+    this.file.delete(handler);
+  }
+
   /** The clocks of the other nodes that answer. */
   clocks(handler: string): Promise<{ name: string; wallMs: number }[]> {
     return this.#askPeers(handler);
@@ -70,8 +82,7 @@ export class SharedRecords {
 
   async #readStore(handler: string): Promise<Reading> {
     const { client, prefix } = await (this.#connecting ??= connect());
-    // Below the keys of the leases, so that one rule of the store admits both.
-    const key = prefix + handlerParts(handler).handler.replace(".", "/schedules/");
+    const key = keyOf(prefix, handler);
     const item = await client.ask("read", { key }, REQUEST_MS_MAX);
     const stored = item === null ? await this.#newestCopy(handler) : parseCopy(key, item.value);
     const own = this.file.confirmedCopyOf(handler);
@@ -155,6 +166,11 @@ export class SharedRecords {
 async function connect(): Promise<{ client: StoreClient; prefix: string }> {
   const { connectStore, KEY_PREFIX } = await import("../../cluster/fleet/exactly_one/mod.ts");
   return { client: await connectStore(), prefix: KEY_PREFIX };
+}
+
+/** Below the keys of the leases, so that one rule of the store admits both. */
+function keyOf(prefix: string, handler: string): string {
+  return prefix + handlerParts(handler).handler.replace(".", "/schedules/");
 }
 
 function parseCopy(key: string, value: unknown): RecordCopy {

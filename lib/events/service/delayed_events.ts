@@ -89,6 +89,11 @@ export class DelayedEvents {
     return await this.#mutex.run("", () => this.hub.store.delayed("drop", id)) ?? [];
   }
 
+  /** Drops all events of these names, and returns their number. */
+  async dropNamed(events: string[]): Promise<number> {
+    return await this.#mutex.run("", () => this.hub.store.delayed("dropNamed", events)) ?? 0;
+  }
+
   /** While `move` runs, releases no event and answers comparisons with no ids: the asker may have just received the same events. */
   whilePaused(move: () => Promise<void>): Promise<void> {
     return this.#mutex.run("", () => {

@@ -12,15 +12,16 @@ import type {
   PublishOutcome,
   ScheduleStatus,
 } from "../../service/agent_api/mod.ts";
-import { CellError, mapConcurrent, Notifier, toCellError } from "../../base/mod.ts";
+import { CellError, mapConcurrent, Notifier, sum, toCellError } from "../../base/mod.ts";
 import { parseInstanceId } from "../../host/home/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
-import { type ServiceEvents, unknownCodec } from "../../schema/mod.ts";
+import { type ServiceEvents, stagedEvent, unknownCodec } from "../../schema/mod.ts";
 import { assertPublishable, handlerParts, jobsFor, LOCAL } from "../core/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 import { type EventCluster, QUESTIONS, type Questions } from "../peers/mod.ts";
 import { StoredEventQueries, type StoreQuestion } from "./stored_event_queries.ts";
 import { deadLetterOf } from "./stored_events_service.ts";
+import { stageOfPeer } from "../../service/mod.ts";
 
 /** Members that are asked at the same time. */
 const ASKED_AT_ONCE = 16;
@@ -41,12 +42,14 @@ export class EventsService implements EventsApi {
   }
 
   publishEvents(events: OutgoingEvent[]): Promise<PublishOutcome[]> {
-    return Promise.all(events.map(({ event, id, payload }) =>
-      this.publishEvent(event, id, payload).then(
-        ({ handlers }) => ({ handlers, error: null }),
-        ({ code, message, retryable }: CellError) => ({ handlers: [], error: { code, message, retryable } }),
-      )
-    ));
+    return Promise.all(
+      inCallerStage(events).map(({ event, id, payload }) =>
+        this.publishEvent(event, id, payload).then(
+          ({ handlers }) => ({ handlers, error: null }),
+          ({ code, message, retryable }: CellError) => ({ handlers: [], error: { code, message, retryable } }),
+        )
+      ),
+    );
   }
 
   async publishEvent(event: string, id: string, payload: Uint8Array): Promise<Published> {
@@ -76,7 +79,7 @@ export class EventsService implements EventsApi {
 
   async delayEvents(events: OutgoingDelayedEvent[]): Promise<PublishOutcome[]> {
     await this.#inform();
-    return await this.hub.delayed.publish(events, currentCall()?.caller.service ?? "");
+    return await this.hub.delayed.publish(inCallerStage(events), currentCall()?.caller.service ?? "");
   }
 
   async delayedStatus(): Promise<DelayedStatus[]> {
@@ -185,6 +188,11 @@ export class EventsService implements EventsApi {
     return this.#change("drop", id);
   }
 
+  async purgeEvents(services: string[], delayed: string[]): Promise<{ count: number; silent: string[] }> {
+    const { answers, silent } = await this.#askAll("purge", { services, delayed });
+    return { count: sum(answers.map(({ answer }) => answer)), silent };
+  }
+
   #nextPublishedAtMs(): number {
     const nowMs = Date.now();
     return this.#publishedAtMs = Math.floor(this.#publishedAtMs) === nowMs
@@ -238,6 +246,12 @@ export class EventsService implements EventsApi {
   #nameOf(node: string): string {
     return node === LOCAL ? this.cluster.name() : this.hub.syncer.link?.nameOf(node) ?? node;
   }
+}
+
+/** Keeps the events of a stage's process in that stage, also when its client knows nothing of stages. */
+function inCallerStage<Event extends OutgoingEvent>(events: Event[]): Event[] {
+  const stage = stageOfPeer(currentCall()?.peer)?.name;
+  return stage === undefined ? events : events.map((one) => ({ ...one, event: stagedEvent(one.event, stage) }));
 }
 
 function invalid(message: string): CellError {

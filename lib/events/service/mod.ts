@@ -5,8 +5,9 @@
  * they are due.
  *
  * `StoredEventsService` pages through those of all nodes. `EventHandOver` moves them off a node that is drained or leaves, and
- * `BacklogReporter` tells other nodes their numbers.
+ * `BacklogReporter` tells other nodes their numbers. `DeadLetterProblems` warns in `cell health`.
  */
+export { DeadLetterProblems } from "./dead_letter_problems.ts";
 export { EventHub } from "./event_hub.ts";
 export { EventsService } from "./events_service.ts";
 export { StoredEventsService } from "./stored_events_service.ts";

@@ -1,7 +1,7 @@
 import { CellError, orElse } from "../../base/mod.ts";
 import type { PeerCaller } from "../../cluster/mod.ts";
 import { keyRuleOf, unknownCodec } from "../../schema/mod.ts";
-import { jobsFor, type NewEvent } from "../core/mod.ts";
+import { handlerParts, jobsFor, type NewEvent } from "../core/mod.ts";
 import type { DeadPage, DeadRow, DelayedRow, StoredTotals } from "../storage/mod.ts";
 import { EventAdopter } from "./event_adopter.ts";
 import type { EventHub } from "./event_hub.ts";
@@ -111,6 +111,22 @@ export class StoredEventQueries implements Answers {
     this.hub.reporter.schedule();
     await this.hub.store.flushed();
     return handlers;
+  }
+
+  /** See `EventsApi.purgeEvents`. Delayed events go first and dead letters last, because an event moves that way. */
+  async purge({ services, delayed }: Questions["purge"][0]): Promise<number> {
+    const { hub } = this;
+    const isMeant = (id: string): boolean => services.includes(handlerParts(id).handler.split(".")[0]!);
+    let count = await hub.delayed.dropNamed(delayed);
+    const jobs = hub.core.jobs().filter(({ backlog }) => isMeant(backlog.handler));
+    hub.tell((core) => jobs.forEach((job) => core.release(job)));
+    await hub.store.flushed();
+    for (const { handler } of await hub.store.deadCounts()) {
+      if (isMeant(handler)) count += await hub.store.dropDeadOf(handler);
+    }
+    await hub.schedules.forget(isMeant);
+    hub.reporter.schedule();
+    return count + jobs.length;
   }
 
   ask<Name extends StoreQuestion>(question: Name, argument: Questions[Name][0]): Promise<Questions[Name][1]> {

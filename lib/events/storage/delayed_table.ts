@@ -14,7 +14,7 @@ export const ENDED_MAX = 100_000;
 /** The most events in one `Comparison`. */
 export const COMPARED_MAX = 1024;
 
-/** The statements of format 3. `delayed_released` moves a due event from one table to the other in one transaction. */
+/** The tables of delayed events. `delayed_released` moves a due event from one table to the other in one transaction. */
 export const DELAYED_TABLES = `
   CREATE TABLE delayed (
     id TEXT NOT NULL UNIQUE, event TEXT NOT NULL, key TEXT, dueAtMs REAL NOT NULL, publishedAtMs REAL NOT NULL,
@@ -157,6 +157,16 @@ export class DelayedTable {
       if (row === undefined) return [];
       this.#noteCancelled(id);
       return row.handlers.split(",");
+    }).immediate();
+  }
+
+  dropNamed(events: string[]): number {
+    return this.database.transaction(() => {
+      const rows = events.flatMap((event) =>
+        this.#all<{ id: string }>("DELETE FROM delayed WHERE event = ? RETURNING id", event)
+      );
+      for (const { id } of rows) this.#noteCancelled(id);
+      return rows.length;
     }).immediate();
   }
 

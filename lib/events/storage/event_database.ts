@@ -32,9 +32,12 @@ const DEAD_BY_TIME = "CREATE INDEX dead_by_time ON dead (publishedAtMs);";
 const UPGRADES = [
   TABLES,
   "ALTER TABLE jobs ADD COLUMN keyRule TEXT NOT NULL DEFAULT '';",
-  DELAYED_TABLES + DEAD_BY_TIME,
 ];
 const FORMAT = UPGRADES.length;
+/** Commit fdf4ef19 ignores these tables, and refuses a higher format. So they leave the number alone, and it can be put back. */
+const ADDITIONS = DELAYED_TABLES + DEAD_BY_TIME;
+/** Format 3 is format 2 with the additions. */
+const FORMAT_MAX = 3;
 
 /** An event that one handler gave up. */
 export interface DeadRow {
@@ -75,7 +78,7 @@ export class EventDatabase {
     const database = this.#database = new Database(path, { strict: true });
     try {
       const { user_version: format } = database.query("PRAGMA user_version").get() as { user_version: number };
-      if (format > FORMAT) throw new Error(`its format is ${format}, and this version of cell reads ${FORMAT}`);
+      if (format > FORMAT_MAX) throw new Error(`its format is ${format}, and this version of cell reads ${FORMAT_MAX}`);
       if (format === 0) database.run("PRAGMA auto_vacuum = INCREMENTAL");
       database.run("PRAGMA busy_timeout = 2000; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL");
       // On macOS only F_FULLFSYNC waits for the disk itself.
@@ -83,6 +86,8 @@ export class EventDatabase {
       database.run(`PRAGMA journal_size_limit = ${16 * MIB}`);
       const upgrade = `${UPGRADES.slice(format).join("")} PRAGMA user_version = ${FORMAT}`;
       if (format < FORMAT) database.transaction(() => database.run(upgrade))();
+      const hasAdditions = database.query("SELECT 1 FROM sqlite_schema WHERE name = 'delayed'").get() !== null;
+      if (!hasAdditions) database.transaction(() => database.run(ADDITIONS))();
     } catch (error) {
       database.close();
       throw error;
@@ -164,6 +169,11 @@ export class EventDatabase {
   /** Deletes the letters of one event, and returns their handlers. */
   drop(id: string): string[] {
     return this.#database.query("DELETE FROM dead WHERE id = ? RETURNING handler").values(id).flat() as string[];
+  }
+
+  /** Deletes the dead letters of a handler, and returns their number. */
+  dropDeadOf(handler: string): number {
+    return this.#run("DELETE FROM dead WHERE handler = ?", handler);
   }
 
   /** Deletes old dead letters and gives free pages back. Returns how many letters went before their time. */

@@ -186,3 +186,21 @@ test("a page of dead letters begins at its cursor, and sorts nothing", () => {
   );
   tables.close();
 });
+
+test.each([2, 3])("a file of format %d keeps its number, so the binary that wrote it can be put back", (format) => {
+  const before = new EventDatabase(path);
+  before.commit([add(1)]);
+  before.close();
+  using database = new Database(path);
+  if (format === 2) {
+    database.run("DROP TRIGGER delayed_released; DROP INDEX dead_by_time");
+    for (const table of ["delayed", "delayed_totals", "ended", "dropped"]) database.run(`DROP TABLE ${table}`);
+  }
+  database.run(`PRAGMA user_version = ${format}`);
+  for (const _ of ["first start", "next start"]) {
+    const tables = new EventDatabase(path);
+    expect(tables.totals()).toEqual({ waiting: 1, delayed: 0, dead: 0 });
+    tables.close();
+  }
+  expect(database.query("PRAGMA user_version").get()).toEqual({ user_version: format });
+});

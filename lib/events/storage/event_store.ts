@@ -150,6 +150,10 @@ export class EventStore implements EventJournal {
     return this.#exists ? await this.#database.ask("drop", id) : [];
   }
 
+  async dropDeadOf(handler: string): Promise<number> {
+    return this.#exists ? await this.#database.ask("dropDeadOf", handler) : 0;
+  }
+
   /** Calls a method of `DelayedTable`. Only `put` makes the file: without one, the others give undefined. */
   async delayed<Method extends keyof DelayedTable>(
     method: Method,

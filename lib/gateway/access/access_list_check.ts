@@ -1,7 +1,8 @@
 import { packageManifest } from "../../project/package/mod.ts";
-import { isAllowed, parseAccessList } from "../../service/mod.ts";
+import { isAllowed, parseAccessList, stageRefusal } from "../../service/mod.ts";
 import type { ClusterView } from "../cluster/mod.ts";
 import { refusal } from "../http_mapping/mod.ts";
+import { recordedStage } from "../../host/home/mod.ts";
 
 /**
  * Throws PERMISSION_DENIED unless the access list of `service` admits `caller`. The instance sees only the gateway, so the
@@ -12,6 +13,8 @@ export async function assertListAdmits(
   service: string,
   { agent, state }: Pick<ClusterView, "agent" | "state">,
 ): Promise<void> {
+  const outside = stageRefusal(service, recordedStage(caller));
+  if (outside !== undefined) throw refusal("PERMISSION_DENIED", outside.message);
   if (agent === undefined) {
     throw refusal("UNAVAILABLE", `the gateway needs the agent to check whether ${caller} may call ${service}`);
   }

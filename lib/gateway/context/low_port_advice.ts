@@ -1,6 +1,6 @@
 /**
  * The command that lets a gateway open a port below 1024. `controlGroups` is the text of /proc/self/cgroup. Only a unit of the
- * system's systemd can grant the capability, and only the unit of the manual is known to be the agent's own.
+ * system's systemd can grant the capability, and only the unit of `cell setup` is known to be the agent's own.
  */
 export function lowPortAdvice(port: number, controlGroups: string): string {
   const [, unit] = /:\/system\.slice\/(cell(?:-[\w-]+)?\.service)(?:\/|$)/m.exec(controlGroups) ?? [];

@@ -173,6 +173,32 @@ test("a kept service misses the replicas of a failed node until they are replace
   });
 });
 
+test("the warnings of a kept service are shown, and dead letters belong to their service on any node", () => {
+  const problems = [
+    "hello: its run has failed",
+    "hello: with min_copies = 1, it answers writes that only one node has",
+    "mail: mail.send has dead letters: 2 on this node",
+  ];
+  const scene = new Scene().run(3, { pi: WELL, vps: (second) => ({ ...WELL(second), problems }) });
+  scene.kept = [fakeKept({ pi: "up", vps: "up" }, [])];
+  expect(scene.troubles()).toEqual([
+    "warn: hello has a problem [vps] its run has failed",
+    "warn: mail has a problem [vps] mail.send has dead letters: 2 on this node",
+  ]);
+});
+
+test("a follower's note is a warning of its service, and writes that fail are a problem", () => {
+  const [note, outage] = ["files that differed from the owner's are in /x", "writes fail, because 1 of 2 is in sync"];
+  const scene = new Scene().run(3, {
+    pi: (second) => ({ ...WELL(second), problems: [`hello: ${outage}`] }),
+    vps: (second) => ({ ...WELL(second), problems: [`notes: ${note}`] }),
+  });
+  expect(scene.troubles()).toEqual([
+    `bad: hello has a problem [pi] ${outage}`,
+    `warn: notes has a problem [vps] ${note}`,
+  ]);
+});
+
 test("a viewer learns nothing of the services that the token is not for", () => {
   const secret = (second: number) => ({
     ...busy({ INTERNAL: { 15: 7 } }, "secret@1")(second),
@@ -199,4 +225,14 @@ test("a stopped service is a trouble when requests miss it, and so is one that r
   ]);
   expect(scene.run(10, { pi: busy({ FAILED_PRECONDITION: { 15: 5 } }), vps: () => fakeReport([]) }).troubles())
     .toEqual(["warn: hello refuses nearly all calls [pi] greet answers FAILED_PRECONDITION"]);
+});
+
+test("a replica that runs near callers is marked on its node, with its reason", () => {
+  const scene = new Scene();
+  const near = "vps: 40 calls/s went 80 ms to pi; started on vps, 0 ms";
+  scene.kept = [fakeKept({ pi: "up", vps: "up" })];
+  scene.kept[0]!.holders[1]!.near = near;
+  const { places, notes } = scene.overview().services[0]!;
+  expect(places.map(({ node, near }) => [node, near])).toEqual([["pi", undefined], ["vps", near]]);
+  expect(notes).toEqual([near]);
 });

@@ -44,8 +44,8 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
   const names = [...new Set([...places.keys(), ...kept.keys()])].sort();
 
   const troubles = [
-    ...perNode.flatMap(({ facts, places }) => nodeTroubles(facts, places))
-      .filter(({ service }) => service === null || (maySee(service) && !kept.has(service))),
+    ...perNode.flatMap(({ facts, places }) => nodeTroubles(facts, places, kept.keys()))
+      .filter(({ service }) => service === null || maySee(service)),
     ...[...kept.values()].flatMap(keptTroubles),
     ...names.filter((name) => sources.missed.has(name))
       .flatMap((name) => stopTroubles(name, places.get(name) ?? [], kept.get(name))),
@@ -93,11 +93,16 @@ function serviceRow(name: string, { rows, places: reported, work, kept, troubles
     up,
     wanted,
     keep: kept === undefined ? null : String(kept.keep),
-    notes: [...(kept?.isRollingOut ? [`release ${kept.release} rolls out`] : []), ...kept?.notes ?? []],
+    notes: [
+      ...(kept?.isRollingOut ? [`release ${kept.release} rolls out`] : []),
+      ...kept?.notes ?? [],
+      ...kept?.holders.flatMap(({ near }) => near ?? []) ?? [],
+    ],
     ...withOlderPercentiles(ratesOf(work), rows),
     places: places.map(({ service: _, reason: __, ...place }) => ({
       ...place,
       level: worst(place.level, troubles.filter(({ nodes }) => nodes.includes(place.node))),
+      near: kept?.holders.find(({ node }) => node === place.node)?.near,
     })),
     instances: rows.map(({ service: _, ...row }) => ({
       ...row,

@@ -7,6 +7,14 @@ import { countText, durationText } from "./page/number_format.ts";
 
 /** An instance that crashed and came back is worth a look for this long. */
 const RESTART_SHOWN_MS = 1 * MINUTE;
+/** A node can store the dead letters of a service that it does not run. */
+const DEAD_LETTERS = /^[a-z0-9-]+: \S+ has dead letters: /;
+/** A node keeps the files that its copy of a service has set aside, also after the service has gone. */
+const SET_ASIDE = /^[a-z0-9-]+: files that differed from the owner's /;
+/** This warning about a service's data is an outage. */
+const WRITES_FAIL = "writes fail,";
+/** This warning only recalls a setting, so it would never end. */
+const CHOSEN_RISK = "with min_copies = 1";
 const HEADLINES: { readonly [state: string]: string } = {
   "crash-looping": "crashes again and again",
   down: "is down",
@@ -14,8 +22,11 @@ const HEADLINES: { readonly [state: string]: string } = {
   silent: "does not answer",
 };
 
-/** The troubles of a node as a whole. `places` are the services there that the viewer may see. */
-export function nodeTroubles(facts: NodeFacts, places: readonly Place[]): Trouble[] {
+/**
+ * The troubles of a node as a whole. `places` are the services there that the viewer may see. `kept` are the names of the kept
+ * services: the node may have a copy of their data without running them.
+ */
+export function nodeTroubles(facts: NodeFacts, places: readonly Place[], kept: Iterable<string>): Trouble[] {
   const { member: { name, state, sinceMs }, report, error, isSilent } = facts;
   const trouble = (
     level: Trouble["level"],
@@ -30,13 +41,15 @@ export function nodeTroubles(facts: NodeFacts, places: readonly Place[]): Troubl
   }
   if (state === "suspect") return trouble("warn", "does not answer", "The other nodes suspect that it has failed.");
   if (isSilent) return trouble("warn", "does not answer", error?.message ?? null);
-  const services = new Set(report?.services.map((service) => service.name));
+  const services = new Set([...report?.services.map((service) => service.name) ?? [], ...kept]);
   return (report?.problems ?? []).flatMap((line) => {
     const [, first = "", rest] = /^([a-z0-9-]+)(?:: (.*)|@\d+ | is )/s.exec(line) ?? [];
-    if (!services.has(first)) return trouble("bad", "has a problem", line);
+    const isOfService = services.has(first) || DEAD_LETTERS.test(line) || SET_ASIDE.test(line);
+    if (!isOfService) return trouble("bad", "has a problem", line);
     // The states of services and instances are told below. A line such as "shop: port 80 is closed" has no other place.
-    if (rest === undefined) return [];
-    return [{ level: "warn", service: first, nodes: [name], instances: [], headline: "has a problem", detail: rest }];
+    if (rest === undefined || rest.startsWith(CHOSEN_RISK)) return [];
+    const level = rest.startsWith(WRITES_FAIL) ? "bad" : "warn";
+    return [{ level, service: first, nodes: [name], instances: [], headline: "has a problem", detail: rest }];
   });
 }
 

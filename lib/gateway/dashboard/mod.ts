@@ -9,8 +9,18 @@
  * nodes. The page reads them with `fetch`, because an EventSource cannot send a token. Both have only the services that the
  * token may see. The files of the page hold no data and need no token.
  *
+ * **Traces are fetched while a page asks** (`serve_traces.ts`). Each process records a few spans (`lib/rpc/recording`).
+ * `span_collector.ts` keeps the latest ones of all nodes, and `build_traces.ts` joins those that a token may see.
+ *
+ * **The form makes ordinary calls.** `method_forms.ts` turns types into fields, and the page posts to `/SERVICE/METHOD` like
+ * any client, so the gate and the access lists need no second implementation.
+ *
  * **The page is plain modules** (`page/`), type-checked against the DOM. A macro strips their types while Cell is built.
  * `page/virtual_dom.ts` is the one place that touches the document, and it writes text and attributes only. The page's policy
  * forbids HTML from strings, so a name or a log line cannot become markup.
  */
 export { serveDashboard } from "./serve_dashboard.ts";
+export { serveForms } from "./serve_forms.ts";
+export { serveTraces } from "./serve_traces.ts";
+export { buildOverview } from "./build_overview.ts";
+export type { Trouble } from "./overview_types.ts";

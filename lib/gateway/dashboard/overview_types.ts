@@ -49,6 +49,8 @@ export interface PlaceRow {
   up: number;
   wanted: number;
   releases: number[];
+  /** Of a replica that runs here to be near callers: the calls that it was started for. */
+  near?: string | undefined;
 }
 
 /** The calls of one method in the whole cluster. */

@@ -2,7 +2,7 @@ import { abridged, CellError, didYouMean, succeeds } from "../../base/mod.ts";
 import type { Tracer } from "../../rpc/mod.ts";
 import { parseLongJson } from "../../schema/json/mod.ts";
 import { isProxyMethod } from "../../service/proxy_protocol/mod.ts";
-import { HttpError, JSON_HEADERS, quoted, refusal, takesStream } from "../http_mapping/mod.ts";
+import { HttpError, JSON_HEADERS, quoted, refusal, type RequestRecorder, takesStream } from "../http_mapping/mod.ts";
 import type { Grant } from "../access/mod.ts";
 import { RETRY_AFTER } from "../proxy/mod.ts";
 import { argumentsOfBody, argumentsOfQuery, valuesOfQuery } from "./call_arguments.ts";
@@ -52,6 +52,7 @@ export class CallHandler {
     private readonly clients: ServiceClients,
     private readonly stopping: AbortSignal,
     private readonly tracer: Tracer | undefined,
+    private readonly recorder: RequestRecorder,
   ) {}
 
   /** Resolves to undefined for a request that has become a WebSocket. Throws the error to answer with. */
@@ -74,7 +75,7 @@ export class CallHandler {
   async #call({ request, server }: CallRequest, target: Target, args: unknown[]): Promise<Response> {
     const { method, service, name } = target;
     if ((method.timeoutMs ?? 0) > PLAIN_TIMEOUT_MS) server.timeout(request, 0);
-    const { options, span } = readCallHeaders(request, target, this.tracer);
+    const { options, span } = readCallHeaders(request, target, this.tracer, this.recorder);
     let result: unknown;
     try {
       if (this.#inFlight++ > 0) await this.#endOfTurn();
@@ -137,7 +138,7 @@ export class CallHandler {
       const args = checkedArguments(body, query, target);
       if (hasItems) server.timeout(request, 0);
       const texts = withStallTimeout(hasItems ? await this.#itemTexts(request) : [], (error) => call.cancel(error));
-      const context = readCallHeaders(request, target, this.tracer);
+      const context = readCallHeaders(request, target, this.tracer, this.recorder);
       const place = this.clients.slotForStream(target.service, target.grant);
       const both = { client: place.client, release: (): void => (place.release(), release()) };
       const call = beginStreaming(target, withItems(args, texts, "line", target), context, both, this.stopping);
@@ -159,7 +160,7 @@ export class CallHandler {
 
   /** Browsers hide the status of a failed handshake, so wrong arguments are told on the open socket. */
   #upgrade({ request, server, query }: CallRequest, target: Target): undefined {
-    const { options, span } = readCallHeaders(request, target, this.tracer);
+    const { options, span } = readCallHeaders(request, target, this.tracer, this.recorder);
     const data = webSocketCall(takesStream(target.method), (messages, signal) => {
       const args = withItems(checkedArguments("", query, target), messages, "message", target);
       const place = this.clients.slotForStream(target.service, target.grant, STREAMS_PER_SOCKET);

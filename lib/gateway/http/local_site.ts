@@ -1,9 +1,10 @@
 import { CellError, errorCode } from "../../base/mod.ts";
 import { parseNodeFile } from "../../host/home/mod.ts";
+import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
 import type { HttpSettings } from "../../service/proxy_protocol/mod.ts";
 import { Gate } from "../access/mod.ts";
 import { ClusterView } from "../cluster/mod.ts";
-import { errorResponse, refusal } from "../http_mapping/mod.ts";
+import { errorResponse, refusal, RequestRecorder } from "../http_mapping/mod.ts";
 import { HttpProxy, IDLE_SECONDS, statusResponse } from "../proxy/mod.ts";
 import { SOCKET_HANDLER } from "../websocket/mod.ts";
 import { CallHandler } from "./call_handler.ts";
@@ -45,8 +46,9 @@ export function serveLocalSite({ service, settings, port, log }: LocalSiteOption
     needsToken: false,
   });
   const clients = new ServiceClients({ name: service, view, services: { names: new Set([service]) } });
-  const proxy = new HttpProxy({ name: service, trustedProxies: [], tracer: undefined, stopping, log });
-  const handler = new SiteHandler(view, gate, new CallHandler(clients, stopping, undefined), proxy);
+  const recorder = new RequestRecorder(process.env[TRACES_VARIABLE]);
+  const proxy = new HttpProxy({ name: service, trustedProxies: [], tracer: undefined, recorder, stopping, log });
+  const handler = new SiteHandler(view, gate, new CallHandler(clients, stopping, undefined, recorder), proxy);
   const site = { service, hosts: [...settings.hosts], path: settings.path, methods: settings.methods ?? null };
   try {
     const server = Bun.serve({

@@ -4,6 +4,8 @@ import type { Grant } from "../access/mod.ts";
 
 /** The words of an agent, also one of 5e40779, for a service that `cell stop` has stopped. */
 const STOPPED = /^([a-z][a-z0-9-]*) is stopped(?: on node \S+)?: cell restart /;
+/** The words of an agent for an `exactly-one` service that no node runs. The reason names nodes. */
+const NO_INSTANCE = /\b([a-z][a-z0-9-]*) is kept as exactly-one, and no instance runs: /;
 /** The lines of a log in an agent's message, which a method may have put into a message of its own. */
 const LOG_LINES = /\nThe last lines of ([a-z][a-z0-9-]*)@\d+:\n.*/s;
 const LOST_CONNECTION = /^(the connection to \S+ was lost|\S+ ended the connection): /;
@@ -31,7 +33,11 @@ export function nestedError(error: CellError, grant: Grant): CellError {
   const { code, message, data } = error;
   const { service, lines } = (data ?? {}) as { service?: unknown; lines?: unknown };
   const isFailure = typeof service === "string" && Array.isArray(lines) && message.startsWith(`${service}: `);
-  const missed = code !== "FAILED_PRECONDITION" ? undefined : isFailure ? service : STOPPED.exec(message)?.[1];
+  const missed = code !== "FAILED_PRECONDITION"
+    ? undefined
+    : isFailure
+    ? service
+    : (STOPPED.exec(message) ?? NO_INSTANCE.exec(message))?.[1];
   if (missed !== undefined) {
     return grant.maySee(missed)
       ? new Outage(missed, message, data)

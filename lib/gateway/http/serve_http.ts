@@ -1,8 +1,10 @@
 import { answerWithin, orElse, SECOND } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
+import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
 import { tracerFromEnvironment } from "../../rpc/tracing/mod.ts";
 import { EMPTY_GRANT, type Gate } from "../access/mod.ts";
-import { errorResponse, HttpError, quoted, refusal } from "../http_mapping/mod.ts";
+import { DEV_VARIABLE } from "../../service/agent_api/mod.ts";
+import { errorResponse, HttpError, quoted, refusal, RequestRecorder } from "../http_mapping/mod.ts";
 import type { Gateway, StartedPart } from "../context/mod.ts";
 import { serveOpenApi } from "../openapi/mod.ts";
 import { finishRoute } from "./compression.ts";
@@ -36,16 +38,17 @@ export async function serveHttp(gateway: Gateway): Promise<Required<Pick<Started
   const { name, env, log, view, stopping, settings } = gateway;
   const clients = new ServiceClients(gateway);
   const tracer = await tracerFromEnvironment({ service: name, instance: name, release: undefined, env, log });
-  const proxy = new HttpProxy({ name, trustedProxies: settings.trustedProxies, tracer, stopping, log });
+  const recorder = new RequestRecorder(env[TRACES_VARIABLE]);
+  const proxy = new HttpProxy({ name, trustedProxies: settings.trustedProxies, tracer, recorder, stopping, log });
   const sites = new SiteDirectory(view);
   await sites.follow(stopping);
   // Anybody may visit a site. Visitors have their own budget for bodies, so that they cannot use up that of tokens.
-  const visitorCalls = new CallHandler(clients, stopping, tracer);
+  const visitorCalls = new CallHandler(clients, stopping, tracer, recorder);
   const handlerFor = (gate: Gate): SiteHandler => new SiteHandler(view, gate, visitorCalls, proxy);
   const dispatcherAt = (address: ListenAddress): Dispatcher => {
     const gate = gateway.gateAt(address);
     serveOpenApi(gateway, (service, grant) => clients.schemaOf(service, grant), gate.needsToken);
-    return new Dispatcher(gateway, gate, new CallHandler(clients, stopping, tracer), sites, handlerFor(gate));
+    return new Dispatcher(gateway, gate, new CallHandler(clients, stopping, tracer, recorder), sites, handlerFor(gate));
   };
   let made: Dispatcher | undefined;
   await gateway.listeners.open("http", (address) => {
@@ -110,7 +113,13 @@ class Dispatcher {
     const host = request.headers.get("host");
     const match = this.sites.find(host, target.path) ??
       this.sites.ofService(orElse(() => this.gate.serviceInHost(request), undefined) ?? hostName(host));
-    return await (match ? this.#answerSite(request, server, target, match) : this.#answerOwn(request, server, target));
+    if (match) return await this.#answerSite(request, server, target, match);
+    // Under `cell dev` such a name is meant for a service, which may have failed before its first release.
+    if (DEV_VARIABLE in process.env && hostName(host).endsWith(".localhost")) {
+      const why = `no service answers at ${quoted(hostName(host))}. The output of cell dev has the errors and the URLs`;
+      return errorResponse(refusal("UNAVAILABLE", why));
+    }
+    return await this.#answerOwn(request, server, target);
   }
 
   /** A request for a host of a site reaches nothing else, not even the probes. */

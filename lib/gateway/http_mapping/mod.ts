@@ -5,4 +5,5 @@
  */
 export { bodyForms, exampleBody, takesStream } from "./argument_body_shapes.ts";
 export { errorBody, errorResponse, HTTP_STATUS, HttpError, JSON_HEADERS, quoted, refusal } from "./error_response.ts";
+export { RequestRecorder } from "./request_recorder.ts";
 export { traceOf } from "./trace_header.ts";

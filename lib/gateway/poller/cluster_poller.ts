@@ -1,6 +1,15 @@
-import type { KeptService, LogQuery, Member, ProcessReading, RemoteLogLine } from "../../service/agent_api/mod.ts";
+import type {
+  KeptService,
+  LogQuery,
+  Member,
+  ProcessReading,
+  ProcessSpans,
+  RemoteLogLine,
+  SpanCursors,
+} from "../../service/agent_api/mod.ts";
 import { answerWithin, CellError, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import { followLogs } from "../../host/logs/mod.ts";
+import { readSpans } from "../../service/inspect/mod.ts";
 import { distanceMs } from "../../vivaldi/mod.ts";
 import type { ClusterView } from "../cluster/mod.ts";
 import { askDeployed, type Deployed, type NodeReport, NOTHING_DEPLOYED, readHere } from "./node_report.ts";
@@ -14,7 +23,7 @@ const HERE_MS = 5 * SECOND;
 /** Between two polls of another node otherwise: one point of the graphs. */
 const THERE_MS = 10 * SECOND;
 /** Each costs a connection. Further nodes are shown as gossip knows them, without figures. */
-const POLLED_NODES_MAX = 64;
+export const POLLED_NODES_MAX = 64;
 /** The counters of this node's processes do not wait longer for an agent that hangs. */
 const AGENT_MS_MAX = 1 * SECOND;
 const AGENT_SILENT = "Its agent does not answer: cell logs nucleus";
@@ -22,6 +31,13 @@ const AGENT_ABSENT = "Its agent does not run, so nothing starts its instances ag
 
 /** Hears of every report of this node. `ended` are the last readings of processes that are gone. */
 export type ReportListener = (report: NodeReport, ended: readonly ProcessReading[], nowMs: number) => void;
+
+/** A node whose spans can be read. */
+export interface SpanSource {
+  readonly id: string;
+  readonly name: string;
+  read(cursors: SpanCursors): Promise<ProcessSpans[]>;
+}
 
 interface Other {
   readonly remote: PeerAgentConnection;
@@ -91,6 +107,15 @@ export class ClusterPoller {
     const other = this.#others.get(id);
     if (other === undefined) throw new CellError("UNAVAILABLE", `node ${name} is not surveyed`);
     return other.remote.logs(query, signal);
+  }
+
+  /** This node, and the polled nodes that have not failed. */
+  spanSources(): SpanSource[] {
+    return this.view.state.members.flatMap(({ id, name, isSelf, state }): SpanSource[] => {
+      if (isSelf) return [{ id, name, read: readSpans }];
+      const remote = this.#others.get(id)?.remote;
+      return remote === undefined || state === "failed" ? [] : [{ id, name, read: (cursors) => remote.spans(cursors) }];
+    });
   }
 
   async #run(): Promise<void> {

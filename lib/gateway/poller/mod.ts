@@ -11,5 +11,6 @@
  * **Older nodes** have no method `readings`. Their calls and errors come from the heartbeats that their agents know.
  */
 export type { NodeReport } from "./node_report.ts";
-export type { Call, NodeFacts } from "./node_report_tracker.ts";
-export { ClusterPoller } from "./cluster_poller.ts";
+export { type Call, type NodeFacts, NodeReportTracker } from "./node_report_tracker.ts";
+export { PeerAgentConnection } from "./peer_agent_connection.ts";
+export { ClusterPoller, POLLED_NODES_MAX, type SpanSource } from "./cluster_poller.ts";

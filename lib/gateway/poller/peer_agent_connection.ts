@@ -1,4 +1,4 @@
-import type { LogQuery, RemoteLogLine } from "../../service/agent_api/mod.ts";
+import type { LogQuery, ProcessSpans, RemoteLogLine, SpanCursors } from "../../service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
 import { askDeployed, askReadings, type NodeReport, readingsOfHeartbeats } from "./node_report.ts";
@@ -45,6 +45,11 @@ export class PeerAgentConnection {
       this.#followedLogs--;
       signal.removeEventListener("abort", end);
     }
+  }
+
+  /** Throws the errors of the way there, and those of an agent that is too old. */
+  async spans(cursors: SpanCursors): Promise<ProcessSpans[]> {
+    return await (await this.#connect()).spans(cursors);
   }
 
   close(): void {

@@ -1,5 +1,6 @@
 import { type CellError, LineQuota, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { notStarted, type Tracer } from "../../rpc/mod.ts";
+import type { RemoteCallOptions } from "../../rpc/routing/mod.ts";
 import { openService } from "../../service/mod.ts";
 import {
   INLINE_BODY_BYTES_MAX,
@@ -8,7 +9,7 @@ import {
   type ResponsePart,
   type SocketPart,
 } from "../../service/proxy_protocol/mod.ts";
-import { traceOf } from "../http_mapping/mod.ts";
+import { type RequestRecorder, traceOf } from "../http_mapping/mod.ts";
 import type { ClientSocket } from "../websocket/mod.ts";
 import { ClientResponses, headersOf, type ResponseSource, statusResponse } from "./client_response.ts";
 import { ClientWaits } from "./client_waits.ts";
@@ -36,6 +37,7 @@ export interface ProxyOptions {
   readonly name: string;
   readonly trustedProxies: readonly string[];
   readonly tracer: Tracer | undefined;
+  readonly recorder: RequestRecorder;
   /** Aborts when the gateway begins to stop. */
   readonly stopping: AbortSignal;
   log(line: string): void;
@@ -149,13 +151,18 @@ export class HttpProxy {
   }
 
   /** From here on the request waits for the service, which may take as long as the client stays. */
-  #callOf<Item>({ request, server, service, signal }: SiteRequest, method: string, kind: LaneKind): ProxyCall<Item> {
+  #callOf<Item>(asked: SiteRequest, method: string, kind: LaneKind): ProxyCall<Item> {
+    const { request, server, service, head, signal } = asked;
     const lane = this.#lanes.take(service, kind);
     const { trace, span } = traceOf(request.headers, service, method, this.options.tracer);
+    const options: RemoteCallOptions = trace === undefined ? { signal } : { signal, trace };
+    const recorded = this.options.recorder.ofSite(service, request, head.target);
+    if (recorded !== undefined) options.span = recorded.id;
     server.timeout(request, 0);
-    return new ProxyCall(lane.client, method, trace === undefined ? { signal } : { signal, trace }, (code) => {
+    return new ProxyCall(lane.client, method, options, (code) => {
       this.#lanes.release(lane);
       span?.end(code);
+      recorded?.end(code);
     });
   }
 

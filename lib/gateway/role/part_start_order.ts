@@ -1,6 +1,6 @@
 import { serveCatalog } from "../catalog/mod.ts";
 import type { Gateway, GatewayPart, StartedPart } from "../context/mod.ts";
-import { serveDashboard } from "../dashboard/mod.ts";
+import { serveDashboard, serveForms, serveTraces } from "../dashboard/mod.ts";
 import { serveHttp } from "../http/mod.ts";
 import { serveMetrics } from "../metrics/mod.ts";
 import { ClusterPoller } from "../poller/mod.ts";
@@ -9,6 +9,7 @@ import { ClusterPoller } from "../poller/mod.ts";
 export const GATEWAY_PARTS: readonly GatewayPart[] = [
   serveCatalog,
   serveMonitoring,
+  serveForms,
   serveRequests,
 ];
 
@@ -17,6 +18,7 @@ function serveMonitoring(gateway: Gateway): StartedPart {
   const poller = new ClusterPoller(gateway.view, gateway.stopping);
   const metrics = serveMetrics(gateway, poller);
   serveDashboard(gateway, poller);
+  serveTraces(gateway, poller);
   poller.begin();
   return metrics;
 }

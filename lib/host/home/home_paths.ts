@@ -77,6 +77,11 @@ export function eventsFolder(): string {
   return join(home(), "events");
 }
 
+/** The file with the sealed URLs of `cell notify`. It exists only while one is set. */
+export function notifyFile(): string {
+  return join(keysDirectory(), "notify.sealed");
+}
+
 /** The file of the home with the records of kept services. They overrule `state.db`, so a restore replaces both. */
 export function recordsFile(): string {
   return join(home(), "fleet.records");

@@ -20,7 +20,9 @@ import {
 } from "./node_config/node_file.ts";
 import { nodeTextOf } from "./node_config/node_weight.ts";
 import { parseToml } from "../toml/mod.ts";
-import { type LocationKey, withLocation } from "./node_config/insert_region_and_zone.ts";
+import { withSetting } from "./node_config/insert_setting.ts";
+
+type LocationKey = "region" | "zone";
 
 const DIRECTORIES = [
   runDirectory,
@@ -85,7 +87,7 @@ function read(path: string): NodeSettings {
 function place(path: string, key: LocationKey, wanted: string | undefined): boolean {
   if (wanted === undefined || read(path)[key] === wanted) return false;
   try {
-    const text = withLocation(decodeText(readFileSync(path), `reading ${path}`), key, wanted);
+    const text = withSetting(decodeText(readFileSync(path), `reading ${path}`), "node", key, wanted);
     if (parseNodeFile(path, text)[key] !== wanted) {
       throw new Error(`writing ${path}: it has no table [node] of its own.`);
     }
@@ -115,7 +117,7 @@ function isWritten(path: string, key: LocationKey): boolean {
 }
 
 /** What a node is called that nobody has named: like its host. */
-export function nodeIdOfHost(): string {
-  const id = hostname().replace(/[^A-Za-z0-9._-]+/g, "-").slice(0, 63).replace(/^[._-]+|[._-]+$/g, "");
+export function nodeIdOfHost(host: string = hostname()): string {
+  const id = host.replace(/[^A-Za-z0-9._-]+/g, "-").slice(0, 63).replace(/^[._-]+|[._-]+$/g, "");
   return id === "" ? "node" : id;
 }

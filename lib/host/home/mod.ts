@@ -32,7 +32,7 @@
  * that they could have changed is refused.
  *
  * **`node.toml` belongs to people.** `cell init` writes it once, beside its place, and links it there, so two processes that
- * lay out one home agree. Nothing rewrites it later. A value that cannot be understood is an error that names the key.
+ * lay out one home agree. Commands add keys, and change none. A value that cannot be understood is an error that names the key.
  */
 export { claimInstance, claimName, inheritClaim, resumeClaim } from "./service_names/claim_name.ts";
 export { checkDataDisk, isDataDiskMissing } from "./data_disk.ts";
@@ -66,6 +66,7 @@ export {
   keysDirectory,
   logsDirectory,
   nodeFile,
+  notifyFile,
   ownAuthorFile,
   packagesDirectory,
   recordsFile,
@@ -95,7 +96,9 @@ export {
   INSTANCE_NUMBER_MAX,
   type InstanceId,
   INSTANCES_MAX,
+  isStandIn,
   parseInstanceId,
+  STAND_IN_NUMBERS,
 } from "./service_names/instance_id.ts";
 export { readJson, writeJson } from "./json_file.ts";
 export { localSecret } from "./local_secret.ts";
@@ -108,7 +111,8 @@ export {
   serviceNameOf,
 } from "./service_names/name_validation.ts";
 export { openLocked } from "./service_names/name_lock.ts";
-export { type NodeSettings, parseNodeFile, readNodeFile } from "./node_config/node_file.ts";
+export { withSetting } from "./node_config/insert_setting.ts";
+export { nodeFileText, type NodeSettings, parseNodeFile, readNodeFile } from "./node_config/node_file.ts";
 export { readNodeWeight } from "./node_config/node_weight.ts";
 export { type Permit, PermitFile } from "./singleton_permit_file.ts";
 export { markProcess } from "./service_names/process_instance_marker.ts";
@@ -132,3 +136,5 @@ export {
   relaySocket,
   SANDBOX_VARIABLE,
 } from "./sandbox_environment.ts";
+export { currentStage, ownStage, STAGE_VARIABLE, stageVariables } from "./own_stage.ts";
+export { hasStages, recordedStage, recordStage, servicesBeforeStages } from "./stage_records.ts";

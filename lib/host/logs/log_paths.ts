@@ -7,6 +7,7 @@ import {
   formatInstanceId,
   isServiceName,
   logsDirectory,
+  NUCLEUS,
   parseInstanceId,
 } from "../home/mod.ts";
 
@@ -15,6 +16,9 @@ const SUFFIX = ".log";
 const ACCESS = ".access";
 /** More instances than this are not listed in an error. */
 const INSTANCES_SHOWN_MAX = 10;
+
+/** Readers take this in place of a service's name, for all services but the agent. */
+export const ALL_SERVICES = "*";
 
 /** The files of one log. */
 export interface LogPaths {
@@ -57,9 +61,10 @@ export function assertLogName(instance: string): void {
  */
 export function loggedInstances(service?: string, number?: number): string[] {
   if (service !== undefined && isAccessLogName(service)) return existsSync(logPaths(service).current) ? [service] : [];
+  const isWanted = (name: string): boolean => service === ALL_SERVICES ? name !== NUCLEUS : name === (service ?? name);
   const ids = logNames()
     .map(parseInstanceId)
-    .filter((id) => id !== undefined && (service === undefined || id.service === service))
+    .filter((id) => id !== undefined && isWanted(id.service))
     .filter((id) => number === undefined || id!.number === number);
   return ids
     .map((id) => id!)

@@ -32,7 +32,14 @@
 export { followLogs } from "./follow_logs.ts";
 export { LOG_BYTES_MAX, LogFile } from "./log_file.ts";
 export { LINE_BYTES_MAX, type LogLine } from "./log_line.ts";
-export { accessLogName, assertInstanceLogged, isAccessLogName, loggedServices, removeLogs } from "./log_paths.ts";
+export {
+  accessLogName,
+  ALL_SERVICES,
+  assertInstanceLogged,
+  isAccessLogName,
+  loggedServices,
+  removeLogs,
+} from "./log_paths.ts";
 export { lastLines, LINES_MAX, readLogs } from "./read_logs.ts";
 export { makeLogFiles } from "./copy_truncate.ts";
 export { SandboxLogWatcher } from "./sandbox_log_watcher.ts";

@@ -137,3 +137,4 @@ export { runChild } from "./process/run_child.ts";
 export { enlargePipe, makePipe, type Pipe } from "./files/make_pipe.ts";
 export { descendantUsage, ownUsage, ProcessTree, treeRootOf } from "./process/process_tree.ts";
 export { TreeWatcher } from "./process/tree_watcher.ts";
+export { pauseAfter, PolledPipe } from "./files/polled_pipe.ts";

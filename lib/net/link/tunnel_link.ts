@@ -1,5 +1,5 @@
 import { KIB, toCellError } from "../../base/mod.ts";
-import type { Link, RemotePeer } from "./link.ts";
+import type { Link, Peer } from "./link.ts";
 import { lost } from "./stall_watch.ts";
 import { countStreamGarbage } from "./stream_garbage.ts";
 import { StreamLink } from "./stream_link.ts";
@@ -20,7 +20,7 @@ export interface TunnelLink {
 }
 
 /** Frames over a stream of bytes in each direction, as an agent carries them to another one. */
-export function tunnelLink(open: OpenTunnel, peer: RemotePeer): TunnelLink {
+export function tunnelLink(open: OpenTunnel, peer: Peer): TunnelLink {
   const stream = new TunnelStream();
   // This process writes into the Unix socket of its own agent; what the agents have between them is theirs.
   const link = new StreamLink(stream, peer, "uds");

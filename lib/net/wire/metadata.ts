@@ -56,6 +56,8 @@ export interface Metadata {
   event?: EventStamp | undefined;
   /** An `HttpRequestStamp`, as JSON in UTF-8. */
   http?: Uint8Array | undefined;
+  /** The id of the caller's span, if the call is recorded for the dashboard. */
+  span?: string | undefined;
 }
 
 /** Writes the metadata of one client's calls; what is the same for all of them is encoded once. */
@@ -88,11 +90,12 @@ export class MetadataWriter {
     isTimed = false,
     event?: EventStamp,
     http?: Uint8Array,
+    span?: string,
   ): void {
     const { serviceEntry } = this;
     const count = (deadlineMs === undefined ? 0 : 1) + (trace === undefined ? 0 : 1) +
       (serviceEntry.length === 0 ? 0 : 1) + (priority === undefined ? 0 : 1) + (isTimed ? 1 : 0) +
-      (event === undefined ? 0 : 1) + (http === undefined ? 0 : 1);
+      (event === undefined ? 0 : 1) + (http === undefined ? 0 : 1) + (span === undefined ? 0 : 1);
     writer.reserve(1 + DEADLINE_KEY.length + UINT_BYTES_MAX + serviceEntry.length + TRACE_KEY.length);
     writer.bytes[writer.length++] = 0x80 | count;
     if (deadlineMs !== undefined) {
@@ -108,6 +111,10 @@ export class MetadataWriter {
     if (isTimed) writeSmall(writer, "timed", 1);
     if (event !== undefined) writeEvent(writer, event);
     if (http !== undefined) writeHttp(writer, http);
+    if (span !== undefined) {
+      writeAscii(writer, "span");
+      writeAscii(writer, span);
+    }
   }
 }
 
@@ -188,6 +195,7 @@ export function readMetadata(bytes: Uint8Array, start: number, end: number, into
     into.isTimed =
     into.event =
     into.http =
+    into.span =
       undefined;
   const cursor = new Cursor(bytes, start, Math.min(end, start + METADATA_BYTES_MAX));
   try {
@@ -208,7 +216,7 @@ export function readMetadata(bytes: Uint8Array, start: number, end: number, into
 function readOther(cursor: Cursor, into: Metadata): void {
   const key = readAscii(cursor);
   if (key === "deadline") into.deadlineMs = readUint(cursor);
-  else if (key === "trace" || key === "service") into[key] = readAscii(cursor);
+  else if (key === "trace" || key === "service" || key === "span") into[key] = readAscii(cursor);
   else if (key === "priority") into.priority = PRIORITIES[readUint(cursor)];
   else if (key === "timed") into.isTimed = readUint(cursor) > 0 || undefined;
   else if (key === "event") into.event = readEvent(cursor);

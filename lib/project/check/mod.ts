@@ -7,6 +7,6 @@
  * are those of the user's editor, the files are those that were asked for. The checker is TypeScript 7, so options of
  * TypeScript 5 are translated (`checker_options.ts`).
  */
-export { checkFiles, type CheckReport } from "./check_files.ts";
+export { checkFiles, type CheckOptions, type CheckReport } from "./check_files.ts";
 export type { Problem } from "./problem.ts";
 export { DEFAULT_COMPILER_OPTIONS } from "./type_check.ts";

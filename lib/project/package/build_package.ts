@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { basename } from "node:path";
-import { CellError } from "../../base/mod.ts";
+import { CellError, plainName, type Stage } from "../../base/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { problemLines, type ReadResult } from "../../schema/typescript/mod.ts";
@@ -14,11 +14,14 @@ import { programEvents, programSchema, withProxyMethods } from "../../service/pr
 import { commandWarnings, needsProgramFormat, ownsDataFolder, programSettings } from "./config/program_settings.ts";
 import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_source_entry.ts";
 import { writePackage } from "./store/write_package.ts";
+import { type BuildStage, byStagedEvent, stagedAccessList, stagedEvents } from "./config/stage_config.ts";
 
 /** How a package is built. */
 export interface BuildOptions {
   /** @default what cell.toml says, else the name of the file or the folder */
   name?: string;
+  /** The package is that of the service NAME--STAGE. @default production */
+  stage?: BuildStage | undefined;
   /** See `RunOptions.schemaCommand`. */
   schemaCommand?: readonly string[];
   /** A command that calls `runTrial`, and knows `TRIAL_LAUNCHER`. Without it no npm package is loaded on trial. */
@@ -34,6 +37,8 @@ export interface BuildOptions {
   opened?: readonly string[];
   /** Gives a source without a `cell.toml` the access list and the sandbox of its service's current release. */
   guardsOf?: (service: string) => Promise<Pick<ServiceConfig, "allow" | "capsid">>;
+  /** Changes the configuration that the package gets. */
+  configure?: (config: ServiceConfig) => ServiceConfig;
 }
 
 /** A package that is stored now. */
@@ -62,23 +67,33 @@ const ATTEMPTS_MAX = 3;
  * when the disk is full; then nothing was stored.
  */
 export async function buildPackage(fileOrFolder: string, options: BuildOptions = {}): Promise<BuiltPackage> {
-  const entry = serviceSource(fileOrFolder, options.name);
+  const { stage } = options;
+  const entry = serviceSource(fileOrFolder, options.name, stage);
   const { name, hasConfig } = entry;
   assertUserServiceName(name);
-  const config: ServiceConfig = hasConfig ? entry.config : { ...entry.config, ...await options.guardsOf?.(name) };
-  if (entry.kind !== "typescript") return { ...await buildFolder({ ...entry, config }), hasConfig };
+  const given: ServiceConfig = hasConfig ? entry.config : { ...entry.config, ...await options.guardsOf?.(name) };
+  const config = options.configure?.(given) ?? given;
+  if (entry.kind !== "typescript") return { ...await buildFolder({ ...entry, config }, stage), hasConfig };
   const { file } = entry;
-  const { source, code } = await consistentSource({ ...entry, config }, options);
-  const { origins, defaultClass } = source;
-  const schema = withProxyMethods(source.schema, programSettings(config));
-  const recorded = await recordImports({ file, name, remoteImports: source.remoteImports, services: code.services });
-  const stored = store(name, config, schema, code, {
+  // The code knows its own service by the plain name.
+  const plain = plainName(name, stage?.name);
+  const { source, code } = await consistentSource({ ...entry, name: plain, config }, options);
+  const events = source.events && stagedEvents(source.events, stage?.name);
+  const { origins, defaultClass, eventPlaces: places } = source;
+  const schema = withProxyMethods({ ...source.schema, name }, programSettings(config));
+  const recorded = await recordImports({
+    file,
+    name: plain,
+    remoteImports: source.remoteImports,
+    services: code.services,
+  });
+  const stored = store(name, stage, config, schema, code, {
     entry: basename(file),
     defaultClass,
     origins,
     remoteImports: recorded.remoteImports,
     imports: recorded.imports,
-    ...(source.events === undefined ? {} : { events: source.events }),
+    ...events && { events },
   });
   await code.tryStored?.(stored.sha256);
   const warnings = [
@@ -94,7 +109,8 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     schema,
     config,
     hasConfig,
-    ...(source.events && { events: source.events, eventPlaces: source.eventPlaces! }),
+    ...events && places &&
+      { events, eventPlaces: { ...places, publishes: byStagedEvent(places.publishes, stage?.name) } },
     warnings,
     notes: [...code.notes, ...source.isProgram ? programNotes(file, config) : []],
     folder: entry.folder,
@@ -110,12 +126,12 @@ function programNotes(file: string, config: ServiceConfig): string[] {
 }
 
 /** The package of a foreign program or a site. It has no methods but those of its table. */
-async function buildFolder({ name, config, folder }: ServiceIdentity): Promise<BuiltPackage> {
+async function buildFolder({ name, config, folder }: ServiceIdentity, stage: Stage | undefined): Promise<BuiltPackage> {
   const settings = programSettings(config);
-  const code = (await import("./unbundled/mod.ts")).packFolder(realpathSync(folder), config);
+  const code = await (await import("./unbundled/mod.ts")).packFolder(realpathSync(folder), config);
   const schema = programSchema(name, settings);
   const events = programEvents(settings);
-  const stored = store(name, config, schema, code, {
+  const stored = store(name, stage, config, schema, code, {
     entry: settings.command?.[0] ?? "",
     defaultClass: false,
     origins: {},
@@ -140,6 +156,7 @@ async function buildFolder({ name, config, folder }: ServiceIdentity): Promise<B
 
 function store(
   service: string,
+  stage: Stage | undefined,
   config: ServiceConfig,
   schema: Schema,
   code: PackedCode,
@@ -154,7 +171,8 @@ function store(
     service,
     species: schema.species,
     ...ofEntry,
-    ...(config.allow === undefined ? {} : { allow: config.allow }),
+    ...stage && { stage: { name: stage.name, shared: stage.shared.toSorted() } },
+    ...(config.allow === undefined ? {} : { allow: stagedAccessList(config.allow, stage) }),
     ...(config.isPublic && { isPublic: true }),
     ...(config.routing === undefined ? {} : { routing: config.routing }),
     ...(config.capsid === undefined ? {} : { capsid: config.capsid }),

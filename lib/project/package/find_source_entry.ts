@@ -6,7 +6,10 @@ import { resolveSourceFile } from "../../service/mod.ts";
 import { inspectPath, usersThatCount } from "../../host/file_trust/mod.ts";
 import { programSettings, withStaticRoot } from "./config/program_settings.ts";
 import { CONFIG_FILE, configFile, NO_CONFIG, readServiceConfig, type ServiceConfig } from "./config/service_config.ts";
+import { isAppFolder } from "./config/app_folder.ts";
 import { serverFileIn } from "./server_files.ts";
+import { type BuildStage, stagedServiceName } from "./config/stage_config.ts";
+import { beforeReleaseOf } from "./config/before_release.ts";
 
 /** What is known of a service before its `[cell] build` has run. */
 export interface ServiceIdentity {
@@ -32,10 +35,22 @@ const ENTRY_NAMES: readonly string[] = ["index", "main", "mod"];
 /** An error lists no more files than these. */
 const FILES_LISTED_MAX = 5;
 
-/** The name and the configuration of a file or a folder. A folder's service is named like the folder. */
-export function serviceIdentity(fileOrFolder: string, name: string | undefined): ServiceIdentity {
+/** The name and the configuration of a file or a folder, in production or a stage. A folder's service is named like the folder. */
+export function serviceIdentity(fileOrFolder: string, name: string | undefined, stage?: BuildStage): ServiceIdentity {
+  const identity = productionIdentity(fileOrFolder, name);
+  if (stage === undefined) return identity;
+  const { folder } = identity;
+  const config = identity.config === NO_CONFIG ? NO_CONFIG : readServiceConfig(folder, stage);
+  return { name: stagedServiceName(identity.name, stage), config, folder };
+}
+
+function productionIdentity(fileOrFolder: string, name: string | undefined): ServiceIdentity {
   const path = resolve(fileOrFolder);
   if (isFolder(path)) {
+    if (isAppFolder(path)) {
+      const advice = "Name the folder of one service. cell dev, deploy, check and rollback take them all";
+      throw new CellError("INVALID_ARGUMENT", `${path} is an application. ${advice}`);
+    }
     const config = countedConfig(path, path);
     return { name: name ?? config.name ?? serviceNameOf(join(path, "index.ts")), config, folder: path };
   }
@@ -61,8 +76,8 @@ export function serviceIdentity(fileOrFolder: string, name: string | undefined):
  * command or the entry that its `cell.toml` names, else index, main or mod, else the file that is named like the folder, else
  * the only one, else `main` or `bin` of its package.json, else its static files. Throws INVALID_ARGUMENT when nothing is clear.
  */
-export function serviceSource(fileOrFolder: string, name: string | undefined): ServiceSource {
-  const identity = serviceIdentity(fileOrFolder, name);
+export function serviceSource(fileOrFolder: string, name: string | undefined, stage?: BuildStage): ServiceSource {
+  const identity = serviceIdentity(fileOrFolder, name, stage);
   const { folder, config } = identity;
   const found = { ...identity, hasConfig: config !== NO_CONFIG };
   if (!isFolder(resolve(fileOrFolder))) return { ...found, kind: "typescript", file: resolveSourceFile(fileOrFolder) };
@@ -70,7 +85,8 @@ export function serviceSource(fileOrFolder: string, name: string | undefined): S
   if (command !== undefined) return { ...found, kind: "program" };
   if (config.entry !== undefined) return { ...found, kind: "typescript", file: configuredEntry(folder, config.entry) };
   const mayBeEntry = (file: string): boolean => http?.static === undefined || !isPartOfSite(folder, http.static, file);
-  const sources = sourcesIn(folder).filter(mayBeEntry);
+  const script = join(beforeReleaseOf(config)?.script ?? "");
+  const sources = sourcesIn(folder).filter((file) => file !== script && mayBeEntry(file));
   const entry = obviousEntry(folder, sources) ?? npmEntries(folder).find(mayBeEntry);
   const mayBeSite = (http !== undefined || !existsSync(configFile(folder))) && existsSync(join(folder, "index.html"));
   const isForPage = (file: string): boolean => mayBeSite && isPageScript(folder, file);
@@ -119,6 +135,8 @@ export function configIn(folder: string): ServiceConfig {
 function countedConfig(folder: string, source: string): ServiceConfig {
   const path = configFile(folder);
   const { objection, isOwn = true } = inspectPath(path, usersThatCount(source)) ?? {};
+  // A script may lie in the folder of an application.
+  if ((objection === undefined || isOwn) && isAppFolder(folder)) return NO_CONFIG;
   if (objection === undefined) return readServiceConfig(folder);
   if (isOwn && readServiceConfig(folder).allow !== undefined) {
     throw new CellError(

@@ -49,18 +49,21 @@
  * packages of the home.
  */
 export { CELL_KEYS } from "./config/cell_keys.ts";
+export { isAppFolder } from "./config/app_folder.ts";
+export { SERVICE_NAME } from "./config/cell_value_types.ts";
 export { readArchive, storeArchive } from "./store/archive.ts";
 export { ArchiveReader, PREFIX_BYTES } from "./store/archive_reader.ts";
 export { type BuildOptions, buildPackage, type BuiltPackage } from "./build_package.ts";
 export { commandWarnings, needsProgramFormat, ownsDataFolder, programSettings } from "./config/program_settings.ts";
 export { parseHosts } from "./config/program_value_types.ts";
+export { beforeReleaseOf, scriptOf } from "./config/before_release.ts";
 export { releaseSettings } from "./config/release_settings.ts";
 export { BACKUP_KEY_SECRET, checkEnvironment, parseEnvironment } from "./environment/parse_environment.ts";
 export { macroFailuresOfTests, throwMacroFailure } from "./bun_macros/explain_failure.ts";
 export { serveMacroRun } from "./bun_macros/bundler_child.ts";
 export { MANIFEST_FILE } from "./format/manifest.ts";
 export { assertHasProgram, conditionsOfPackage, hasProgram } from "./format/machine_needs.ts";
-export { assertRunsHere } from "./format/native_platform.ts";
+export { assertRunsHere, ownPlatform, platformsOf } from "./format/native_platform.ts";
 export {
   completePackage,
   openPackage,
@@ -89,6 +92,7 @@ export {
   CONFIG_FILE,
   configFile,
   type DependencyConfig,
+  readConfigText,
   readServiceConfig,
   type ServiceConfig,
 } from "./config/service_config.ts";
@@ -96,6 +100,7 @@ export { packRole, roleOf } from "./built_in_role_package.ts";
 export {
   configIn,
   configOf,
+  type ServiceIdentity,
   serviceIdentity,
   type ServiceSource,
   serviceSource,
@@ -103,7 +108,13 @@ export {
   sourceEntry,
 } from "./find_source_entry.ts";
 export { assertStaysWritable } from "./store/writable_paths.ts";
-export { isLinkIntoPackage, linkFiles } from "./store/working_directory_links.ts";
+export {
+  holdFiles,
+  isLinkIntoPackage,
+  linkFiles,
+  showFilesUnlessHeld,
+  showsFiles,
+} from "./store/working_directory_links.ts";
 export { type BuildInputs, listBuildInputs } from "./list_build_inputs.ts";
 export { runBuildCommand } from "./run_build_command.ts";
 export { runTrial, TRIAL_LAUNCHER } from "./npm_trial_start_child.ts";
@@ -111,3 +122,4 @@ export { withPaths } from "./format/tree_manifest.ts";
 export { settingTexts, type SettingValues } from "./config/setting_texts.ts";
 export { PROGRAM_FORMAT } from "./format/manifest.ts";
 export { type DataSettings, dataSettings } from "./config/data_settings.ts";
+export type { BuildStage } from "./config/stage_config.ts";

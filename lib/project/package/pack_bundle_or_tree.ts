@@ -4,6 +4,7 @@ import { bundle, bundledFiles } from "./bundler/bundle.ts";
 import { type ImportGraph, isInstalled } from "./bundler/import_graph.ts";
 import { locationDependence } from "./bundler/location_dependence.ts";
 import { renamesOwnCode } from "./bundler/renamed_identifiers.ts";
+import { beforeReleaseOf } from "./config/before_release.ts";
 import { programSettings } from "./config/program_settings.ts";
 import type { ServiceConfig } from "./config/service_config.ts";
 import type { TreeManifest } from "./format/tree_manifest.ts";
@@ -71,7 +72,7 @@ export async function packCode(request: CodeRequest): Promise<PackedCode> {
 export function needsTree(config: ServiceConfig, graph: ImportGraph): boolean {
   const { files = [], external = [] } = config;
   return files.length + external.length > 0 || programSettings(config).http?.static !== undefined ||
-    !graph.isFaithful ||
+    beforeReleaseOf(config) !== undefined || !graph.isFaithful ||
     graph.files.some((input) => locationDependence(input) !== undefined) || renamesOwnCode(graph);
 }
 

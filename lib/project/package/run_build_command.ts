@@ -3,6 +3,7 @@ import { CellError, orElse, toCellError } from "../../base/mod.ts";
 import { describeUser } from "../../host/file_trust/mod.ts";
 import { configFile } from "./config/service_config.ts";
 import { serviceIdentity } from "./find_source_entry.ts";
+import type { BuildStage } from "./config/stage_config.ts";
 
 const ROOT = 0;
 const STDERR = 2;
@@ -10,9 +11,15 @@ const STDERR = 2;
 /**
  * Runs `[cell] build` of a file or folder, if it has one, with its output on stderr. `tell` gets a line before it starts, or a
  * warning if another user owns the folder or its `cell.toml`: then nothing runs. Throws FAILED_PRECONDITION when it fails.
+ * With `onOutput`, that gets the lines of the output instead.
  */
-export async function runBuildCommand(fileOrFolder: string, tell: (line: string) => void): Promise<void> {
-  const { folder, config: { build } } = serviceIdentity(fileOrFolder, "unnamed");
+export async function runBuildCommand(
+  fileOrFolder: string,
+  tell: (line: string) => void,
+  stage?: BuildStage,
+  onOutput?: (line: string) => void,
+): Promise<void> {
+  const { folder, config: { build } } = serviceIdentity(fileOrFolder, "unnamed", stage);
   if (build === undefined) return;
   const text = build.join(" ");
   for (const path of [configFile(folder), folder]) {
@@ -26,12 +33,27 @@ export async function runBuildCommand(fileOrFolder: string, tell: (line: string)
   if (orElse(() => Bun.which(build[0]!, { cwd: folder, PATH: env.PATH }), null) === null) {
     throw failed(`the program ${build[0]} was not found, or may not be executed`);
   }
+  const output = onOutput === undefined ? STDERR : "pipe";
   let child: Bun.Subprocess;
   try {
-    child = Bun.spawn([...build], { cwd: folder, env, stdio: ["ignore", STDERR, STDERR] });
+    child = Bun.spawn([...build], { cwd: folder, env, stdio: ["ignore", output, output] });
   } catch (error) {
     throw failed(`${text} did not start: ${toCellError(error).message}`);
   }
+  for (const stream of [child.stdout, child.stderr]) {
+    if (stream instanceof ReadableStream) void readLines(stream, onOutput!);
+  }
   const code = await child.exited;
   if (code !== 0) throw failed(`${text} ended with ${child.signalCode ?? `exit code ${code}`}`);
+}
+
+async function readLines(stream: ReadableStream<Uint8Array>, onLine: (line: string) => void): Promise<void> {
+  const decoder = new TextDecoder();
+  let rest = "";
+  for await (const bytes of stream) {
+    const lines = (rest + decoder.decode(bytes, { stream: true })).split(/[\r\n]+/);
+    rest = lines.pop()!;
+    for (const line of lines) onLine(Bun.stripANSI(line));
+  }
+  if (rest !== "") onLine(Bun.stripANSI(rest));
 }

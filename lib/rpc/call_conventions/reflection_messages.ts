@@ -11,6 +11,7 @@ export const Reflection = {
   stats: 0xfffc,
   timing: 0xfffb,
   extend: 0xfffa,
+  spans: 0xfff9,
 } as const;
 /** Indexes from here on are reserved for reflection. */
 export const REFLECTION_FIRST = 0xfff0;
@@ -77,6 +78,10 @@ export interface ServerStats {
   /** Calls that wait for their turn, and calls that were refused because too many waited. Older servers say neither. */
   queued?: number;
   shed?: number;
+  /** HTTP requests whose client left after seconds without an answer. They are no `errors`. Only of a site. */
+  unanswered?: number;
+  /** The services that have a call in flight; "" for commands and scripts. Only with `totals`, and left out while empty. */
+  waitingCallers?: string[];
   draining: boolean;
   methods: { [name: string]: MethodStats };
   /** Only for a request with an argument. Older servers have none. */

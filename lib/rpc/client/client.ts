@@ -50,6 +50,8 @@ export interface RpcClient {
   servedSchema(): Promise<Schema>;
   /** With "totals" the answer has the bucket counts, too. */
   stats(detail?: "totals"): Promise<ServerStats>;
+  /** The recorded spans of the server's process that have ended after the span `lastId`; unchecked. */
+  spans(lastId: string | undefined): Promise<unknown>;
   /**
    * Says hello anew, and asks for CPU and memory too. It has no deadline, and does not keep the process alive. One at a
    * time.
@@ -198,6 +200,10 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
 
   async stats(detail?: "totals"): Promise<ServerStats> {
     return await this.reflect("stats", Reflection.stats, detail === undefined ? [] : [detail]) as ServerStats;
+  }
+
+  async spans(lastId: string | undefined): Promise<unknown> {
+    return await this.reflect("spans", Reflection.spans, [lastId ?? null]);
   }
 
   async ping(): Promise<Hello> {

@@ -17,6 +17,7 @@ import {
 } from "../connection/mod.ts";
 import { type CallObserver, type RunningCall, UNOBSERVED } from "./call_observer.ts";
 import { LATE, notStarted, OVERTAKEN, type Span, TIMEOUT_MS_MAX } from "../call_conventions/mod.ts";
+import type { OpenSpan } from "../recording/mod.ts";
 import type { ClientConnection } from "./connection.ts";
 import type { ClientMethod } from "./method_descriptor.ts";
 
@@ -48,6 +49,8 @@ export interface CallOptions {
   event?: EventStamp;
   /** The HTTP request behind the call: see `Metadata.http`. */
   http?: Uint8Array;
+  /** See `Metadata.span`. @default a new span, if this call is part of a recorded one */
+  span?: string;
 }
 
 /** A call that failed, for whoever may make it again. */
@@ -91,6 +94,8 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
   declare private onOver: ((error: CellError | undefined) => void) | undefined;
   /** Of a call that is part of a sampled one. */
   declare private span: Span | undefined;
+  /** Of a call that is part of one that is recorded for the dashboard. */
+  declare recorded: OpenSpan | undefined;
   declare private signal: AbortSignal | undefined;
   /** What the caller or the client said about the call's time. */
   declare private givenMs: number | undefined;
@@ -161,6 +166,7 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     const givenMs = options?.timeoutMs ?? this.client.timeoutMs;
     const signal = options?.signal;
     if (parent?.span !== undefined) this.span = parent.span.call(this.client.service, this.name);
+    if (parent?.recorded !== undefined) this.recorded = parent.recorded.call(this.client.service, this.name);
     if (givenMs !== undefined) {
       if (!(givenMs >= 0)) {
         return this.fail(
@@ -355,6 +361,7 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     if (this.timedAt !== UNOBSERVED) this.client.observer!.onEnd(this, error);
     this.client.forget(this);
     this.span?.end(error?.code);
+    this.recorded?.end(error?.code);
     this.onOver?.(error);
     return true;
   }

@@ -23,7 +23,13 @@
  * otherwise left out.
  */
 export { brokenFileError } from "./errors/broken_service_source.ts";
-export { type Directory, type Endpoint, type SearchScope } from "./service_directory.ts";
+export {
+  type Directory,
+  type Endpoint,
+  type KeptCanary,
+  type KeptSpecies,
+  type SearchScope,
+} from "./service_directory.ts";
 export { isFailure } from "./errors/call_outcome.ts";
 export { strategyNamed } from "./core/mod.ts";
 export type { Canary, InstanceAdvice } from "./instance_routing_advice.ts";
@@ -34,7 +40,15 @@ export {
   serviceAway,
   serviceNotFound,
 } from "./errors/service_not_found.ts";
-export { DIAL_STAGGER_MS, DIALS_MAX, dialStaggered, DOUBT_MS, speciesInOrder } from "./pool/mod.ts";
+export {
+  DIAL_STAGGER_MS,
+  DIALS_MAX,
+  dialStaggered,
+  DOUBT_MS,
+  nodeOf,
+  speciesInOrder,
+  speciesToReach,
+} from "./pool/mod.ts";
 export {
   type AttemptReport,
   type ConnectServiceOptions,

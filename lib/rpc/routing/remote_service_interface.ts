@@ -40,6 +40,8 @@ export interface RemoteCallOptions {
   trace?: string;
   /** The HTTP request behind the call: see `Metadata.http`. */
   http?: Uint8Array;
+  /** See `Metadata.span`. @default a new span, if this call is part of a recorded one */
+  span?: string;
   /** For "consistent-hash": the call's key, in place of the one in its arguments. */
   key?: string;
   /** See `RoutingOptions`. */

@@ -43,6 +43,32 @@ export interface Endpoint {
 /** How far is looked: among what is known here to run, or also where somebody has to be asked. */
 export type SearchScope = "near" | "everywhere";
 
+/** The species and the canary of a kept service that has more than one release running. */
+export interface KeptSpecies {
+  /** The species that run or sleep side by side; empty if there is only one. */
+  readonly species: readonly string[];
+  /**
+   * The species that serve callers without types of their own: the newest release's, and during a roll-out also that
+   * of the release before. The nodes' release numbers cannot tell, because each node has its own.
+   */
+  readonly newest?: readonly string[] | undefined;
+  /** Set until a canary has passed or failed. */
+  readonly canary?: KeptCanary | undefined;
+}
+
+/** The canary of a kept service. */
+export interface KeptCanary {
+  readonly share: number;
+  readonly species: string;
+  /** The species that it replaces. */
+  readonly replaces: string;
+  /** The cluster's numbers of the canary and of the release before. A node's own numbers are no lower. */
+  readonly release: number;
+  readonly replacedRelease: number;
+  /** The id of its node, once that has begun. */
+  readonly node?: string | undefined;
+}
+
 /** From a service's name to the places where it can be reached. */
 export interface Directory {
   /** The instances that accept connections now; nobody is waited for. */
@@ -52,6 +78,10 @@ export interface Directory {
    * near names, UNAVAILABLE while all that there are start or stop, and whatever kept an instance from starting.
    */
   find(service: string, reach?: SearchScope): Promise<Endpoint[]>;
+  /** Undefined for a service without old species and without a canary. Nobody is asked. */
+  keptSpecies?(service: string): KeptSpecies | undefined;
+  /** The instances of one of `keptSpecies`, which is started if it sleeps. None if nobody can be asked. Throws as `find`. */
+  wake?(service: string, species: string): Promise<Endpoint[]>;
   /** Calls back when what `list` gives has changed and nobody has asked; a directory that hears of nothing has no such method. */
   onChange?(listener: () => void): void;
   /** Ends what it does beside the calls of its client. */

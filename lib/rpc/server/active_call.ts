@@ -12,6 +12,7 @@ import {
   passedOn,
   type Span,
 } from "../call_conventions/mod.ts";
+import type { OpenSpan } from "../recording/mod.ts";
 import { callerOf } from "./caller_identity.ts";
 import {
   IncomingStream,
@@ -28,6 +29,9 @@ import type { Delivery, Gated, Sliced } from "../admission/mod.ts";
 import { type ServedMethod, UNTIMED } from "./served_method.ts";
 import { runAs, type ServerCall } from "./call_context.ts";
 import type { ServerConnection } from "./connection.ts";
+
+/** A visitor who leaves sooner has changed their mind. One who leaves later has given up. */
+const UNANSWERED_MS_MIN = 3000;
 
 /** Something that ends early when the call that set it off does. */
 export interface Child {
@@ -55,6 +59,8 @@ export class ActiveCall
   declare priority: Priority | undefined;
   /** The caller will ask how long it took. */
   declare isTimed: true | undefined;
+  /** See `markHealthCheck`. */
+  declare isHealthCheck: true | undefined;
   /** Of a call that delivers an event. */
   declare event: EventStamp | undefined;
   /** The size of the arguments of such a call. */
@@ -70,6 +76,8 @@ export class ActiveCall
   declare errorCode: Code | undefined;
   /** Of a call that its server's tracer has sampled. */
   declare span: Span | undefined;
+  /** Of a call that is recorded for the dashboard. */
+  declare recorded: OpenSpan | undefined;
   declare private abortReason: CellError | undefined;
   declare private controller: AbortController | undefined;
   declare private children: Set<Child> | undefined;
@@ -93,7 +101,8 @@ export class ActiveCall
     /** The call's time; Infinity without a limit. */
     private limitMs: number,
     readonly receivedTrace: string | undefined,
-    private readonly callerService: string | undefined,
+    /** The service that the caller claims to be. */
+    readonly callerService: string | undefined,
   ) {
     this.fixedAt = limitMs === Infinity ? Infinity : UNFIXED;
   }
@@ -270,6 +279,13 @@ export class ActiveCall
     if (this.queueEntry !== undefined) this.connection.server.requeue(this, now);
   }
 
+  private get hasKeptVisitorWaiting(): boolean {
+    // An upload may be waiting for its visitor.
+    return this.served.proxyKind === "http" && this.incoming === undefined && this.answeredAt === undefined &&
+      this.arrivedAt !== UNTIMED &&
+      performance.now() - this.arrivedAt >= UNANSWERED_MS_MIN;
+  }
+
   /** Ends the call before its handler gave an answer: `error` is what the handler's signal and streams report. */
   abort(error: CellError, isError = true): void {
     if (this.isOver) return;
@@ -278,8 +294,12 @@ export class ActiveCall
     else if (!this.hasStarted && !this.served.gate?.withdraw(this)) {
       this.connection.server.slicer?.queue.withdraw(this, performance.now());
     }
-    const isBlameless = this.served.proxyKind !== undefined &&
-      (this.answeredAt !== undefined || (error.code === "CANCELLED" && error.cause !== LATE));
+    const hasCallerLeft = error.code === "CANCELLED" && error.cause !== LATE;
+    // Leaving is the normal way to end an endless stream.
+    const isBlameless = this.served.proxyKind === undefined
+      ? hasCallerLeft && this.outgoing !== undefined
+      : hasCallerLeft || this.answeredAt !== undefined;
+    if (hasCallerLeft && this.hasKeptVisitorWaiting) this.connection.server.unanswered++;
     this.close(isError && !isBlameless ? (error.cause === LATE ? LATE : error).code : undefined);
     this.incoming?.fail(error);
     this.controller?.abort(error);

@@ -2,6 +2,7 @@ import type { AsyncLocalStorage } from "node:async_hooks";
 import type { Peer } from "../../net/mod.ts";
 import type { HttpRequestContext } from "./http_request.ts";
 import type { EventStamp, Priority } from "../../net/wire/mod.ts";
+import type { OpenSpan } from "../recording/mod.ts";
 import type { ActiveCall } from "./active_call.ts";
 import type { Caller } from "./caller_identity.ts";
 
@@ -26,6 +27,8 @@ export interface ServerCall {
   readonly event?: EventStamp | undefined;
   /** Of a call that a gateway has made for a request below `[cell.http] methods`. */
   readonly request?: HttpRequestContext | undefined;
+  /** Of a call that is recorded for the dashboard. */
+  readonly recorded?: OpenSpan | undefined;
 }
 
 /** Made by the first server: a process that only calls has no use for it. */
@@ -57,6 +60,12 @@ export function currentActiveCall(): ActiveCall | undefined {
 export function openCall(): ServerCall | undefined {
   const call = currentActiveCall();
   return call?.isOver ? undefined : call;
+}
+
+/** Marks the running call as a health check: it brings no replica nearer to its caller. */
+export function markHealthCheck(): void {
+  const call = currentActiveCall();
+  if (call !== undefined) call.isHealthCheck = true;
 }
 
 /** The call that the running code answers; undefined outside of a handler. */

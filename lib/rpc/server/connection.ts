@@ -31,6 +31,7 @@ import {
 } from "../connection/mod.ts";
 import { type Caller, callerOf, localCallerOf } from "./caller_identity.ts";
 import type { CallerStats } from "../stats/mod.ts";
+import { recordCall } from "./record_call.ts";
 import { RequestMetadata } from "./request_metadata.ts";
 import type { Server } from "./server.ts";
 import type { ServedMethod } from "./served_method.ts";
@@ -53,6 +54,8 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   timing: CallTiming | undefined;
   /** Of the service that made the first call. */
   caller: CallerStats | undefined = undefined;
+  /** The calls that `Server.takeCallsByNode` has yet to collect. */
+  endedCalls = 0;
   /** By call id. */
   private readonly calls = new CallTable<ActiveCall>();
   /** By method index, the gene of the client's own signature that was found compatible. */
@@ -362,7 +365,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     const argsStart = metadata.read(frame);
     server.admit(this.calls.size, this.link.peer, metadata.service);
     const served = server.methodAt(frame.method);
-    const refusal = server.restrict?.(this.link.peer, served.name);
+    const refusal = server.restrict?.(this.link.peer, served.name, metadata.service);
     if (refusal !== undefined) throw refusal;
     const { gene } = served;
     if (frame.low !== gene.low || frame.high !== gene.high) this.checkNegotiated(frame, served);
@@ -386,6 +389,10 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     this.caller ??= server.callers.of(call.namedCaller);
     this.calls.add(call);
     server.onCallStarted(call);
+    const { sampler } = server;
+    if (sampler !== undefined && (sampler.credit > 0 || metadata.span !== undefined || event !== undefined)) {
+      recordCall(call, metadata.span, sampler);
+    }
     this.keepAlive.onCall();
     this.deadPeerDetector?.onCall();
     call.begin(args, frame.end - argsStart);

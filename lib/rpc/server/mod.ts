@@ -5,7 +5,15 @@
  * `unauthenticated_peer.ts` limits what a peer without a certificate may ask.
  */
 export type { ActiveCall, Child } from "./active_call.ts";
-export { currentActiveCall, currentCall, detached, openCall, outsideCalls, runAs } from "./call_context.ts";
+export {
+  currentActiveCall,
+  currentCall,
+  detached,
+  markHealthCheck,
+  openCall,
+  outsideCalls,
+  runAs,
+} from "./call_context.ts";
 export type { ProcessOrigin } from "./caller_identity.ts";
 export type { Handler, HandlerOptions } from "./served_method.ts";
 export { createServer, type RpcServer, type ServerLogEntry, type ServerOptions } from "./server.ts";

@@ -10,6 +10,7 @@ import {
   unknownCodec,
 } from "../../schema/mod.ts";
 import { type Gene, geneOf } from "../../net/wire/mod.ts";
+import { type RecordedSpan, spansAfter } from "../recording/mod.ts";
 import { UsageMeter } from "../stats/mod.ts";
 import { type Hello, PROTOCOL_VERSION, Reflection, REFLECTION_FIRST, TIMEOUT_MS_MAX } from "../call_conventions/mod.ts";
 import type { ActiveCall } from "./active_call.ts";
@@ -45,7 +46,9 @@ export class ServerReflection {
       case Reflection.negotiate:
         return this.negotiate(this.args(bytes, start, end)[0], negotiated);
       case Reflection.stats:
-        return end - start > 1 ? { ...this.server.stats(), totals: this.server.totals() } : this.server.stats();
+        return end - start > 1 ? this.server.statsWithTotals() : this.server.stats();
+      case Reflection.spans:
+        return this.spans(peer, this.args(bytes, start, end)[0]);
       default:
         throw new CellError(
           "NOT_FOUND",
@@ -92,6 +95,13 @@ export class ServerReflection {
       connectionCallsMax: limits.connectionCallsMax,
       ...(isKnown && { routing: { ...advice?.(), uptimeMs, ...usage() } }),
     };
+  }
+
+  /** Spans name other services and their paths, which a sandboxed service or another cluster must not learn. */
+  private spans(peer: Peer, lastId: unknown): RecordedSpan[] {
+    if (peer.kind === "process" && this.server.originOf?.(peer)?.isSandboxed === false) return spansAfter(lastId);
+    const message = "reading spans: only processes of this machine that are in no sandbox may do that";
+    throw new CellError("PERMISSION_DENIED", message, { data: { started: false } });
   }
 
   /** The schema as a client can read it that understands these forms of types. */

@@ -15,6 +15,7 @@ export class RequestMetadata implements Metadata {
   isTimed: true | undefined = undefined;
   event: EventStamp | undefined = undefined;
   http: Uint8Array | undefined = undefined;
+  span: string | undefined = undefined;
 
   /** The last map that named a service and nothing else, and that service. */
   private rememberedBytes = new Uint8Array(0);
@@ -30,6 +31,7 @@ export class RequestMetadata implements Metadata {
         this.isTimed =
         this.event =
         this.http =
+        this.span =
           undefined;
       return start;
     }
@@ -40,13 +42,14 @@ export class RequestMetadata implements Metadata {
         this.isTimed =
         this.event =
         this.http =
+        this.span =
           undefined;
       this.service = this.rememberedService;
       return start + this.rememberedBytes.length;
     }
     const argsStart = readMetadata(bytes, start, end, this);
-    const { deadlineMs, trace, service, priority, isTimed, event, http } = this;
-    const isConstant = (deadlineMs ?? trace ?? priority ?? isTimed ?? event ?? http) === undefined &&
+    const { deadlineMs, trace, service, priority, isTimed, event, http, span } = this;
+    const isConstant = (deadlineMs ?? trace ?? priority ?? isTimed ?? event ?? http ?? span) === undefined &&
       service !== undefined;
     if (isConstant && argsStart - start <= REMEMBERED_BYTES_MAX) {
       this.rememberedBytes = bytes.slice(start, argsStart);

@@ -5,7 +5,14 @@ import { CellError } from "../../base/mod.ts";
 import { STALL_MS } from "../../net/mod.ts";
 import { Flag, Kind } from "../../net/wire/mod.ts";
 import { ManualTimers } from "../testing/manual_timers.ts";
-import { createServer, DEFAULT_LIMITS, type RpcServer, type ServerLogEntry, type ServerOptions } from "../mod.ts";
+import {
+  createServer,
+  DEFAULT_LIMITS,
+  markHealthCheck,
+  type RpcServer,
+  type ServerLogEntry,
+  type ServerOptions,
+} from "../mod.ts";
 import { RawPeer } from "../testing/raw_peer.ts";
 import {
   BYTES,
@@ -1005,4 +1012,20 @@ test("what a handler does before it waits is part of a call's time, also of a me
   isSlow = true;
   for (let call = 0; call < 10; call++) await pair.client.call("work", []);
   expect(pair.server.stats().methods["work"]!.p99Micros).toBeGreaterThanOrEqual(5000);
+});
+
+test("calls are counted by their node, also after their connection has closed; health checks are not", async () => {
+  const { gates, method } = gated();
+  const { server, client } = connect({ add: ADD, check: unary([], VOID, markHealthCheck), wait: method });
+  await client.call("check", []);
+  expect([...server.takeCallsByNode()]).toEqual([]);
+  const waiting = client.call("wait", []);
+  await until(() => gates.length === 1);
+  expect([...server.takeCallsByNode()]).toEqual([["", 0]]);
+  gates[0]!();
+  await Promise.all([waiting, client.call("add", [1, 2])]);
+  await client.close();
+  await until(() => server.stats().connections === 0);
+  expect([...server.takeCallsByNode()]).toEqual([["", 2]]);
+  expect([...server.takeCallsByNode()]).toEqual([]);
 });

@@ -5,7 +5,8 @@ import type { Schema } from "../../schema/mod.ts";
 import type { CallTotals } from "../../net/wire/mod.ts";
 import type { ActiveCall } from "./active_call.ts";
 import { callerOf, type ProcessOrigin } from "./caller_identity.ts";
-import { CallerStatsTable } from "../stats/mod.ts";
+import type { TraceSampler } from "../recording/mod.ts";
+import { CALLERS_MAX, CallerStatsTable } from "../stats/mod.ts";
 import { DeadlineQueue, DeadlineSweep, outputHold, UNFIXED } from "../connection/mod.ts";
 import { TimeSlicer } from "../admission/mod.ts";
 import {
@@ -61,7 +62,7 @@ export interface ServerOptions {
    */
   authorize?: (peer: Peer) => CellError | undefined;
   /** Says what speaks against one call of a peer that is answered. Asked before its arguments are read. @default nothing */
-  restrict?: ((peer: Peer, method: string) => CellError | undefined) | undefined;
+  restrict?: ((peer: Peer, method: string, claimedService?: string) => CellError | undefined) | undefined;
   /**
    * The origin of a process of this machine; undefined while it cannot be told. Asked whenever a handler looks at its caller.
    * @default each process is what it says
@@ -79,6 +80,8 @@ export interface ServerOptions {
   advice?: () => object;
   /** @default no call is recorded */
   tracer?: Tracer | undefined;
+  /** Chooses the calls that begin a trace for the dashboard. @default the dashboard gets no spans */
+  sampler?: TraceSampler | undefined;
 }
 
 /** Answers calls on any number of links. */
@@ -90,11 +93,18 @@ export interface RpcServer {
    * and closes every link. After `graceMs`, calls without streams go on for as long as `mayGoOn` says so every second.
    */
   drain(graceMs: number, mayGoOn?: () => Promise<boolean>): Promise<void>;
-  /** Sends the clients that are connected now elsewhere. Their calls in flight go on, and they may connect again. */
-  dismissClients(why: string): void;
+  /** Aborts the open streams of the methods that `isChosen` accepts, as the end of a drain does. */
+  endStreams(isChosen: (method: string) => boolean): void;
+  /** Sends the connected clients, or `only` that one, elsewhere. Their calls in flight go on, and they may connect again. */
+  dismissClients(why: string, only?: Link["peer"]): void;
   stats(): ServerStats;
   /** The durations of the calls that have ended, by method and code, and by caller. */
   totals(): CallTotals;
+  /**
+   * The calls that have ended since this was last asked, by the id of the node that they came from; "" is this machine. A node with
+   * 0 has only calls in flight. Events, health checks and the calls of other clusters do not count.
+   */
+  takeCallsByNode(): Map<string, number>;
   readonly draining: boolean;
 }
 
@@ -115,6 +125,7 @@ export class Server implements RpcServer, LoadReport {
   readonly assertDeliverer: ServerOptions["assertDeliverer"];
   readonly advice: ServerOptions["advice"];
   readonly tracer: Tracer | undefined;
+  readonly sampler: TraceSampler | undefined;
   readonly slicer: TimeSlicer | undefined;
   /** For people. The time of day may be changed while the server runs. */
   readonly startedAt = Date.now();
@@ -126,10 +137,14 @@ export class Server implements RpcServer, LoadReport {
   draining = false;
   inFlight = 0;
   latencyMicros = 0;
+  /** See `ServerStats.unanswered`. */
+  unanswered = 0;
 
   /** By index. */
   private readonly methods: ServedMethod[];
   private readonly connections = new Set<ServerConnection>();
+  /** The calls of closed connections that `takeCallsByNode` has not returned yet. */
+  private callsByNode = new Map<string, number>();
   private lastTimedAt = -Infinity;
   private onAllClosed: (() => void) | undefined;
 
@@ -145,6 +160,7 @@ export class Server implements RpcServer, LoadReport {
     this.assertDeliverer = options.assertDeliverer;
     this.advice = options.advice;
     this.tracer = options.tracer;
+    this.sampler = options.sampler;
     this.slicer = shedsLoad ? new TimeSlicer(schema.name, this.limits.queuedCallsMax) : undefined;
     this.methods = Object.keys(schema.methods).sort().map((name, index) => {
       const handler = Object.hasOwn(handlers, name) ? handlers[name] : undefined;
@@ -183,7 +199,7 @@ export class Server implements RpcServer, LoadReport {
     if (this.connections.size === 0) return;
     const { promise, resolve } = Promise.withResolvers<void>();
     this.onAllClosed = resolve;
-    const error = new CellError("UNAVAILABLE", `${this.schema.name} stopped before the call was done`);
+    const error = this.stoppedError();
     const onTime = async (): Promise<void> => {
       const hasCalls = [...this.methods.values()].some(({ hasStreams, inFlight }) => !hasStreams && inFlight > 0);
       if (mayGoOn !== undefined && hasCalls && await mayGoOn()) timer = setTimeout(onTime, DRAIN_ASK_MS).unref();
@@ -197,8 +213,22 @@ export class Server implements RpcServer, LoadReport {
     clearTimeout(timer);
   }
 
-  dismissClients(why: string): void {
-    for (const connection of [...this.connections]) connection.goaway("draining", why);
+  endStreams(isChosen: (method: string) => boolean): void {
+    const names = new Set(this.methods.filter(({ hasStreams }) => hasStreams).map(({ name }) => name).filter(isChosen));
+    for (const connection of [...this.connections]) {
+      for (const call of [...connection.callsInFlight()]) {
+        if (names.has(call.method)) connection.refuseCall(call, this.stoppedError());
+      }
+    }
+  }
+
+  private stoppedError(): CellError {
+    return new CellError("UNAVAILABLE", `${this.schema.name} stopped before the call was done`);
+  }
+
+  dismissClients(why: string, only?: Link["peer"]): void {
+    const dismissed = [...this.connections].filter(({ link }) => only === undefined || link.peer === only);
+    for (const connection of dismissed) connection.goaway("draining", why);
   }
 
   stats(): ServerStats {
@@ -214,6 +244,7 @@ export class Server implements RpcServer, LoadReport {
       errors: methods.reduce((sum, { errors }) => sum + errors, 0),
       queued: gates.reduce((sum, gate) => sum + gate.queuedCalls, slicer?.queue.size ?? 0),
       shed: gates.reduce((sum, gate) => sum + gate.shedCalls, slicer?.queue.shedCalls ?? 0),
+      ...methods.some(({ proxyKind }) => proxyKind === "http") && { unanswered: this.unanswered },
       draining,
       methods: Object.fromEntries(methods.map((served) => [served.name, served.stats()])),
     };
@@ -221,6 +252,29 @@ export class Server implements RpcServer, LoadReport {
 
   totals(): CallTotals {
     return { outcomes: this.methods.flatMap((served) => served.totals()), callers: this.callers.totals() };
+  }
+
+  /** The answer to the reserved method `stats` with an argument. */
+  statsWithTotals(): ServerStats {
+    const callers = new Set(this.callsInFlight().map(({ namedCaller }) => namedCaller ?? ""));
+    const waitingCallers = [...callers].slice(0, CALLERS_MAX);
+    return { ...this.stats(), ...callers.size > 0 && { waitingCallers }, totals: this.totals() };
+  }
+
+  takeCallsByNode(): Map<string, number> {
+    for (const connection of this.connections) this.collectCalls(connection);
+    const taken = this.callsByNode;
+    this.callsByNode = new Map();
+    return taken;
+  }
+
+  private collectCalls(connection: ServerConnection): void {
+    const { endedCalls, link: { peer } } = connection;
+    connection.endedCalls = 0;
+    if (peer.kind === "anonymous" || (peer.kind === "instance" && peer.clusterKey !== undefined)) return;
+    if (endedCalls === 0 && !(connection.isBusy && connection.callsInFlight().some(isFromCaller))) return;
+    const node = peer.kind === "instance" ? peer.node : "";
+    this.callsByNode.set(node, (this.callsByNode.get(node) ?? 0) + endedCalls);
   }
 
   /**
@@ -286,6 +340,7 @@ export class Server implements RpcServer, LoadReport {
     this.inFlight--;
     served.inFlight--;
     caller.calls++;
+    if (isFromCaller(call)) call.connection.endedCalls++;
     if (errorCode !== undefined) {
       caller.errors++;
       served.errors++;
@@ -295,6 +350,7 @@ export class Server implements RpcServer, LoadReport {
     else served.recordFailure(errorCode);
     if (call.queueEntry !== undefined) this.deadlines.remove(call);
     call.span?.end(errorCode);
+    call.recorded?.end(errorCode);
   }
 
   /** A request did not become a call. */
@@ -304,6 +360,7 @@ export class Server implements RpcServer, LoadReport {
 
   onConnectionClosed(connection: ServerConnection): void {
     this.connections.delete(connection);
+    this.collectCalls(connection);
     if (this.connections.size === 0) this.onAllClosed?.();
   }
 
@@ -351,6 +408,11 @@ export class Server implements RpcServer, LoadReport {
     }
     return false;
   }
+}
+
+/** Whether somebody waits for a call, so that its round trip matters. */
+function isFromCaller({ event, isHealthCheck }: ActiveCall): boolean {
+  return event === undefined && !isHealthCheck;
 }
 
 /** A log entry shows what user code threw, and that may throw when it is looked at: no call may hang because of it. */

@@ -4,7 +4,7 @@ import { CellError } from "../../base/mod.ts";
 import type { CallTotals } from "../../net/wire/mod.ts";
 import { CALLERS_MAX, CallerStatsTable } from "./caller_stats.ts";
 import { createClient, createServer, type RpcClient, type ServerOptions } from "../mod.ts";
-import { NUMBER, serviceOf, unary, VOID } from "../testing/test_service.ts";
+import { NUMBER, serviceOf, streaming, unary, VOID } from "../testing/test_service.ts";
 
 const SERVICE = serviceOf({
   check: unary([NUMBER], NUMBER, (number: number) => {
@@ -13,6 +13,10 @@ const SERVICE = serviceOf({
   }),
   slow: unary([], VOID, () => Bun.sleep(5)),
   hang: unary([], VOID, () => new Promise(() => {})),
+  feed: streaming([], NUMBER, async function* () {
+    yield 1;
+    await new Promise(() => {});
+  }),
 });
 
 /** Returns a function that makes clients of one server. */
@@ -77,6 +81,13 @@ test("a call whose deadline passes counts as that, whichever side notices first"
   await client.hello();
   await Promise.allSettled(Array.from({ length: 10 }, () => client.call("hang", [], { timeoutMs: 20 })));
   expect(Object.keys(countsOf(await totalsOf(client))).filter((outcome) => outcome.includes("CANCELLED"))).toEqual([]);
+  await client.close();
+});
+
+test("a reader that leaves a stream causes no error", async () => {
+  const client = serve()();
+  for await (const _ of client.stream("feed", [])) break;
+  expect(countsOf(await totalsOf(client))).toEqual({ "feed OK": 1 });
   await client.close();
 });
 

@@ -32,3 +32,4 @@ export {
   type WrittenOptions,
 } from "./handler_options.ts";
 export { parseServiceEvents, readPeerEvents } from "./parse_events.ts";
+export { stagedEvent } from "./staged_event.ts";

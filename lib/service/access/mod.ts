@@ -1,7 +1,7 @@
 /**
  * Decides who may call a service. `access_list.ts` reads the list, and `local_caller_identity.ts` finds the service of a local
  * caller. A sandboxed worker cannot see its callers, and asks the agent (`peer_pid_lookup.ts`). `sandbox_gate.ts` limits what
- * sandboxed callers may do.
+ * sandboxed callers may do, and `stage_guard.ts` keeps the callers of a stage out of production.
  *
  * **The access list.** `[cell.access]` in `cell.toml` says which services may call (`authorize.ts`). A caller on another node is
  * the service in its certificate. A process of this machine is the service whose lock it holds or that has started it.
@@ -13,3 +13,4 @@ export { assertDeliverer, authorizer } from "./authorize.ts";
 export { PeerLookupServer } from "./peer_pid_lookup.ts";
 export { isSandboxed, noteOrigin, originOf } from "./local_caller_identity.ts";
 export { assertOwnSandbox, sandboxGate } from "./sandbox_gate.ts";
+export { assertStageReaches, hiddenCallerRefusal, stageOfPeer, stageRefusal } from "./stage_guard.ts";

@@ -1,4 +1,5 @@
 import type { AgentApi } from "./supervision_api.ts";
+import type { AppsApi } from "./apps_api.ts";
 import type { ClusterApi } from "./cluster_api.ts";
 import type { DataGateApi } from "./data_gate_api.ts";
 import type { DomainsApi } from "./domains_api.ts";
@@ -6,14 +7,18 @@ import type { EventsApi } from "./events_api.ts";
 import type { StoredEventsApi } from "./stored_events_api.ts";
 import type { DataApi } from "./data_api.ts";
 import type { DataTransferApi } from "./data_transfer_api.ts";
+import type { UpgradeApi } from "./upgrade_api.ts";
+import type { ExecApi } from "./exec_api.ts";
 import type { FleetApi } from "./fleet_api.ts";
 import type { AuthorityApi } from "./authority_api.ts";
 import type { ReadingsApi } from "./process_counters_api.ts";
+import type { NotifyApi } from "./notify_api.ts";
 import type { PreviewApi } from "./preview_api.ts";
 import type { RegistryApi } from "./registry_api.ts";
 import type { SandboxApi } from "./sandbox_api.ts";
 import type { ScalingApi } from "./scaling_api.ts";
 import type { SecretsApi } from "./secrets_api.ts";
+import type { SpeciesApi } from "./species_api.ts";
 import type { SitesApi } from "./sites_api.ts";
 
 /** The methods of the service `nucleus`. Each signature ends with its tags, which `mod.ts` explains. */
@@ -24,14 +29,19 @@ export type AgentMethods =
   & ScalingApi
   & ClusterApi
   & FleetApi
+  & SpeciesApi
+  & AppsApi
   & PreviewApi
   & SecretsApi
   & DataApi
   & DataTransferApi
+  & UpgradeApi
+  & ExecApi
   & RegistryApi
   & AuthorityApi
   & ReadingsApi
   & SitesApi
   & DomainsApi
+  & NotifyApi
   & EventsApi
   & StoredEventsApi;

@@ -149,4 +149,6 @@ export interface EventsApi {
   retryEvent(id: string): Promise<string[]>; // @remote
   /** Deletes an event's dead letters, or else its waiting jobs. Returns their handlers as SERVICE.METHOD. Throws NOT_FOUND. */
   dropEvent(id: string): Promise<string[]>; // @remote
+  /** Deletes on all nodes the waiting events, dead letters and schedules of removed services, and the delayed events of these names. */
+  purgeEvents(services: string[], delayed: string[]): Promise<{ count: number; silent: string[] }>; // @remote @idempotent
 }

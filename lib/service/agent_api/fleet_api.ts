@@ -17,6 +17,10 @@ export interface KeepRequest extends ScaledDeployRequest {
   replaceAfterMs?: number | null;
   /** Allows conditions that take the service off a node with its data. */
   leaveData?: boolean;
+  /** Services of the same application whose hosts the release may claim. It gets their requests once they give the hosts up. */
+  takesHostsFrom?: string[];
+  /** The share of the cluster's calls that the release gets for `observeMs`, before it rolls out: above 0, at most 1. */
+  canary?: number | undefined;
 }
 
 /** The result of `keep` and `rollback`. */
@@ -85,6 +89,8 @@ export interface KeptHolder {
   isTakenOver: boolean;
   /** Of a missing node: the time until its replicas are replaced; null for never, and in every other state. */
   replacedInMs: number | null;
+  /** Only in `FleetApi.fleet`, of a replica that runs there to be near callers: the calls that it was started for. */
+  near?: string;
 }
 
 /** A node that gets no replica of a service. */
@@ -106,6 +112,8 @@ export interface LostChange {
 /** A kept service, as this node knows it. */
 export interface KeptService {
   name: string;
+  /** Absent in production. */
+  stage?: string;
   keep: Keep;
   spread: Spread;
   where: string[];
@@ -122,6 +130,10 @@ export interface KeptService {
   isRollingOut: boolean;
   /** Newest first, five at most beside one that rolls out. */
   releases: KeptRelease[];
+  /** The species that run beside that of `release`, newest first; absent if there is none. */
+  oldSpecies?: { species: string; release: number }[];
+  /** The share of the calls that `release` gets, while it is a canary. */
+  canary?: number;
   /** The last release, if it was undone. */
   undone: UndoneRelease | null;
   /** Sorted by name. */
@@ -199,6 +211,8 @@ export interface Whereabouts {
   filesOn: string[];
   /** Whether it has files in `data/` on this node. */
   hasFilesHere?: boolean;
+  /** Its stage, also after its removal: its processes may still be ending. */
+  stage?: string;
 }
 
 /** One step of a drain. */

@@ -28,7 +28,11 @@ export type * from "./data_gate_api.ts";
 export type * from "./events_api.ts";
 export type * from "./stored_events_api.ts";
 export type * from "./data_api.ts";
+export type * from "./species_api.ts";
+export type * from "./apps_api.ts";
+export type * from "./exec_api.ts";
 export type * from "./fleet_api.ts";
+export type * from "./notify_api.ts";
 export * from "./preview_api.ts";
 export type * from "./process_counters_api.ts";
 export type * from "./sandbox_api.ts";
@@ -41,9 +45,18 @@ export { DELAYED_START_VARIABLE } from "./delayed_start_env_var.ts";
 export { IDLE_MS_MIN } from "./min_idle_time.ts";
 export type { AgentMethods } from "./agent_methods.ts";
 export { PROCESS_SCHEMA } from "./process_schema_subset.ts";
-export { AGENT_SCHEMA, METHOD_LISTS } from "./agent_schema.ts";
+export { AGENT_SCHEMA, METHOD_LISTS, schemaOption, type Signatures } from "./agent_schema.ts";
 export type * from "./registry_api.ts";
-export { CANARY_VARIABLE, FENCE_VARIABLE, INSTALLED_VARIABLE, originIn } from "./release_variables.ts";
+export {
+  CANARY_SPECIES_VARIABLE,
+  CANARY_VARIABLE,
+  DEV_VARIABLE,
+  FENCE_VARIABLE,
+  INSTALLED_VARIABLE,
+  MIGRATION_VARIABLE,
+  originIn,
+} from "./release_variables.ts";
 export type * from "./secrets_api.ts";
 export type * from "./sites_api.ts";
+export type * from "./upgrade_api.ts";
 export { STOPPED_NOTE } from "./stopped_scaling_note.ts";

@@ -1,5 +1,6 @@
 /** The counters of this node's processes, for the dashboard of another node: part of `AgentMethods`. */
 import type { CallTotals } from "../../net/wire/mod.ts";
+import type { RecordedSpan } from "../../rpc/recording/mod.ts";
 
 /** The counters that a process gives itself. */
 export interface ProcessCounters {
@@ -26,6 +27,16 @@ export interface ProcessReading {
   counters: ProcessCounters | null;
 }
 
+/** Spans of one process, in the order of their ends. */
+export interface ProcessSpans {
+  service: string;
+  instance: string;
+  spans: RecordedSpan[];
+}
+
+/** By instance, the id of the last span that a reader has. */
+export type SpanCursors = { [instance: string]: string };
+
 /** The size of a node's machine. */
 export interface Capacity {
   cores: number;
@@ -38,4 +49,6 @@ export interface ReadingsApi {
   capacity(): Promise<Capacity>; // @remote @idempotent
   /** Asks every process of this node for its counters, deployed or not. Sorted by service and number. */
   readings(): Promise<ProcessReading[]>; // @remote @idempotent
+  /** Asks every process of this node for the new spans of the dashboard's traces. */
+  spans(cursors: SpanCursors): Promise<ProcessSpans[]>; // @remote @idempotent
 }

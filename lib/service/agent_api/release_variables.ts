@@ -4,6 +4,9 @@ import type { Origin } from "./registry_api.ts";
 /** The share of calls that the release gets as a canary, then the numbers of the releases that it replaces: "0.05 3". */
 export const CANARY_VARIABLE = "CELL_CANARY";
 
+/** For the canary of a kept service: the species of the release that it replaces. */
+export const CANARY_SPECIES_VARIABLE = "CELL_CANARY_SPECIES";
+
 /** The `Origin` of a release that was installed from a registry, as JSON. */
 export const INSTALLED_VARIABLE = "CELL_INSTALLED";
 
@@ -15,3 +18,9 @@ export function originIn(env: { readonly [name: string]: string | undefined }): 
   const text = env[INSTALLED_VARIABLE];
   return text === undefined ? undefined : JSON.parse(text) as Origin;
 }
+
+/** Tells the agent and the workers of `cell dev` that they are such. Its value is JSON. */
+export const DEV_VARIABLE = "CELL_DEV";
+
+/** `cell dev` gives a release this variable. Its agent skips `before_release` while this and all other variables stay the same. */
+export const MIGRATION_VARIABLE = "_CELL_MIGRATION";

@@ -23,6 +23,12 @@ export interface LoadSample {
   latencies: [number, number][];
 }
 
+/**
+ * The calls that an instance has ended since its last report, by the id of the node that they came from; "" is its own node. A node
+ * with 0 has only calls in flight. Events and health checks do not count.
+ */
+export type CallsByNode = [string, number][];
+
 /** New bounds and rules for a service. Missing bounds stay as they are; the targets are replaced together. */
 export interface ScalingChange {
   minReplicas?: number;
@@ -95,6 +101,8 @@ export interface ScalingApi {
   scaleByLoad(service: string, change?: ScalingChange): Promise<void>; // @remote @idempotent
   /** For workers of scaled services. `instance` is SERVICE@NUMBER. */
   reportLoad(instance: string, pid: number, sample: LoadSample): Promise<void>; // @process
+  /** For workers of scaled services, with each `reportLoad` after calls. */
+  reportCallers(service: string, callers: CallsByNode): Promise<void>; // @process
   /** For workers whose calls outlast the time for draining: true while the instance only ends as one too many. */
   mayFinish(instance: string, pid: number): Promise<boolean>; // @process
 }

@@ -24,7 +24,7 @@ export interface SecretSetting {
 export interface SecretsApi {
   /**
    * Seals a secret for the nodes that may run a kept service, and records a release with it; `value` null removes it. Null for
-   * a service without a release: the secret then waits an hour for a deploy from this node. Throws INVALID_ARGUMENT, and
+   * a service without a release: the secret then waits a week for a deploy from this node. Throws INVALID_ARGUMENT, and
    * NOT_FOUND for the removal of an unknown secret.
    */
   setSecret(service: string, name: string, value: string | null): Promise<KeepAnswer | null>; // @local
@@ -35,4 +35,6 @@ export interface SecretsApi {
   setSecrets(service: string, secrets: SecretSetting[]): Promise<KeepAnswer | null>; // @remote
   /** The secrets of a service's current release, or those that wait for its first one. Sorted by name. */
   secrets(service: string): Promise<SecretStatus[]>; // @remote @idempotent
+  /** Drops the secrets that wait on this node for services of a stage; returns their number. */
+  dropStageSecrets(stage: string): Promise<number>; // @remote @idempotent
 }

@@ -4,12 +4,16 @@ import {
   type AgentConnection,
   type AgentMethods,
   type NodeStatus,
+  schemaOption,
+  type Signatures,
 } from "../agent_api/mod.ts";
+import { lacksOnlyUnusedProperties } from "./older_agents.ts";
 import { CellError, MINUTE } from "../../base/mod.ts";
 import { home, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { connectService } from "../client/mod.ts";
 import { connectRemoteAgent } from "./connect_to_other_node.ts";
 import { waitForStartingAgent } from "./wait_for_starting_agent.ts";
+import { remoteNode } from "../discovery/mod.ts";
 
 /** `remove` answers when the instances have drained, and the longest `drain_timeout` is an hour. */
 const REMOVE_MS_MAX = 61 * MINUTE;
@@ -34,8 +38,12 @@ export interface AgentClient extends AgentMethods, AsyncDisposable {
  * like it, UNAVAILABLE when it has gone or cannot be reached.
  */
 export async function connectToAgent({ node, timeoutMs }: ConnectToAgentOptions = {}): Promise<AgentClient> {
-  const own = await connectAgent();
-  return clientOf(node === undefined ? own : await connectRemoteAgent(own, node, timeoutMs), timeoutMs);
+  const open = async (signatures: Signatures): Promise<AgentConnection> => {
+    const ofOwn = node === undefined ? signatures : "compiled";
+    const own = await (remoteNode()?.connectAgent(ofOwn) ?? connectAgent(undefined, ofOwn));
+    return node === undefined ? own : await connectRemoteAgent(own, node, signatures, timeoutMs);
+  };
+  return clientOf(withOlderSignatures(await open("compiled"), open), timeoutMs);
 }
 
 /** Asks the agent for its status, all in all for at most `timeoutMs`. Throws like `connectToAgent`. */
@@ -45,10 +53,10 @@ export async function askStatus(timeoutMs: number): Promise<NodeStatus> {
 }
 
 /** `timeoutMs` bounds every call of the result, streams included; undefined leaves that to each call. */
-async function connectAgent(timeoutMs?: number): Promise<AgentConnection> {
+async function connectAgent(timeoutMs?: number, signatures: Signatures = "compiled"): Promise<AgentConnection> {
   const connect = () =>
     connectService(NUCLEUS, {
-      schema: AGENT_SCHEMA,
+      ...schemaOption(signatures),
       callerService: "cell",
       // A transport that was chosen for the calls of services does not keep a command from the agent.
       transport: "uds",
@@ -64,6 +72,23 @@ async function connectAgent(timeoutMs?: number): Promise<AgentConnection> {
   }
 }
 
+/** Repeats a call with an older agent's own signature, if that lacks only properties that the call does not set. */
+function withOlderSignatures(
+  connection: AgentConnection,
+  open: (signatures: Signatures) => Promise<AgentConnection>,
+): AgentConnection {
+  return {
+    call: (method, args, options) =>
+      connection.call(method, args, options).catch(async (error: unknown) => {
+        if (!lacksOnlyUnusedProperties(error, args)) throw error;
+        const older = await open("the agent's");
+        return await older.call(method, args, options).finally(() => older.close());
+      }),
+    stream: (method, args) => connection.stream(method, args),
+    close: () => connection.close(),
+  };
+}
+
 function clientOf(connection: AgentConnection, timeoutMs: number | undefined): AgentClient {
   const options = timeoutMs === undefined ? {} : { timeoutMs };
   const close = () => connection.close();
@@ -71,6 +96,7 @@ function clientOf(connection: AgentConnection, timeoutMs: number | undefined): A
     call: (method, args) =>
       connection.call(method, args, method === "remove" ? { timeoutMs: REMOVE_MS_MAX, ...options } : options).catch(
         (error: unknown) => {
+          if (remoteNode() !== undefined) throw error;
           // An agent that was killed takes connections until the kernel has closed its socket, and then there is none.
           throw ownerOf({ service: NUCLEUS, number: undefined }) === undefined ? toldAbsent(error) : error;
         },

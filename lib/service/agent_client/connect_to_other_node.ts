@@ -1,4 +1,11 @@
-import { AGENT_SCHEMA, type AgentConnection, type ClusterStatus, findMember, type Member } from "../agent_api/mod.ts";
+import {
+  type AgentConnection,
+  type ClusterStatus,
+  findMember,
+  type Member,
+  schemaOption,
+  type Signatures,
+} from "../agent_api/mod.ts";
 import { tunnelLink } from "../../net/mod.ts";
 import { answerWithin, CellError, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
@@ -15,6 +22,7 @@ const END_MS_MAX = 1 * SECOND;
 export async function connectRemoteAgent(
   own: AgentConnection,
   node: string,
+  signatures: Signatures,
   timeoutMs?: number,
 ): Promise<AgentConnection> {
   const options = timeoutMs === undefined ? {} : { timeoutMs };
@@ -24,7 +32,7 @@ export async function connectRemoteAgent(
     if (member.isSelf) return own;
     assertThere(member);
     const { cluster } = await own.call("cluster", [], options) as ClusterStatus;
-    return await RemoteAgent.open(own, member, cluster);
+    return await RemoteAgent.open(own, member, cluster, signatures);
   } catch (error) {
     await own.close();
     throw error;
@@ -39,13 +47,18 @@ class RemoteAgent implements AgentConnection {
     private readonly node: string,
   ) {}
 
-  static async open(own: AgentConnection, member: Member, cluster: string): Promise<RemoteAgent> {
+  static async open(
+    own: AgentConnection,
+    member: Member,
+    cluster: string,
+    signatures: Signatures,
+  ): Promise<RemoteAgent> {
     const { id, name, address } = member;
     const { link, ended } = tunnelLink(
       (bytes) => own.stream("tunnel", [id, bytes]) as AsyncGenerator<Uint8Array, void, void>,
       { kind: "instance", cluster, node: id, nodeName: name, service: NUCLEUS, instance: NUCLEUS, address },
     );
-    const client = createClient(link, { schema: AGENT_SCHEMA, service: NUCLEUS, callerService: "cell" });
+    const client = createClient(link, { ...schemaOption(signatures), service: NUCLEUS, callerService: "cell" });
     try {
       await client.hello();
       return new RemoteAgent(own, client, ended, name);

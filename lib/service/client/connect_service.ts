@@ -3,11 +3,14 @@ import {
   chooseTransport,
   type ConnectServiceOptions,
   type RemoteService,
-  ServiceClient,
+  type ServiceClient,
 } from "../../rpc/routing/mod.ts";
 import { chooseDirectory } from "../discovery/mod.ts";
 import { ownNameOf } from "../federation/mod.ts";
 import { callerRoutingOf } from "./routing_config.ts";
+import { serviceInStage } from "../../base/mod.ts";
+import { ownStage } from "../../host/home/mod.ts";
+import { clientClassOf } from "./stage_keys.ts";
 
 /**
  * A client of a service that need not be running yet: it is looked for by the first call. Throws INVALID_ARGUMENT for a name
@@ -31,6 +34,8 @@ export async function connectService(name: string, options: ConnectServiceOption
 
 function clientOf(name: string, options: ConnectServiceOptions): ServiceClient {
   const routing = { ...callerRoutingOf(name), ...checkedRouting(options.routing ?? {}) };
-  const directory = chooseDirectory(name, chooseTransport(options.transport));
-  return new ServiceClient(ownNameOf(name), directory, { ...options, routing });
+  const stage = ownStage();
+  const service = serviceInStage(name, stage);
+  const directory = chooseDirectory(service, chooseTransport(options.transport));
+  return new (clientClassOf(service, stage?.name))(ownNameOf(service), directory, { ...options, routing });
 }

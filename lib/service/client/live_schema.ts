@@ -1,9 +1,10 @@
-import { answerWithin, SECOND } from "../../base/mod.ts";
+import { answerWithin, SECOND, serviceInStage } from "../../base/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
 import { chooseDirectory } from "../discovery/mod.ts";
 import { withoutProxyMethods } from "../proxy_protocol/mod.ts";
+import { ownStage } from "../../host/home/mod.ts";
 
 /** A running service that does not say what it offers within this time is treated like one that is not running. */
 const ANSWER_MS_MAX = 2 * SECOND;
@@ -15,7 +16,8 @@ const START_MS_MAX = 10 * SECOND;
  * service that is deployed and idle is left alone, or started to be asked: `idle` says which. One that runs on other nodes
  * only is asked there.
  */
-export async function liveSchema(service: string, idle: "leave" | "start"): Promise<Schema | undefined> {
+export async function liveSchema(name: string, idle: "leave" | "start"): Promise<Schema | undefined> {
+  const service = serviceInStage(name, ownStage());
   const directory = chooseDirectory(service, "auto");
   try {
     const endpoint = await newestInstance(directory, service, idle);

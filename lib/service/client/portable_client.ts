@@ -1,16 +1,17 @@
 import { resolve } from "node:path";
-import { CellError } from "../../base/mod.ts";
-import { home as ownHome, LocklessOwners } from "../../host/home/mod.ts";
+import { CellError, serviceInStage } from "../../base/mod.ts";
+import { home as ownHome, LocklessOwners, ownStage } from "../../host/home/mod.ts";
 import { dialNodeSocket } from "../../net/mod.ts";
 import {
   checkedRouting,
   type ConnectServiceOptions,
   type Directory,
   parseTransport,
-  ServiceClient,
+  type ServiceClient,
 } from "../../rpc/routing/mod.ts";
 import { activateOn, BridgedDirectory, type MachineAccess, MachineDirectory } from "../discovery/mod.ts";
 import { ownNameOf } from "../federation/mod.ts";
+import { clientClassOf } from "./stage_keys.ts";
 
 /** This machine as Node can reach it: without locks, shared memory or anything else of libc. */
 function portableAccess(home: () => string): MachineAccess {
@@ -54,12 +55,14 @@ export function openPortably(name: string, options: ConnectServiceOptions = {}, 
     );
   }
   const homePath = home === undefined ? undefined : resolve(home);
-  const ownName = ownNameOf(name);
+  const stage = ownStage();
+  const called = serviceInStage(name, stage);
+  const ownName = ownNameOf(called);
   const access = portableAccess(() => homePath ?? ownHome());
   const directory = transport === "uds"
-    ? new MachineDirectory(access, (service) => activateOn(access, service))
+    ? new MachineDirectory(access, (service, species) => activateOn(access, service, species))
     : new BridgedDirectory(access, options.schema?.species);
-  return new ServiceClient(ownName, ownName === name ? directory : outOfReach(name), {
+  return new (clientClassOf(called, stage?.name))(ownName, ownName === called ? directory : outOfReach(name), {
     ...options,
     transport: "uds",
     routing: checkedRouting(options.routing ?? {}),

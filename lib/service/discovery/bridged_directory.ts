@@ -1,8 +1,8 @@
 import { basename, join } from "node:path";
-import { type CellError, toCellError } from "../../base/mod.ts";
+import { CellError, toCellError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { dialNodeSocket } from "../../net/mod.ts";
-import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
+import type { Directory, Endpoint, KeptSpecies } from "../../rpc/routing/mod.ts";
 import { activateOn, callAgent } from "./start_on_demand.ts";
 import { type MachineAccess, MachineDirectory } from "./local_directory.ts";
 
@@ -14,15 +14,20 @@ export class BridgedDirectory implements Directory {
   readonly #local: MachineDirectory;
   /** Known once the service was found on another node. */
   #elsewhere: Endpoint[] = [];
+  /** The caller's own species, once it was found on other nodes only. */
+  #woken: Endpoint | undefined;
 
   /** `species` is the one that the caller was compiled against. */
   constructor(private readonly access: MachineAccess, private readonly species: string | undefined) {
-    this.#local = new MachineDirectory(access, (service) => activateOn(access, service));
+    this.#local = new MachineDirectory(access, (service, species) => activateOn(access, service, species));
   }
 
   async list(service: string): Promise<readonly Endpoint[]> {
     const here = await this.#local.list(service);
-    return here.length > 0 ? here : this.#elsewhere;
+    const species = this.#woken?.species;
+    const isBridged = species !== undefined && this.keptSpecies(service)?.species.includes(species) &&
+      here.every((endpoint) => endpoint.species !== species);
+    return isBridged ? [...here, this.#woken!] : here.length > 0 ? here : this.#elsewhere;
   }
 
   async find(service: string): Promise<Endpoint[]> {
@@ -36,15 +41,29 @@ export class BridgedDirectory implements Directory {
     }
   }
 
+  keptSpecies(service: string): KeptSpecies | undefined {
+    return this.#local.keptSpecies(service);
+  }
+
+  async wake(service: string, species: string): Promise<Endpoint[]> {
+    const isUp = await activateOn(this.access, service, species);
+    const here = this.#local.ready(service).filter((endpoint) => endpoint.species === species);
+    if (here.length > 0 || !isUp) return here;
+    const noAgent = new CellError("UNAVAILABLE", `reaching ${service}: the node agent does not run`, {
+      data: { started: false },
+    });
+    return [this.#woken = this.#bridged(service, noAgent, species)];
+  }
+
   /** A path is good for one connection, so each one asks anew. */
-  #bridged(service: string, notHere: unknown): Endpoint {
-    const dial = async () => await dialNodeSocket(await this.#reach(service, notHere), 0);
-    return { id: `bridge/${service}`, species: undefined, release: undefined, distance: 1, dial };
+  #bridged(service: string, notHere: unknown, species?: string): Endpoint {
+    const dial = async () => await dialNodeSocket(await this.#reach(service, notHere, species), 0);
+    return { id: `bridge/${species ?? service}`, species, release: undefined, distance: 1, dial };
   }
 
   /** Throws `notHere` where no agent can say more. */
-  async #reach(service: string, notHere: unknown): Promise<string> {
-    const path = await callAgent(this.access, "reach", service, this.species).catch((thrown: unknown) => {
+  async #reach(service: string, notHere: unknown, species = this.species): Promise<string> {
+    const path = await callAgent(this.access, "reach", service, species).catch((thrown: unknown) => {
       throw lacksMethod(toCellError(thrown)) ? notHere : thrown;
     });
     if (path === undefined) throw notHere;

@@ -11,6 +11,7 @@ import {
   LocalOnlyDirectory,
   NetworkDialer,
 } from "../network/mod.ts";
+import { remoteNode } from "./remote_node.ts";
 
 /**
  * Where a client looks for a service: on this machine, and on all others of the cluster unless its transport reaches this
@@ -19,6 +20,8 @@ import {
  * through the bridges of its agent, or not at all.
  */
 export function chooseDirectory(service: string, transport: TransportChoice, who?: CertificateSubject): Directory {
+  const remote = remoteNode();
+  if (remote !== undefined) return remote.directory;
   const foreign = parseForeignName(service);
   if (foreign !== undefined) {
     const dht = new ServiceClient(DHT_SERVICE, chooseDirectory(DHT_SERVICE, "auto", who), { transport: "auto" });

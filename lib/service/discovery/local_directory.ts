@@ -16,17 +16,24 @@ import {
 } from "../../host/home/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { dialLocal, type LocalTransport } from "../../shm/mod.ts";
-import { brokenFileError, type Directory, type Endpoint, type TransportChoice } from "../../rpc/routing/mod.ts";
+import {
+  brokenFileError,
+  type Directory,
+  type Endpoint,
+  type KeptSpecies,
+  type TransportChoice,
+} from "../../rpc/routing/mod.ts";
+import { readKeptSpecies } from "./kept_species_file.ts";
 import { FolderScanCache } from "./folder_scan_cache.ts";
 
 /** How many running services an error lists when none has a near name. */
 const LISTED_NAMES_MAX = 5;
 
 /**
- * Makes sure that an instance of a service runs. Resolves to false when there is nobody to ask; throws, as not started,
+ * Makes sure that an instance of a service runs, with `species` one of that species on any node. Resolves to false when there is nobody to ask; throws, as not started,
  * what keeps it from running.
  */
-export type Activate = (service: string) => Promise<boolean>;
+export type Activate = (service: string, species?: string) => Promise<boolean>;
 
 /** How a runtime learns who holds a name on this machine, and connects to that process. */
 export interface MachineAccess {
@@ -90,6 +97,16 @@ export class MachineDirectory implements Directory {
     if (started.length > 0) return started.map(this.#endpointOf);
     if (after[0] !== undefined) throw notAccepting(after[0]);
     throw wasActivated ? goneAgain(service) : notRunning(this.access, service);
+  }
+
+  keptSpecies(service: string): KeptSpecies | undefined {
+    return readKeptSpecies(this.access.home(), service);
+  }
+
+  /** Only the instances of this machine: the agent may have woken one on another node. */
+  async wake(service: string, species: string): Promise<Endpoint[]> {
+    await this.activate(service, species);
+    return this.ready(service).filter((endpoint) => endpoint.species === species);
   }
 
   #ownersOf(service: string): NameOwner[] {

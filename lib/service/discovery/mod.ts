@@ -14,8 +14,10 @@
  * - When no node has the service, the error names the nodes that could not be asked
  *   (`lib/rpc/routing/errors/service_not_found.ts`).
  */
+export { KEPT_SPECIES_SUFFIX } from "./kept_species_file.ts";
 export { activateOn } from "./start_on_demand.ts";
 export { BridgedDirectory } from "./bridged_directory.ts";
 export { chooseDirectory } from "./choose_directory.ts";
 export { type Instance, listInstances } from "./list_instances.ts";
 export { type MachineAccess, MachineDirectory } from "./local_directory.ts";
+export { remoteNode, useRemoteNode } from "./remote_node.ts";

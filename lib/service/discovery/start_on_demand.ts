@@ -12,17 +12,20 @@ const ACTIVATION_MS_MAX = 1 * MINUTE;
  * Asks the node agent for a running instance of a service. False when no agent runs. It is asked on behalf of all callers
  * that wait, so the question is part of no call and outlives each of them; how long they wait is their own business.
  */
-export function activateService(service: string): Promise<boolean> {
-  return activateOn(NATIVE_ACCESS, service);
+export function activateService(service: string, species?: string): Promise<boolean> {
+  return activateOn(NATIVE_ACCESS, service, species);
 }
 
 /** Like `activateService`, for any runtime. */
-export async function activateOn(access: MachineAccess, service: string): Promise<boolean> {
-  return await callAgent(access, "activate", service) !== undefined;
+export async function activateOn(access: MachineAccess, service: string, species?: string): Promise<boolean> {
+  const answer = species === undefined
+    ? callAgent(access, "activate", service)
+    : callAgent(access, "activateSpecies", service, species);
+  return await answer !== undefined;
 }
 
 /** Calls a method of the agent that may start `service`. Undefined when no agent runs. Throws its errors as not started. */
-export async function callAgent<Method extends "activate" | "reach">(
+export async function callAgent<Method extends "activate" | "activateSpecies" | "reach">(
   access: MachineAccess,
   method: Method,
   ...args: Parameters<AgentMethods[Method]>

@@ -1,5 +1,5 @@
 import { counted, LineQuota, MINUTE } from "../../base/mod.ts";
-import type { Handler } from "../../rpc/mod.ts";
+import { type Handler, markHealthCheck } from "../../rpc/mod.ts";
 import { type HttpSettings, PROXY_METHODS, type RequestHead, type SocketMessage } from "../proxy_protocol/mod.ts";
 import { FetchSource } from "./fetch_source.ts";
 import { checkHealth } from "./health_check.ts";
@@ -44,6 +44,8 @@ export function serveHttp(options: HttpOptions): HttpService {
   const source = files === undefined ? behind : withStaticFiles(behind, files, settings.spa);
   const unanswered = new UnansweredReplies();
   const request = (head: RequestHead, body: RequestBody): Reply => {
+    // A site whose health path is its home page has visitors there too.
+    if (head.target === settings.health && head.target !== "/") markHealthCheck();
     const reply = new Reply();
     unanswered.add(reply);
     source.request(head, body, reply);

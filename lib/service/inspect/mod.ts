@@ -19,6 +19,7 @@ export { mergeProcesses, type ProcessState, type ServiceProcess } from "./servic
 export { instanceSandboxes } from "./instance_sandboxes.ts";
 export { HistogramSum } from "./histogram_sum.ts";
 export { withMeasuredRates } from "./measured_rates.ts";
+export { readSpans } from "./process_spans.ts";
 export { readProcesses } from "./process_readings.ts";
 export { type Increase, Increases } from "./counter_increase.ts";
 export {

@@ -64,7 +64,7 @@ async function compiled(path: string, tsconfigText: string): Promise<string> {
     tsconfig: tsconfig.path,
     sourcemap: "inline",
     env: "disable",
-    define: { "process.env.NODE_ENV": "process.env.NODE_ENV", "import.meta.main": "false" },
+    define: { "process.env.NODE_ENV": "process.env.NODE_ENV", "import.meta.main": String(path === Bun.main) },
   });
   return withLooseMetadata(await outputs[0]!.text());
 }

@@ -12,6 +12,7 @@ import {
 import { scanImports, type ScannedImports } from "./scan_imports.ts";
 import { findPinnedSchema, liveSchema } from "../client/mod.ts";
 import { assertTextsReadable } from "./text_import_encoding.ts";
+import { remoteNode } from "../discovery/mod.ts";
 
 /** How a child ends whose program could not be executed, as shells and posix_spawn have it. */
 const NOT_EXECUTABLE_EXIT = 127;
@@ -42,7 +43,10 @@ export async function readSourceSchema(
   const imports = scanImports(file);
   assertTextsReadable(imports);
   const options = await readOptions(file, name, imports);
-  if (schemaCommand === undefined) return loadService(file, options);
+  // A child cannot ask a remote node for the types of imported services.
+  const needsRemote = remoteNode() !== undefined &&
+    [...imports.services].some((service) => findPinnedSchema(file, service) === undefined);
+  if (schemaCommand === undefined || needsRemote) return loadService(file, options);
   const cached = loadCachedService(file, options);
   return cached ?? await readInChild([...schemaCommand, file, name]) ?? await loadService(file, options);
 }

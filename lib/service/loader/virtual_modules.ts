@@ -1,5 +1,5 @@
 import type { OnLoadResult } from "bun";
-import { CellError } from "../../base/mod.ts";
+import { CellError, serviceInStage } from "../../base/mod.ts";
 import type { Schema, ServiceEvents } from "../../schema/mod.ts";
 import { chooseDirectory } from "../discovery/mod.ts";
 import { assertCalledName } from "../federation/mod.ts";
@@ -14,6 +14,7 @@ import {
 } from "../client/mod.ts";
 import { openNamespace } from "./open_namespace.ts";
 import { type PackageImports, scanPackageImports } from "./scan_package_imports.ts";
+import { ownStage } from "../../host/home/mod.ts";
 
 /** What "cell" and "cell:NAME" mean to the modules that are loaded from now on. */
 export interface ModulesOptions {
@@ -104,7 +105,7 @@ async function askService(service: string, names: readonly string[]): Promise<Kn
     (names.length === 0 ? await liveSchema(alias, "start") : undefined);
   if (schema !== undefined) return { schema };
   if (names.length > 0) return { names };
-  if (packageImports === undefined) throw await unknown(alias);
+  if (packageImports === undefined) throw await unknown(serviceInStage(alias, ownStage()));
   // A module's own exports hide those of an `export *`, so a name too many does no harm.
   return { names: packageImports.reexported.has(service) ? current!.exportedNames ?? [] : [] };
 }

@@ -1,7 +1,13 @@
 import type { CatalogInstance } from "../agent_api/mod.ts";
 import { answerWithin, CellError, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { notStarted } from "../../rpc/mod.ts";
-import { type Directory, type Endpoint, type SearchScope, serviceNotFound } from "../../rpc/routing/mod.ts";
+import {
+  type Directory,
+  type Endpoint,
+  type KeptSpecies,
+  type SearchScope,
+  serviceNotFound,
+} from "../../rpc/routing/mod.ts";
 import type { NodeAgent, OwnNode } from "./local_agent_client.ts";
 import { offlineError } from "./offline_error.ts";
 import { type InstanceDialer, remoteEndpoint } from "./remote_endpoint.ts";
@@ -81,6 +87,19 @@ export class ClusterDirectory implements Directory {
       if (toCellError(thrown).code !== "NOT_FOUND" || agent.state() !== "online") throw thrown;
       return this.#ask(service, here);
     });
+  }
+
+  keptSpecies(service: string): KeptSpecies | undefined {
+    return this.options.local.keptSpecies?.(service);
+  }
+
+  async wake(service: string, species: string): Promise<Endpoint[]> {
+    const { local, agent, isInsisting } = this.options;
+    const here = await local.wake?.(service, species) ?? [];
+    if (here.length > 0 && !isInsisting) return [...this.#named(here)];
+    if (agent.state() !== "online") return [];
+    const found = await this.#endpointsOf(isInsisting ? agent.discover(service) : agent.lookup(service));
+    return found.filter((endpoint) => endpoint.species === species);
   }
 
   onChange(listener: () => void): void {

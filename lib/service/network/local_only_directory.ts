@@ -1,5 +1,5 @@
 import { CellError, toCellError } from "../../base/mod.ts";
-import { abbreviatedList, type Directory, type Endpoint } from "../../rpc/routing/mod.ts";
+import { abbreviatedList, type Directory, type Endpoint, type KeptSpecies } from "../../rpc/routing/mod.ts";
 import type { NodeAgent } from "./local_agent_client.ts";
 
 /** What a directory of this machine only is made of. */
@@ -27,6 +27,14 @@ export class LocalOnlyDirectory implements Directory {
       const error = toCellError(thrown);
       throw error.code === "NOT_FOUND" ? await this.#elsewhere(service) ?? error : error;
     }
+  }
+
+  keptSpecies(service: string): KeptSpecies | undefined {
+    return this.options.local.keptSpecies?.(service);
+  }
+
+  async wake(service: string, species: string): Promise<Endpoint[]> {
+    return await this.options.local.wake?.(service, species) ?? [];
   }
 
   async #elsewhere(service: string): Promise<CellError | undefined> {

@@ -124,7 +124,8 @@ async function until(isDone: () => boolean, timeoutMs: number): Promise<boolean>
   return true;
 }
 
-function spawnProblem(error: unknown): string {
+/** Why a program that was found could not be started. */
+export function spawnProblem(error: unknown): string {
   const code = errorCode(error);
   if (code === "ENOENT") return "this machine lacks the interpreter in its first line, or its dynamic loader";
   if (code === "ENOEXEC") return "it is a binary for another system, or a script without #! in its first line";

@@ -1,6 +1,7 @@
 import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { basename, delimiter, isAbsolute, join, resolve } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
+import { assertMountExecutes } from "./noexec_mount.ts";
 
 /** Linux reads this much of the first line of a script. */
 const SHEBANG_BYTES_MAX = 256;
@@ -23,6 +24,7 @@ export function searchPath(folder: string): string {
 export function findProgram(word: string, folder: string): string {
   const own = resolve(folder, word);
   const found = Bun.which(own) ?? (word.includes("/") ? null : Bun.which(word, { PATH: searchPath(folder) }));
+  assertMountExecutes(found ?? own, word);
   if (found !== null) return found;
   const where = isAbsolute(word)
     ? "on this machine, or its sandbox hides it"

@@ -14,3 +14,5 @@
  */
 export { type ServedProgram, serveProgram } from "./serve_program.ts";
 export { openTunnels, type ProgramOptions } from "./start_program.ts";
+export { spawnProblem } from "./child_program.ts";
+export { findProgram, searchPath } from "./command_line.ts";

@@ -9,11 +9,20 @@ import {
 } from "../agent_api/mod.ts";
 import { CellError, GrowableBuffer, jsonText, SECOND, toCellError } from "../../base/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
-import { outsideCalls } from "../../rpc/mod.ts";
-import { type Codec, EVENT_NAME, EVENT_NAME_RULE, type ServiceEvents, unknownCodec } from "../../schema/mod.ts";
+import { currentCall, outsideCalls } from "../../rpc/mod.ts";
+import { recordedEventId } from "../../rpc/recording/mod.ts";
+import {
+  type Codec,
+  EVENT_NAME,
+  EVENT_NAME_RULE,
+  type ServiceEvents,
+  stagedEvent,
+  unknownCodec,
+} from "../../schema/mod.ts";
 import type { Delay } from "./event_delay.ts";
 import { EventOutbox } from "./event_outbox.ts";
 import { codecOf, type KnownEvent, knownEvent, readParties, refusal } from "./known_event_types.ts";
+import { currentStage } from "../../host/home/mod.ts";
 
 /** How a publisher connects to the agent. */
 export const PUBLISHING = { schema: PROCESS_SCHEMA, transport: "uds" } as const;
@@ -51,6 +60,7 @@ export type EventSender = Pick<EventsApi, "publishEvents" | "delayEvents">;
 export class EventPublisher {
   readonly #codecs = new Map<string, Codec>();
   readonly #known = new Map<string, { askedAt: number; event: Promise<KnownEvent> }>();
+  readonly #stage = currentStage();
   readonly #untyped = unknownCodec("event");
   readonly #outbox = new EventOutbox((events) =>
     this.sender?.publishEvents(events) ?? this.#send("publishEvents", events)
@@ -65,14 +75,17 @@ export class EventPublisher {
     declared: ServiceEvents["publishes"] = {},
     private readonly sender?: EventSender,
   ) {
-    for (const [name, type] of Object.entries(declared)) this.#codecs.set(name, codecOf(type));
+    for (const [name, type] of Object.entries(declared)) {
+      this.#codecs.set(stagedEvent(name, this.#stage), codecOf(type));
+    }
   }
 
   /**
    * Resolves when the event is on disk. Events leave in the order of the calls, also when nobody awaits them. Throws
    * INVALID_ARGUMENT for a value that does not fit, UNAVAILABLE without an agent, and the agent's errors.
    */
-  async publish(name: string, value: unknown, delay?: Delay): Promise<Published> {
+  async publish(written: string, value: unknown, delay?: Delay): Promise<Published> {
+    const name = stagedEvent(written, this.#stage);
     const declared = this.#codecs.get(name);
     const writer = new GrowableBuffer(256);
     try {
@@ -83,11 +96,17 @@ export class EventPublisher {
     const payload = writer.written();
     if (declared === undefined) (await this.known(name)).check(payload);
     const event = { event: name, id: newEventId(), payload };
-    return await (delay === undefined ? this.#outbox.add(event) : this.#delayedOutbox.add({ ...event, ...delay }));
+    if (delay !== undefined) return await this.#delayedOutbox.add({ ...event, ...delay });
+    const span = currentCall()?.recorded?.publish(name, recordedEventId(event.id));
+    if (span === undefined) return await this.#outbox.add(event);
+    const published = this.#outbox.add({ ...event, id: span.id });
+    published.then(() => span.end(undefined), (error: unknown) => span.end(toCellError(error).code));
+    return await published;
   }
 
   /** The types that the cluster knows of an event. */
-  known(name: string): Promise<KnownEvent> {
+  known(written: string): Promise<KnownEvent> {
+    const name = stagedEvent(written, this.#stage);
     const now = performance.now();
     const last = this.#known.get(name);
     if (last !== undefined && now - last.askedAt < KNOWN_MS) return last.event;

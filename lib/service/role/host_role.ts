@@ -100,6 +100,10 @@ class HostedRole implements RunningService {
     return this.service.stats();
   }
 
+  takeCallsByNode(): Map<string, number> {
+    return this.service.takeCallsByNode();
+  }
+
   totals(): CallTotals {
     return this.service.totals();
   }

@@ -1,11 +1,12 @@
 import { CellError } from "../../base/mod.ts";
 import type { Handler, HandlerOptions } from "../../rpc/mod.ts";
-import { eventKey, type Handling, type WrittenOptions } from "../../schema/mod.ts";
+import { eventKey, type Handling, stagedEvent, type WrittenOptions } from "../../schema/mod.ts";
 import type { ReadResult } from "../../schema/typescript/mod.ts";
 import { thrownText } from "../errors/mod.ts";
 import type { Exports } from "../loader/mod.ts";
 import { oncePerEvent } from "../server/mod.ts";
 import { methodOptionsOf } from "./method_options.ts";
+import { currentStage } from "../../host/home/mod.ts";
 
 /** What of a service's types says which export, or which member of the default class, a method is. */
 export type HandlersSource = Pick<ReadResult, "schema" | "origins" | "defaultClass" | "events">;
@@ -54,7 +55,8 @@ function servedOptions(
 ): HandlerOptions | undefined {
   for (const option of ["on", "cron"] as const) {
     const value = given?.[option];
-    if (value === undefined || value === handling?.[option]) continue;
+    if (value === undefined) continue;
+    if (handling?.[option] === (option === "on" ? stagedEvent(value, currentStage()) : value)) continue;
     const verb = option === "on" ? "handles" : "has the schedule";
     throw new CellError(
       "INVALID_ARGUMENT",

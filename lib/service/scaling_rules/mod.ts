@@ -4,6 +4,7 @@
  */
 export {
   CPU_TARGET_MAX,
+  hasLoadRule,
   isScaling,
   ruleFlaw,
   RULES,

@@ -39,6 +39,7 @@ export function encodeRules({ rules, fixedAfter = NOT_FIXED }: KeptRules): Uint8
     const { days, from, until } = parseHours(text)!;
     writer.uint8([...days].reduce((bits, day) => bits | (1 << day), 0)).uint16(from).uint16(until).uint16(count);
   }
+  if (rules.nearMs !== undefined) writer.uint16(Math.round(rules.nearMs));
   return writer.finish();
 }
 
@@ -68,5 +69,6 @@ function read(reader: ByteReader): KeptRules {
     const table = rules.minReplicasAt ??= {};
     table[text] = Math.max(table[text] ?? 0, reader.uint16("a minimum"));
   }
+  if (reader.left > 0) rules.nearMs = reader.uint16("near");
   return { rules, fixedAfter: fixedAfter === NOT_FIXED ? undefined : fixedAfter };
 }

@@ -37,6 +37,7 @@ test("the longest rules fit into a size record, and mean the same after it", () 
     metric: "m".repeat(40),
     metricTarget: 0.1,
     cooldownMs: 0,
+    nearMs: 20,
     timeZone: "America/Argentina/ComodRivadavia",
     minReplicasAt: Object.fromEntries(Array.from({ length: 8 }, (_, hour) => [`mon,sun 0${hour}:30-24:00`, hour])),
   };

@@ -1,7 +1,7 @@
-import { MIB, MINUTE } from "../../base/mod.ts";
+import { MIB, MINUTE, SECOND } from "../../base/mod.ts";
 import { isTimeZone, parseHours } from "./scheduled_minimum.ts";
 
-/** The keys of `[cell.biology]` that scale a service by its load. Each target is per instance. */
+/** The keys of `cell.toml` that scale a service by its load and by its callers. Each target is per instance. */
 export interface ScalingRules {
   /** Share of one core, 0.6 for 60 %. */
   cpuTarget?: number;
@@ -20,6 +20,8 @@ export interface ScalingRules {
   minReplicasAt?: { [hours: string]: number };
   /** Of `minReplicasAt`; UTC without it. */
   timeZone?: string;
+  /** Callers should have an instance within this round trip. Only for kept services. */
+  nearMs?: number;
 }
 
 /** A core has 100 %, and a service may use several. */
@@ -77,6 +79,11 @@ export const RULES: { readonly [Name in keyof Required<ScalingRules>]: Rule<NonN
       ),
   },
   timeZone: { key: "time_zone", expected: 'a time zone such as "Europe/Berlin"', isValid: isTimeZone },
+  nearMs: {
+    key: "near",
+    expected: 'a round trip in quotes of 1 ms to 10 s, such as "20ms"',
+    isValid: (ms) => ms >= 1 && ms <= 10 * SECOND,
+  },
 };
 
 /** A rule that cannot be used. */
@@ -116,9 +123,14 @@ export function hasTarget(rules: ScalingRules): boolean {
   return TARGETS.some((name) => rules[name] !== undefined);
 }
 
-/** Whether the rules set the number: by a target or by a timetable. */
-export function isScaling(rules: ScalingRules): boolean {
+/** Whether the rules name a target or a timetable. */
+export function hasLoadRule(rules: ScalingRules): boolean {
   return hasTarget(rules) || Object.keys(rules.minReplicasAt ?? {}).length > 0;
+}
+
+/** Whether the rules set the number: by the load, or by the callers. */
+export function isScaling(rules: ScalingRules): boolean {
+  return hasLoadRule(rules) || rules.nearMs !== undefined;
 }
 
 /** The rules after a change. The targets are replaced together, so that one can be dropped. Other rules stay unless given. */

@@ -2,11 +2,21 @@ import { type CellError, SECOND } from "../../base/mod.ts";
 import { type Claim, ClaimMonitor, markProcess, NUCLEUS } from "../../host/home/mod.ts";
 import type { Listener } from "../../net/mod.ts";
 import { createServer, type Handler, type RpcServer, type ServerStats } from "../../rpc/mod.ts";
+import { TRACES_VARIABLE, TraceSampler } from "../../rpc/recording/mod.ts";
 import type { Canary } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { type OtlpTracer, tracerFromEnvironment } from "../../rpc/tracing/mod.ts";
 import type { CallTotals } from "../../net/wire/mod.ts";
-import { assertDeliverer, authorizer, originOf, parseAccessList, sandboxGate } from "../access/mod.ts";
+import {
+  assertDeliverer,
+  authorizer,
+  hiddenCallerRefusal,
+  originOf,
+  parseAccessList,
+  sandboxGate,
+  stageOfPeer,
+  stageRefusal,
+} from "../access/mod.ts";
 import { chooseDirectory } from "../discovery/mod.ts";
 import { DHT_SERVICE, ServiceAnnouncer } from "../federation/mod.ts";
 import { saveFinalCounters } from "./final_counters.ts";
@@ -14,8 +24,9 @@ import { listenForCalls } from "./listen_for_calls.ts";
 import { logLine } from "./log_line.ts";
 import { InstanceAdvertiser, localAgent, type NodeAgent } from "../network/mod.ts";
 import { adviser, type ServiceRouting } from "../client/mod.ts";
-import type { ProgramReport } from "../proxy_protocol/mod.ts";
+import { isProxyMethod, type ProgramReport } from "../proxy_protocol/mod.ts";
 import { logUncaughtErrors } from "../process/mod.ts";
+import { DEV_VARIABLE } from "../agent_api/mod.ts";
 
 /** Container runtimes kill 10 s after they asked: a drain is over before. */
 export const DRAIN_GRACE_MS = 8 * SECOND;
@@ -35,6 +46,8 @@ export interface RunningService {
   stats(): ServerStats;
   /** The durations of the calls that have ended. */
   totals(): CallTotals;
+  /** See `RpcServer.takeCallsByNode`. */
+  takeCallsByNode(): Map<string, number>;
   /**
    * Gives the name up at once, so that a successor can start; refuses new calls in a way that callers make them again;
    * lets running ones finish for at most `graceMs`, then closes. See `RpcServer.drain` for `mayGoOn`.
@@ -62,7 +75,7 @@ export interface ServeOptions {
   drainTimeoutMs?: number | undefined;
   /** Whether it protects itself from overload, unless `routing` says no. Roles have limits of their own. @default false */
   shedsLoad?: boolean;
-  /** Whether it sends traces where the environment names a collector. @default false */
+  /** Whether it records traces for the dashboard, and sends traces where the environment names a collector. @default false */
   isTraced?: boolean;
   /** The share of calls that it asks for while an older release runs beside it. @default no canary */
   canary?: Canary | undefined;
@@ -103,6 +116,9 @@ export async function serve(
   const { allow, routing, shedsLoad = false, canary, program } = options;
   const advise = adviser(routing, canary);
   const authorize = authorizer(claim.name, allow);
+  const restrict = program
+    ? () => program.refusal()
+    : options.forSandboxes && sandboxGate(claim.name, options.forSandboxes);
   const traced = {
     service: claim.name,
     instance: claim.instance,
@@ -114,11 +130,12 @@ export async function serve(
   const server = createServer({
     schema,
     handlers,
-    ...(authorize === undefined ? {} : { authorize }),
-    restrict: program ? () => program.refusal() : options.forSandboxes && sandboxGate(claim.name, options.forSandboxes),
+    authorize: (peer) => stageRefusal(claim.name, stageOfPeer(peer)) ?? authorize?.(peer),
+    restrict: (peer, method, claimed) => hiddenCallerRefusal(claim.name, peer, claimed) ?? restrict?.(peer, method),
     originOf,
     assertDeliverer,
     tracer,
+    sampler: options.isTraced ? new TraceSampler(process.env[TRACES_VARIABLE]) : undefined,
     shedsLoad: shedsLoad && routing?.shed !== false,
     ...(claim.name !== NUCLEUS && { advice: program ? () => ({ ...advise(), program: program.report() }) : advise }),
     instance: claim.number === undefined ? `${claim.name}-${crypto.randomUUID().slice(0, 8)}` : claim.instance,
@@ -226,6 +243,10 @@ class Served implements RunningService {
     return this.parts.server.stats();
   }
 
+  takeCallsByNode(): Map<string, number> {
+    return this.parts.server.takeCallsByNode();
+  }
+
   totals(): CallTotals {
     return this.parts.server.totals();
   }
@@ -265,6 +286,8 @@ class Served implements RunningService {
     this.parts.claim.release();
     const drained = this.parts.server.drain(graceMs, mayGoOn);
     this.parts.options.onDraining?.();
+    // Under `cell dev` a live feed would hold up each save. HTTP requests are streams too, and may finish.
+    if (DEV_VARIABLE in process.env) this.parts.server.endStreams((method) => !isProxyMethod(method));
     await drained;
     saveFinalCounters(this.parts.claim, this.parts.server);
     await this.parts.tracer?.close();

@@ -12,7 +12,8 @@ const POLL_MS = 1 * SECOND;
 const POLL_SHARE_MAX = 0.01;
 
 /**
- * Tells when one of a set of files changes, appears or goes. The set may be replaced at any time.
+ * Tells when one of a set of files changes, appears or goes. The set may be replaced at any time. A folder in the
+ * set changes when it gains or loses an entry.
  *
  * The system tells of changes in a folder at once, but not reliably: a folder that was replaced, moved or away is another
  * one for it, shared folders of virtual machines and networks tell nothing, and there may be no watches left. So all files
@@ -28,8 +29,8 @@ export class FileWatcher implements Disposable {
   #pollTimer: Timer | undefined;
   #hasToldLimit = false;
 
-  /** `log` is told when the system has no watches left. */
-  constructor(onChange: () => void, log: (line: string) => void) {
+  /** `log` is told when the system has no watches left. Changes less than `settleMs` apart count as one. */
+  constructor(onChange: () => void, log: (line: string) => void, private readonly settleMs: number = SETTLE_MS) {
     this.#onChange = onChange;
     this.#log = log;
     this.#pollIn(POLL_MS);
@@ -62,7 +63,7 @@ export class FileWatcher implements Disposable {
   #see(files: Iterable<string>, before: ReadonlyMap<string, string>): void {
     for (const file of files) {
       const path = resolve(file);
-      this.#seen.set(path, before.get(path) ?? stateOf(path));
+      this.#seen.set(path, before.get(path) ?? fileState(path));
     }
     const folders = new Set([...this.#seen.keys()].map((file) => dirname(file)));
     for (const folder of this.#watchers.keys()) if (!folders.has(folder)) this.#closeFolder(folder);
@@ -72,9 +73,10 @@ export class FileWatcher implements Disposable {
   #watchFolder(folder: string): void {
     if (this.#watchers.has(folder) || this.#watchers.size >= FOLDERS_MAX) return;
     try {
-      const watcher = watch(folder, (_, name) => {
+      const watcher = watch(folder, (event, name) => {
+        const isNewEntry = event === "rename" && this.#seen.has(folder);
         // Without a name anything may have changed.
-        if (name === null || this.#seen.has(join(folder, name))) this.#changed();
+        if (name === null || isNewEntry || this.#seen.has(join(folder, name))) this.#changed();
       });
       watcher.on("error", () => this.#closeFolder(folder));
       this.#watchers.set(folder, watcher);
@@ -94,7 +96,7 @@ export class FileWatcher implements Disposable {
   #pollIn(delayMs: number): void {
     this.#pollTimer = setTimeout(() => {
       const startedAt = performance.now();
-      if ([...this.#seen].some(([file, state]) => stateOf(file) !== state)) this.#changed();
+      if ([...this.#seen].some(([file, state]) => fileState(file) !== state)) this.#changed();
       this.#pollIn(Math.max(POLL_MS, (performance.now() - startedAt) / POLL_SHARE_MAX));
     }, delayMs);
   }
@@ -106,12 +108,12 @@ export class FileWatcher implements Disposable {
       const files = [...this.#seen.keys()];
       this.#see(files, new Map());
       this.#onChange();
-    }, SETTLE_MS);
+    }, this.settleMs);
   }
 }
 
 /** Differs when a file was written or replaced, as far as the file system keeps the time. */
-function stateOf(file: string): string {
+export function fileState(file: string): string {
   const stats = orElse(() => statSync(file), undefined);
   return stats === undefined ? "away" : `${stats.dev} ${stats.ino} ${stats.size} ${stats.mtimeMs}`;
 }

@@ -16,3 +16,4 @@
  * has no watches left, so the files are looked at every second as well.
  */
 export { superviseFile } from "./supervise_file.ts";
+export { fileState, FileWatcher } from "./file_watcher.ts";

@@ -135,6 +135,7 @@ class Supervisor {
   #start(): void {
     const { serveCommand, name, args } = this.options;
     const child = Bun.spawn([...serveCommand, this.file, name, String(LOCK_FD), String(PARENT_FD), ...args], {
+      env: process.env,
       stdio: ["inherit", "inherit", "inherit", this.claim.lockFd, "pipe"],
       onExit: () => {
         if (this.#child === child) this.#emit("exit");

@@ -1,7 +1,8 @@
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
-import { chooseDirectory } from "../../service/mod.ts";
+import { chooseDirectory, plainStoreAnswer, stagedStoreArguments } from "../../service/mod.ts";
+import { currentStage } from "../../host/home/mod.ts";
 
 /** One member may hang, and nobody knows which: of two, the other one answers. */
 const ASKED_AT_ONCE = 2;
@@ -18,6 +19,7 @@ export interface MemberCalls {
 export class FallbackMembers {
   readonly #directory: Directory;
   readonly #clients = new Map<string, Promise<RpcClient>>();
+  readonly #stage = currentStage();
   #nextIndex = 0;
 
   constructor(private readonly schema: Schema, private readonly caller: { readonly callerService?: string }) {
@@ -39,7 +41,14 @@ export class FallbackMembers {
   }
 
   #callsOf(endpoint: Endpoint): MemberCalls {
-    return { call: async (...args) => await (await this.#clientOf(endpoint)).call(...args) };
+    return {
+      call: async (method, args, options) => {
+        const client = await this.#clientOf(endpoint);
+        const stage = this.#stage;
+        if (stage === undefined) return await client.call(method, args, options);
+        return plainStoreAnswer(await client.call(method, stagedStoreArguments(method, args, stage), options), stage);
+      },
+    };
   }
 
   #clientOf(endpoint: Endpoint): Promise<RpcClient> {

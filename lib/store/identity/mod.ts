@@ -35,3 +35,4 @@ export {
   type StoreRecord,
 } from "./store_id_file.ts";
 export { isUntrustedCaller } from "./untrusted_caller.ts";
+export { stageOfCaller } from "./caller_stage.ts";

@@ -1,9 +1,10 @@
-import { CellError, COMMAND_SERVICE, SECOND } from "../../base/mod.ts";
+import { CellError, COMMAND_SERVICE, SECOND, STAGE_KEYS } from "../../base/mod.ts";
 import {
   type Action,
   type Answer,
   encodeCommand,
   enterQueue,
+  type KeyValueStore,
   lockKey,
   noLease,
   positionInQueue,
@@ -23,6 +24,7 @@ import {
   selectionOf,
   settingsOf,
 } from "./api_conversions.ts";
+import { joinPages, joinResults, productionParts, spansStages, splitOperation } from "./production_keys.ts";
 import { UntrustedCallerGuard } from "./untrusted_caller_guard.ts";
 import { changesOf, WatchCount } from "./watch_stream.ts";
 
@@ -69,8 +71,9 @@ export class StoreService {
     const store = await this.member.storeFor(consistency);
     await this.#guard().assertKeys(store, selection);
     const options = { ...rangeOptionsOf(request), ...(revision === undefined ? {} : { revision }) };
-    const page = store.range(callerName(), selection, options);
-    return { ...rangeOf(page), revision: page.revision };
+    const parts = spansStages(selection) && hasStageKeys(store, revision) ? productionParts(selection) : [selection];
+    const pages = parts.map((part) => store.range(callerName(), part, options));
+    return { ...rangeOf(joinPages(pages, options)), revision: pages[0]!.revision };
   }
 
   async txn({ request, ...txn }: Parameters<typeof Api.txn>[0]): ReturnType<typeof Api.txn> {
@@ -180,11 +183,18 @@ export class StoreService {
   }
 
   async #transact(
-    { conditions = [], success, failure = [] }: Partial<Transaction>,
+    { conditions = [], success = [], failure = [] }: Partial<Transaction>,
     request: Api.RequestNumber | undefined,
   ): Promise<AnswerOf<"transaction">> {
-    const action = { kind: "transaction", conditions, success: success ?? [], failure } as const;
-    return await this.#execute(action, request) as AnswerOf<"transaction">;
+    const isSplit = [...success, ...failure].some((one) => one.kind !== "put" && spansStages(one.selection)) &&
+      hasStageKeys(await this.member.storeFor("linearizable"));
+    const branches = isSplit
+      ? { success: success.flatMap(splitOperation), failure: failure.flatMap(splitOperation) }
+      : { success, failure };
+    const answer = await this.#execute({ kind: "transaction", conditions, ...branches }, request) as AnswerOf<
+      "transaction"
+    >;
+    return { ...answer, results: joinResults(answer.succeeded ? success : failure, answer.results) };
   }
 
   /** Has the group do something. Throws what the store refuses. */
@@ -200,4 +210,9 @@ export class StoreService {
     }
     throw new CellError(answer.code, answer.message);
   }
+}
+
+/** Without such keys no range is split, because a member of an earlier version cannot join the results of a repeated request. */
+function hasStageKeys(store: KeyValueStore, revision = store.revision): boolean {
+  return store.range(STORE_ITSELF, { prefix: STAGE_KEYS }, { limit: 0, revision }).count > 0;
 }

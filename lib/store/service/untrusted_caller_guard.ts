@@ -1,14 +1,15 @@
 /**
  * A store without rules is open to every caller but untrusted code: installed services, and those that see only their own files.
  * These get neither the agents' keys and leases, nor the methods of an admin. With the first rule, the rules alone decide.
+ * A service of a stage gets only the keys and leases of its stage, whatever the rules say.
  *
  * The member that is called checks this before it submits a command. So the log has no new entry and no new meaning, and members
  * of earlier versions apply it alike.
  */
-import { CellError, COMMAND_SERVICE } from "../../base/mod.ts";
+import { CellError, COMMAND_SERVICE, stageKeyPrefix, stageSuffix } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
-import { isUntrustedCaller } from "../identity/mod.ts";
+import { isUntrustedCaller, stageOfCaller } from "../identity/mod.ts";
 import { type Action, type KeyValueStore, type Selection, selectsPrefix } from "../kv/mod.ts";
 import { callerName, type StoreMember } from "../member/mod.ts";
 
@@ -16,11 +17,15 @@ import { callerName, type StoreMember } from "../member/mod.ts";
 const AGENTS_PREFIX = "cell/";
 const AGENTS_KEYS = `use the agents' keys, which begin with "${AGENTS_PREFIX}", nor a range that includes them`;
 const AGENTS_LEASES = "use the agents' leases";
+const OTHER_KEYS = "use other keys than those that begin with cell-stage/$CELL_STAGE/";
+const OTHER_LEASES = "use the leases of others";
 const ADMIN = "change the store's rules, limits or members, or save or restore it";
 
 /** The checks for the running call. They throw PERMISSION_DENIED, and ask who calls only when the answer matters. */
 export class UntrustedCallerGuard {
   readonly #caller = callerName();
+  /** The caller's stage, if it has one. Only `#stage` can tell that. */
+  readonly #suffix = stageSuffix(this.#caller);
   readonly #peer = currentCall()?.peer;
 
   constructor(private readonly member: Pick<StoreMember, "service" | "storeFor">) {}
@@ -41,6 +46,7 @@ export class UntrustedCallerGuard {
       case "transaction": {
         const operations = [...action.success, ...action.failure];
         const selections = [...action.conditions, ...operations].map((one) => "key" in one ? one : one.selection);
+        if (selections.some((one) => this.#leavesStage(one))) await this.#assertProduction(OTHER_KEYS);
         if (selections.some(selectsAgentsKeys)) await this.#assert(await this.member.storeFor(), AGENTS_KEYS);
         return await this.assertLeases(operations.flatMap((one) => one.kind === "put" && one.lease || []));
       }
@@ -51,6 +57,7 @@ export class UntrustedCallerGuard {
 
   /** Checks a read of `store`. */
   async assertKeys(store: KeyValueStore, selection: Selection): Promise<void> {
+    if (this.#leavesStage(selection)) await this.#assertProduction(OTHER_KEYS);
     if (this.applies && selectsAgentsKeys(selection)) await this.#assert(store, AGENTS_KEYS);
   }
 
@@ -59,19 +66,43 @@ export class UntrustedCallerGuard {
     if (!this.applies || leases.length === 0) return;
     const stale = await this.member.storeFor("stale");
     const store = leases.every((id) => stale.lease(id) !== undefined) ? stale : await this.member.storeFor();
+    if (leases.some((id) => this.#isOutside(store.lease(id)?.owner))) await this.#assertProduction(OTHER_LEASES);
     if (leases.some((id) => store.lease(id)?.owner === NUCLEUS)) await this.#assert(store, AGENTS_LEASES);
   }
 
   /** Checks a method that only admins may call. */
-  assertAdmin(store: KeyValueStore): Promise<void> {
-    return this.#assert(store, ADMIN);
+  async assertAdmin(store: KeyValueStore): Promise<void> {
+    await this.#assertProduction(ADMIN);
+    await this.#assert(store, ADMIN);
   }
 
   /** The leases of `store` that the caller may see. */
   async visibleLeases(store: KeyValueStore): Promise<ReturnType<KeyValueStore["leasesFor"]>> {
     const leases = store.leasesFor(this.#caller);
+    if (await this.#stage() !== undefined) return leases.filter(({ owner }) => !this.#isOutside(owner));
     const others = leases.filter(({ owner }) => owner !== NUCLEUS);
     return others.length < leases.length && await this.#isRestricted(store) ? others : leases;
+  }
+
+  #leavesStage(selection: Selection): boolean {
+    return this.#suffix !== undefined && !isWithin(selection, stageKeyPrefix(this.#suffix));
+  }
+
+  #isOutside(owner: string | undefined): boolean {
+    return this.#suffix !== undefined && owner !== undefined && stageSuffix(owner) !== this.#suffix;
+  }
+
+  async #stage(): Promise<string | undefined> {
+    return this.#peer && await stageOfCaller(this.#caller, this.#peer);
+  }
+
+  async #assertProduction(attempted: string): Promise<void> {
+    const stage = await this.#stage();
+    if (stage === undefined) return;
+    throw new CellError(
+      "PERMISSION_DENIED",
+      `${this.#caller} belongs to the stage ${stage}, so it may not ${attempted}`,
+    );
   }
 
   async #assert(store: KeyValueStore, attempted: string): Promise<void> {
@@ -89,4 +120,11 @@ export class UntrustedCallerGuard {
 
 function selectsAgentsKeys(selection: Selection): boolean {
   return "key" in selection ? selection.key.startsWith(AGENTS_PREFIX) : selectsPrefix(selection, AGENTS_PREFIX);
+}
+
+/** `prefix` ends in "/", and "0" is the next character. */
+function isWithin(selection: Selection, prefix: string): boolean {
+  if ("key" in selection) return selection.key.startsWith(prefix);
+  if ("prefix" in selection) return selection.prefix.startsWith(prefix);
+  return selection.from.startsWith(prefix) && selection.to !== undefined && selection.to <= `${prefix.slice(0, -1)}0`;
 }

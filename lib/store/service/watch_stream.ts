@@ -1,8 +1,9 @@
-import { CellError } from "../../base/mod.ts";
+import { CellError, STAGE_KEYS } from "../../base/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import type * as Api from "../role_api.ts";
 import type { StoreMember } from "../member/mod.ts";
 import { changeOf, selectionOf } from "./api_conversions.ts";
+import { spansStages } from "./production_keys.ts";
 import { UntrustedCallerGuard } from "./untrusted_caller_guard.ts";
 
 /** Watches of one caller on one member. A quarter of the calls that a server has at once: others have headroom beside them. */
@@ -15,6 +16,7 @@ export async function* changesOf(
   { from_revision, previous = false, ...keys }: Parameters<typeof Api.watch>[0],
 ): ReturnType<typeof Api.watch> {
   const selection = selectionOf(keys);
+  const skipsStages = spansStages(selection);
   const signal = currentCall()?.signal;
   const guard = new UntrustedCallerGuard(member);
   const { changes, replica } = member;
@@ -30,7 +32,9 @@ export async function* changesOf(
     if (guard.applies) await guard.assertKeys(store, selection);
     const batch = store.changes(caller, selection, next);
     next = batch.next;
-    for (const change of batch.changes) yield changeOf(change, previous);
+    for (const change of batch.changes) {
+      if (!(skipsStages && change.key.startsWith(STAGE_KEYS))) yield changeOf(change, previous);
+    }
     if (next > store.revision) await changes.after(seen, signal);
   }
 }

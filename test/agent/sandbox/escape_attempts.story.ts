@@ -136,6 +136,7 @@ for (const level of ["bubblewrap", "landlock"] as const) {
           expect(await asks("awaitTurn", { ...registration, startedAt: new Date() })).toMatch(REFUSED);
           const sample = { spanMs: 1, cpu: 1, inFlight: 0, rps: 0, memory: 0, custom: null, latencies: [] };
           expect(await asks("reportLoad", instance, neighbourPid, sample)).toMatch(REFUSED);
+          expect(await asks("reportCallers", "neighbour", [])).toMatch(REFUSED);
           expect(await asks("offerHeartbeatPage", instance, 0)).toMatch(/not its worker/);
           expect(await asks("syncData", "neighbour", 1)).toMatch(/not its worker/);
           expect(await asks("mayFinish", instance, neighbourPid)).toMatch(REFUSED);

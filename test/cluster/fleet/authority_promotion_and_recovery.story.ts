@@ -198,8 +198,11 @@ test.concurrent.skipIf(why !== undefined)(
     await expectRefusal(ann, [...promote, "--wait", "1ms"], 1, "Node old runs an older version");
 
     install(BINARY);
-    await old.ok(["restart", "nucleus"]);
+    await old.killAgent();
+    await cluster.untilSeen(ann, "old", "failed");
     const waiting = ann.start([...promote, "--wait", "9m"]);
+    await waiting.until(() => waiting.stderr.includes("waiting: Node old has failed"), "the node that is off");
+    await old.up();
     await waiting.until(
       () => waiting.stderr.includes("On node old, hello@1 may run an older version"),
       "the old worker",

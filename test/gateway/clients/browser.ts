@@ -12,7 +12,7 @@ const FLAGS = [
   "--disable-quic",
   "--no-first-run",
   "--no-proxy-server",
-  "--host-resolver-rules=MAP gateway.test 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
+  "--host-resolver-rules=MAP gateway.test 127.0.0.1, MAP *.localhost 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
   "--no-sandbox",
   "--disable-dev-shm-usage",
   "--hide-scrollbars",
@@ -41,13 +41,14 @@ export class Tab implements Disposable {
   readonly requests: string[] = [];
   readonly view: Bun.WebView;
 
-  private constructor() {
-    if (CHROMIUM === undefined) throw new Error("chromium is not installed");
-    this.view = new Bun.WebView({ backend: { type: "chrome", url: false, path: CHROMIUM, argv: FLAGS } });
+  private constructor(path: string | undefined) {
+    if (path === undefined) throw new Error("chromium is not installed");
+    this.view = new Bun.WebView({ backend: { type: "chrome", url: false, path, argv: FLAGS } });
   }
 
-  static async open(url: string, screen: Screen = DESK): Promise<Tab> {
-    const tab = new Tab();
+  /** `program` starts the browser, unless one runs already. */
+  static async open(url: string, screen: Screen = DESK, program: string | undefined = CHROMIUM): Promise<Tab> {
+    const tab = new Tab(program);
     const { view, errors, requests } = tab;
     await view.navigate("about:blank");
     view.addEventListener("Runtime.exceptionThrown", ({ data }: MessageEvent) => errors.push(JSON.stringify(data)));

@@ -95,6 +95,7 @@ for (const commit of RELEASED_COMMITS) {
       if (commit === "5e40779") expect(trip.estimatedMs).toBeNull();
       await older.ok(["logs", "newer/from-older"]);
       await newer.ok(["logs", "older/from-newer"]);
+      expect((await newer.ok(["logs", "--all"])).stdout).toContain(" older/from-newer@");
       // The npm module needs a bridge, which the agent of 5e40779 lacks.
       const script = (node: ClusterNode, service: string) =>
         node.cell([node.write("script.ts", SCRIPT), service], { command: [process.execPath] });

@@ -18,11 +18,13 @@ function deploy(node: ClusterNode, drain: string, ...options: string[]) {
 
 for (const commit of RELEASED_COMMITS) {
   test.skipIf(whyNoReleasedBinary(commit) !== undefined)(
-    `a node of ${commit} runs a package with settings`,
+    `a node of ${commit} runs a package with settings, and is too old for exec`,
     async () => {
       await using cluster = await TestCluster.start({ older: { command: [await releasedBinary(commit)] }, newer: {} });
       await deploy(cluster.node("newer"), "1m", "--on", "older");
       expect(await cluster.node("older").call<string>("hello", "greet")).toBe("hello");
+      expect((await cluster.node("newer").cell(["exec", "hello", "--on", "older", "--", "true"])).stderr)
+        .toContain("too old for cell exec");
     },
     BUILD_MS_MAX,
   );
@@ -44,7 +46,7 @@ test.skipIf(whyNoReleasedBinary("fdf4ef19") !== undefined)(
     await until(() => existsSync(file), "the call");
     await newer.ok(["stop", "hello", "--detach"]);
     const told = await until(
-      async () => /waiting up to \d+ s/.exec((await newer.ok(["logs", "hello"])).stdout)?.[0],
+      async () => /waiting up to \d+ s/.exec((await newer.ok(["logs", "newer/hello"])).stdout)?.[0],
       "the drain",
     );
     expect(told).toBe("waiting up to 60 s");

@@ -1,4 +1,4 @@
-import { counted } from "../../../base/mod.ts";
+import { counted, MINUTE } from "../../../base/mod.ts";
 import { type Demand, nextRecord } from "./demand_record.ts";
 import { DemandMeter, type MeteredInstance } from "./demand_meter.ts";
 import type { Decision, Explanation } from "./explanation.ts";
@@ -12,10 +12,14 @@ import { type Member, runningOn, sharesOf } from "./node_shares.ts";
 /** So many decisions are remembered. */
 export const DECISIONS_MAX = 10;
 
+/** A node asks for a missing record for this long. An older node sends none for a service whose only rule is `near`. */
+const ASKING_MS_MAX = 2 * MINUTE;
+
 const STARVED = "calls wait, and the machine has no CPU left to measure them by: add an in_flight_target";
 
 /** The facts of one service that a tick needs. */
-export interface TickInput extends Pick<Demand, "extra" | "weight" | "room" | "isChanging" | "isCrashLooping"> {
+export interface TickInput
+  extends Pick<Demand, "extra" | "weight" | "room" | "isChanging" | "isCrashLooping" | "near"> {
   readonly policy: Policy;
   /** This node's instances that answer calls. */
   readonly instances: readonly MeteredInstance[];
@@ -54,6 +58,10 @@ export class Autoscaler {
   #record: Demand | undefined;
   /** The instances of each node that had a record at the last tick. */
   #heard = new Map<string, number>();
+  /** Since when each member's record is missing. */
+  #unheardSince = new Map<string, number>();
+  /** The nodes that had a near replica at the last tick. */
+  #nearNodes: readonly string[] = [];
   #decisions: Decision[] = [];
   #last: Omit<Explanation, "wanted" | "decisions"> = { gauges: [], shares: [], notes: [] };
   /** The instances that the last tick left although this node's own number is lower. */
@@ -66,10 +74,13 @@ export class Autoscaler {
   /** To be called every `LOOK_MS`. */
   tick(input: TickInput, now: number): Outcome {
     const { policy } = input;
-    const own = this.#measure(input);
-    const members = input.members.map((one) => one.node === this.node ? { ...one, demand: own } : one);
+    const own = this.#measure(input, now);
+    const placed = input.members.map((one) => one.node === this.node ? { ...one, demand: own } : one);
+    // A near replica counts as its node's base, so that scaling by load neither ends it nor replaces it.
+    const members = placed.map((one) => hasNearReplica(one) ? { ...one, base: 1 } : one);
     // A node that was out of reach has missed records.
     const isMeeting = members.some(({ node, demand }) => demand !== undefined && !this.#heard.has(node));
+    this.#followNearReplicas(placed, sumOf(members, runningOn), input, now);
     this.#follow(members, input, now);
     const demands = members.flatMap(({ demand }) => demand ?? []);
     const clusterDemand = clusterDemandOf(demands, policy);
@@ -130,11 +141,26 @@ export class Autoscaler {
   }
 
   /** This node's demand as the others will read it. */
-  #measure({ policy, instances, members, isLive: _, whyEnded: _why, ...facts }: TickInput): Demand {
+  #measure({ policy, instances, members, isLive: _, whyEnded: _why, ...facts }: TickInput, now: number): Demand {
     if (facts.extra < (this.#extra ?? 0)) this.meter.forget();
-    const isAsking = members.some(({ node, demand }) => node !== this.node && demand === undefined);
+    const unheard = members.filter(({ node, demand }) => node !== this.node && demand === undefined);
+    this.#unheardSince = new Map(unheard.map(({ node }) => [node, this.#unheardSince.get(node) ?? now]));
+    const isAsking = this.#unheardSince.values().some((since) => now - since < ASKING_MS_MAX);
     const fresh = { ...this.meter.tick(instances, policy), ...facts, isAsking, wanted: this.#record?.wanted ?? 0 };
     return nextRecord(this.#record, fresh, policy);
+  }
+
+  /** Changes the cluster's number with the near replicas. `all` is the number of instances that run. */
+  #followNearReplicas(placed: readonly Member[], all: number, { isLive }: TickInput, now: number): void {
+    // Near replicas of lost nodes are left out here, because `#follow` subtracts them.
+    const before = this.#nearNodes.filter((node) => isLive?.(node) || placed.some((one) => one.node === node)).length;
+    this.#nearNodes = placed.filter(hasNearReplica).map(({ node }) => node);
+    const change = this.#nearNodes.length - before;
+    if (this.#extra === undefined || change === 0) return;
+    if (change > 0) return void this.#decide(Math.max(this.#wanted, all), "a replica starts near far callers", now);
+    this.#controller.forgetCounts();
+    const count = Math.max(this.#wanted + change, Math.min(this.#wanted, all));
+    this.#decide(count, "a replica near callers has ended", now);
   }
 
   /** Takes in the changes that this autoscaler has not made: lost and found nodes, calls, idleness, commands. */
@@ -185,6 +211,11 @@ export class Autoscaler {
     this.#wanted = to;
     return decision;
   }
+}
+
+/** Whether a node runs or claims a replica for its callers, where the placement gives it none. */
+function hasNearReplica({ base, demand }: Member): boolean {
+  return base === 0 && demand?.near?.replica !== undefined;
 }
 
 /** Calls queue at instances that stay below their CPU target, and the node has less than that target to give each. */

@@ -1,3 +1,4 @@
+import { decodeNear, encodeNear, type NearRecord } from "./near_record.ts";
 import { type Amounts, amounts, METRICS, type Policy } from "./scaling_policy.ts";
 
 /** The load that one node has measured of one service. */
@@ -31,6 +32,8 @@ export interface Demand extends Measured {
   readonly isCrashLooping: boolean;
   /** The node lacks the record of another one, and asks all to send theirs again. */
   readonly isAsking: boolean;
+  /** Of a service with `near`. */
+  readonly near?: NearRecord | undefined;
 }
 
 const FIGURES = ["p99Ms", "slowPerSecond", "latencyMs", "weight"] as const;
@@ -41,12 +44,21 @@ const FLOAT32_MAX = 3e38;
 /** No node runs more instances of a service. */
 const COUNT_MAX = 1000;
 
-/** The length of a record: the format, the flags, the counts as 16 bits, all other figures as 32-bit floats. */
+/** The length of a record without `near`: the format, the flags, the counts as 16 bits, all other figures as 32-bit floats. */
 export const DEMAND_BYTES = 2 + 2 * COUNTS.length + 4 * (FIGURES.length + 2 * METRICS.length);
 
-/** The bytes of a record, little-endian. */
-export function encodeDemand(demand: Demand): Uint8Array {
-  const view = new DataView(new ArrayBuffer(DEMAND_BYTES));
+/** A node's instances beyond the placement's: those for the load, and its near replica. */
+export function beyondPlacement({ extra, near }: Pick<Demand, "extra" | "near">): number {
+  return extra + Number(near?.replica?.state === "running");
+}
+
+/** The bytes of a record, little-endian. A near replica counts in `extra` there, so that older nodes see it too. */
+export function encodeDemand(record: Demand): Uint8Array {
+  const demand = { ...record, extra: beyondPlacement(record) };
+  const near = record.near === undefined ? new Uint8Array() : encodeNear(record.near);
+  const bytes = new Uint8Array(DEMAND_BYTES + near.length);
+  bytes.set(near, DEMAND_BYTES);
+  const view = new DataView(bytes.buffer);
   view.setUint8(0, FORMAT);
   view.setUint8(1, FLAGS.reduce((bits, flag, index) => bits | (Number(demand[flag]) << index), 0));
   COUNTS.forEach((count, index) => view.setUint16(2 + 2 * index, Math.min(demand[count], COUNT_MAX), true));
@@ -55,7 +67,7 @@ export function encodeDemand(demand: Demand): Uint8Array {
     ...METRICS.flatMap((metric) => [demand.calm[metric], demand.alarm[metric]]),
   ];
   floats.forEach((value, index) => view.setFloat32(floatOffset(index), Math.min(value, FLOAT32_MAX), true));
-  return new Uint8Array(view.buffer);
+  return bytes;
 }
 
 /** Undefined for bytes that are no record, or hold a negative or infinite figure. Later versions may append fields. */
@@ -71,9 +83,13 @@ export function decodeDemand(bytes: Uint8Array): Demand | undefined {
     return undefined;
   }
   const window = (place: number) => amounts((metric) => floats[FIGURES.length + 2 * METRICS.indexOf(metric) + place]!);
+  const near = decodeNear(bytes.subarray(DEMAND_BYTES));
+  const { extra, ...otherCounts } = named(COUNTS, (index) => counts[index]!);
   return {
     ...named(FLAGS, (index) => (bytes[1]! & (1 << index)) !== 0),
-    ...named(COUNTS, (index) => counts[index]!),
+    ...otherCounts,
+    extra: Math.max(0, extra - beyondPlacement({ extra: 0, near })),
+    ...near && { near },
     ...named(FIGURES, (index) => floats[index]!),
     calm: window(0),
     alarm: window(1),
@@ -105,7 +121,7 @@ export function nextRecord(before: Demand | undefined, measured: Demand, { targe
     });
   const isSlowerOrFaster = p99Ms !== undefined &&
     !(isWithin(ORDER_FACTOR, before.p99Ms, next.p99Ms) && before.slowPerSecond === next.slowPerSecond);
-  const exact = [...COUNTS, ...FLAGS, "weight", "latencyMs"] as const;
+  const exact = [...COUNTS, ...FLAGS, "weight", "latencyMs", "near"] as const;
   return exact.some((field) => before[field] !== next[field]) || hasMoved("calm") || hasMoved("alarm") ||
       isSlowerOrFaster
     ? next

@@ -25,6 +25,12 @@
  * late record starts nothing twice. Nodes may disagree about the number for a while: a node grows by its own number,
  * and shrinks only to the greatest number that any node with instances wants.
  *
+ * **Replicas follow callers** if the service has `near`. Each node measures which nodes keep calling its
+ * instances (`caller_meter.ts`), and appends them to its record. From these records and the network coordinates, every node
+ * computes where a further replica saves the most waiting (`near_planner.ts`), and starts one if that place is its own
+ * (`near_controller.ts`).
+ * The scaling by load counts such a *near replica* like one of the placement.
+ *
  * **Invariants**, checked at every step of the simulation (`testing/cluster_simulation.ts`):
  * - nodes that see each other never run more than the maximum together;
  * - a service that crash-loops gets no further instance because of its load;
@@ -33,9 +39,12 @@
  * `docs/decisions/0072-every-node-computes-the-shares.md` has the alternatives.
  */
 export { Autoscaler, type Outcome } from "./autoscaler.ts";
-export { decodeDemand, encodeDemand } from "./demand_record.ts";
+export { beyondPlacement, decodeDemand, encodeDemand } from "./demand_record.ts";
 export type { Sample } from "./demand_meter.ts";
 export type { Decision, Explanation } from "./explanation.ts";
+export { NearController } from "./near_controller.ts";
+export { type Distances, NearPlanner } from "./near_planner.ts";
+export { type NearCause, type NearRecord, type ShortId, shortId } from "./near_record.ts";
 export { burstOf } from "./replica_controller.ts";
 export { TICK_MS } from "./timing_constants.ts";
 export { COOLDOWN_MS_DEFAULT, MAX_DEFAULT, type Policy } from "./scaling_policy.ts";

@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { orElse } from "../../../base/mod.ts";
-import { dhtKeyFile, home, ownAuthorFile } from "../../../host/home/mod.ts";
+import { dhtKeyFile, home, notifyFile, ownAuthorFile } from "../../../host/home/mod.ts";
 import { namesIfReadable } from "../../../host/sys/mod.ts";
 import { loadIdentity } from "../../../net/identity/mod.ts";
 import type { BackupStore } from "./store_interface.ts";
@@ -38,6 +38,11 @@ export function signingKeysAtStake(): string[] {
   }]
     .filter(({ file }) => existsSync(file))
     .map(({ what }) => `without --keys it lacks the key with which this node signs ${what}`);
+}
+
+/** A warning if `cell notify` has URLs. A single machine that is restored without them reports nothing. */
+export function notifyUrlsAtStake(): string[] {
+  return existsSync(notifyFile()) ? ["without --keys it lacks the URLs of cell notify"] : [];
 }
 
 /** A warning if the node has certificates of the user's own. Cell can order all others again. */

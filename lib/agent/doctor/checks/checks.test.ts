@@ -177,7 +177,7 @@ test("a state.db that is no database or damaged fails, and stays where it is", a
 });
 
 test("a user whose agent systemd runs is told how to keep it running after logout", () => {
-  const ada = { user: "ada", isRoot: false, hasSystemd: true, hasUnit: true, lingers: false };
+  const ada = { user: "ada", isRoot: false, hasSystemd: true, hasUnit: true, lingers: false, isSystemService: false };
   const ends = examineLinger(ada);
   expect(ends.status).toBe("warn");
   expect(ends.advice).toContain("loginctl enable-linger ada");
@@ -185,7 +185,7 @@ test("a user whose agent systemd runs is told how to keep it running after logou
     status: "ok",
     found: expect.stringContaining("linger"),
   });
-  for (const fine of [{ lingers: true }, { isRoot: true }, { hasSystemd: false }]) {
+  for (const fine of [{ lingers: true }, { isRoot: true }, { hasSystemd: false }, { isSystemService: true }]) {
     expect(examineLinger({ ...ada, ...fine }).status).toBe("ok");
   }
 });

@@ -1,6 +1,8 @@
 import { existsSync } from "node:fs";
 import { homedir, userInfo } from "node:os";
 import { join } from "node:path";
+import { NUCLEUS, ownerOf } from "../../../host/home/mod.ts";
+import { textIfReadable } from "../../../host/sys/mod.ts";
 import { type Check, type Finding, ok, warn } from "../finding.ts";
 
 /** The names that the guide has given to the agent's unit, the present one first. */
@@ -16,14 +18,17 @@ export interface UserManager {
   hasUnit: boolean;
   /** Whether the user's services go on without anybody logged in. */
   lingers: boolean;
+  /** Whether the agent runs in a unit of the machine. */
+  isSystemService: boolean;
 }
 
 /** Whether an agent that systemd runs for this user outlives the logout. */
 export const LINGER: Check = { name: "after logout", run: () => examineLinger(userManager()) };
 
 /** The finding for a user. What nobody asked systemd for is no fault. */
-export function examineLinger({ user, isRoot, hasSystemd, hasUnit, lingers }: UserManager): Finding {
+export function examineLinger({ user, isRoot, hasSystemd, hasUnit, lingers, isSystemService }: UserManager): Finding {
   if (!hasSystemd) return ok("no systemd here: whoever starts the agent decides how long it runs");
+  if (isSystemService) return ok("the agent is a service of the machine");
   if (isRoot) return ok("root's processes go on");
   if (lingers) return ok(`systemd keeps services of ${user} running`);
   const found = `systemd ends services of ${user} at logout`;
@@ -33,7 +38,10 @@ export function examineLinger({ user, isRoot, hasSystemd, hasUnit, lingers }: Us
 
 function userManager(): UserManager {
   const { username, uid } = userInfo();
+  const agent = ownerOf({ service: NUCLEUS, number: undefined })?.pid;
+  const groups = agent === undefined ? "" : textIfReadable(`/proc/${agent}/cgroup`) ?? "";
   return {
+    isSystemService: UNITS.some((name) => groups.includes(`:/system.slice/${name}`)),
     user: username,
     isRoot: uid === 0,
     hasSystemd: existsSync("/run/systemd/system"),

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { DAY } from "../../../base/mod.ts";
 import { SECRETS_MAX } from "./secret_envelope_list.ts";
 import { rankSources } from "./source_ranking.ts";
 import type { ArtifactSet, SettingsChange } from "./mod.ts";
@@ -221,10 +222,13 @@ describe("settings", () => {
     ]);
   });
 
-  test("a secret that is set before the first deploy waits an hour for it", async () => {
+  test("a secret that is set before the first deploy waits a week for it", async () => {
     cluster.allowed = ["bob"];
     await ann.manager.settings.setWaiting("hello", [{ name: "A", value: "1" }]);
     await ann.manager.settings.setWaiting("hello", [{ name: "B", value: "2" }]);
+    const earlier = new Date(Date.now() - 6 * DAY);
+    for (const name of readdirSync(ann.folder)) utimesSync(join(ann.folder, name), earlier, earlier);
+    new EnvelopeStore(ann.folder).prune(new Set());
     expect(await start(bob, await write(ann, undefined, { env: { C: "3" } }))).toEqual({ A: "1", B: "2", C: "3" });
     utimesSync(join(ann.folder, "hello.waiting"), 0, 0);
     expect((await write(ann, undefined)).settings).toBeUndefined();

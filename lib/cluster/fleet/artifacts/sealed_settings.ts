@@ -93,7 +93,7 @@ export class SealedSettings {
   }
 
   /**
-   * Sets or removes secrets of a service that has no release yet. They are sealed for this node alone, and wait an hour for a
+   * Sets or removes secrets of a service that has no release yet. They are sealed for this node alone, and wait a week for a
    * deploy from here. Calls for one service must not overlap. Throws as `seal`.
    */
   async setWaiting(service: string, secrets: readonly SecretEdit[]): Promise<void> {
@@ -107,8 +107,24 @@ export class SealedSettings {
     if (settings !== undefined) this.store.setWaiting(service, { settings, takenBy: release });
   }
 
+  /** Lets the secrets of a release, or without one those of a failed first release, wait for the next deploy. Throws as `seal`. */
+  async waitAgain(service: string, release: ArtifactSet | undefined): Promise<void> {
+    const settings = await this.seal({ service, before: release, readers: [], env: {} });
+    this.store.setWaiting(service, settings === undefined ? undefined : { settings });
+  }
+
   dropWaiting(service: string): void {
     this.store.setWaiting(service, undefined);
+  }
+
+  /** Drops the waiting secrets of the chosen services; returns their number. */
+  dropAllWaiting(isChosen: (service: string) => boolean): number {
+    let count = 0;
+    for (const service of this.store.waitingServices().filter(isChosen)) {
+      count += this.#waitingFor(service).secrets.length;
+      this.dropWaiting(service);
+    }
+    return count;
   }
 
   /** Whether this node has the list of these settings. */

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, type Stats, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
-import { ifWellFormed, MINUTE, tolerating } from "../../../base/mod.ts";
+import { DAY, ifWellFormed, MINUTE, tolerating } from "../../../base/mod.ts";
 import { replaceFile } from "../../../host/sys/mod.ts";
 import { Envelope } from "./secret_envelope.ts";
 import { decodeEnvelopeList, encodeEnvelopeList, type EnvelopeList, envelopesOf } from "./secret_envelope_list.ts";
@@ -8,6 +8,8 @@ import { hashOf, isHash } from "./content_hash.ts";
 
 /** Files arrive before the record that names them. A younger file may still be wanted. */
 const FORGOTTEN_AGE_MS_MIN = 60 * MINUTE;
+/** The repair of a failed first deploy may take days. */
+const WAITING_AGE_MS_MAX = 7 * DAY;
 const WAITING_SUFFIX = ".waiting";
 const FOLDER_MODE = 0o700;
 
@@ -50,13 +52,19 @@ export class EnvelopeStore {
     this.#write(envelope.id, envelope.encode());
   }
 
-  /** Undefined after an hour. */
+  /** Undefined after a week, or an hour after a release has taken them. */
   waiting(service: string): Waiting | undefined {
     const path = join(this.folder, service + WAITING_SUFFIX);
     const found = statSync(path, { throwIfNoEntry: false });
-    if (found === undefined || isOld(found)) return undefined;
+    if (found === undefined || isOld(found, WAITING_AGE_MS_MAX)) return undefined;
     const [settings, takenBy] = readFileSync(path, "latin1").split(" ");
-    return { settings: settings!, takenBy };
+    return takenBy !== undefined && isOld(found) ? undefined : { settings: settings!, takenBy };
+  }
+
+  /** The services that have a file of waiting settings, however old. */
+  waitingServices(): string[] {
+    const names = tolerating(["ENOENT"], () => readdirSync(this.folder)) ?? [];
+    return names.filter((name) => name.endsWith(WAITING_SUFFIX)).map((name) => name.slice(0, -WAITING_SUFFIX.length));
   }
 
   /** Throws as `replaceFile`. */
@@ -71,12 +79,16 @@ export class EnvelopeStore {
     utimesSync(join(this.folder, id), now, now);
   }
 
-  /** Removes old files that belong to none of these lists. */
+  /** Removes old files that belong to none of these lists, and to no settings that wait. */
   prune(lists: ReadonlySet<string>): void {
     if (!existsSync(this.folder)) return;
     const names = readdirSync(this.folder);
+    const waiting = this.waitingServices().flatMap((service) => {
+      const settings = this.waiting(service)?.settings;
+      return settings === undefined ? [] : [service + WAITING_SUFFIX, settings];
+    });
     const needed = new Set(
-      names.filter((name) => lists.has(name)).flatMap((id) => {
+      names.filter((name) => lists.has(name) || waiting.includes(name)).flatMap((id) => {
         const list = this.list(id);
         return [id, ...(list === undefined ? [] : envelopesOf(list))];
       }),
@@ -93,8 +105,8 @@ export class EnvelopeStore {
   }
 }
 
-function isOld({ mtimeMs }: Stats): boolean {
-  return Date.now() - mtimeMs >= FORGOTTEN_AGE_MS_MIN;
+function isOld({ mtimeMs }: Stats, ageMs: number = FORGOTTEN_AGE_MS_MIN): boolean {
+  return Date.now() - mtimeMs >= ageMs;
 }
 
 /** The list in these bytes, if it is the one with this id. */

@@ -43,6 +43,15 @@ test.each([1, "exactly-one"] as const)("keep %j waits for its files through rest
   expect(world.running("hello")).toEqual([`${home!.name} v2`]);
 });
 
+test("the autoscaler starts no replica while the service waits for its files", () => {
+  const { world, holders: [home], others: [other] } = withFiles({ nodes: 2 });
+  home!.crash();
+  world.run(1 * MINUTE);
+  other!.core.setExtras("hello", new Map([[other!.id, 1]]));
+  world.run(1 * MINUTE);
+  expect(world.starts).toEqual([]);
+});
+
 test("the other nodes know of a first file that was written 20 ms before a power cut", () => {
   const { world, holders: [home] } = withHello({ nodes: 3 }, { keep: 1 });
   home!.host.write("hello");

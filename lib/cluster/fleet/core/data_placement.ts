@@ -47,6 +47,11 @@ export function hasWantedData({ hasData, isHeld, isDataWanted }: NodeStatus): bo
   return hasData && (isHeld || isDataWanted);
 }
 
+/** The nodes with files that the service uses, or has used last. */
+export function nodesWithWantedData(reports: ReadonlyMap<string, Report>): MemberNode[] {
+  return [...reports.values()].filter(({ status }) => hasWantedData(status)).map(({ node }) => node);
+}
+
 /**
  * The nodes with files that count, the best claim first: files of the kept service, the oldest first; then files of a
  * deployment by hand, the oldest first; then files that are not in use, the last used first.

@@ -3,6 +3,7 @@ import { CellError, MINUTE, SECOND } from "../../../base/mod.ts";
 import { IS_SOAK } from "../../../base/testing/mod.ts";
 import { forEachSeed, Random } from "../../../base/sim/mod.ts";
 import { SimulatedFleet } from "./testing/simulated_fleet.ts";
+import { CURRENT } from "./testing/hello_service_fixture.ts";
 import { type SimulatedAgent, wordOf } from "./testing/simulated_agent.ts";
 
 const SERVICES = ["alpha", "beta"];
@@ -25,6 +26,9 @@ function expectAsPlanned(world: SimulatedFleet): void {
     for (const { core, host, id } of world.fleetAgents) {
       expect([...core.plan(service)!.shares]).toEqual([...shares]);
       expect(host.deployed.has(service)).toBe(shares.has(id));
+      if (shares.has(id)) {
+        expect(host.deployed.get(service)!.beside!.map(({ number }) => number)).toEqual([...release!.beside ?? []]);
+      }
     }
   }
 }
@@ -66,6 +70,9 @@ function command(world: SimulatedFleet, chance: Random, word: string): void {
       () => node.keep(service, word, { keep, spread: chance.pick(["node", "region"] as const) }),
       () => node.keep(service, word),
       () => node.keep(service, `bad-${word}`, chance.pick([{}, { keep }])),
+      () => node.keepSpecies(service, `${chance.pick(["a", "b", "c", "d", "bad-e"])}${word}`, { parallel: true }),
+      () => node.keepSpecies(service, `${chance.pick(["", "bad-"])}${word}`, { canary: 0.05 }, 10 * SECOND),
+      () => node.removeSpecies(service, chance.pick(["a", "b", "v"])),
       () => node.resize(service, { keep }),
       () => node.resize(service, { restarts: node.changes.require(service).size.restarts + 1 }),
       () => node.rollback(service),
@@ -82,6 +89,7 @@ function command(world: SimulatedFleet, chance: Random, word: string): void {
 function storm(seed: number): void {
   const chance = new Random(seed);
   const nodes = Array.from({ length: chance.integer(2, 6) }, () => ({
+    ...CURRENT,
     region: chance.pick(["eu", "us"]),
     capacity: chance.pick([0.5, 1, 4]),
   }));

@@ -223,6 +223,7 @@ export class FleetCore {
     this.#reconcilersAtMs = Math.min(this.#reconcilersAtMs, reconciler.nextAtMs);
     if (status !== undefined) this.#publishStatus(service, status);
     this.#endorser.endorse(plan, reconciler.tracker.rolloutResult(plan), this.context);
+    this.#endorser.restoreOldSpecies(plan, this.context);
     this.#endorser.endorseSize(plan, this.context);
     markOutcome(plan, this.self, this.context);
     if (plan.dataNode !== undefined && !isReplaceAfterChosen(plan.size) && hasEarlierRelease(this.membership)) {
@@ -303,7 +304,7 @@ export class FleetCore {
     const { kind } = record.body;
     if (replaced !== undefined) this.#endorser.onReplaced(replaced, record);
     if (kind === "node") [this.#membership, this.#isAllDue] = [undefined, true];
-    else if (kind !== "note" && kind !== "site") this.#due.add(serviceOf(record));
+    else if (kind !== "note" && kind !== "site" && kind !== "app") this.#due.add(serviceOf(record));
     if (hasAuthor(kind) && this.#programsOf(record.subject).length > 0) this.#programsAtMs = -Infinity;
     this.options.onRecord(record);
     this.options.wake();

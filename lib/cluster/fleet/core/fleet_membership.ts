@@ -1,4 +1,4 @@
-import { type Labels, unmetText, withBuiltInLabels } from "../../../base/mod.ts";
+import { type Labels, SPECIES_CONDITION, unmetCondition, unmetText, withBuiltInLabels } from "../../../base/mod.ts";
 import type { Author, NodeSpec } from "./record_types.ts";
 import type { Candidate } from "./placement.ts";
 import type { RecordStore } from "./record_store.ts";
@@ -60,6 +60,11 @@ export function obeys({ id, spec }: MemberNode, author: Author): boolean {
 /** Whether a node carries out records that these nodes have written and signed. */
 export function obeysAll(node: MemberNode, authors: readonly Author[]): boolean {
   return authors.every((author) => obeys(node, author));
+}
+
+/** False for a node whose release of Cell knows neither old species nor canaries of kept services. */
+export function knowsSpecies({ labels }: MemberNode): boolean {
+  return unmetCondition([SPECIES_CONDITION], labels) === undefined;
 }
 
 /** Why a node gets no replica of a service, in words that follow its name; undefined if it fits. */

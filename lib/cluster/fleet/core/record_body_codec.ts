@@ -1,6 +1,7 @@
 import type { Keep, Spread } from "../../../service/agent_api/mod.ts";
 import { type ByteReader, type ByteWriter, CONTROLS, MalformedError } from "../../../base/mod.ts";
 import {
+  type AppRecord,
   type Attempt,
   type CodeRecord,
   type Conflict,
@@ -55,6 +56,15 @@ const ATTEMPTS = ["none", "starting", "standby", "skipped", "failed"] as const;
 const SECRET_CHANGE = "secret";
 /** The claim of a site travels in the same way, as a conflict of size. */
 const SITE_CHANGE = "site";
+/** So does the record of an application. */
+const APP_CHANGE = "app";
+/** Begins the canary and the old species of a code record. As with `TRIAL_MARK`, the record without them loses. */
+const EXTENSION_MARK = 0xff;
+/** Of an undone release: the mark, the share, and a byte for each release. */
+const EXTENSION_BYTES_MAX = 1 + 4 + RELEASES_KEPT;
+const NODE_NAME_BYTES_MAX = 63;
+/** A canary's share travels in millionths. */
+const SHARE_STEPS = 1_000_000;
 const HOST_BYTES_MAX = 253;
 const PATH_BYTES_MAX = 200;
 
@@ -77,6 +87,8 @@ export function writeBody(writer: ByteWriter, body: RecordBody): void {
       return writeBytes(writer, body.bytes);
     case "secret":
       return writeSecret(writer, body);
+    case "app":
+      return writeApp(writer, body);
     case "site":
       return writeSite(writer, body);
     case "code-conflict":
@@ -86,7 +98,7 @@ export function writeBody(writer: ByteWriter, body: RecordBody): void {
 }
 
 /** Reads the fields of a body. A later version may append more, which are passed over. Throws `MalformedError`. */
-export function readBody(reader: ByteReader, kind: Exclude<RecordBody["kind"], "secret" | "site">): RecordBody {
+export function readBody(reader: ByteReader, kind: Exclude<RecordBody["kind"], "secret" | "site" | "app">): RecordBody {
   switch (kind) {
     case "code":
       return readCode(reader);
@@ -111,7 +123,30 @@ function writeCode(writer: ByteWriter, code: CodeRecord): void {
     writer.hex(release.id).uint32(release.number).hex(release.package).hex(release.species).uint32(release.again);
     writer.uint48(release.createdAtMs).uint8(Number(release.settings !== undefined)).hex(release.settings ?? "");
   }
-  if (code.failure !== undefined) writeText(writer.ascii(code.failure.node), code.failure.reason, FAILURE_BYTES_MAX);
+  const hasExtension = code.canary !== undefined || code.releases.some(({ beside }) => beside?.length);
+  if (code.failure !== undefined) {
+    const { node, reason } = code.failure;
+    const lackingBytes = hasExtension ? Math.max(0, node.length + EXTENSION_BYTES_MAX - NODE_NAME_BYTES_MAX) : 0;
+    writeText(writer.ascii(node), reason, FAILURE_BYTES_MAX - lackingBytes);
+  }
+  if (hasExtension) writeExtension(writer.uint8(EXTENSION_MARK), code);
+}
+
+/** The canary's share, and for each release one bit for each release of the list that runs beside it. */
+function writeExtension(writer: ByteWriter, { canary = 0, releases }: CodeRecord): void {
+  writer.uint32(Math.max(Math.round(canary * SHARE_STEPS), Math.sign(canary)));
+  for (const { beside = [] } of releases) writer.uint8(bitsOf(releases.map(({ number }) => beside.includes(number))));
+}
+
+function readExtension(reader: ByteReader, listed: readonly Release[]): Pick<CodeRecord, "canary" | "releases"> {
+  const share = reader.uint32("the share of a canary") / SHARE_STEPS;
+  if (share > 1) throw new MalformedError(`a canary has the share ${share}, expected at most 1`);
+  const releases = listed.map((release, own) => {
+    const bits = reader.uint8("the old species");
+    const beside = listed.filter((_, index) => index > own && (bits >> index & 1) === 1).map(({ number }) => number);
+    return beside.length === 0 ? release : { ...release, beside };
+  });
+  return { releases, ...share > 0 && { canary: share } };
 }
 
 function readCode(reader: ByteReader): CodeRecord {
@@ -129,7 +164,9 @@ function readCode(reader: ByteReader): CodeRecord {
   }));
   if (phase === "rolling" && releases.length === 0) throw new MalformedError("a roll-out has no release");
   const failure = phase === "undone" ? { node: readWord(reader), reason: readText(reader) } : undefined;
-  return { kind: "code", ...lineage, phase, releases, lastNumber, observeMs, failure };
+  const code = { kind: "code", ...lineage, phase, releases, lastNumber, observeMs, failure } as const;
+  const hasExtension = reader.left > 0 && reader.uint8("the mark of an extension") === EXTENSION_MARK;
+  return hasExtension ? { ...code, ...readExtension(reader, releases) } : code;
 }
 
 const SIZE_FLAGS = ["isStopped", "isFixed", "isReplaceAfterSet", "isNeverOnWire"] as const;
@@ -290,16 +327,35 @@ function readAttempt(reader: ByteReader): Attempt | undefined {
   return state === "none" ? undefined : { state, release: reader.hex(8, "a release"), reason: readText(reader) };
 }
 
-function readConflict(reader: ByteReader, kind: Conflict["kind"]): Conflict | SecretRecord | SiteRecord {
+function readConflict(reader: ByteReader, kind: Conflict["kind"]): Conflict | SecretRecord | SiteRecord | AppRecord {
   const [winner, node, change] = [reader.hex(8, "the winner"), readWord(reader), readWord(reader)];
   const atMs = reader.uint48("the time");
   if (kind === "size-conflict" && change === SITE_CHANGE) return readSite(reader, node, atMs);
+  if (kind === "size-conflict" && change === APP_CHANGE) return readApp(reader, node, atMs);
   if (kind !== "code-conflict" || change !== SECRET_CHANGE) return { kind, winner, node, change, atMs };
   const phase = readChoice(reader, SECRET_PHASES, "the phase");
   const { hasEarlier } = readFlags(reader, ["hasEarlier"]);
   const [life, name, value] = [reader.uint32("the life"), readWord(reader), readSecretValue(reader, atMs)];
   const earlier = hasEarlier ? readSecretValue(reader, reader.uint48("the earlier time")) : undefined;
   return { kind: "secret", release: winner, phase, service: node, life, name, value, earlier };
+}
+
+function writeApp(writer: ByteWriter, record: AppRecord): void {
+  const { sizing } = record;
+  writer.hex(NO_VERSION).ascii(record.service).ascii(APP_CHANGE).uint48(record.deploy);
+  writer.uint8(bitsOf([record.isPending, sizing !== undefined])).ascii(record.app);
+  writer.uint32(record.life).uint16(record.step).uint32(record.release);
+  if (sizing === undefined) return;
+  writeSizing(writer, sizing);
+  writer.hex(sizing.movesId);
+}
+
+function readApp(reader: ByteReader, service: string, deploy: number): AppRecord {
+  const { isPending, hasSizing } = readFlags(reader, ["isPending", "hasSizing"]);
+  const [app, life] = [readWord(reader), reader.uint32("the life")];
+  const [step, release] = [reader.uint16("the step"), reader.uint32("the release")];
+  const sizing = hasSizing ? readSizing(reader) : undefined;
+  return { kind: "app", service, app, isPending, life, deploy, step, release, sizing };
 }
 
 function writeSite(writer: ByteWriter, site: SiteRecord): void {

@@ -3,8 +3,9 @@
  * signature never makes a node run more than the author's would. A deputy signs where the author cannot, and the author takes
  * its record back when it returns.
  */
+import { hasOldSpecies, withOldSpeciesOf } from "./old_species.ts";
 import type { Author, CodeRecord, NodeStatus, RecordBody, Signed } from "./record_types.ts";
-import { type MemberNode, obeys, obeysAll } from "./fleet_membership.ts";
+import { knowsSpecies, type MemberNode, obeys, obeysAll } from "./fleet_membership.ts";
 import { RELEASES_KEPT } from "./record_body_codec.ts";
 import { authorsOf, type Plan, type PlanContext } from "./service_plan.ts";
 import { hasAuthor, isSameBody, keyOf } from "./signed_record.ts";
@@ -22,12 +23,20 @@ export interface ReplicaNode {
 export class RecordEndorser {
   /** Records that this node has signed and another node has replaced, by key, until `reclaim` has looked at them. */
   readonly #displaced = new Map<string, Signed>();
+  /** By service: a code record whose outcome an earlier release of Cell has signed without its old species. */
+  readonly #stripped = new Map<string, CodeRecord>();
 
   constructor(private readonly self: string) {}
 
   /** Hears of every record that replaces another. */
-  onReplaced(replaced: Signed, { body: { kind }, subject, writer }: Signed): void {
+  onReplaced(replaced: Signed, { body, subject, writer }: Signed): void {
+    const { kind } = body;
     if (!hasAuthor(kind)) return;
+    if (body.kind === "code" && replaced.body.kind === "code") {
+      const isStripped = body.id === replaced.body.id && hasOldSpecies(replaced.body) && !hasOldSpecies(body);
+      if (isStripped) this.#stripped.set(subject, replaced.body);
+      else this.#stripped.delete(subject);
+    }
     if (writer === this.self) this.#displaced.delete(keyOf(kind, subject, writer));
     else if (replaced.writer === this.self) this.#displaced.set(keyOf(kind, subject, writer), replaced);
   }
@@ -57,6 +66,18 @@ export class RecordEndorser {
       const [record, body] = [records.table.get(kind, plan.service)!, kind === "code" ? rolloutResult : undefined];
       if (body === undefined && records.writers.get(record.writer)?.isVouched) continue;
       if (deputyOf(authorsOf(record, records), plan, membership) === this.self) records.endorse(record, body);
+    }
+  }
+
+  /** Puts back the old species that a deputy of an earlier release has left out. */
+  restoreOldSpecies(plan: Plan, { records, membership }: PlanContext): void {
+    const replaced = this.#stripped.get(plan.service);
+    if (replaced === undefined) return;
+    const record = records.table.get("code", plan.service)!;
+    const restored = withOldSpeciesOf(replaced, record.body);
+    if (!hasOldSpecies(restored)) return void this.#stripped.delete(plan.service);
+    if (deputyOf(authorsOf(record, records), plan, membership, knowsSpecies) === this.self) {
+      records.endorse(record, restored);
     }
   }
 

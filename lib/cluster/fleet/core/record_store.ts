@@ -184,15 +184,17 @@ export class RecordStore {
   }
 
   #hasExpired({ body, clock }: Signed): boolean {
-    const isLasting = body.kind === "size" || (body.kind === "code" && body.phase !== "removed");
+    const isLasting = body.kind === "size" || (body.kind === "code" && body.phase !== "removed") ||
+      (body.kind === "app" && body.app !== "");
     const isEmpty = body.kind === "holding" && !body.isHeld && !body.hasData && !body.isByHand && !body.copy;
     const keptMs = isEmpty ? GIVEN_UP_KEPT_MS : DELETION_KEPT_MS;
     return !isLasting && this.options.wallMs() - clock > keptMs;
   }
 
-  /** A size ends with the deletion of its service. */
+  /** A size and the record of an application end with the deletion of their service. */
   #isOrphan({ body, subject, clock }: Signed): boolean {
     const isOld = this.options.wallMs() - clock > DELETION_KEPT_MS;
-    return body.kind === "size" && isOld && this.table.get("code", subject) === undefined;
+    const service = body.kind === "app" ? body.service : subject;
+    return (body.kind === "size" || body.kind === "app") && isOld && this.table.get("code", service) === undefined;
   }
 }

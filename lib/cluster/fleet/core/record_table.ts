@@ -31,7 +31,7 @@ export class RecordTable {
   }
 
   /** The records that the nodes have written of one service. */
-  group<Kind extends "node" | "holding" | "note" | "secret" | "site">(
+  group<Kind extends "node" | "holding" | "note" | "secret" | "site" | "app">(
     kind: Kind,
     subject: string,
   ): Signed<BodyOf<Kind>>[] {

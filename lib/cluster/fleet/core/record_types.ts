@@ -29,6 +29,8 @@ export interface Release {
   /** The release whose code and variables a rollback or a change of secrets repeats; 0 for none. */
   readonly again: number;
   readonly createdAtMs: number;
+  /** The numbers of the releases of other species that run beside it. See old_species.ts. @default none */
+  readonly beside?: readonly number[] | undefined;
 }
 
 /** The code that a service runs. The subject is the service. */
@@ -42,6 +44,8 @@ export interface CodeRecord extends Lineage {
   readonly lastNumber: number;
   /** How long each node watches the new release beside the old one. */
   readonly observeMs: number;
+  /** The share of the cluster's calls that the new release gets for `observeMs`. See canary.ts. @default no canary */
+  readonly canary?: number | undefined;
   /** Of "undone": the node where the release failed, and the beginning of its reason. */
   readonly failure: { readonly node: string; readonly reason: string } | undefined;
 }
@@ -269,8 +273,35 @@ export interface SiteRecord extends SiteClaim {
   readonly isWithdrawn: boolean;
 }
 
+/** A service's part in a deploy of its application. The subject is derived from the service and `isPending`. */
+export interface AppRecord {
+  readonly kind: "app";
+  readonly service: string;
+  /** Empty once a pending deploy is over. */
+  readonly app: string;
+  readonly isPending: boolean;
+  /** See `lifeOf`. */
+  readonly life: number;
+  /** When the deploy finished, and later than the one before; 0 if it is pending or has not changed the service. */
+  readonly deploy: number;
+  readonly step: number;
+  /** The number of the release before the deploy; 0 for none. */
+  readonly release: number;
+  /** The settings before the deploy; undefined if it has not changed them. */
+  readonly sizing: Sizing | undefined;
+}
+
 /** The content of a record. */
-export type RecordBody = CodeRecord | SizeRecord | NodeSpec | NodeStatus | Conflict | Note | SecretRecord | SiteRecord;
+export type RecordBody =
+  | CodeRecord
+  | SizeRecord
+  | NodeSpec
+  | NodeStatus
+  | Conflict
+  | Note
+  | SecretRecord
+  | SiteRecord
+  | AppRecord;
 
 /** A node that has written or signed a record. */
 export interface Author {

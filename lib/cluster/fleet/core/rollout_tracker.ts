@@ -1,4 +1,5 @@
 import type { CodeRecord, SizeRecord } from "./record_types.ts";
+import { isCanaryStopped } from "./canary.ts";
 import { RELEASES_KEPT } from "./record_body_codec.ts";
 import { attemptOf, hasPassed, isHeard, type Plan, type Report } from "./service_plan.ts";
 import { RolloutWaves, SILENCE_MS_MAX, type WaveProgress } from "./rollout_waves.ts";
@@ -32,7 +33,8 @@ export class RolloutTracker {
       if (state === "skipped" || hasPassed(reports.get(node), trial)) return "over";
       return state === undefined ? "unheard" : "busy";
     };
-    this.release.follow(trial?.id ?? "", trial === undefined ? [] : live, ofRelease, nowMs);
+    const rolling = isCanaryStopped(plan) ? undefined : trial;
+    this.release.follow(rolling?.id ?? "", rolling === undefined ? [] : live, ofRelease, nowMs);
     const ofRestart = (node: string): WaveProgress => restartProgress(reports.get(node), size);
     this.restart.follow(String(size.restarts), size.restarts === 0 ? [] : live, ofRestart, nowMs);
     this.#followUnheard(plan, nowMs);

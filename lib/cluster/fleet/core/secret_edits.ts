@@ -1,3 +1,5 @@
+import { CellError } from "../../../base/mod.ts";
+import { canaryOf, observeMsOf } from "./canary.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import {
   type CodeRecord,
@@ -57,6 +59,20 @@ export class SecretEdits {
     return Math.max(Math.floor(wallMs), ...known.map((atMs) => atMs + 1));
   }
 
+  /** Throws FAILED_PRECONDITION during a canary: only the canary would get a change of secrets, and would lose it if undone. */
+  assertNoCanary(service: string): void {
+    const plan = this.changes.current(service);
+    const canary = plan && canaryOf(plan);
+    if (canary === undefined) return;
+    const advice = plan!.size.isStopped ? "End it" : "Wait for its end, or end it";
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `changing the secrets of ${service}: release ${canary.release.number} is a canary, so most calls would go on with ` +
+        `the old values. ${advice} with cell rollback ${service}`,
+      { data: { started: false } },
+    );
+  }
+
   /** The records of a release that sets or removes secrets: its own, and one for each secret. `settings` are those of the release. */
   change(
     service: string,
@@ -64,6 +80,7 @@ export class SecretEdits {
     settings: string | undefined,
     observeMs: number,
   ): Signed[] {
+    this.assertNoCanary(service);
     const { context, records, self } = this.core;
     const plan = this.changes.require(service);
     const current = plan.releases[0]!;
@@ -99,7 +116,7 @@ export class SecretEdits {
     const plan = this.changes.require(service);
     const current = plan.releases[0]!;
     const code = this.core.report(plan).service.isRollingOut
-      ? this.changes.release(service, { ...current, settings }, plan.code.observeMs, current.number)
+      ? this.changes.release(service, { ...current, settings }, observeMsOf(plan), current.number)
       : this.changes.rollback(service, current, settings);
     // A deploy that has lost stays named.
     const conflict: Conflict | undefined = records.table.get("code-conflict", service)?.body;

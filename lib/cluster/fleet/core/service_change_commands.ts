@@ -1,4 +1,4 @@
-import type { UnfitNode } from "../../../service/agent_api/mod.ts";
+import type { KeepRequest, UnfitNode } from "../../../service/agent_api/mod.ts";
 import {
   CellError,
   counted,
@@ -7,8 +7,10 @@ import {
   isMachineTerm,
   isOnePerNode,
   ONE_PER_NODE_TEXT,
+  SPECIES_CONDITION,
   unmetCondition,
 } from "../../../base/mod.ts";
+import { AppJournal } from "./app_journal.ts";
 import { areMutualManagers, copyWaitText, hasUsableCopy, isPlacedByCopies } from "./copy_placement.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import {
@@ -23,11 +25,21 @@ import {
 } from "./data_placement.ts";
 import type { CodeRecord, Move, NodeSpec, Release, SizeRecord, Sizing, VersionId } from "./record_types.ts";
 import { hasEarlierRelease } from "./secret_changes.ts";
+import { canaryOf } from "./canary.ts";
+import { runningSpeciesOf, type Succession, survivorsOf } from "./old_species.ts";
 import { replicaNodesOf } from "./record_endorser.ts";
 import { filesAtTargetText, unfitOf, waitText } from "./service_status_report.ts";
-import { MOVES_MAX } from "./record_body_codec.ts";
-import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
-import { DEFAULT_SIZING, movesAfter, nextCode, nextSize, removedCode, withoutRepeats } from "./service_record_edits.ts";
+import { MOVES_MAX, RELEASES_KEPT } from "./record_body_codec.ts";
+import { knowsSpecies, type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
+import {
+  DEFAULT_SIZING,
+  historyOf,
+  movesAfter,
+  nextCode,
+  nextSize,
+  removedCode,
+  withoutRepeats,
+} from "./service_record_edits.ts";
 import { desiredStateOf, type Plan, planOf, type Report, reportsOf } from "./service_plan.ts";
 import { fitsIntoRecord, isSameBody } from "./signed_record.ts";
 import { askedOf, onTrial, trialAfterMove } from "./size_trial.ts";
@@ -41,6 +53,16 @@ export type Change = readonly (SizeRecord | CodeRecord)[];
 
 /** The code of a new release. */
 export type ReleaseSpec = Pick<Release, "package" | "species" | "settings">;
+
+/** How a new release comes in. */
+interface Arrival {
+  /** See `Release.again`. */
+  readonly again: number;
+  /** See `ReleaseEdit.observeMs`. */
+  readonly observeMs: number | undefined;
+  readonly canary: number | undefined;
+  readonly beside: readonly Release[];
+}
 
 /** Turns commands into records, or refuses them with the reason of each node. It changes nothing itself. */
 export class ServiceChanges {
@@ -89,8 +111,12 @@ export class ServiceChanges {
     const before = askedOf(plan?.size ?? DEFAULT_SIZING);
     const after = { ...before, ...change };
     const isKept = plan !== undefined && plan.releases.length > 0;
-    if (isKept && after.spread === before.spread && after.where.join() === before.where.join()) return after;
     const { context, records } = this.core;
+    // `--parallel` and `--canary` end no move, unless their condition excludes a node.
+    const areAllNew = context.membership.values().every((node) => node.spec === undefined || knowsSpecies(node));
+    const placeOf = ({ spread, where }: Sizing): string =>
+      [spread, ...where.filter((condition) => !areAllNew || condition !== SPECIES_CONDITION)].join();
+    if (isKept && placeOf(after) === placeOf(before)) return after;
     const reports = [...reportsOf(service, context).values()].filter(({ status }) => hasWantedData(status));
     const last = records.table.get("size", service)?.body;
     const leaving = this.#nodesLeft(service, after);
@@ -203,8 +229,51 @@ export class ServiceChanges {
    * A release that rolls out in waves. It takes the place of one that is still on trial. `again` is the number of a release
    * from which it differs in secrets only.
    */
-  release(service: string, releaseSpec: ReleaseSpec, observeMs: number, again = 0): CodeRecord {
-    return this.#code(service, releaseSpec, again, observeMs);
+  release(
+    service: string,
+    releaseSpec: ReleaseSpec,
+    observeMs: number,
+    again: number = 0,
+    { parallel = false, canary }: Pick<KeepRequest, "parallel" | "canary"> = {},
+  ): CodeRecord {
+    const plan = this.current(service);
+    const beside = this.survivors(service, releaseSpec.species, parallel ? "parallel" : "deploy");
+    // A merge of secrets must not cut a canary short.
+    const running = plan !== undefined && again === plan.trial?.number ? canaryOf(plan) : undefined;
+    const trial = running === undefined
+      ? { observeMs, canary }
+      : { observeMs: plan!.code.observeMs, canary: running.share };
+    return this.#code(service, releaseSpec, { again, beside, ...trial });
+  }
+
+  /** The releases that a new release falls back on, newest first: all but one that still rolls out. */
+  proved(service: string): readonly Release[] {
+    const plan = this.current(service);
+    return plan?.releases.slice(Number(this.core.report(plan).service.isRollingOut)) ?? [];
+  }
+
+  /** The releases that stay beside a new release of this species. */
+  survivors(service: string, species: string, succession: Succession): Release[] {
+    return survivorsOf(this.proved(service), this.current(service)?.trial, species, succession);
+  }
+
+  /** The releases that go on when a species ends, newest first. Throws NOT_FOUND and FAILED_PRECONDITION. */
+  withoutSpecies(service: string, species: string): Release[] {
+    const plan = this.require(service);
+    const what = `removing the species ${species} of ${service}`;
+    if (this.core.report(plan).service.isRollingOut) {
+      throw refusal(`${what}: release ${plan.trial!.number} rolls out. Wait for its end, or cell rollback ${service}`);
+    }
+    const running = runningSpeciesOf(plan.releases);
+    const rest = running.filter((release) => release.species !== species);
+    if (rest.length === running.length) {
+      const known = running.map((release) => release.species).join(", ");
+      throw new CellError("NOT_FOUND", `${what}: it has none like that. It has ${known}.`, {
+        data: { started: false },
+      });
+    }
+    if (rest.length === 0) throw refusal(`${what}: it has no other one. cell rm ${service} removes the service`);
+    return rest;
   }
 
   /** The records of a new release with these settings. If it fails, the settings go back, and a stopped service stays so. */
@@ -225,8 +294,11 @@ export class ServiceChanges {
   /** The release that a rollback brings back. Throws NOT_FOUND with the numbers that there are. */
   earlier(service: string, to: number | undefined): Release {
     const { releases } = this.require(service);
+    const [newest, ...older] = withoutRepeats(releases);
+    // Where species run side by side, each has its own line of releases.
+    const isOfLine = ({ species }: Release): boolean => newest!.beside !== undefined && species === newest!.species;
     const found = to === undefined
-      ? withoutRepeats(releases)[1]
+      ? (this.current(service)!.trial === undefined ? older.find(isOfLine) : undefined) ?? older[0]
       : releases.find(({ number }) => number === to) ?? releases.find(({ again }) => again === to);
     if (found !== undefined) return found;
     const numbers = releases.map(({ number }) => number).join(", ");
@@ -241,8 +313,14 @@ export class ServiceChanges {
   }
 
   /** An earlier release under a new number, for all nodes at once. */
-  rollback(service: string, earlier: Release, settings: string | undefined): CodeRecord {
-    return this.#code(service, { ...earlier, settings }, earlier.number, undefined);
+  rollback(
+    service: string,
+    earlier: Release,
+    settings: string | undefined,
+    beside: readonly Release[] = this.survivors(service, earlier.species, "rollback"),
+  ): CodeRecord {
+    const arrival = { again: earlier.number, observeMs: undefined, canary: undefined, beside };
+    return this.#code(service, { ...earlier, settings }, arrival);
   }
 
   remove(service: string): Change {
@@ -400,13 +478,17 @@ export class ServiceChanges {
     return { ...size, isNeverOnWire };
   }
 
-  #code(service: string, releaseSpec: ReleaseSpec, again: number, observeMs: number | undefined): CodeRecord {
+  #code(service: string, releaseSpec: ReleaseSpec, arrival: Arrival): CodeRecord {
     this.#assertObeyed(service);
-    const plan = this.current(service);
-    const isOnTrial = plan !== undefined && this.core.report(plan).service.isRollingOut;
-    const history = withoutRepeats(plan?.releases.slice(Number(isOnTrial)) ?? []);
-    const release = { ...releaseSpec, id: this.newId(), again, createdAtMs: Math.floor(this.wallMs()) };
-    return nextCode(this.core.records.table.get("code", service)?.body, { ...release, observeMs, history });
+    const proved = this.proved(service);
+    // The new release may fail, so the species that run now stay too. They come before the targets of an application.
+    const needed = arrival.beside.length > 0 || proved[0]?.beside !== undefined ? runningSpeciesOf(proved) : [];
+    const targets = new AppJournal(this.core, this.core.context.sha256).rollbackTargets(service);
+    const pinned = [...new Set([...needed.map(({ number }) => number), ...targets])].slice(0, RELEASES_KEPT - 1);
+    const beside = arrival.beside.length === 0 ? undefined : arrival.beside.map(({ number }) => number);
+    const release = { ...releaseSpec, ...arrival, beside, id: this.newId(), createdAtMs: Math.floor(this.wallMs()) };
+    const history = historyOf(proved, pinned);
+    return nextCode(this.core.records.table.get("code", service)?.body, { ...release, history });
   }
 
   /** A record of this node would make the replica nodes that do not obey it stand still, also those that are cut off now. */

@@ -10,11 +10,12 @@ import {
   isTakenOff,
 } from "./data_placement.ts";
 import { type CopyPlan, copyPlanOf, highestEpoch } from "./copy_placement.ts";
+import { hasOldSpecies } from "./old_species.ts";
 import { place, type Sha256 } from "./placement.ts";
 import { formerLeaseOwnerOf, isStranded, substitutesOf } from "./substitute_nodes.ts";
 import type { RecordStore } from "./record_store.ts";
 import { passedSize, undoneSize } from "./size_trial.ts";
-import { type MemberNode, unfitness } from "./fleet_membership.ts";
+import { knowsSpecies, type MemberNode, unfitness } from "./fleet_membership.ts";
 
 /** Everything that plans are made from. */
 export interface PlanContext {
@@ -75,6 +76,8 @@ export interface Plan extends DesiredState {
   readonly failure: Report | undefined;
   /** The releases that count, newest first: the first one shall run. */
   readonly releases: readonly Release[];
+  /** Whether old species may sleep. Callers on a node that is too old cannot wake them. */
+  readonly maySpeciesSleep: boolean;
   /** When a missing node is waited for no longer. */
   readonly nextAtMs: number;
 }
@@ -110,7 +113,9 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
     : recorded.size;
   const size = failure === undefined ? recorded.size : undone;
   const desired = { ...recorded, size };
-  const before = size.trial && planOf({ ...desired, size: undone, extras: undefined }, context);
+  // The release before a canary serves nearly all calls for minutes, so it has to grow with them.
+  const extras = code.canary === undefined ? undefined : recorded.extras;
+  const before = size.trial && planOf({ ...desired, size: undone, extras }, context);
   const copies = releases.length === 0 ? undefined : copyPlanOf(desired, reports, context);
   const dataNode = releases.length === 0 || copies !== undefined
     ? undefined
@@ -155,6 +160,8 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   let wanted = [...ownShares.values()].reduce((sum, count) => sum + count, 0);
   for (const [node, count] of typeof size.keep === "number" && !size.isFixed ? desired.extras ?? [] : []) {
     if (count === 0 || !candidates.some(({ id }) => id === node)) continue;
+    // While the node with the files is away, no further node starts the service without them.
+    if (dataNode?.isLive === false && !reports.get(node)?.status.isHeld) continue;
     shares.set(node, (shares.get(node) ?? 0) + count);
     wanted += count;
   }
@@ -162,7 +169,9 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   const nextAtMs = Math.min(...missing.map((node) => replacedAtMs({ size, dataNode }, node)));
   const live = [...shares.keys()].filter(isLive);
   const placed = { shares, ownShares, wanted, stranded, live, candidates, pins, dataNode, copies };
-  return { ...desired, ...placed, reports, trial, before, failure, releases, nextAtMs };
+  const maySpeciesSleep = !hasOldSpecies(code) ||
+    context.membership.values().every((node) => !node.isLive || knowsSpecies(node));
+  return { ...desired, ...placed, reports, trial, before, failure, releases, maySpeciesSleep, nextAtMs };
 }
 
 /** When the replicas of a missing node go to other nodes; Infinity for never. */

@@ -1,4 +1,7 @@
 import { isOnePerNode, MS, SECOND, unmetCondition } from "../../../base/mod.ts";
+import { BEFORE_RELEASE_OWED, BEFORE_RELEASE_REASONS, beforeReleaseTurn } from "./before_release_turn.ts";
+import { type Canary, canaryOf, isCanaryStopped, lacksBaseline, observeMsOf } from "./canary.ts";
+import { oldSpeciesOf } from "./old_species.ts";
 import { moveTargetOf } from "./copy_placement.ts";
 import { isMoveSource, isSingle, isTakenOff, isWaitingForFiles } from "./data_placement.ts";
 import { PendingAction } from "./pending_action_retry.ts";
@@ -61,6 +64,9 @@ export class ServiceReconciler {
   #waitsSinceMs = Infinity;
   readonly #restarts = new RollingRestartTracker();
   readonly #leaseBackoff = new ExactlyOneFailureBackoff();
+  /** The `beforeRelease` of the last order that was begun, and a count that grows when the host needs another one. */
+  #orderedTurn: Order["beforeRelease"];
+  #turns = 0;
   #wantsLease: boolean | undefined;
   /** Whether the service has left its logs here without being removed. */
   #hasLeftLogs = false;
@@ -145,31 +151,49 @@ export class ServiceReconciler {
   }
 
   /** The release to run now; undefined while the node waits for its wave, and leaves all as it is. */
-  #releaseFor({ plan, self, local, before }: StepInput, nowMs: number): Release | undefined {
+  #releaseFor(input: StepInput, nowMs: number): Release | undefined {
+    const { plan, self, local } = input;
     const { trial, releases: [newest, fallback] } = plan;
     // The release is tried on the node that the data goes to. This one may be unable to run it.
     const isLeft = plan.copies !== undefined && plan.before !== undefined &&
       unmetCondition(plan.size.where, self.labels) !== undefined && (plan.copies.isMoving || !plan.shares.has(self.id));
-    if (isLeft) return fallback;
-    const hasBegun = [local?.active, local?.candidate, before.attempt?.release].includes(trial?.id);
-    if (trial === undefined || hasBegun || plan.size.isStopped || this.tracker.release.hasBegun(self.id)) {
+    if (isLeft || isCanaryStopped(plan)) return fallback;
+    if (trial === undefined || plan.size.isStopped || this.#hasTrialBegun(input)) {
       this.#waitsSinceMs = Infinity;
-      return newest;
+      const canary = this.#ownCanary(input);
+      return canary !== undefined && lacksBaseline(canary, local) ? fallback : newest;
     }
     this.#waitsSinceMs = Math.min(this.#waitsSinceMs, nowMs);
     if (local !== undefined && !local.isHeldBack) {
-      return local.active === fallback?.id && !local.isStopped ? fallback : undefined;
+      // A canary lasts too long for a stopped node to wait for its wave.
+      const mayRun = !local.isStopped || plan.code.canary !== undefined;
+      return local.active === fallback?.id && mayRun ? fallback : undefined;
     }
     if (plan.before?.shares.has(self.id) === false && local?.active !== fallback?.id) return undefined;
     return this.#hasCome(this.#waitsSinceMs + EMPTY_WAIT_MS, nowMs) ? fallback : undefined;
   }
 
-  #orderOf({ plan, self, local, before }: StepInput, release: Release, mayShrink: boolean): Order {
+  /** Whether this node's wave of the release on trial has begun. */
+  #hasTrialBegun({ plan: { trial }, self, local, before }: StepInput): boolean {
+    return [local?.active, local?.candidate, before.attempt?.release].includes(trial?.id) ||
+      this.tracker.release.hasBegun(self.id);
+  }
+
+  /** The service's canary, if it falls to this node. */
+  #ownCanary(input: StepInput): Canary | undefined {
+    return !input.plan.size.isStopped && this.#hasTrialBegun(input) ? canaryOf(input.plan) : undefined;
+  }
+
+  #orderOf(input: StepInput, release: Release, mayShrink: boolean): Order {
+    const { plan, self, local, before } = input;
     const { size } = plan;
+    const canary = this.#ownCanary(input);
+    // The release before a canary must not sleep on the canary's node.
+    const least = Number(canary !== undefined);
     // The release before a trial keeps its own settings. It needs the lease if the release on trial does.
     const own = release === plan.trial ? plan : plan.before ?? plan;
     const { where, minReplicas, maxReplicas, idleMs } = own.size;
-    const share = own.shares.get(self.id) ?? 0;
+    const share = Math.max(own.shares.get(self.id) ?? 0, least);
     const isLeased = size.keep === "exactly-one";
     const shareMax = isOnePerNode(where) ? 1 : Infinity;
     const replicas = isLeased ? 1 : Math.min(mayShrink ? share : Math.max(share, local?.replicas ?? 0), shareMax);
@@ -179,27 +203,39 @@ export class ServiceReconciler {
     const isStopped = size.isStopped || (isLeased && !this.options.leases.holds(this.service));
     return {
       release,
+      beside: oldSpeciesOf(release, plan.releases),
+      maySpeciesSleep: plan.maySpeciesSleep,
+      canary: release === plan.trial ? canary : undefined,
       where,
-      observeMs: release === plan.trial ? plan.code.observeMs : 0,
+      observeMs: release === plan.trial ? observeMsOf(plan) : 0,
       replicas,
-      minReplicas: minReplicas === undefined || isLeased ? undefined : part(minReplicas),
+      minReplicas: minReplicas === undefined || isLeased ? undefined : Math.max(part(minReplicas), least),
       maxReplicas: maxReplicas === undefined ? undefined : Math.max(part(maxReplicas), replicas, 1),
       idleMs,
       isStopped,
       isLeased,
       isRestart: owesRestart && !isStopped && this.tracker.restart.hasBegun(self.id),
+      beforeRelease: beforeReleaseTurn(plan, release, { self: self.id, local, silent: this.tracker.release.silent }),
     };
   }
 
   #run(input: StepInput, order: Order): NodeStatus {
     const { plan, local, before } = input;
     const [{ size }, { release }] = [plan, order];
-    const key = JSON.stringify([{ ...order, observeMs: 0 }, local?.active, order.isRestart && size.restarts]);
+    const isPending = local?.awaitingBeforeRelease?.includes(release.id) === true;
+    // Only a release that waits has to hear of a turn. A new key at the end of a run would install a failed release again.
+    const turn = isPending && order.beforeRelease !== this.#orderedTurn ? ++this.#turns : this.#turns;
+    const key = JSON.stringify([
+      { ...order, observeMs: 0, canary: undefined, beforeRelease: turn },
+      local?.active,
+      order.isRestart && size.restarts,
+    ]);
     const action = this.#action;
     // Another size is not held up by the wait for a retry, and neither is the stop after a lost lease.
     action.setGoal(`${release.id} ${size.id} ${order.isStopped && local?.isStopped === false}`);
     if (action.isDone(key)) this.#judge(order, input);
     action.run(key, (done) => {
+      this.#orderedTurn = order.beforeRelease;
       this.options.host.carryOut(this.service, order, (trouble) => {
         if (trouble === undefined && order.isRestart) this.#restarts.begin(size.restarts, local?.up === 0);
         done(trouble);
@@ -207,7 +243,8 @@ export class ServiceReconciler {
     });
     const isDone = action.isDone(key);
     const hadPassed = before.isHeld && before.release === release.id && before.attempt?.release !== release.id;
-    const isRunning = local?.active === release.id && !local.isHeldBack && (hadPassed || (isDone && local.isUp));
+    const isRunning = local?.active === release.id && !local.isHeldBack && (!isPending || size.isStopped) &&
+      (hadPassed || (isDone && local.isUp));
     const isStandby = order.isStopped && !size.isStopped && isDone;
     const isPreparing = order.isStopped && !size.isStopped && this.options.leases.isPreparing?.(this.service);
     const progress: Omit<Attempt, "release"> | undefined = isPreparing
@@ -216,12 +253,13 @@ export class ServiceReconciler {
       ? { state: "standby", reason: this.options.leases.problem(this.service) ?? "" }
       : isRunning
       ? undefined
-      : { state: "starting", reason: "" };
+      : { state: "starting", reason: order.beforeRelease ? BEFORE_RELEASE_REASONS[order.beforeRelease] : "" };
     const nowMs = this.options.steadyMs();
     if (!order.isStopped) this.#leaseBackoff.note(plan, action.failure, nowMs);
     const state = action.failure ?? this.#leaseBackoff.recall(plan, nowMs) ?? progress;
     const isHeard = isDone || state !== undefined;
-    const told = { attempt: state && { ...state, release: release.id }, restarts: this.#restarts.done };
+    const owed = isPending ? BEFORE_RELEASE_OWED : undefined;
+    const told = { attempt: state ? { ...state, release: release.id } : owed, restarts: this.#restarts.done };
     return this.#status(input, { ...before, ...told, size: isHeard ? size.id : before.size });
   }
 

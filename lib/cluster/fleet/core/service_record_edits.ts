@@ -36,6 +36,8 @@ export const DEFAULT_SIZING: Sizing = {
 export interface ReleaseEdit extends Omit<Release, "number"> {
   /** Undefined sends it to all nodes at once, without a trial. */
   readonly observeMs: number | undefined;
+  /** See `CodeRecord.canary`. */
+  readonly canary?: number | undefined;
   /** The releases that have proved themselves, newest first. */
   readonly history: readonly Release[];
 }
@@ -46,7 +48,8 @@ export function nextSize(before: SizeRecord | undefined, sizing: Sizing, id: Ver
 }
 
 /** The code record with a new release. */
-export function nextCode(before: CodeRecord | undefined, { observeMs, history, ...release }: ReleaseEdit): CodeRecord {
+export function nextCode(before: CodeRecord | undefined, edit: ReleaseEdit): CodeRecord {
+  const { observeMs, canary, history, ...release } = edit;
   const number = before === undefined || before.phase === "removed" ? 1 : before.lastNumber + 1;
   const isTried = observeMs !== undefined;
   return {
@@ -56,6 +59,7 @@ export function nextCode(before: CodeRecord | undefined, { observeMs, history, .
     releases: [{ ...release, number }, ...history].slice(0, RELEASES_KEPT + Number(isTried)),
     lastNumber: number,
     observeMs: observeMs ?? 0,
+    ...canary !== undefined && { canary },
     failure: undefined,
   };
 }
@@ -65,9 +69,27 @@ export function withoutRepeats(releases: readonly Release[]): Release[] {
   return releases.filter(({ number }, index) => releases[index - 1]?.again !== number);
 }
 
+/** The history of the next release. To keep the releases with the numbers `pinned`, it forgets the oldest of the others. */
+export function historyOf(releases: readonly Release[], pinned: readonly number[]): Release[] {
+  const distinct = withoutRepeats(releases);
+  const isPinned = ({ number }: Release): boolean => pinned.includes(number);
+  const history = releases.filter((release) => isPinned(release) || distinct.includes(release));
+  while (history.findLastIndex(isPinned) >= RELEASES_KEPT - 1) {
+    history.splice(history.findLastIndex((release) => !isPinned(release)), 1);
+  }
+  return history;
+}
+
 /** The code record that deletes a service. */
 export function removedCode(before: CodeRecord, id: VersionId): CodeRecord {
-  return { ...before, ...lineageAfter(before, id), phase: "removed", releases: [], failure: undefined };
+  return {
+    ...before,
+    ...lineageAfter(before, id),
+    phase: "removed",
+    releases: [],
+    canary: undefined,
+    failure: undefined,
+  };
 }
 
 /**

@@ -6,7 +6,20 @@ import type {
   UndoneRelease,
   UnfitNode,
 } from "../../../service/agent_api/mod.ts";
-import { hasCopies, isMachineTerm, SECOND, sum } from "../../../base/mod.ts";
+import {
+  formatPercentage,
+  hasCopies,
+  isMachineTerm,
+  SECOND,
+  SPECIES_CONDITION,
+  STAGE_CONDITION,
+  stageSuffix,
+  sum,
+  unmetCondition,
+  unmetText,
+} from "../../../base/mod.ts";
+import { canaryOf, isCanaryStopped } from "./canary.ts";
+import { oldSpeciesOf } from "./old_species.ts";
 import { copyWaitText, hasUsableCopy } from "./copy_placement.ts";
 import { filesWaitMs, forkedNodesOf } from "./data_placement.ts";
 import { place } from "./placement.ts";
@@ -34,8 +47,11 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
   );
   const holders = involved.map((node) => holderOf(node, plan, tracker, context)).sort(byNode);
   const isRollingOut = plan.trial !== undefined && tracker.rolloutResult(plan) === undefined;
+  const oldSpecies = oldSpeciesOf(releases[0], releases).map(({ species, number }) => ({ species, release: number }));
+  const canary = canaryOf(plan)?.share;
   const facts = {
     name,
+    ...size.where.includes(STAGE_CONDITION) && { stage: stageSuffix(name) ?? "" },
     keep: size.keep,
     spread: size.spread,
     where: size.where.filter((condition) => !isMachineTerm(condition)),
@@ -50,6 +66,8 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
     releases: releases.map(({ id, number, species, package: sha256, createdAtMs, again }) => (
       { id, number, species, package: sha256, createdAt: new Date(createdAtMs), again: again === 0 ? null : again }
     )),
+    ...oldSpecies.length > 0 && { oldSpecies },
+    ...canary !== undefined && { canary },
     undone: undoneOf(plan),
     holders,
     byHand: takenOverOn(plan),
@@ -74,7 +92,12 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
     ...(hasCopies(size.where) && releases.length > 0 && { copies: copiesOf(plan) }),
     fileProblems: [...wait === undefined ? [] : [wait], ...forks],
     problems: [...problemsOf(facts, plan), ...copying, ...forks],
-    notes: [...notesOf(facts, plan, context), ...misfitNotesOf(plan), ...orphanNotesOf(plan, context)],
+    notes: [
+      ...notesOf(facts, plan, context),
+      ...misfitNotesOf(plan),
+      ...tooOldNotesOf(plan, context),
+      ...orphanNotesOf(plan, context),
+    ],
   };
   return { service, isSettled: !isComing && !isGoing && !isGrowing && !isCopying };
 }
@@ -133,6 +156,13 @@ function misfitNotesOf({ dataNode, copies, size, authors }: Plan): string[] {
   return reason === undefined ? [] : [`it stays with its files on ${node!.name}, which ${reason}`];
 }
 
+/** Names the nodes that would get replicas but for old species or a canary. */
+function tooOldNotesOf({ size: { where } }: Plan, { membership }: PlanContext): string[] {
+  return [...membership.values()]
+    .filter(({ spec, labels }) => spec !== undefined && unmetCondition(where, labels) === SPECIES_CONDITION)
+    .map(({ name, labels }) => `${name} gets no replica: it ${unmetText(where, labels)}`).sort();
+}
+
 function holderOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, context: PlanContext): KeptHolder {
   const { nowMs } = context;
   const { status, isFresh = false } = plan.reports.get(node.id) ?? {};
@@ -153,7 +183,9 @@ function holderOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, context
 }
 
 function stateOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, nowMs: number): StateAndReason {
-  const { size, releases: [release], authors } = plan;
+  const { size, releases, authors } = plan;
+  const isInterrupted = isCanaryStopped(plan);
+  const release = releases[Number(isInterrupted)];
   if (!node.isLive) return ["missing"];
   const nonManager = authors.find((author) => !obeys(node, author));
   if (nonManager !== undefined) return ["skipped", `it does not have ${nonManager.name} among its managers`];
@@ -172,7 +204,7 @@ function stateOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, nowMs: n
   }
   if (!hasPassed(report, release) || report!.status.size !== size.id) {
     const isSilent = plan.silent?.has(node.id) ||
-      (plan.trial === undefined ? isLate : tracker.release.silent.has(node.id));
+      (plan.trial === undefined || isInterrupted ? isLate : tracker.release.silent.has(node.id));
     return isSilent ? ["skipped", SILENT] : ["waiting"];
   }
   const { restarts, isSettled, replicas } = report!.status;
@@ -204,7 +236,7 @@ function conflictsOf({ service, code, size }: Plan, { records }: PlanContext): L
 type Facts = Omit<KeptService, "problems" | "notes">;
 
 function problemsOf(
-  { keep, holders, unfit, release, isRollingOut, undone, byHand }: Facts,
+  { keep, holders, unfit, release, isRollingOut, canary, undone, byHand }: Facts,
   plan: Plan,
 ): string[] {
   if (release === null) {
@@ -226,7 +258,8 @@ function problemsOf(
     const isTold = (state === "waiting" || state === "starting") && (!isRollingOut || reason !== null);
     return isTold ? [`${node} is ${state}${because}`] : [];
   });
-  return isRollingOut ? [`release ${release} rolls out`, ...lines] : lines;
+  const stage = canary === undefined ? "rolls out" : `is a canary with ${formatPercentage(canary)} of the calls`;
+  return isRollingOut ? [`release ${release} ${stage}`, ...lines] : lines;
 }
 
 function notesOf(

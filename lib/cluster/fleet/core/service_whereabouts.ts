@@ -1,4 +1,5 @@
 /** What the records say of any name, kept or not: where it is deployed, where its files are, and why no instance answers. */
+import { STAGE_CONDITION, stageSuffix } from "../../../base/mod.ts";
 import type { Whereabouts } from "../../../service/agent_api/mod.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import { type Report, reportsOf } from "./service_plan.ts";
@@ -19,7 +20,10 @@ export function whereaboutsOf(service: string, core: FleetCore): Whereabouts {
   const others = [...reportsOf(service, core.context).values()].filter(({ node }) => node.id !== core.self.id);
   const here = core.records.table.get("holding", service, core.self.id)?.body;
   const absence = absenceOf(service, core);
+  const isByHand = here?.isByHand || others.some(({ status }) => status.isByHand);
+  const isStaged = !isByHand && core.plan(service)?.size.where.includes(STAGE_CONDITION);
   return {
+    ...isStaged && { stage: stageSuffix(service) ?? "" },
     absence: absence?.isAway ? absence.message : null,
     deployedOn: namesOf(others.filter(({ node, status }) => node.isLive && (status.isHeld || status.isByHand))),
     filesOn: here?.hasData && here.isDataWanted ? [] : namesOf(
@@ -27,6 +31,11 @@ export function whereaboutsOf(service: string, core: FleetCore): Whereabouts {
         .filter(({ status }) => !(status.isByHand && here?.isByHand)),
     ),
   };
+}
+
+/** Whether a node has the name as a deployment by hand. */
+export function isDeployedByHand(service: string, core: FleetCore): boolean {
+  return reportsOf(service, core.context).values().some(({ status }) => status.isByHand);
 }
 
 /** Why no instance of a name answers, if none does. Undefined for a name that no other node has, and for a stopped service. */

@@ -113,14 +113,14 @@ export function keyOf(kind: RecordBody["kind"], subject: string, writer: string)
   return isPersonal(kind) ? `${kind} ${subject} ${writer}` : `${wireKindOf(kind)} ${subject}`;
 }
 
-/** The service that a record is about. It is empty for a site, because the claims of all services are read together. */
+/** The service that a record is about. It is empty for sites and applications, whose records are all read together. */
 export function serviceOf({ body, subject }: Signed): string {
-  return body.kind === "secret" ? body.service : body.kind === "site" ? "" : subject;
+  return body.kind === "secret" ? body.service : body.kind === "site" || body.kind === "app" ? "" : subject;
 }
 
 /** See `SECRET_CHANGE` in record_body_codec.ts. */
 function wireKindOf(kind: RecordBody["kind"]): (typeof KINDS)[number] {
-  return kind === "secret" ? "code-conflict" : kind === "site" ? "size-conflict" : kind;
+  return kind === "secret" ? "code-conflict" : kind === "site" || kind === "app" ? "size-conflict" : kind;
 }
 
 /** Above 0 if `one` replaces `other`: by the clock, then by the bytes. */

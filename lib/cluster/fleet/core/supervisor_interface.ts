@@ -1,3 +1,4 @@
+import type { Canary } from "./canary.ts";
 import type { CopyHint, Release, VersionId } from "./record_types.ts";
 
 /** A service as this node has it. */
@@ -8,6 +9,8 @@ export interface LocalState {
   readonly number: number;
   /** The kept release that is on trial here. */
   readonly candidate: VersionId | undefined;
+  /** The kept releases here that cannot start, because their `before_release` has not succeeded. @default none */
+  readonly awaitingBeforeRelease?: readonly VersionId[];
   readonly replicas: number;
   /** Instances that answer calls. */
   readonly up: number;
@@ -32,6 +35,12 @@ export interface LocalState {
 /** How a service shall run on this node. */
 export interface Order {
   readonly release: Release;
+  /** The old species that run beside it, newest first. */
+  readonly beside: readonly Release[];
+  /** See `Plan.maySpeciesSleep`. */
+  readonly maySpeciesSleep: boolean;
+  /** Set if the release is to begin as a canary. */
+  readonly canary: Canary | undefined;
   readonly where: readonly string[];
   /** How long a new release is watched beside the old one. */
   readonly observeMs: number;
@@ -44,6 +53,8 @@ export interface Order {
   readonly isLeased: boolean;
   /** Whether all instances are replaced by fresh ones. */
   readonly isRestart: boolean;
+  /** This node runs the `before_release` of the release, or waits for another node, or knows of its success. */
+  readonly beforeRelease?: "due" | "awaited" | "done" | undefined;
 }
 
 /**

@@ -33,6 +33,17 @@ export function followLines<Line>(request: StreamRequest, listener: Listener<Lin
   return () => stopping.abort();
 }
 
+/** The lines that each chunk of a body completes. */
+export async function* linesOf(response: Response): AsyncGenerator<string[], void, void> {
+  const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
+  let rest = "";
+  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+    const lines = (rest + chunk.value).split("\n");
+    rest = lines.pop()!;
+    yield lines;
+  }
+}
+
 async function read<Line>(
   { url, token, silentMs }: StreamRequest,
   listener: Listener<Line>,
@@ -47,13 +58,10 @@ async function read<Line>(
       const { message = `The gateway answers ${response.status}.` } = await response.json().catch(() => ({}));
       return { status: response.status, message: String(message) };
     }
-    const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
-    let [rest, isFirst] = ["", true];
-    for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+    let isFirst = true;
+    for await (const lines of linesOf(response)) {
       clearTimeout(timer);
       timer = setTimeout(() => giveUp.abort(), silentMs);
-      const lines = (rest + chunk.value).split("\n");
-      rest = lines.pop()!;
       for (const line of lines) {
         listener.onLine(JSON.parse(line) as Line, isFirst);
         isFirst = false;

@@ -56,7 +56,7 @@ function nodeView(node: NodeRow, places: readonly Shape[]): Shape {
 }
 
 function placeView({ name, instances }: ServiceRow, place: PlaceRow, selected: string | undefined): Shape {
-  const { node, state, level, up, wanted, releases } = place;
+  const { node, state, level, up, wanted, releases, near } = place;
   const here = instances.filter((instance) => instance.node === node);
   const marks = here.length > MARKS_MAX
     ? `${up} of ${wanted}`
@@ -73,6 +73,7 @@ function placeView({ name, instances }: ServiceRow, place: PlaceRow, selected: s
         title: releases.length === 0 ? state : `${state}, release ${releases.join(" and ")}`,
       },
       h("span", { class: "name" }, name),
+      near !== undefined && h("span", { class: "near", title: near }, "near callers"),
       h("span", { class: "marks" }, here.length === 0 ? state : marks),
     ),
   );

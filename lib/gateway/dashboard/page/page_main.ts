@@ -6,7 +6,10 @@ import { iconUrl } from "./status_icons.ts";
 import { followLines } from "./json_lines_reader.ts";
 import { withBatch } from "./log_view.ts";
 import type { PageState } from "./page_state.ts";
-import { pageView } from "./page_view.ts";
+import { CallPanel } from "./call_panel.ts";
+import { type PanelHost, requestWith } from "./gateway_request.ts";
+import { TracePanel } from "./trace_panel.ts";
+import { pageView, type Panels } from "./page_view.ts";
 import { needsToken, summaryOf } from "./status_summary.ts";
 
 const [TOKEN_KEY, THEME_KEY] = ["cell-token", "cell-theme"];
@@ -31,9 +34,15 @@ const state: PageState = {
   logs: { lines: [], match: "", isPaused: false, skipped: 0, unfollowed: 0, outage: undefined },
 };
 let token: string | undefined;
+let panels = newPanels();
 let stopLive = (): void => {};
 let stopLogs = (): void => {};
 let typing: ReturnType<typeof setTimeout> | undefined;
+
+function newPanels(): Panels {
+  const host: PanelHost = { request: (url, init) => requestWith(token, url, init), draw };
+  return { call: new CallPanel(host), traces: new TracePanel(host) };
+}
 
 function find<Found extends Element = HTMLElement>(selector: string): Found | null {
   return document.querySelector<Found>(selector);
@@ -62,14 +71,16 @@ function draw(): void {
   if (document.hidden) return;
   const before = find("#log-lines");
   const followsEnd = before === null || before.scrollHeight - before.scrollTop - before.clientHeight < 24;
-  show(find("#page")!, pageView(state));
+  show(find("#page")!, pageView(state, panels));
   if (followsEnd) find("#log-lines")?.scrollTo({ top: 1e9 });
-  const choice = find<HTMLSelectElement>("#log-service");
-  if (choice !== null && choice.value !== (state.selected ?? "")) choice.value = state.selected ?? "";
+  for (const [id, value] of [["#log-service", state.selected ?? ""], ["#call-service", panels.call.service]] as const) {
+    const choice = find<HTMLSelectElement>(id);
+    if (choice !== null && choice.value !== value) choice.value = value;
+  }
   const width = (find("#calls")?.offsetWidth ?? CARD_PADDING) - CARD_PADDING;
   if (width === state.pictureWidth) return;
   state.pictureWidth = width;
-  show(find("#page")!, pageView(state));
+  show(find("#page")!, pageView(state, panels));
 }
 
 /** The token is kept for this tab only. */
@@ -77,12 +88,18 @@ function connect(given?: string | null): void {
   // A header takes only these characters, and a pasted token often brings others along.
   token = stored("sessionStorage", TOKEN_KEY, given && given.replace(/[^!-~]/g, ""));
   state.hasToken = token !== undefined;
+  // Another token must not see the results of this one.
+  panels.call.stop();
+  panels = newPanels();
   stopLive();
   stopLive = followLines<LiveLine>({ url: "_cell/live", token, silentMs: LIVE_SILENT_MS }, {
     onLine({ overview, history }, isFirst) {
       const graphs = withHistory(isFirst ? NO_GRAPHS : state.graphs, history);
       Object.assign(state, { overview, graphs, receivedAt: Date.now(), outage: undefined });
       if (isFirst) followLogs();
+      panels.call.onOverview(overview);
+      if (isFirst && panels.call.service === "") panels.call.onSelected(state.selected, overview);
+      void panels.traces.refresh(state.selected);
       draw();
     },
     onOutage(outage) {
@@ -125,6 +142,13 @@ const BUTTONS: { readonly [id: string]: () => void } = {
   },
   "forget-token": () => connect(null),
   "all-troubles": () => void (state.showsAllTroubles = !state.showsAllTroubles),
+  "call-stop": () => panels.call.stop(),
+  "call-json": () => panels.call.toggleJson(),
+  "call-trace"() {
+    draw();
+    find("#waterfall")!.focus();
+    find("#traces")!.scrollIntoView({ block: "center" });
+  },
   "log-pause"() {
     state.logs.isPaused = !state.logs.isPaused;
     followLogs();
@@ -132,15 +156,26 @@ const BUTTONS: { readonly [id: string]: () => void } = {
 };
 
 addEventListener("click", ({ target }) => {
-  BUTTONS[(target as Element).closest("button")?.id ?? ""]?.();
+  const button = (target as Element).closest("button");
+  if (button?.dataset["trace"] !== undefined) panels.traces.choose(button.dataset["trace"]);
+  const card = document.getElementById(button?.dataset["card"] ?? "");
+  card?.focus();
+  card?.scrollIntoView();
+  BUTTONS[button?.id ?? ""]?.();
   draw();
 });
 addEventListener("submit", (event) => {
   event.preventDefault();
-  connect(find<HTMLInputElement>("#token")!.value);
+  if (event.target === find("#token-form")) return connect(find<HTMLInputElement>("#token")!.value);
+  panels.call.submit();
+  draw();
 });
 addEventListener("input", ({ target }) => {
   const { id, value } = target as HTMLInputElement;
+  if (find("#call")?.contains(target as Element)) {
+    panels.call.onInput(target as HTMLInputElement);
+    draw();
+  }
   if (id === "log-service") location.hash = `#/${value}`;
   if (id !== "log-match") return;
   state.logs.match = value.trim();
@@ -149,12 +184,25 @@ addEventListener("input", ({ target }) => {
 });
 addEventListener("hashchange", () => {
   state.selected = selectedByAddress();
+  if (state.overview !== undefined) panels.call.onSelected(state.selected, state.overview);
+  void panels.traces.refresh(state.selected);
   followLogs();
   draw();
   if (document.activeElement?.id !== "log-service") find("tr.details")?.scrollIntoView({ block: "nearest" });
 });
 addEventListener("keydown", (event) => {
-  if (event.target instanceof HTMLInputElement || event.ctrlKey || event.metaKey || event.altKey) return;
+  const target = event.target as HTMLElement;
+  if (event.key === "Enter" && (event.ctrlKey || event.metaKey) && target.matches("#call-form *")) {
+    event.preventDefault();
+    find("#call-send")!.click();
+  }
+  if (target.matches("#trace-list button") && ["ArrowDown", "ArrowUp"].includes(event.key)) {
+    event.preventDefault();
+    const next = (event.key === "ArrowDown" ? target.nextSibling : target.previousSibling) as HTMLElement | null;
+    next?.focus();
+    next?.click();
+  }
+  if (target.matches("input, textarea") || event.ctrlKey || event.metaKey || event.altKey) return;
   if (event.key === "Escape") location.hash = "#/";
   if (event.key !== "/") return;
   event.preventDefault();

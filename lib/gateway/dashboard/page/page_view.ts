@@ -1,4 +1,6 @@
 import type { Overview } from "../overview_types.ts";
+import type { CallPanel } from "./call_panel.ts";
+import type { TracePanel } from "./trace_panel.ts";
 import { callGraph } from "./call_graph.ts";
 import { type Child, h, type Shape } from "./virtual_dom.ts";
 import { logView } from "./log_view.ts";
@@ -7,12 +9,18 @@ import type { PageState } from "./page_state.ts";
 import { serviceTable } from "./service_table.ts";
 import { needsToken, statusSummary, tokenView } from "./status_summary.ts";
 
+/** The cards that keep a state of their own. */
+export interface Panels {
+  readonly call: CallPanel;
+  readonly traces: TracePanel;
+}
+
 /** The whole page. */
-export function pageView(state: PageState): Child {
+export function pageView(state: PageState, panels: Panels): Child {
   const { overview, outage } = state;
   const content = needsToken(outage)
     ? tokenView(state)
-    : [statusSummary(state), overview && clusterView(state, overview)];
+    : [statusSummary(state), overview && clusterView(state, overview, panels)];
   return [topBar(state), h("main", { class: outage && "stale" }, content)];
 }
 
@@ -28,12 +36,14 @@ function topBar({ overview, hasToken }: PageState): Shape {
     { id: "top" },
     h("span", { class: "brand" }, logo, "cell"),
     h("span", { class: "note" }, overview?.nodes.find(({ isSelf }) => isSelf)?.name),
+    overview &&
+      h("nav", {}, ["Call", "Traces", "Logs"].map((title) => h("button", { "data-card": title.toLowerCase() }, title))),
     hasToken && h("button", { key: "forget", id: "forget-token" }, "Forget token"),
     h("button", { key: "theme", id: "theme" }, "Light / dark"),
   );
 }
 
-function clusterView(state: PageState, overview: Overview): Child {
+function clusterView(state: PageState, overview: Overview, { call, traces }: Panels): Child {
   const { selected, pictureWidth } = state;
   const heading = (title: string, note: string) =>
     h("header", {}, h("h2", {}, title), h("span", { class: "note" }, note));
@@ -55,6 +65,8 @@ function clusterView(state: PageState, overview: Overview): Child {
       ),
     ),
     h("section", { key: "services", id: "services", class: "card" }, serviceTable(state, overview.services)),
-    h("section", { key: "logs", id: "logs", class: "card" }, logView(state)),
+    h("section", { key: "call", id: "call", class: "card", tabindex: -1 }, call.view(overview)),
+    h("section", { key: "traces", id: "traces", class: "card", tabindex: -1 }, traces.view()),
+    h("section", { key: "logs", id: "logs", class: "card", tabindex: -1 }, logView(state)),
   ];
 }

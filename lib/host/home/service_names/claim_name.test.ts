@@ -131,7 +131,7 @@ test("a name is free again when its owner was killed, and its socket goes", asyn
   const claim = await claimName("hello");
   expect(existsSync(socket)).toBe(false);
   expect(readFileSync(join(runDirectory(), "hello.lock"), "utf8")).toBe(
-    `{"pid":${process.pid},"transports":["uds","shm"]}\n`,
+    `{"pid":${process.pid},"transports":["uds","shm"],"stages":true}\n`,
   );
   claim.release();
   await listener.close();
@@ -272,7 +272,7 @@ test("instances of a service are held side by side, each under its number, and s
       ["hello@10", 10, 4, ORIGIN.species, process.pid],
     ]);
   expect(readFileSync(join(runDirectory(), "hello@1.lock"), "utf8")).toBe(
-    `{"pid":${process.pid},"species":"0123456789abcdef","release":3,"transports":["uds","shm"]}\n`,
+    `{"pid":${process.pid},"species":"0123456789abcdef","release":3,"transports":["uds","shm"],"stages":true}\n`,
   );
   expect(tenth.socket).toBe(join(runDirectory(), "hello@10.sock"));
   const taken = await rejection(claimInstance("hello", 2, ORIGIN));
@@ -287,7 +287,7 @@ test("a name is refused while an instance of it is deployed, and says how to rep
   const error = await rejection(claimName("hello"));
   expect(error.code).toBe("ALREADY_EXISTS");
   expect(error.message).toBe(
-    `hello is deployed here: hello@7 (pid ${process.pid}) serves it. Replace what runs with cell swap hello FILE, ` +
+    `hello is deployed here: hello@7 (pid ${process.pid}) serves it. Replace what runs with cell deploy FILE --name hello, ` +
       "or give this one another name with --name.",
   );
   (await claimName("hell")).release();

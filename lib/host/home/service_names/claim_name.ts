@@ -7,6 +7,7 @@ import { runDirectory } from "../home_paths.ts";
 import { formatInstanceId, type InstanceId } from "./instance_id.ts";
 import { isAlive, isStillThere, namePaths, openLocked, recordOf, removeSocket, signLock } from "./name_lock.ts";
 import { NUCLEUS } from "./name_validation.ts";
+import { currentStage } from "../own_stage.ts";
 
 /**
  * How clients can reach an owner, as its lock file says. A server of an earlier version says nothing there and takes the
@@ -28,13 +29,22 @@ const RETRY_MS = 2 * MS;
  * service are deployed: callers would reach now the one, now the others.
  */
 export async function claimName(name: string): Promise<Claim> {
+  const stage = currentStage();
+  if (stage !== undefined) {
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `serving ${name}: a stage has only deployed services: cell deploy FILE --stage ${stage}`,
+    );
+  }
   const claim = await take({ service: name, number: undefined });
   const instance = await heldFor(PROBE_MS_MAX, () => ownersOf(name).find(({ number }) => number !== undefined));
   if (instance === undefined) return claim;
   claim.release();
   throw new CellError(
     "ALREADY_EXISTS",
-    `${name} is deployed here: ${describeOwner(instance)} serves it. Replace what runs with cell swap ${name} FILE, ` +
+    `${name} is deployed here: ${
+      describeOwner(instance)
+    } serves it. Replace what runs with cell deploy FILE --name ${name}, ` +
       "or give this one another name with --name.",
     { data: { service: name } },
   );
@@ -98,7 +108,7 @@ async function take(id: InstanceId, origin?: InstanceOrigin, pid = process.pid):
   const paths = namePaths(runDirectory(), instance);
   const lockFd = await lock(id, paths.lock);
   try {
-    signLock(lockFd, { pid, ...origin, transports: TRANSPORTS_OFFERED });
+    signLock(lockFd, { pid, ...origin, transports: TRANSPORTS_OFFERED, stages: true });
     removeSocket(paths.socket);
   } catch (error) {
     closeSync(lockFd);

@@ -46,3 +46,11 @@ export function compareInstances<T extends { service: string; number: number | n
 ): number {
   return compareText(one.service, other.service) || (one.number ?? 0) - (other.number ?? 0);
 }
+
+/** No instance has these numbers. The agent uses them for files that steer generated clients, which read the run directory. */
+export const STAND_IN_NUMBERS = { first: 9_000, count: 100 } as const;
+
+/** Whether an id has one of `STAND_IN_NUMBERS`. */
+export function isStandIn({ number = 0 }: InstanceId): boolean {
+  return number >= STAND_IN_NUMBERS.first && number < STAND_IN_NUMBERS.first + STAND_IN_NUMBERS.count;
+}

@@ -38,6 +38,8 @@ export interface LockRecord {
   readonly release?: number;
   /** What clients may reach it by; nothing of one whose version knew sockets only. */
   readonly transports?: readonly string[];
+  /** Set if its version refuses the callers of a stage. */
+  readonly stages?: true | undefined;
   /** Of the node agent: whether it talks to other machines now; nothing until it has begun. */
   readonly network?: boolean;
   /** Of a process that waits for a change of its service's file, and serves nothing until then: why. */
@@ -119,13 +121,14 @@ function parseRecord(text: string): LockRecord | undefined {
     return undefined;
   }
   if (typeof value !== "object" || value === null) return undefined;
-  const { pid, species, release, transports, network, broken } = value as { [field: string]: unknown };
+  const { pid, species, release, transports, stages, network, broken } = value as { [field: string]: unknown };
   if (!isPositive(pid)) return undefined;
   return {
     pid,
     ...(typeof species === "string" ? { species } : {}),
     ...(isPositive(release) ? { release } : {}),
     ...(Array.isArray(transports) ? { transports: transports.map(String) } : {}),
+    ...(stages === true ? { stages } : {}),
     ...(typeof network === "boolean" ? { network } : {}),
     ...(typeof broken === "string" ? { broken } : {}),
   };

@@ -1,7 +1,7 @@
 import { closeSync, existsSync, readdirSync } from "node:fs";
 import { CellError, errorCode } from "../../../base/mod.ts";
 import { existingRunDirectory } from "../home_paths.ts";
-import { compareInstances, formatInstanceId, type InstanceId, parseInstanceId } from "./instance_id.ts";
+import { compareInstances, formatInstanceId, type InstanceId, isStandIn, parseInstanceId } from "./instance_id.ts";
 import { type LockRecord, namePaths, openLocked, readRecord, recordOf, removeStaleFiles } from "./name_lock.ts";
 import { markOf } from "./process_instance_marker.ts";
 
@@ -94,7 +94,9 @@ function idsIn(run: string): InstanceId[] {
 /** The names that these files of the run directory are the locks of. */
 export function idsOf(files: readonly string[]): InstanceId[] {
   const names = files.filter((file) => file.endsWith(LOCK_EXTENSION));
-  return names.flatMap((file) => parseInstanceId(file.slice(0, -LOCK_EXTENSION.length)) ?? []);
+  return names.flatMap((file) => parseInstanceId(file.slice(0, -LOCK_EXTENSION.length)) ?? []).filter((id) =>
+    !isStandIn(id)
+  );
 }
 
 function heldIn(run: string, ids: InstanceId[], probeName = probe): NameOwner[] {

@@ -15,6 +15,7 @@ import {
   isStillThere,
   type NamePaths,
   namePaths,
+  readRecord,
   recordOf,
   removeSocket,
   removeStaleFiles,
@@ -55,7 +56,14 @@ export async function publishName(
 ): Promise<void> {
   const fd = openSync(ownLock(folder), "r+");
   try {
-    signLock(fd, { pid, ...origin, transports: TRANSPORTS_OFFERED });
+    // An agent of an earlier version may have started the worker.
+    const before = readRecord(fd);
+    signLock(fd, {
+      pid,
+      ...origin,
+      transports: TRANSPORTS_OFFERED,
+      stages: before?.pid === pid ? before.stages : true,
+    });
     if (isStillThere(fd, pathsOf(formatInstanceId({ service, number })).lock)) return;
   } finally {
     closeSync(fd);

@@ -172,6 +172,8 @@ export const WAIT_NOT = 1;
 
 /** `POLLIN`, `POLLERR` and `POLLHUP` of poll(2): the same on every platform. */
 export const POLL_READABLE = 0x01;
+/** POLLOUT */
+export const POLL_WRITABLE = 0x4;
 export const POLL_FAILED = 0x08;
 export const POLL_HUNG_UP = 0x10;
 

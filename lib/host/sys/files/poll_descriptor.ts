@@ -1,5 +1,5 @@
 import { libc } from "../ffi/libc.ts";
-import { POLL_FAILED, POLL_HUNG_UP, POLL_READABLE } from "../ffi/platform_table.ts";
+import { POLL_FAILED, POLL_HUNG_UP, POLL_READABLE, POLL_WRITABLE } from "../ffi/platform_table.ts";
 
 /** struct pollfd of poll(2), the same everywhere: the descriptor, then what is asked and what was found as 16 bits each. */
 const ASKED_AT = 4;
@@ -23,6 +23,11 @@ export function isReadableWithin(fd: number, timeoutMs: number): boolean {
     if (poll(fd, POLL_READABLE, Math.max(0, Math.ceil(untilMs - performance.now()))) !== 0) return true;
   } while (performance.now() < untilMs);
   return false;
+}
+
+/** Whether a small write to `fd` would not wait. */
+export function isWritable(fd: number): boolean {
+  return poll(fd, POLL_WRITABLE, 0) !== 0;
 }
 
 /** The events that were found. */

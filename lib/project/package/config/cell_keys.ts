@@ -37,6 +37,7 @@ import {
   REPLACE_AFTER,
   routingOption,
   scalingRule,
+  SECRET_NAME,
   SERVICE_NAME,
 } from "./cell_value_types.ts";
 import {
@@ -141,6 +142,9 @@ export const CELL_KEYS = {
       },
       doc: "Variables, also as the table `[cell.env]`. No package holds them.",
     }),
+    secrets: key("cell.secrets", listOf(SECRET_NAME), {
+      doc: "The secrets that the service needs. A deploy changes nothing while one of them is not set.",
+    }),
     minReplicas: key("cell.biology.min_replicas", wholeNumber(0, INSTANCES_MAX), {
       unset: "`--instances`, or 1",
       option: "deploy --min <count>",
@@ -170,6 +174,15 @@ export const CELL_KEYS = {
       default: DRAIN_GRACE_MS,
       doc:
         "How long the calls and signal handlers of an instance may [take to finish](../releases.md#timeouts) when it has to end.",
+    }),
+    beforeRelease: key("cell.before_release", COMMAND, {
+      example: '["./migrate.ts"]',
+      doc:
+        "A command that runs once [before a release starts](../releases.md#before-a-release). Its failure stops the release.",
+    }),
+    beforeReleaseTimeoutMs: key("cell.before_release_timeout", duration("1s", "1d"), {
+      default: 600 * SECOND,
+      doc: "How long `before_release` may take.",
     }),
   },
   // The manifest holds these two groups, too: see `programSettings`.
@@ -284,6 +297,10 @@ export const CELL_KEYS = {
     timeZone: key("cell.biology.time_zone", scalingRule("timeZone", trimmed), {
       unset: '`"UTC"`',
       doc: "The time zone of those spans.",
+    }),
+    nearMs: key("cell.cluster.near", scalingRule("nearMs", durationOrZero), {
+      doc:
+        "Callers should have an instance within this round trip: [replicas follow them](../near.md), up to `max_replicas`.",
     }),
   },
   access: {

@@ -6,7 +6,11 @@ const parse = (line: string) => parseServiceConfig("cell.toml", `[cell]\n${line}
 
 test("a file without such keys has no settings, so its package keeps its hash", () => {
   expect(parse('name = "shop"')).toEqual({ name: "shop" });
-  expect(releaseSettings({})).toEqual({ startTimeoutMs: 30_000, drainTimeoutMs: 8_000 });
+  expect(releaseSettings({})).toEqual({
+    startTimeoutMs: 30_000,
+    drainTimeoutMs: 8_000,
+    beforeReleaseTimeoutMs: 600_000,
+  });
 });
 
 test("settings are kept as they were written, and parsed where they are needed", () => {

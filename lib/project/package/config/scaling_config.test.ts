@@ -51,3 +51,11 @@ test.each([
 ])("%s is refused", (lines, message) => {
   expect(() => parse(lines)).toThrow(`cell.toml:2: [cell.biology] ${message}`);
 });
+
+test("near is a scaling rule, and needs callers that prefer a near instance", () => {
+  const near = (value: string, more = "") =>
+    parseServiceConfig("cell.toml", `[cell.cluster]\nnear = ${value}\n${more}`);
+  expect(near('"20 MS"').scaling).toEqual({ nearMs: 20 });
+  for (const value of ["20", '"0ms"', '"1m"', '"close"']) expect(() => near(value)).toThrow('such as "20ms"');
+  expect(() => near('"20ms"', '[cell.routing]\nstrategy = "random"')).toThrow("do not prefer a near instance");
+});

@@ -10,6 +10,7 @@ import { writtenDataSettings } from "./data_settings.ts";
 import { writtenProgramSettings } from "./program_settings.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import type { WrittenSettings } from "./release_settings.ts";
+import { applyStage, type BuildStage } from "./stage_config.ts";
 
 /** The file beside a service's source that says how it is deployed. */
 export const CONFIG_FILE = "cell.toml";
@@ -65,10 +66,10 @@ export function configFile(folder: string): string {
  * Reads the `cell.toml` of a folder; empty when there is none. Throws INVALID_ARGUMENT, which names the file, the line,
  * the key, what was expected and what was found, when it cannot be used.
  */
-export function readServiceConfig(folder: string): ServiceConfig {
+export function readServiceConfig(folder: string, stage?: BuildStage): ServiceConfig {
   const path = configFile(folder);
   const text = readConfigText(path);
-  return text === undefined ? NO_CONFIG : parseServiceConfig(path, text);
+  return text === undefined ? NO_CONFIG : parseServiceConfig(path, text, stage);
 }
 
 /** Throws like `readServiceConfig` when a path of `[cell.capsid]` is missing on this machine, or would open its cell home. */
@@ -80,13 +81,15 @@ export function assertCapsidPaths(folder: string, capsid: CapsidSettings): void 
 }
 
 /** What the text of a `cell.toml` says. `path` is for errors. */
-export function parseServiceConfig(path: string, text: string): ServiceConfig {
+export function parseServiceConfig(path: string, text: string, stage?: BuildStage): ServiceConfig {
   const reader = readerOf(path, text);
+  if (stage !== undefined) applyStage(reader, stage);
   const dependencies = takeDependencies(reader);
   const of = takeRoutingOfOthers(reader);
   reader.refuseUnknown();
   const { isPublic, ...service } = reader.read(CELL_KEYS.service);
   const { cpuTarget, ...scaling } = readScaling(reader, service);
+  if (scaling.nearMs !== undefined) assertPrefersNear(reader);
   const settings = {
     ...reader.written(CELL_KEYS.settings),
     ...writtenProgramSettings(reader),
@@ -189,6 +192,16 @@ function readScaling(reader: KeyReader, { minReplicas = 0, maxReplicas = Infinit
   );
 }
 
+/** A near replica helps only callers that choose an instance by its distance or its latency. */
+function assertPrefersNear(reader: KeyReader): void {
+  const { strategy = "adaptive" } = reader.read(CELL_KEYS.routing);
+  if (["adaptive", "geographic", "fastest"].includes(strategy)) return;
+  throw reader.refused(
+    ["cell", "cluster", "near"],
+    `callers with strategy = "${strategy}" do not prefer a near instance. Remove near, or write strategy = "adaptive"`,
+  );
+}
+
 /** The paths need not exist: another machine may run the service. */
 function readCapsid(reader: KeyReader): CapsidSettings {
   const settings = { ...reader.read(CELL_KEYS.capsid), limits: reader.read(CELL_KEYS.limits) };
@@ -202,8 +215,8 @@ function readCapsid(reader: KeyReader): CapsidSettings {
   );
 }
 
-/** Undefined when there is no such file. Never reads more than it may have, whatever is there. */
-function readConfigText(path: string): string | undefined {
+/** The text of a `cell.toml`; undefined when there is no such file. Never reads more than it may have, whatever is there. */
+export function readConfigText(path: string): string | undefined {
   let fd: number;
   try {
     fd = openSync(path, "r");

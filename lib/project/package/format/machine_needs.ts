@@ -1,5 +1,13 @@
 import { isAbsolute, join } from "node:path";
-import { CellError, COPIES_CONDITION, CRON_CONDITION, machineConditions } from "../../../base/mod.ts";
+import {
+  BEFORE_RELEASE_CONDITION,
+  CellError,
+  COPIES_CONDITION,
+  CRON_CONDITION,
+  machineConditions,
+  STAGE_CONDITION,
+} from "../../../base/mod.ts";
+import { beforeReleaseOf } from "../config/before_release.ts";
 import { dataSettings } from "../config/data_settings.ts";
 import { programSettings } from "../config/program_settings.ts";
 import { hasSchedule, type PackageManifest, PROGRAM_FORMAT } from "./manifest.ts";
@@ -14,8 +22,10 @@ type Variables = { readonly [name: string]: string } | undefined;
 export function conditionsOfPackage(manifest: PackageManifest, env?: Variables): string[] {
   return [
     ...conditionsOfProgram(manifest, env),
+    ...beforeReleaseOf(manifest) === undefined ? [] : [BEFORE_RELEASE_CONDITION],
     ...dataSettings(manifest) === undefined ? [] : [COPIES_CONDITION],
     ...hasSchedule(manifest) ? [CRON_CONDITION] : [],
+    ...manifest.stage === undefined ? [] : [STAGE_CONDITION],
   ];
 }
 

@@ -1,4 +1,4 @@
-import { CellError, toCellError } from "../../../base/mod.ts";
+import { assertStageName, CellError, type Stage, toCellError } from "../../../base/mod.ts";
 import { type CapsidSettings, parseCapsidSettings } from "../../../host/sandbox/mod.ts";
 import { assertServiceName } from "../../../host/home/mod.ts";
 import { parseSchema, parseServiceEvents, type Schema, type ServiceEvents } from "../../../schema/mod.ts";
@@ -23,6 +23,10 @@ export const PROGRAM_FORMAT = 3;
 const DATA_FORMAT = 4;
 /** The same for a package with a schedule. An earlier version would run a scheduled program again and again. */
 const SCHEDULE_FORMAT = 5;
+/** The same for a package of a stage. An earlier version would let it call production. */
+const STAGE_FORMAT = 6;
+/** The same for a package with `before_release`. An earlier version would start it without that command. */
+const BEFORE_RELEASE_FORMAT = 7;
 /** Among the written settings, this entry says that the file has `[cell.data]`, which may be empty. */
 export const DATA_TABLE = "cell.data";
 /** The bundled code. */
@@ -37,6 +41,8 @@ export interface PackageManifest {
   format: typeof PACKAGE_FORMAT | typeof TREE_FORMAT | typeof PROGRAM_FORMAT;
   /** The service's name, which the code was built for. */
   service: string;
+  /** Absent in production. `service`, `allow` and `events` have the names of the stage. */
+  stage?: Stage;
   /** The name of the source file, without folders. Of a foreign program it is the command's first word; of a site it is empty. */
   entry: string;
   /** The fingerprint of the schema. */
@@ -77,6 +83,7 @@ export function manifestText(manifest: PackageManifest): string {
   const ordered: PackageManifest = {
     format: manifest.format,
     service: manifest.service,
+    ...manifest.stage && { stage: manifest.stage },
     entry: manifest.entry,
     species: manifest.species,
     defaultClass: manifest.defaultClass,
@@ -96,9 +103,8 @@ export function manifestText(manifest: PackageManifest): string {
       : { tree: { ...tree, links: sorted(tree.links), native: sorted(tree.native), shown: sorted(tree.shown) } }),
     files: sorted(files),
   };
-  const isScheduled = hasSchedule(manifest);
-  const guard = (isScheduled || manifest.settings?.[DATA_TABLE] !== undefined) &&
-    { format: isScheduled ? SCHEDULE_FORMAT : DATA_FORMAT, layout: manifest.format };
+  const format = guardFormat(manifest);
+  const guard = format !== undefined && { format, layout: manifest.format };
   return `${JSON.stringify({ ...ordered, ...guard }, null, 2)}\n`;
 }
 
@@ -124,16 +130,25 @@ export function hasSchedule({ events }: PackageManifest): boolean {
   return Object.values(events?.handles ?? {}).some(({ cron }) => cron !== undefined);
 }
 
+/** The number that keeps a package off the versions of cell that would run it wrongly. */
+function guardFormat(manifest: PackageManifest): number | undefined {
+  if (manifest.settings?.["cell.before_release"] !== undefined) return BEFORE_RELEASE_FORMAT;
+  if (manifest.stage !== undefined) return STAGE_FORMAT;
+  if (hasSchedule(manifest)) return SCHEDULE_FORMAT;
+  return manifest.settings?.[DATA_TABLE] === undefined ? undefined : DATA_FORMAT;
+}
+
 function checked(value: unknown, path: string): PackageManifest {
   const fields = record(value, "manifest");
-  const format = fields["format"] === DATA_FORMAT || fields["format"] === SCHEDULE_FORMAT
-    ? fields["layout"]
-    : fields["format"];
+  const format =
+    [DATA_FORMAT, SCHEDULE_FORMAT, STAGE_FORMAT, BEFORE_RELEASE_FORMAT].some((guard) => guard === fields["format"])
+      ? fields["layout"]
+      : fields["format"];
   if (format !== PACKAGE_FORMAT && format !== TREE_FORMAT && format !== PROGRAM_FORMAT) {
     throw new CellError(
       "FAILED_PRECONDITION",
       `reading ${path}: its format is ${JSON.stringify(format)}, and this version of cell reads ` +
-        `${PACKAGE_FORMAT} to ${SCHEDULE_FORMAT}. Use the cell that built it, or deploy it again.`,
+        `${PACKAGE_FORMAT} to ${BEFORE_RELEASE_FORMAT}. Use the cell that built it, or deploy it again.`,
     );
   }
   const isTree = format === TREE_FORMAT || (format === PROGRAM_FORMAT && fields["tree"] !== undefined);
@@ -155,6 +170,7 @@ function checked(value: unknown, path: string): PackageManifest {
   return {
     format,
     service,
+    ...(fields["stage"] === undefined ? {} : { stage: stage(fields["stage"]) }),
     entry: text(fields, "entry"),
     species: text(fields, "species"),
     defaultClass: fields["defaultClass"],
@@ -173,6 +189,13 @@ function checked(value: unknown, path: string): PackageManifest {
     ...(isTree ? { tree: parseTree(fields["tree"], Object.keys(files)) } : {}),
     files,
   };
+}
+
+function stage(value: unknown): Stage {
+  const fields = record(value, "stage");
+  const name = text(fields, "name");
+  assertStageName(name);
+  return { name, shared: nameList(fields["shared"], "stage.shared") };
 }
 
 function origin(value: unknown, where: string): MethodOrigin {

@@ -1,7 +1,11 @@
 import {
+  closeSync,
+  fstatSync,
+  futimesSync,
   linkSync,
   lstatSync,
   mkdirSync,
+  openSync,
   readFileSync,
   readlinkSync,
   renameSync,
@@ -13,11 +17,13 @@ import {
 import { dirname, join, relative } from "node:path";
 import { orElse, SECOND, tolerating } from "../../../base/mod.ts";
 import { dataDirectory, HERE_SUFFIX, ownersOf } from "../../../host/home/mod.ts";
-import { textIfReadable } from "../../../host/sys/mod.ts";
+import { textIfReadable, tryLockExclusive } from "../../../host/sys/mod.ts";
 import type { Package } from "./open_package.ts";
 
 /** After a rollback the working directory shows the files of the failed release for so long at most. */
 const POLL_MS = 1 * SECOND;
+/** See `holdFiles`. The record has the end of this time as its mtime. */
+const HAND_OVER_MS = 10 * SECOND;
 /** What a link of ours says, from the working directory of a service. */
 const INTO_PACKAGE = /^(?:\.\.\/)+packages\/[0-9a-f]{64}\//;
 /** Holds the hash of the package that is shown, then the paths of the links. The folder may be too large to search. */
@@ -31,33 +37,63 @@ const SEPARATOR = "\0";
  *
  * A foreign program gets its whole folder so. Its `writable` paths are made where they are missing, and are its own data.
  */
-export function linkFiles({ sha256, path, manifest }: Package, release: number, warn: (line: string) => void): void {
+export function linkFiles(opened: Package, release: number, warn: (line: string) => void): void {
+  const { service } = opened.manifest;
+  const folder = dataDirectory(service);
+  for (const name of show(opened)) {
+    warn(`${join(folder, name)} is there already, and hides the file of this name that was deployed`);
+  }
+  if (!showsFiles(opened.manifest)) return;
+  setInterval(() => {
+    if ((textIfReadable(join(folder, RECORD_FILE))?.split(SEPARATOR) ?? [])[0] === opened.sha256) return;
+    if (!ownersOf(service).some((owner) => (owner.release ?? 0) > release)) showFilesUnlessHeld(opened);
+  }, POLL_MS).unref();
+}
+
+/** Whether the working directory has links into a package. */
+export function showsFiles({ tree }: Package["manifest"]): boolean {
+  return Object.keys(tree?.shown ?? {}).length > 0;
+}
+
+/**
+ * Shows the files of a release that has no instance yet. Running instances leave the links alone until this process ends. The
+ * result prolongs that until the first instance has had time to start.
+ */
+export function holdFiles(opened: Package): (() => void) | undefined {
+  if (!showsFiles(opened.manifest)) return undefined;
+  let fd = -1;
+  show(opened, (record) => tryLockExclusive(fd = openSync(record, "r+")));
+  return () => futimesSync(fd, new Date(), new Date(Date.now() + HAND_OVER_MS));
+}
+
+/** Makes the links of `linkFiles` once, unless `holdFiles` has made others. */
+export function showFilesUnlessHeld(opened: Package): void {
+  const fd = orElse(() => openSync(join(dataDirectory(opened.manifest.service), RECORD_FILE), "r"), undefined);
+  try {
+    const leftMs = fd === undefined ? 0 : fstatSync(fd).mtimeMs - Date.now();
+    if (fd === undefined || (tryLockExclusive(fd) && (leftMs < 1 || leftMs > HAND_OVER_MS))) show(opened);
+  } finally {
+    if (fd !== undefined) closeSync(fd);
+  }
+}
+
+/** Returns the names that something else has. `onRecord` gets the new record before others see it. */
+function show({ sha256, path, manifest }: Package, onRecord?: (draft: string) => void): string[] {
   const folder = dataDirectory(manifest.service);
   const { shown = {}, writable = {} } = manifest.tree ?? {};
   const names = Object.keys(shown);
   const record = join(folder, RECORD_FILE);
-  /** Returns the names that something else has. */
-  const show = (): string[] => {
-    for (const name of (textIfReadable(record)?.split(SEPARATOR) ?? []).slice(1)) {
-      if (!Object.hasOwn(shown, name)) remove(folder, name);
-    }
-    const hidden = names.filter((name) => !point(folder, name, join(path, shown[name]!)));
-    for (const [name, seed] of Object.entries(writable)) {
-      if (seed) copyOnce(folder, name, join(path, seed));
-      else makeFolder(folder, seed === null ? name : dirname(name));
-    }
-    if (names.length === 0) rmSync(record, { force: true });
-    else replace(record, (draft) => writeFileSync(draft, [sha256, ...names].join(SEPARATOR)));
-    return hidden;
-  };
-  for (const name of show()) {
-    warn(`${join(folder, name)} is there already, and hides the file of this name that was deployed`);
+  for (const name of (textIfReadable(record)?.split(SEPARATOR) ?? []).slice(1)) {
+    if (!Object.hasOwn(shown, name)) remove(folder, name);
   }
-  if (names.length === 0) return;
-  setInterval(() => {
-    if ((textIfReadable(record)?.split(SEPARATOR) ?? [])[0] === sha256) return;
-    if (!ownersOf(manifest.service).some((owner) => (owner.release ?? 0) > release)) show();
-  }, POLL_MS).unref();
+  const hidden = names.filter((name) => !point(folder, name, join(path, shown[name]!)));
+  for (const [name, seed] of Object.entries(writable)) {
+    if (seed) copyOnce(folder, name, join(path, seed));
+    else makeFolder(folder, seed === null ? name : dirname(name));
+  }
+  if (names.length === 0) rmSync(record, { force: true });
+  else replace(record, (draft) => (writeFileSync(draft, [sha256, ...names].join(SEPARATOR)), onRecord?.(draft)));
+  return hidden;
 }
 
 /** Whether a path in a working directory is a link that `linkFiles` made. */

@@ -25,3 +25,5 @@
  */
 export { packFolder } from "./pack_folder.ts";
 export { listTreeInputs, packTree } from "./pack_tree.ts";
+export { filesMatching } from "./file_patterns.ts";
+export { gitignoreFilter } from "./folder_files.ts";

@@ -22,6 +22,7 @@ import { type Reference, referenceReader, type Requirement } from "./file_refere
 import { programSettings } from "../config/program_settings.ts";
 import { listStaticFolder } from "./folder_files.ts";
 import { TreeContent } from "./tree_layout.ts";
+import { beforeReleaseFiles } from "./before_release_files.ts";
 
 /** What an import without an extension may mean. */
 const IMPORTABLE = "{ts,tsx,mts,cts,js,jsx,mjs,cjs,json}";
@@ -77,6 +78,7 @@ export class NeededFiles {
     await this.#visit(await this.#graphOf([this.entry], isInstalled));
     this.#addConfigured(files);
     this.#addStatic();
+    await this.#addBeforeRelease();
     for (const name of external) this.#addExternal(name);
     for (let followed = 0; followed < this.#scripts.size;) {
       const entries = [...this.#scripts].slice(followed);
@@ -302,6 +304,15 @@ export class NeededFiles {
         this.#addByPath(path);
         this.#show(path);
       }
+    }
+  }
+
+  async #addBeforeRelease(): Promise<void> {
+    const { script, others } = beforeReleaseFiles(this.request.configFolder, this.request.config);
+    if (script !== undefined) await this.#visit(await this.#graphOf([this.addFile(script)], isInstalled));
+    for (const path of others) {
+      this.#addByPath(path);
+      this.#show(path);
     }
   }
 

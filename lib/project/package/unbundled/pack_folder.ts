@@ -6,6 +6,8 @@ import { CONFIG_FILE, type ServiceConfig } from "../config/service_config.ts";
 import { platformsOf } from "../format/native_platform.ts";
 import { LINKED_FOLDER, type TreeManifest } from "../format/tree_manifest.ts";
 import type { PackedCode } from "../pack_bundle_or_tree.ts";
+import { beforeReleaseFiles } from "./before_release_files.ts";
+import { NeededFiles } from "./needed_files.ts";
 import { dataPaths } from "./data_paths.ts";
 import { consistentCopy, isJournal } from "./database_files.ts";
 import { exclusionsOf, filesMatching, isInside, kindOf, matcherOf } from "./file_patterns.ts";
@@ -24,7 +26,7 @@ const NO_FILES = { files: [], links: [], emptyFolders: [], databases: [] };
  * Packs the folder of a program, or the static files of a site. `folder` has no links in its path. Throws INVALID_ARGUMENT for
  * what `cell.toml` names in vain, and RESOURCE_EXHAUSTED when all is too large.
  */
-export function packFolder(folder: string, config: ServiceConfig): PackedCode {
+export async function packFolder(folder: string, config: ServiceConfig): Promise<PackedCode> {
   const { command, http } = programSettings(config);
   const { files: patterns = [] } = config;
   const isExcluded = matcherOf(folder, exclusionsOf(patterns));
@@ -34,7 +36,7 @@ export function packFolder(folder: string, config: ServiceConfig): PackedCode {
   if (command === undefined && served.files.length === 0) {
     throw new CellError("INVALID_ARGUMENT", `[cell.http] static: ${join(folder, http!.static!)} has no files to serve`);
   }
-  const content = new TreeContent();
+  const content = await beforeReleaseContent(folder, config);
   const warnings: string[] = [];
   for (const file of [...own.files, ...served.files, ...configuredFiles(folder, patterns)]) {
     if (!isExcluded(file)) content.add(file);
@@ -94,6 +96,18 @@ export function packFolder(folder: string, config: ServiceConfig): PackedCode {
     notes: [`packed as ${counted(contents.size, "file")}, ${sizeText(bytes)}`],
     tree,
   };
+}
+
+/** The files that `before_release` names, with the imports of its script. */
+async function beforeReleaseContent(folder: string, config: ServiceConfig): Promise<TreeContent> {
+  const { script, others } = beforeReleaseFiles(folder, config);
+  const needed = script === undefined
+    ? undefined
+    : new NeededFiles({ file: script, config: {}, configFolder: folder, options: {}, trialCommand: undefined });
+  await needed?.find();
+  const content = needed?.content ?? new TreeContent();
+  for (const file of [script ?? [], others].flat()) content.add(file);
+  return content;
 }
 
 /** Adds the paths that `.gitignore` keeps out to `ignored`. A package.json decides about `node_modules`. */

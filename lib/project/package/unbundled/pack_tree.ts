@@ -2,6 +2,7 @@ import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { CellError, counted } from "../../../base/mod.ts";
 import { isInstalled } from "../bundler/import_graph.ts";
+import { beforeReleaseOf } from "../config/before_release.ts";
 import { needsProgramFormat } from "../config/program_settings.ts";
 import { configFile } from "../config/service_config.ts";
 import { ownPlatform, platformsOf, runsOn } from "../format/native_platform.ts";
@@ -34,10 +35,11 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
   const trials = trialsOf(needed);
   const loaded = trials === undefined ? [] : await tryInPlace(needed, trials);
   assertSize(needed.content, needed.entry);
+  const hasFolder = needsProgramFormat(request.config) || beforeReleaseOf(request.config) !== undefined;
   const layout = new TreeLayout(
     needed.content,
     needed.entry,
-    needsProgramFormat(request.config) ? [configFile(request.configFolder)] : [],
+    hasFolder ? [configFile(request.configFolder)] : [],
   );
   const nameOf = (path: string): string => layout.nameOf(path)!;
   const contents = new Map([...needed.content.files].sort().map((file) => [file, readFileSync(file)]));
@@ -46,7 +48,7 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
     (bytes.subarray(0, 2).toString() === "#!" || platformsOf(bytes).length > 0) && (statSync(file).mode & 0o100) !== 0;
   const tree: TreeManifest = {
     entry: nameOf(needed.entry),
-    ...needsProgramFormat(request.config) && { folder: nameOf(request.configFolder) },
+    ...hasFolder && { folder: nameOf(request.configFolder) },
     options: withPaths(request.options, (path) => layout.nameOf(path)),
     links: Object.fromEntries(links.map((link) => link.map(nameOf))),
     executables: [...contents].filter(isProgram).map(([file]) => nameOf(file)),

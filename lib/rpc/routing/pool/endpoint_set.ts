@@ -1,6 +1,6 @@
 import { SECOND } from "../../../base/mod.ts";
 import { STRATEGIES, SUBSET_MAX, subsetFor, subsetOf } from "../core/mod.ts";
-import type { Endpoint } from "../service_directory.ts";
+import type { Endpoint, KeptSpecies } from "../service_directory.ts";
 import { DEFAULTS, type RoutingOptions, type RoutingPolicy } from "../routing_options.ts";
 import type { PooledConnection } from "./connection.ts";
 import { KeyOwners } from "./hash_key_owners.ts";
@@ -43,6 +43,8 @@ export class EndpointSet {
   nearTrial: readonly Endpoint[] = [];
   /** The species of what is listed or usable, the best first. */
   order: readonly Species[] = [];
+  /** The service's kept species and canary, as of the last listing. */
+  kept: KeptSpecies | undefined;
   policy: RoutingPolicy = DEFAULTS;
   /** Whether the policy delays calls or fails them on purpose. */
   injectsFaults = false;
@@ -57,6 +59,11 @@ export class EndpointSet {
 
   constructor(private readonly options: EndpointSetOptions) {
     this.#follow({});
+  }
+
+  /** Whether the cluster tries a canary of the service. It may be far away, and has to be asked for its share all the same. */
+  get hasKeptCanary(): boolean {
+    return this.kept?.canary !== undefined;
   }
 
   /** Whether calls are placed by their keys. */
@@ -124,14 +131,14 @@ export class EndpointSet {
   /** Decides anew which connections get calls. */
   sort(): void {
     const { traffic, pinned } = this.options;
-    const releaseGroups = this.releaseGroups = this.#releases.group(this.listed);
+    const releaseGroups = this.releaseGroups = this.#releases.group(this.listed, this.kept?.canary);
     for (const connection of this.usable) connection.isAlone = this.listed.length < 2;
     const trialIds = new Set(releaseGroups.onTrial.map(({ id }) => id));
     const settled = this.usable.filter(({ id }) => !trialIds.has(id));
-    this.order = speciesInOrder([...releaseGroups.ranked, ...settled], pinned);
+    this.order = speciesInOrder([...releaseGroups.ranked, ...settled], pinned, this.kept);
     const connected = this.order.find((species) => settled.some((connection) => connection.species === species));
     this.preferred = listedFirst(settled.filter(({ species }) => species === connected));
-    const [best] = speciesInOrder(releaseGroups.ranked, pinned);
+    const [best] = speciesInOrder(releaseGroups.ranked, pinned, this.kept);
     this.#best = releaseGroups.settled.filter(({ species }) => species === best);
     const advisers = this.preferred.length > 0 ? this.preferred : this.usable;
     if (advisers.length > 0) this.#follow(mostAdvised(advisers));
@@ -149,12 +156,18 @@ export class EndpointSet {
     this.isPlain = !this.injectsFaults && !this.isKeyed && policy.priority === undefined;
   }
 
-  /** A release on trial that is no canary gets as many calls as its instances would get in turn, from callers near it. */
+  /**
+   * A release on trial that is no canary gets as many calls as its instances would get in turn, from callers near it. The canary
+   * of a kept service gets its share from all callers of the species that it replaces.
+   */
   #sortTrial(): void {
-    const { onTrial, canary } = this.releaseGroups;
-    const near = this.nearTrial = this.#near(onTrial).filter(({ species }) =>
-      canary !== undefined || species === this.#best[0]?.species
-    );
+    const { onTrial, canary, replacedSpecies } = this.releaseGroups;
+    const best = this.#best[0]?.species;
+    const near = this.nearTrial = replacedSpecies === undefined
+      ? this.#near(onTrial).filter(({ species }) => canary !== undefined || species === best)
+      : replacedSpecies === best
+      ? onTrial
+      : [];
     const ids = new Set(near.map(({ id }) => id));
     this.onTrial = this.usable.filter(({ id }) => ids.has(id));
     this.trialShare = near.length === 0 ? 0 : canary ?? near.length / (near.length + this.#near(this.#best).length);
@@ -185,7 +198,8 @@ export class EndpointSet {
       const reachable = endpoints.filter(({ id }) => !unreachable.has(id, nowMs));
       return subsetOf(reachable, { seed, size, reach }, ({ id }) => spent.has(id));
     };
-    const unasked = this.#near(this.releaseGroups.unasked);
+    const { unasked: all } = this.releaseGroups;
+    const unasked = this.hasKeptCanary ? all : this.#near(all);
     const subset = this.#subset;
     return [...new Set([...choose(this.#best, subset), ...choose(this.nearTrial, subset), ...choose(unasked, 1)])];
   }

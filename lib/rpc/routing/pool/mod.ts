@@ -31,5 +31,6 @@ export { dialStaggered } from "./staggered_dial.ts";
 export { DOUBT_MS } from "./endpoint_set.ts";
 export { DEADLINE_CHECK_MS } from "./method_latency.ts";
 export { type Need, Pool } from "./pool.ts";
-export { speciesInOrder } from "./species_preference.ts";
+export { speciesInOrder, speciesToReach } from "./species_preference.ts";
 export type { RouteCounters } from "./traffic_stats.ts";
+export { nodeOf } from "./trial_releases.ts";

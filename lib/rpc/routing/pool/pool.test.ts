@@ -645,3 +645,35 @@ test("connections tell which transport they use now, and that they differ while 
   await world.pool.close();
   expect(world.pool.transport).toBeUndefined();
 });
+
+test.each(["", "gone"])(
+  "a caller that is pinned to %j waits for the newest species beside an old one",
+  async (pinned) => {
+    const world = new World({ ...pinned && { pinned } });
+    const { service } = world;
+    service.kept = { species: ["new", "old"], newest: ["new"] };
+    service.start(1, { species: "old" });
+    service.onWake = (species) => service.start(2, { species, release: 2 });
+    expect((await world.use())!.species).toBe("new");
+    service.kill(service.instances.get("s@2")!);
+    await settled();
+    expect((await world.use())!.species).toBe("new");
+  },
+);
+
+test("the cluster says which species is the newest, whatever numbers the nodes have given", async () => {
+  const world = new World();
+  world.service.kept = { species: ["new", "old"], newest: ["new"] };
+  world.service.start(1, { species: "old", release: 7 });
+  world.service.start(2, { species: "new", release: 3, distance: 1 });
+  expect((await world.use())!.species).toBe("new");
+});
+
+test("during a roll-out the species before gets the calls until the new one runs", async () => {
+  const world = new World();
+  world.service.kept = { species: ["next", "new", "old"], newest: ["next", "new"] };
+  world.service.start(1, { species: "old", release: 7 });
+  world.service.start(2, { species: "new", release: 3 });
+  world.service.onWake = () => expect.unreachable();
+  expect((await world.use())!.species).toBe("new");
+});

@@ -8,7 +8,7 @@ import { type Greeted, PooledConnection } from "./connection.ts";
 import { Connector } from "./connector.ts";
 import { nodeOf } from "./trial_releases.ts";
 import { EndpointSet, listedFirst } from "./endpoint_set.ts";
-import { SchemaMismatches, type Species, speciesInOrder } from "./species_preference.ts";
+import { SchemaMismatches, type Species, speciesInOrder, speciesToReach } from "./species_preference.ts";
 import { type Clock, TrafficStats } from "./traffic_stats.ts";
 
 /** How often the instances are listed again while calls are made. */
@@ -55,6 +55,7 @@ export class Pool {
   readonly #finding = new Map<SearchScope, Promise<Endpoint[]>>();
   /** Each call adds the share of a release on trial, and the call that fills it goes there. */
   #trialCredit = Math.random();
+  #waking: Promise<Endpoint[]> | undefined;
   #tickAt = Infinity;
   #refreshAt = Infinity;
   #isRefreshing = false;
@@ -62,6 +63,8 @@ export class Pool {
   #hasListed = false;
   /** Something was said to have changed while the instances were being listed. */
   #hasChanged = false;
+  /** The kept species that this caller needs, while it has no instance. The next call wakes it. */
+  #asleep: string | undefined;
 
   constructor(private readonly options: PoolOptions) {
     const { service, directory, clock, connect, pinned, routing } = options;
@@ -93,6 +96,7 @@ export class Pool {
    */
   pick(method: string | undefined, keyHash?: number, tried: ReadonlySet<string> = NONE): PooledConnection | undefined {
     const nowMs = this.tick();
+    if (this.#asleep !== undefined) return undefined;
     for (;;) {
       const isPlain = tried.size === 0 && keyHash === undefined && this.endpointSet.trialShare === 0 &&
         this.#mismatches.isEmpty;
@@ -235,7 +239,10 @@ export class Pool {
     const foundAt = performance.now();
     counters.findingMs += foundAt - beganAt;
     this.#connector.refuseIfClosed();
-    this.endpointSet.learn(endpoints);
+    this.#learn(endpoints);
+    // The first listing may have only the instances of this machine.
+    if (this.endpointSet.hasKeptCanary) await this.#list();
+    if (this.#asleep !== undefined) await this.#wake(this.#asleep, tried);
     let reached: PooledConnection | undefined;
     try {
       for (let step = 0; step < STEPS_MAX; step++) {
@@ -260,6 +267,36 @@ export class Pool {
     return reached ?? this.traffic.balancer.pickAmong(this.#fitting(need.method, tried), this.traffic.clock.now());
   }
 
+  /** Connects to an instance of the species that the caller needs. Without an agent to wake one, the other species get the calls. */
+  async #wake(needed: string, tried: ReadonlySet<string>): Promise<void> {
+    const { directory, service } = this.options;
+    const waking = this.#waking ??= Promise.resolve(directory.wake?.(service, needed) ?? [])
+      .finally(() => this.#waking = undefined);
+    const woken = await waking.catch((error: unknown) => {
+      // The instances of a node whose agent restarts go on answering.
+      const { listed, usable } = this.endpointSet;
+      if ([...listed, ...usable].some(({ species }) => species === needed)) return [];
+      throw error;
+    });
+    this.#connector.refuseIfClosed();
+    const others = this.endpointSet.listed.filter(({ id }) => !woken.some((endpoint) => endpoint.id === id));
+    this.endpointSet.learn([...others, ...woken]);
+    const untried = woken.filter(({ id }) => !tried.has(id));
+    const isConnected = this.endpointSet.usable.some(({ species }) => species === needed);
+    if (untried.length > 0 && !isConnected) await this.#connector.reachAny(untried);
+    this.#asleep = undefined;
+  }
+
+  /** Takes a listing. A connection to another species must not get the calls while the needed one can be had. */
+  #learn(listed: readonly Endpoint[]): void {
+    const { endpointSet, options: { directory, service, pinned } } = this;
+    const kept = endpointSet.kept = directory.keptSpecies?.(service);
+    endpointSet.learn(listed);
+    const needed = speciesToReach(listed, pinned, kept);
+    const isRunning = listed.some(({ species, isSilent }) => needed.includes(species!) && !isSilent);
+    this.#asleep = isRunning ? undefined : needed.at(-1);
+  }
+
   /** A connection to another node than that of an instance of weight 0, if one can be had. */
   async #insteadOfStandby(
     standby: PooledConnection,
@@ -276,14 +313,16 @@ export class Pool {
 
   /** An instance that has to say which share its release gets, before even a single call can be placed. */
   #unaskedTrial(tried: ReadonlySet<string>): Endpoint | undefined {
-    const { releaseGroups: { unasked }, nearTrial } = this.endpointSet;
-    return nearTrial.find((endpoint) => unasked.includes(endpoint) && !tried.has(endpoint.id));
+    const { releaseGroups: { unasked }, nearTrial, hasKeptCanary } = this.endpointSet;
+    return (hasKeptCanary ? unasked : nearTrial).find((endpoint) =>
+      unasked.includes(endpoint) && !tried.has(endpoint.id)
+    );
   }
 
   /** The instances of the best species that has the method. Those on trial are the last resort. */
   #toDial(method: string | undefined, tried: ReadonlySet<string>): Endpoint[] {
-    const { releaseGroups: { ranked, onTrial }, usable } = this.endpointSet;
-    const [species] = this.#fittingSpecies(speciesInOrder(ranked, this.options.pinned), method, tried);
+    const { releaseGroups: { ranked, onTrial }, usable, kept } = this.endpointSet;
+    const [species] = this.#fittingSpecies(speciesInOrder(ranked, this.options.pinned, kept), method, tried);
     const trialIds = new Set(onTrial.map(({ id }) => id));
     const settled = ranked.filter((one) => one.species === species && !tried.has(one.id) && !trialIds.has(one.id));
     if (settled.length > 0 || species === undefined) return settled;
@@ -334,7 +373,7 @@ export class Pool {
     const { endpointSet, options: { directory, service } } = this;
     const listed = await directory.list(service).finally(() => this.#hasListed = true);
     endpointSet.usable = endpointSet.usable.filter(({ client }) => !client.draining);
-    endpointSet.learn(listed);
+    this.#learn(listed);
     for (const connection of listed.length > 1 ? endpointSet.usable : []) connection.askServed();
   }
 

@@ -1,3 +1,5 @@
+import type { KeptSpecies } from "../service_directory.ts";
+
 /** A schema's fingerprint; undefined of an instance that has to be asked. */
 export type Species = string | undefined;
 
@@ -13,15 +15,25 @@ const MISMATCHES_MAX = 1_024;
 
 /**
  * The species of `instances` in the order in which a caller wants them: the one that it was compiled against if it runs,
- * then that of the newest release, and so on.
+ * then those of `KeptSpecies.newest`, then that of the highest release, and so on.
  */
-export function speciesInOrder(instances: Iterable<Versioned>, pinned: Species): Species[] {
+export function speciesInOrder(instances: Iterable<Versioned>, pinned: Species, kept?: KeptSpecies): Species[] {
   const newest = new Map<Species, number>();
   for (const { species, release = 0 } of instances) {
     newest.set(species, Math.max(release, newest.get(species) ?? 0));
   }
-  const rank = (species: Species) => (species !== undefined && species === pinned ? Infinity : newest.get(species)!);
-  return [...newest.keys()].sort((a, b) => rank(a) === rank(b) ? 0 : rank(b) - rank(a));
+  const first = [pinned, ...kept?.newest ?? []].filter((species) => species !== undefined && newest.has(species));
+  return [...new Set([...first, ...[...newest.keys()].sort((a, b) => newest.get(b)! - newest.get(a)!)])];
+}
+
+/**
+ * The species of which a caller has to reach one, although others may run. If none runs, it wakes the last. Empty if any
+ * instance will do, as for a service without old species.
+ */
+export function speciesToReach(listed: readonly Versioned[], pinned: Species, kept?: KeptSpecies): readonly string[] {
+  if (kept === undefined) return [];
+  if (pinned !== undefined && kept.species.includes(pinned)) return [pinned];
+  return pinned !== undefined && listed.some(({ species }) => species === pinned) ? [] : kept.newest ?? [];
 }
 
 /** Which methods a caller cannot call on which species. A species is a whole schema's fingerprint: this never changes. */

@@ -1,5 +1,5 @@
-import type { Endpoint } from "../service_directory.ts";
-import type { InstanceAdvice } from "../instance_routing_advice.ts";
+import type { Endpoint, KeptCanary } from "../service_directory.ts";
+import type { Canary, InstanceAdvice } from "../instance_routing_advice.ts";
 
 /** What tells the releases of instances apart. Each node numbers its own. */
 type Released = Pick<Endpoint, "id" | "species" | "release">;
@@ -15,6 +15,8 @@ export interface ReleaseGroups {
   readonly unasked: readonly Endpoint[];
   /** The share of calls that the canaries among `onTrial` ask for; undefined without one. */
   readonly canary: number | undefined;
+  /** Set if they are those of a kept service. See `Canary.species`. */
+  readonly replacedSpecies?: string | undefined;
 }
 
 /**
@@ -33,11 +35,11 @@ export class TrialReleases {
     this.#advice.set(keyOf(instance), advice);
   }
 
-  group(listed: readonly Endpoint[]): ReleaseGroups {
+  group(listed: readonly Endpoint[], kept?: KeptCanary): ReleaseGroups {
     const onTrial = new Set<Endpoint>();
     const canaries = new Set<Endpoint>();
     const unasked: Endpoint[] = [];
-    let share: number | undefined;
+    let first: Canary | undefined;
     for (const here of Map.groupBy(listed, nodeOf).values()) {
       const newest = here.reduce((highest, { release = 0 }) => Math.max(highest, release), 0);
       const older = here.filter(({ release = 0 }) => release < newest);
@@ -46,20 +48,44 @@ export class TrialReleases {
       const olderReleases = new Set(older.map(({ release }) => release));
       for (const endpoint of here.filter(({ release }) => release === newest)) {
         const advice = this.#advice.get(keyOf(endpoint));
-        const isCanary = advice?.canary?.replaces.some((release) => olderReleases.has(release)) === true;
+        const { species, replaces = [] } = advice?.canary ?? {};
+        const isCanary = species === undefined
+          ? replaces.some((release) => olderReleases.has(release))
+          : olderSpecies.has(species);
         if (advice === undefined) unasked.push(endpoint);
         if (isCanary || olderSpecies.has(endpoint.species)) onTrial.add(endpoint);
         if (!isCanary) continue;
         canaries.add(endpoint);
-        share ??= advice.canary!.share;
+        first ??= advice!.canary;
       }
+    }
+    for (const endpoint of kept === undefined ? [] : this.#keptCanaries(listed, kept)) {
+      onTrial.add(endpoint);
+      canaries.add(endpoint);
+      first ??= this.#advice.get(keyOf(endpoint))!.canary;
     }
     if (this.#advice.size > 2 * listed.length) {
       const keys = new Set(listed.map(keyOf));
       this.#advice = new Map([...this.#advice].filter(([key]) => keys.has(key)));
     }
     const without = (some: ReadonlySet<Endpoint>) => some.size === 0 ? listed : listed.filter((one) => !some.has(one));
-    return { onTrial: [...onTrial], settled: without(onTrial), ranked: without(canaries), unasked, canary: share };
+    return {
+      onTrial: [...onTrial],
+      settled: without(onTrial),
+      ranked: without(canaries),
+      unasked,
+      canary: first?.share,
+      ...first?.species !== undefined && { replacedSpecies: first.species },
+    };
+  }
+
+  /** The instances of the cluster's canary, if the release before runs on any node. It may be down on the canary's own. */
+  #keptCanaries(listed: readonly Endpoint[], { replaces, replacedRelease }: KeptCanary): Endpoint[] {
+    const canaries = listed.filter((endpoint) => {
+      const canary = this.#advice.get(keyOf(endpoint))?.canary;
+      return canary?.species === replaces && canary.replaces.includes(replacedRelease);
+    });
+    return listed.some((one) => one.species === replaces && !one.isSilent && !canaries.includes(one)) ? canaries : [];
   }
 }
 

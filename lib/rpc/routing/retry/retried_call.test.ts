@@ -163,7 +163,8 @@ test("one deadline covers all attempts", async () => {
   fleet.start(3, { answer: () => (deadlines.push(currentCall()!.remainingMs()), failing("UNAVAILABLE", "no")()) });
   await rejection((await fleet.connect()).call("safe", [], { timeoutMs: 9_000 }));
   expect(deadlines).toHaveLength(ATTEMPTS_MAX);
-  expect(Math.max(...deadlines)).toBeLessThanOrEqual(9_000);
+  // A deadline travels in whole milliseconds, rounded up.
+  expect(Math.max(...deadlines)).toBeLessThanOrEqual(9_001);
 });
 
 test("a call that may have run ends at its deadline although the next instance does not say who it is", async () => {

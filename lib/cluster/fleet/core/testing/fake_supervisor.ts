@@ -11,7 +11,9 @@ type Code = Pick<Release, "id" | "number" | "package" | "settings">;
 /** A service on the disk of a node. */
 interface Deployed {
   active: Code;
-  candidate?: (Code & { readonly observeMs: number }) | undefined;
+  candidate?: (Code & { readonly observeMs: number; readonly share?: number | undefined }) | undefined;
+  /** The old species, which have no processes here. */
+  beside?: readonly Code[];
   replicas: number;
   isStopped: boolean;
   readonly createdAtMs: number;
@@ -123,8 +125,12 @@ export class FakeSupervisor implements SupervisorPort {
       if (before?.active.id === NO_VERSION && !this.takeovers.has(service)) this.takeovers.set(service, { ...before });
       const isTried = before !== undefined && before.active.id !== release.id && !before.isStopped && !isStopped &&
         !this.heldBack.has(service);
-      const candidate = before?.candidate?.id === release.id ? before.candidate : { ...release, observeMs };
-      const code = isTried ? { active: before.active, candidate } : { active: release };
+      const candidate = before?.candidate?.id === release.id
+        ? before.candidate
+        : { ...release, observeMs, share: order.canary?.share };
+      const code = isTried
+        ? { active: before.active, candidate, beside: before.beside ?? [] }
+        : { active: release, beside: order.beside };
       this.deployed.set(service, {
         ...code,
         replicas,

@@ -19,6 +19,8 @@ const UNDONE = {
   failure: { node: "bob", reason: "it crashed" },
 } as const;
 
+const [NEWEST, ...OLDER] = SAMPLE_CODE.releases;
+
 export const VECTOR_BODIES: readonly RecordBody[] = [
   SAMPLE_CODE,
   { ...SAMPLE_CODE, ...UNDONE },
@@ -28,6 +30,7 @@ export const VECTOR_BODIES: readonly RecordBody[] = [
   SAMPLE_CONFLICT,
   { kind: "note", bytes: Uint8Array.of(1, 2, 3) },
   SAMPLE_SECRET,
+  { ...SAMPLE_CODE, canary: 0.05, releases: [{ ...NEWEST!, beside: [OLDER[0]!.number] }, ...OLDER] },
 ];
 
 /** The text of docs/vectors/fleet.json. */

@@ -1,7 +1,7 @@
 import { expect } from "bun:test";
 import type { Sizing } from "../mod.ts";
 import { SimulatedFleet, type WorldOptions } from "./simulated_fleet.ts";
-import type { SimulatedAgent } from "./simulated_agent.ts";
+import type { NodeTraits, SimulatedAgent } from "./simulated_agent.ts";
 
 export interface HelloFixture {
   readonly world: SimulatedFleet;
@@ -19,6 +19,9 @@ export function withHello(options: WorldOptions, sizing: Partial<Sizing>): Hello
   const holders = world.replicaNodes("hello");
   return { world, holders, others: world.fleetAgents.filter((node) => !holders.includes(node)) };
 }
+
+/** A node that runs today's Cell, and so knows old species and canaries. */
+export const CURRENT: NodeTraits = { machine: { platform: "linux-x64", programs: [] } };
 
 /** From now on no order may leave fewer than `count` instances that answer. */
 export function neverBelow(world: SimulatedFleet, count: number): void {

@@ -1,7 +1,8 @@
-import type { KeptService } from "../../../../service/agent_api/mod.ts";
-import { assert, machineLabels, MS, SECOND } from "../../../../base/mod.ts";
+import type { KeepRequest, KeptService } from "../../../../service/agent_api/mod.ts";
+import { assert, machineLabels, MS, SECOND, SPECIES_CONDITION } from "../../../../base/mod.ts";
 import { type Effect, isLive } from "../../../gossip/membership/mod.ts";
 import type { SimulatedNode } from "../../../gossip/membership/testing/simulated_cluster.ts";
+import { assertParallel } from "../../species_checks.ts";
 import { sha256OfText } from "../../sha256_of_text.ts";
 import {
   type Change,
@@ -180,8 +181,42 @@ export class SimulatedAgent {
     const after = changes.sizing(service, { isStopped: false, ...sizing });
     changes.assertPlaceable(service, after);
     const settings = changes.current(service)?.releases[0]?.settings;
-    const releaseSpec = { package: packageOf(word), species: "0".repeat(16), settings };
+    const releaseSpec = { package: packageOf(word), species: speciesOf("v"), settings };
     this.commit(service, changes.publish(service, after, changes.release(service, releaseSpec, observeMs)));
+  }
+
+  /** `cell deploy` of a package of the species `word[0]`, with `--parallel` or `--canary`. Needs nodes with a `machine`. */
+  keepSpecies(
+    service: string,
+    word: string,
+    options: Pick<KeepRequest, "parallel" | "canary"> = {},
+    observeMs = OBSERVE_MS,
+  ): void {
+    const { changes } = this;
+    const species = speciesOf(word);
+    if (options.parallel) assertParallel(service, species, changes.proved(service));
+    const { size, releases } = changes.require(service);
+    const after = changes.sizing(service, { where: [...new Set([...size.where, SPECIES_CONDITION])] });
+    changes.assertPlaceable(service, after);
+    const code = changes.release(
+      service,
+      { package: packageOf(word), species, settings: releases[0]?.settings },
+      observeMs,
+      0,
+      options,
+    );
+    this.commit(service, changes.publish(service, after, code));
+  }
+
+  /** `cell rm --species`, of the species of `keepSpecies`. */
+  removeSpecies(service: string, word: string): void {
+    const { changes } = this;
+    const [first, ...beside] = changes.withoutSpecies(service, speciesOf(word));
+    const { size, releases } = changes.require(service);
+    this.commit(
+      service,
+      changes.publish(service, size, changes.rollback(service, first!, releases[0]!.settings, beside)),
+    );
   }
 
   resize(service: string, sizing: Partial<Sizing>): void {
@@ -329,6 +364,11 @@ export class SimulatedAgent {
 /** The hash of the package that a word stands for. */
 export function packageOf(word: string): string {
   return Buffer.from(word.padEnd(32)).toString("hex");
+}
+
+/** The species of a package: words that begin with the same letter have the same one. */
+export function speciesOf(word: string): string {
+  return Buffer.from(word.replace(/^bad-/, "")[0]!.repeat(8)).toString("hex");
 }
 
 /** The word of `packageOf`. */

@@ -156,7 +156,9 @@ static void cell__need_keeper(cell__pool *pool) {
 CELL_FUNCTION void *cell__client_new(const cell__service *service, const cell_options *given) {
     cell_options options = given ? *given : (cell_options){0};
     const char *name = options.service ? options.service : service->name;
-    cell__pool *pool = calloc(1, sizeof *pool + strlen(name) + 1);
+    const char *stage = cell__stage_of(name);
+    size_t name_bytes = strlen(name) + (stage ? strlen("--") + strlen(stage) : 0) + 1;
+    cell__pool *pool = calloc(1, sizeof *pool + name_bytes);
     cell__handle *handle = pool ? malloc(sizeof *handle) : NULL;
     if (!handle) {
         free(pool);
@@ -170,6 +172,7 @@ CELL_FUNCTION void *cell__client_new(const cell__service *service, const cell_op
     pool->handles = 1;
     cell__run_folder(&pool->folder, options.home);
     memcpy(pool->name, name, strlen(name) + 1);
+    if (stage) strcat(strcat(pool->name, "--"), stage);
     *handle = (cell__handle){pool, .users = 1, .timeout_ms = options.timeout_ms};
     return handle;
 }

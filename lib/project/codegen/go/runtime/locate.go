@@ -16,6 +16,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"syscall"
 )
 
@@ -89,6 +90,15 @@ func (l locator) notAccepting() *CellError {
 
 func (l locator) notRunning() *CellError {
 	return newError(ErrNotFound, "no service named %s is running here: start it with cell run FILE", l.service)
+}
+
+// enterStage picks the service that a process of a stage means by the name.
+func (l *locator) enterStage() {
+	stage, isStaged := os.LookupEnv("CELL_STAGE")
+	isShared := slices.Contains(strings.Split(os.Getenv("CELL_STAGE_SHARED"), ","), l.service)
+	if isStaged && !isShared {
+		l.service = strings.TrimSuffix(l.service, "--"+stage) + "--" + stage
+	}
 }
 
 // runDirectory returns the folder of the sockets, if nobody else can have put one there.

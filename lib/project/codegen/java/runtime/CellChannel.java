@@ -33,12 +33,22 @@ final class CellChannel {
         new CellLocator(
             lock,
             options.home(),
-            Objects.requireNonNullElse(options.service(), service),
+            inStage(Objects.requireNonNullElse(options.service(), service)),
             species,
             types);
     // A connection refers to its channel only through open calls, so the cleaner ends no call.
     AtomicReference<CellConnection> last = current;
     CellThreads.CLEANER.register(this, () -> end(last.get()));
+  }
+
+  /** Returns the service that a process of a stage means by this name. */
+  private static String inStage(String service) {
+    String stage = System.getenv("CELL_STAGE");
+    String shared = "," + System.getenv().getOrDefault("CELL_STAGE_SHARED", "") + ",";
+    if (stage == null || service.endsWith("--" + stage) || shared.contains("," + service + ",")) {
+      return service;
+    }
+    return service + "--" + stage;
   }
 
   private static void end(CellConnection connection) {

@@ -21,6 +21,13 @@ def _run_folder(home: str | os.PathLike[str] | None) -> str:
     return os.path.abspath(os.path.join(home or os.environ.get("CELL_HOME") or os.path.expanduser("~/.cell"), "run"))
 
 
+def _in_stage(service: str) -> str:
+    """The service that a process of a stage means by this name."""
+    stage = os.environ.get("CELL_STAGE")
+    shared = os.environ.get("CELL_STAGE_SHARED", "").split(",")
+    return service if stage is None or service in shared or service.endswith(f"--{stage}") else f"{service}--{stage}"
+
+
 def _list_run_folder(run: str) -> list[str]:
     """Refuses a folder in which another user could have put a socket."""
     try:

@@ -41,6 +41,17 @@ impl Arguments {
     }
 }
 
+/// The service that a process of a stage means by this name.
+fn in_stage(service: String) -> String {
+    let Ok(stage) = std::env::var("CELL_STAGE") else { return service };
+    let suffix = format!("--{stage}");
+    let shared = std::env::var("CELL_STAGE_SHARED").unwrap_or_default();
+    if service.ends_with(&suffix) || shared.split(',').any(|name| name == service) {
+        return service;
+    }
+    service + &suffix
+}
+
 #[derive(Clone)]
 pub struct Client {
     dialer: Arc<Dialer>,
@@ -49,7 +60,7 @@ pub struct Client {
 
 impl Client {
     pub fn new(service: &'static Service, options: ClientOptions) -> Self {
-        let name = options.service.unwrap_or_else(|| service.name.to_owned());
+        let name = in_stage(options.service.unwrap_or_else(|| service.name.to_owned()));
         Self { dialer: Arc::new(Dialer::new(service, name, options.home)), timeout: options.timeout }
     }
 

@@ -2,7 +2,7 @@ import { CellError } from "../../../../base/mod.ts";
 import type { LinkTransport } from "../../../../net/mod.ts";
 import type { CallObserver, Hello, RpcClient, RunningCall } from "../../../mod.ts";
 import { finishSchema, type Schema } from "../../../../schema/mod.ts";
-import type { Directory, Endpoint, SearchScope } from "../../service_directory.ts";
+import type { Directory, Endpoint, KeptSpecies, SearchScope } from "../../service_directory.ts";
 
 /** What a test knows of an instance. */
 export interface FakeInstance {
@@ -29,6 +29,8 @@ export class FakeService implements Directory {
   lists = 0;
   dials = 0;
   onFind: (reach: SearchScope) => void = () => {};
+  kept: KeptSpecies | undefined;
+  onWake: (species: string) => void = () => {};
   #onDial: () => void = () => {};
   #onChange: () => void = () => {};
 
@@ -98,6 +100,15 @@ export class FakeService implements Directory {
     const found = await this.list();
     if (found.length === 0) throw new CellError("NOT_FOUND", "nobody is there", { data: { started: false } });
     return found;
+  }
+
+  keptSpecies(): KeptSpecies | undefined {
+    return this.kept;
+  }
+
+  async wake(_service: string, species: string): Promise<Endpoint[]> {
+    this.onWake(species);
+    return (await this.list()).filter((endpoint) => endpoint.species === species);
   }
 
   /** The client behind a connection of a pool. */
@@ -179,6 +190,7 @@ export class FakeClient implements RpcClient {
   servedSchema = this.schema;
   stats = unused;
   timing = unused;
+  spans = unused;
   call = unused;
   callSync = unused;
   stream = unused;

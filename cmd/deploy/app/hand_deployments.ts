@@ -1,0 +1,50 @@
+/**
+ * The cluster has no release history for a service that was deployed by hand. So an application's deploy first makes the running
+ * code a kept release. If the deploy fails, it rolls back to that release.
+ */
+import { CellError } from "../../../lib/base/mod.ts";
+import type { BuiltPackage } from "../../../lib/project/package/mod.ts";
+import { type AgentClient, connectToAgent, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
+import { say } from "../../terminal/stderr.ts";
+import { settleRelease } from "../kept/follow_rollout.ts";
+import { sizeOf } from "../kept/keep_options.ts";
+
+/** A service that is deployed on a node, and not kept. */
+export interface HandDeployment {
+  /** Undefined for the node of the command. */
+  readonly node: string | undefined;
+  readonly package: string;
+}
+
+/** The deployment of a name that is not kept. Throws ALREADY_EXISTS if it is installed from the registry. */
+export async function findByHand(agent: AgentClient, service: string): Promise<HandDeployment | undefined> {
+  for (const node of [undefined, ...(await agent.whereabouts(service)).deployedOn]) {
+    await using other = await connectToAgent({ node });
+    // An agent that is too old to list its releases tells them in its status.
+    const [release] = await unlessTooOld(other.releases(service)) ??
+      (await other.status()).services.find(({ name }) => name === service)?.releases.slice(-1) ?? [];
+    if (release === undefined) continue;
+    if ((await unlessTooOld(other.origins()))?.some(({ name, origin }) => name === service && origin !== null)) {
+      throw new CellError(
+        "ALREADY_EXISTS",
+        `${service} is installed from the registry. Give yours another [cell] name, and use that name in the cell: imports of its callers`,
+      );
+    }
+    return { node, package: release.package };
+  }
+  return undefined;
+}
+
+/** Makes the cluster keep the code that runs, with the number and the places that the new `cell.toml` asks for. */
+export async function keepAsItRuns({ service, config }: BuiltPackage, found: HandDeployment): Promise<void> {
+  say(`${service} was deployed by hand: the cluster keeps it from now on`);
+  await using agent = await connectToAgent({ node: found.node });
+  const request = {
+    service,
+    package: found.package,
+    mode: "deploy",
+    observeMs: 0,
+    ...sizeOf({}, config.cluster),
+  } as const;
+  await settleRelease(agent, await agent.keep(request), {});
+}

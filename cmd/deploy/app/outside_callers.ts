@@ -1,0 +1,37 @@
+import { CellError, CLUSTER_SERVICES } from "../../../lib/base/mod.ts";
+import type { Change } from "../../../lib/schema/mod.ts";
+import type { ServiceImports } from "../../../lib/service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
+import { nameList } from "../../terminal/name_list.ts";
+import { warn } from "../../terminal/warn.ts";
+
+/** The imports of all deployed services but `replaced`. Warns of running services whose imports no node tells. */
+export async function outsideImports(agent: AgentClient, replaced: readonly string[]): Promise<ServiceImports[]> {
+  const others = (await agent.members()).filter(({ isSelf, state }) => !isSelf && state === "alive");
+  const all = (await Promise.all([agent.serviceImports(), ...others.map(({ id }) => importsOn(id))])).flat();
+  const known = new Set([...replaced, ...CLUSTER_SERVICES, ...all.map(({ service }) => service)]);
+  const unknown = new Set((await agent.discover()).map(({ service }) => service)).difference(known);
+  if (unknown.size > 0) warn([`the imports of ${nameList([...unknown].sort())} are not known, and were not checked`]);
+  return all.filter(({ service }) => !replaced.includes(service));
+}
+
+/** The services that import something of `callee`; with `changes`, something that these break. */
+export function callersOf(callee: string, all: readonly ServiceImports[], changes?: readonly Change[]): string[] {
+  const isBroken = (name: string): boolean =>
+    changes?.some(({ path, compatible }) =>
+      !compatible && (name === "*" || name === "default" || `${path}.`.startsWith(`${name}.`))
+    ) ?? true;
+  const callers = all.filter(({ imports }) => Object.hasOwn(imports, callee) && imports[callee]!.some(isBroken));
+  return [...new Set(callers.map(({ service }) => service))].sort();
+}
+
+/** None for a node that is away, of an earlier version, or not managed by this one. */
+async function importsOn(node: string): Promise<ServiceImports[]> {
+  try {
+    await using agent = await connectToAgent({ node });
+    return await agent.serviceImports();
+  } catch (error) {
+    if (error instanceof CellError) return [];
+    throw error;
+  }
+}

@@ -1,0 +1,70 @@
+import { toCellError } from "../../../lib/base/mod.ts";
+import type { AppMember } from "../../../lib/service/agent_api/mod.ts";
+import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
+import { say } from "../../terminal/stderr.ts";
+import { warn } from "../../terminal/warn.ts";
+import { droppedTableWarning } from "../kept/copy_warnings.ts";
+import { followRollout, settleKept, settleRelease } from "../kept/follow_rollout.ts";
+import { upText } from "../kept/status_text.ts";
+import type { AppLock } from "./app_lock.ts";
+
+/** Runs `work` for all services at once, to the end of each. Returns the messages of the failures, by service. */
+export async function failuresOf(
+  services: readonly string[],
+  work: (service: string) => Promise<void>,
+): Promise<Map<string, string>> {
+  const failures = new Map<string, string>();
+  await Promise.all(services.map((service) =>
+    work(service).catch((error: unknown) => {
+      const { message } = toCellError(error);
+      failures.set(service, message.includes(service) ? message : `${service}: ${message}`);
+    })
+  ));
+  return failures;
+}
+
+/** The steps of a deploy in reverse: callers go back before their callees. */
+export function reverseSteps(members: readonly AppMember[]): string[][] {
+  const steps = Map.groupBy(members.toSorted((a, b) => b.step - a.step), ({ step }) => step);
+  return [...steps.values()].map((step) => step.map(({ service }) => service));
+}
+
+/** Brings services back to what they were before their deploy. A failure does not stop the others. Returns like `failuresOf`. */
+export async function restoreSteps(
+  agent: AgentClient,
+  lock: AppLock,
+  members: readonly AppMember[],
+): Promise<Map<string, string>> {
+  const failures: [string, string][] = [];
+  for (const step of reverseSteps(members)) {
+    await lock.confirm();
+    failures.push(
+      ...await failuresOf(step, (name) => restore(agent, members.find(({ service }) => service === name)!)),
+    );
+  }
+  return new Map(failures);
+}
+
+async function restore(agent: AgentClient, { app, service, releaseBefore, isPending }: AppMember): Promise<void> {
+  const before = await agent.kept(service);
+  const answer = await agent.restoreAppMember(app, service);
+  // `releaseBefore` of a pending deploy may lie before an interrupted run, which a failure does not take back.
+  const release = !isPending ? releaseBefore : answer?.action === "swapping" ? answer.again : answer?.release;
+  if (answer?.action === "unchanged") return say(`${service} has the code and the settings of release ${release}`);
+  if (answer !== null) {
+    let kept = (await settleRelease(agent, answer, {}))!;
+    if (kept.keep === "exactly-one" && (await agent.restoreAppMember(app, service))?.action === "configured") {
+      kept = await settleKept(agent, service);
+    }
+    if (before?.copies !== undefined && kept.copies === undefined) warn([droppedTableWarning(service)]);
+    const data = kept.holders.some(({ hasData }) => hasData) ? ". Its data is not rewound" : "";
+    return say(`${service} is back at release ${release}, ${kept.isStopped ? "stopped" : upText(kept)}${data}`);
+  }
+  if (before !== null) await followRollout(agent, service);
+  if (!isPending) return say(`${service} was new, and is stopped`);
+  const files = before?.holders.some(({ hasData }) => hasData) ? `. Its files stay in data/${service}` : "";
+  const secrets = (await agent.secrets(service)).length > 0
+    ? ". Its secrets wait a week for a deploy through this node"
+    : "";
+  say(`${service} was new, and is removed${files}${secrets}`);
+}

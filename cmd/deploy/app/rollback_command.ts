@@ -1,0 +1,13 @@
+import { isServiceName } from "../../../lib/host/home/mod.ts";
+import { shellText } from "../../../lib/schema/json/mod.ts";
+import { remoteSession } from "../../remote/current_session.ts";
+
+/** The command that rolls back the application at `path`, in the same stage and cluster as this command. */
+export function rollbackCommand(path: string, stage: string | undefined): string {
+  const options = Object.entries({ stage, remote: remoteSession()?.hostOption })
+    .flatMap(([name, value]) => value === undefined ? [] : [`--${name}`, value]);
+  // A plain word would name a service.
+  return ["cell", "rollback", isServiceName(path) ? `./${path}` : path, ...options].map((word) => shellText(word)).join(
+    " ",
+  );
+}

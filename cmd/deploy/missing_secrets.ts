@@ -1,0 +1,33 @@
+import { CellError, counted, plainName } from "../../lib/base/mod.ts";
+import { currentStage } from "../../lib/host/home/mod.ts";
+import type { BuiltPackage } from "../../lib/project/package/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { remoteSession } from "../remote/current_session.ts";
+
+/**
+ * Throws FAILED_PRECONDITION, with a command for each, if secrets of `[cell] secrets` are not set. A variable of that name counts,
+ * too. `on` is the node of `--on`.
+ */
+export async function assertSecretsSet(
+  agent: AgentClient,
+  services: readonly Pick<BuiltPackage, "service" | "config">[],
+  { env, on }: { env?: Record<string, string> | undefined; on?: string | undefined } = {},
+): Promise<void> {
+  const stage = currentStage();
+  const options = Object.entries({ stage, on }).map(([name, value]) => value ? ` --${name} ${value}` : "").join("");
+  const commands = (await Promise.all(services.map(async ({ service, config }) => {
+    const needed = new Set(config.secrets).difference(new Set(Object.keys({ ...config.env, ...env })));
+    if (needed.size === 0) return [];
+    for (const { name } of await agent.secrets(service)) needed.delete(name);
+    const isNew = needed.size > 0 && await agent.kept(service) === null;
+    return [...needed].map((name) =>
+      `cell secret set ${plainName(service, stage)} ${name}${isNew ? " --new" : ""}${options}`
+    );
+  }))).flat();
+  if (commands.length === 0) return;
+  const how = remoteSession()?.hostOption === undefined ? "" : ", with the same --remote";
+  const headline = `${
+    counted(commands.length, "secret is", "secrets are")
+  } missing, so nothing was changed. Run${how}:`;
+  throw new CellError("FAILED_PRECONDITION", [headline, ...commands].join("\n  "));
+}

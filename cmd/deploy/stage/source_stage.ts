@@ -1,0 +1,28 @@
+import { dirname, resolve } from "node:path";
+import { currentStage, stageVariables } from "../../../lib/host/home/mod.ts";
+import { appFolderAround, readApp } from "../../../lib/project/app/mod.ts";
+import type { BuildStage } from "../../../lib/project/package/mod.ts";
+import { UsageError } from "../../cli/usage_error.ts";
+import type { DeploySource } from "../deploy_source.ts";
+
+/** The command's stage for one source, with the settings of the application around it. Throws UsageError for a role. */
+export function stageOfSource(source: DeploySource): BuildStage | undefined {
+  const name = currentStage();
+  if (name === undefined) return undefined;
+  if (typeof source !== "string") {
+    throw new UsageError(`all stages use the cluster's ${source.name}: deploy it without --stage and CELL_STAGE`);
+  }
+  const path = resolve(source);
+  const above = appFolderAround(path);
+  if (above === undefined) return { name, shared: [] };
+  const { shared, services, stages } = readApp(above);
+  const service = services.find(({ folder }) => folder === path || folder === dirname(path));
+  return { name, shared, overrides: service && stages[name]?.[service.name] };
+}
+
+/** Lets this process call the services that the application around a script shares with production. */
+export function shareServicesOf(script: string): void {
+  const stage = stageOfSource(script);
+  // Outside of an application, the child of a stage's service keeps what its parent shares.
+  if (stage?.shared.length) Object.assign(process.env, stageVariables(stage));
+}

@@ -1,0 +1,31 @@
+import { CellError } from "../../../lib/base/mod.ts";
+import { packageManifest } from "../../../lib/project/package/mod.ts";
+import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
+import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
+import { warn } from "../../terminal/warn.ts";
+import { whereaboutsOf } from "../kept/fleet_queries.ts";
+
+/**
+ * Throws ALREADY_EXISTS if a package would move its service into a stage or out of one. Warns of the files that a new service of a
+ * stage gets from elsewhere. `before` is the kept service of the package's name.
+ */
+export async function checkStage(agent: AgentClient, sha256: string, before: KeptService | null): Promise<void> {
+  const { service, stage, capsid } = packageManifest(sha256);
+  const taken = (why: string) => new CellError("ALREADY_EXISTS", `deploying ${service}: ${why}`);
+  if (before?.stage === stage?.name) return;
+  if (stage === undefined) throw taken(`it belongs to a stage. Add --stage ${before!.stage}, or choose another name`);
+  const { deployedOn, filesOn, hasFilesHere } = await whereaboutsOf(agent, service);
+  const isHere = (await agent.status()).services.some(({ name }) => name === service);
+  if (before !== null || isHere || deployedOn.length > 0) {
+    throw taken(`a service outside of the stage ${stage.name} has this name. Remove it, or choose another stage`);
+  }
+  if (hasFilesHere || filesOn.length > 0) {
+    warn([
+      `${service} finds the files of an earlier stage ${stage.name} in data/${service}. ` +
+      "To start the whole stage empty, remove it with --delete-data first: that deletes the data of all its services",
+    ]);
+  }
+  if (capsid?.write.length) {
+    warn([`${service} may write ${capsid.write.join(", ")}, which no stage keeps apart from production`]);
+  }
+}

@@ -1,0 +1,26 @@
+/** A file that changes during so many builds in a row is written by the build, although somebody edits it too. */
+const REPEATS_MAX = 3;
+
+/**
+ * Tells a save during `[cell] build` from the build's own output, which must not start the next build. The file system does
+ * not say who wrote. So the build runs once more: a file that changes again is output.
+ */
+export class BuildOutputs {
+  readonly #edited = new Set<string>();
+  #outputs = new Set<string>();
+  #repeats = 0;
+
+  /** These files have changed while no build ran. */
+  onEdited(files: readonly string[]): void {
+    for (const file of files) this.#edited.add(file);
+  }
+
+  /** Takes the files that have changed during a build, and returns whether it has to run again. */
+  needsRepeat(files: readonly string[]): boolean {
+    if (this.#repeats >= REPEATS_MAX) { for (const file of files) this.#edited.delete(file); }
+    if (this.#repeats > 0) this.#outputs = new Set(files);
+    const mayBeSave = files.some((file) => this.#edited.has(file) || !this.#outputs.has(file));
+    this.#repeats = mayBeSave ? this.#repeats + 1 : 0;
+    return mayBeSave;
+  }
+}

@@ -1,0 +1,27 @@
+/**
+ * `cell dev` runs a private agent whose home is in the project, and deploys a service to it whenever one of its files changes.
+ * So events, schedules, the store, sandboxes and `before_release` are the real ones. The compiler stays loaded in this process,
+ * and a release has no trial: that makes a save fast.
+ *
+ * Turned down: one `cell run --watch` for each service. It packs nothing and has no sandbox, so a service could work here and
+ * fail when it is deployed.
+ */
+import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
+import { parseServiceName } from "../options/service_name.ts";
+
+/** `cell dev` */
+export function command({ roles }: Program): AnyCommand {
+  return createCommand("dev", {
+    description: "Run all services of an application on this machine, and restart each when its files change.",
+    examples: [
+      ["cell dev", "one log; prints the URLs"],
+      ["cell dev --inspect orders", "prints the debugger's address"],
+      ["CELL_HOME=.cell/dev cell ps", "from a second terminal"],
+    ],
+    notes: "It reads .env, keeps its state in .cell/dev, and touches no cluster. It listens\n" +
+      "on loopback at $PORT or 4000, or at the next free port.",
+  })
+    .argument("[folder]", "an application, or one service", ".")
+    .option("--inspect <service>", "let a debugger attach to this service", parseServiceName)
+    .action(async (folder, { inspect }) => (await import("./dev_session.ts")).runDev(folder, inspect, roles));
+}

@@ -1,0 +1,30 @@
+import { CAPSID_DEFAULTS } from "../../lib/host/sandbox/mod.ts";
+import { CELL_KEYS, dataSettings, programSettings, type ServiceConfig } from "../../lib/project/package/mod.ts";
+
+/**
+ * A service's configuration under `cell dev`. Its hosts end in `.localhost`. It has no `[cell.data]`, whose backup would write
+ * into production's, and it is not public. `inspectedEntry` is the entry of a service that a debugger may attach to.
+ */
+export function devConfig(given: ServiceConfig, inspectedEntry?: string): ServiceConfig {
+  const { isPublic: _, ...config } = given;
+  const hosts = programSettings(config).http?.hosts.map((host) => host.replace(/(?:\.localhost)?$/, ".localhost"));
+  const settings = {
+    // An HTTP response that never ends would hold up each save.
+    [CELL_KEYS.settings.drainTimeoutMs.path]: "1s",
+    ...Object.fromEntries(Object.entries(config.settings ?? {}).filter(([path]) => !/^cell\.data\b/.test(path))),
+    ...hosts && { [CELL_KEYS.http.hosts.path]: hosts },
+  };
+  const isAlone = dataSettings(config) !== undefined || config.cluster?.keep === "exactly-one";
+  if (inspectedEntry === undefined) return { ...config, settings, ...isAlone && { swap: "after" } };
+  // The worker runs the project's own files, unbundled, and takes over the debugger's port from the one before.
+  const files = [...config.files ?? [], inspectedEntry];
+  return { ...config, settings, files, swap: "after", capsid: { ...CAPSID_DEFAULTS, sandbox: "off" } };
+}
+
+/** The URLs of a service with this `devConfig`; none without `[cell.http]`. */
+export function devUrls(service: string, config: ServiceConfig, port: number): string[] {
+  const { http } = programSettings(config);
+  if (http === undefined) return [];
+  const hosts = http.hosts.length > 0 ? http.hosts : [`${service}.localhost`];
+  return hosts.map((host) => `http://${host.replace("*", "any")}:${port}${http.path}`);
+}

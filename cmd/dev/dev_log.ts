@@ -1,0 +1,41 @@
+import { ALL_SERVICES, followLogs } from "../../lib/host/logs/mod.ts";
+import { describeError } from "../cli/report_error.ts";
+import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
+import { say } from "../terminal/stderr.ts";
+import { StreamOutput } from "../terminal/stdout.ts";
+
+/** The agent's notes of a release that goes well. `cell logs` has them. */
+const ROUTINE = /^(?:is up after |ended: exited with code 0$)/;
+
+/** One log for all services, each line behind its service's name. Their output goes to stdout, and Cell's words to stderr. */
+export class DevLog {
+  #width = 0;
+
+  /** Widens the column of names. */
+  fit(name: string): void {
+    this.#width = Math.max(this.#width, name.length);
+  }
+
+  say(name: string, text: string): void {
+    for (const line of text.split("\n")) say(`${stderrStyle().cyan(this.#prefix(name))} ${line}`);
+  }
+
+  error(name: string, error: unknown): void {
+    this.say(name, describeError(error, "dev").join("\n").replace("error:", stderrStyle().red("error:")));
+  }
+
+  /** Prints what services log until `signal` aborts. Of `roles` it prints only errors. */
+  async follow(roles: readonly string[], signal: AbortSignal): Promise<void> {
+    const [output, style] = [new StreamOutput(), stdoutStyle()];
+    for await (const { instance, stream, text } of followLogs(ALL_SERVICES, { signal })) {
+      const name = instance.split("@")[0]!;
+      if (stream !== "system") await output.writeData(`${style.cyan(this.#prefix(name))} ${text}\n`);
+      else if (roles.includes(name) ? text.startsWith("error") : !ROUTINE.test(text)) this.say(name, text);
+    }
+    await output.end();
+  }
+
+  #prefix(name: string): string {
+    return `${name.padEnd(this.#width)} |`;
+  }
+}

@@ -1,0 +1,117 @@
+import { existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { StateStore } from "../../lib/agent/state/mod.ts";
+import { CellError, MS, SECOND } from "../../lib/base/mod.ts";
+import { home, logsDirectory, nodeFile, NUCLEUS, ownerOf, runDirectory, stateFile } from "../../lib/host/home/mod.ts";
+import { lastLines } from "../../lib/host/logs/mod.ts";
+import { tryLockExclusive } from "../../lib/host/sys/mod.ts";
+import { roleOf } from "../../lib/project/package/mod.ts";
+import { PROCESS_TITLE, waitForAgent } from "../../lib/service/agent_client/mod.ts";
+import { selfCommand } from "../cli/self_exec_argv.ts";
+import { DETACHED, WITH_PARENT } from "../node/nucleus.ts";
+import { say } from "../terminal/stderr.ts";
+
+const START_MS_MAX = 60 * SECOND;
+const POLL_MS = 20 * MS;
+const HOME_POLL_MS = 250 * MS;
+const LOCK_FILE = "dev.lock";
+/** These lead to a real cluster, or to its trace collector. */
+const FOREIGN_VARIABLE = /^(?:CELL_(?:REMOTE|STAGE|AGENT_ROLES)$|OTEL_)/;
+
+/** Makes `.cell/dev` of a project the home of this process, until its end. Throws ALREADY_EXISTS beside another `cell dev`. */
+export function claimDevHome(root: string): void {
+  for (const name of Object.keys(process.env)) if (FOREIGN_VARIABLE.test(name)) delete process.env[name];
+  mkdirSync(join(root, ".cell"), { recursive: true, mode: 0o755 });
+  process.env["CELL_HOME"] = join(root, ".cell", "dev");
+  runDirectory();
+  const lock = join(home(), LOCK_FILE);
+  if (!tryLockExclusive(openSync(lock, "a", 0o600))) {
+    throw new CellError("ALREADY_EXISTS", `cell dev already runs in ${root}, as pid ${readFileSync(lock, "utf8")}`);
+  }
+  writeFileSync(lock, String(process.pid));
+  writeFileSync(join(home(), ".gitignore"), "*\n");
+}
+
+/** Throws FAILED_PRECONDITION if the home that `claimDevHome` has made is gone, such as after `git clean`. */
+export function assertDevHome(): void {
+  if (existsSync(join(home(), LOCK_FILE))) return;
+  const why = `${home()} was removed, and the data of the services with it. Start cell dev again`;
+  throw new CellError("FAILED_PRECONDITION", why);
+}
+
+/** Throws like `assertDevHome` as soon as that would. Resolves after `ended`. */
+export async function watchDevHome(ended: AbortSignal): Promise<void> {
+  for (; !ended.aborted; await Bun.sleep(HOME_POLL_MS)) assertDevHome();
+}
+
+/**
+ * Prepares the home for a new agent. The last session's services are stopped, so that code of another branch never runs, while
+ * their events go on waiting for them. Returns their names.
+ */
+export async function resetDevHome(isInspected: boolean): Promise<string[]> {
+  const earlier = () => ownerOf({ service: NUCLEUS, number: undefined });
+  if (earlier() !== undefined) say(`waiting for an earlier agent of ${home()} to end (pid ${earlier()?.pid})`);
+  while (earlier() !== undefined) await Bun.sleep(POLL_MS);
+  rmSync(logsDirectory(), { recursive: true });
+  // The agent would take a process at a breakpoint for one that hangs.
+  const heartbeat = isInspected ? 'heartbeat = "5m"\n' : "";
+  const network = 'host = "127.0.0.1"\nport = 0\ngossip_port = 0\nmulticast = false\npreset = "local"\n';
+  writeFileSync(nodeFile(), `[node]\nid = "dev"\n${heartbeat}\n[network]\n${network}`, { mode: 0o600 });
+  const store = StateStore.open(stateFile(), { log: say });
+  try {
+    const own = store.services().filter(({ releases }) => releases.at(-1)!.marks.origin === undefined);
+    const names: string[] = [];
+    for (const { name, releases } of own) {
+      // The roles are deployed anew, by this version of cell. Their data stays.
+      if (roleOf(releases[0]!.package) !== undefined) store.remove(name);
+      else {
+        for (const { role, number } of releases) {
+          if (role === "candidate") store.abort(name, number, "cell dev has ended");
+        }
+        store.configure(name, { stopped: true });
+        names.push(name);
+      }
+    }
+    return names;
+  } finally {
+    store.close();
+  }
+}
+
+/** The private agent. It drains its services and ends when its standard input does, so also after SIGKILL of this process. */
+export class DevAgent implements AsyncDisposable {
+  readonly #child: Bun.Subprocess<"pipe">;
+
+  constructor(variables: Record<string, string>) {
+    this.#child = Bun.spawn(selfCommand(NUCLEUS, DETACHED, WITH_PARENT), {
+      argv0: PROCESS_TITLE,
+      cwd: "/",
+      env: { ...process.env, ...variables },
+      stdio: ["pipe", "ignore", "ignore"],
+      detached: true,
+    });
+  }
+
+  get exited(): Promise<number> {
+    return this.#child.exited;
+  }
+
+  /** Resolves when it answers. Throws like `waitForAgent`. */
+  async ready(): Promise<void> {
+    await waitForAgent(START_MS_MAX, {
+      pid: this.#child.pid,
+      hasEnded: () => this.#child.exitCode !== null || this.#child.signalCode !== null,
+      output: () => lastLines(NUCLEUS, 5).join("\n"),
+    });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    // The programs of a crashed agent go on. Another agent adopts them, and ends them.
+    if (await this.#end() !== 0 && existsSync(stateFile())) await new DevAgent({}).#end();
+  }
+
+  async #end(): Promise<number> {
+    await this.#child.stdin.end();
+    return await this.exited;
+  }
+}

@@ -1,0 +1,34 @@
+import { toCellError } from "../../lib/base/mod.ts";
+import { findServiceFolders, readApp } from "../../lib/project/app/mod.ts";
+import { configFile, type ServiceIdentity, serviceIdentity } from "../../lib/project/package/mod.ts";
+import { assertTrusted } from "./dev_variables.ts";
+
+/** The services of a project, as far as their `cell.toml` can be read. */
+export interface DevProject {
+  readonly services: readonly ServiceIdentity[];
+  /** The mistake in each of the other folders, or in the application's own. */
+  readonly problems: ReadonlyMap<string, string>;
+}
+
+/** Reads an application, or the folder of one service. One faulty `cell.toml` does not hide the other services. */
+export function readDevProject(root: string, isApp: boolean): DevProject {
+  const services: ServiceIdentity[] = [];
+  const problems = new Map<string, string>();
+  const attempt = (folder: string, read: () => void): void => {
+    try {
+      read();
+    } catch (error) {
+      problems.set(folder, toCellError(error).message);
+    }
+  };
+  attempt(root, () => {
+    for (const folder of isApp ? findServiceFolders(root) : [root]) {
+      attempt(folder, () => {
+        assertTrusted(configFile(folder), root);
+        services.push(serviceIdentity(folder, undefined));
+      });
+    }
+    if (isApp && problems.size === 0) readApp(root);
+  });
+  return { services, problems };
+}

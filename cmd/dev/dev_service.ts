@@ -1,0 +1,188 @@
+import { Notifier, orElse, SECOND, toCellError } from "../../lib/base/mod.ts";
+import {
+  type BuiltPackage,
+  programSettings,
+  runBuildCommand,
+  type ServiceIdentity,
+  serviceSource,
+} from "../../lib/project/package/mod.ts";
+import type { Schema } from "../../lib/schema/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { scanImports } from "../../lib/service/loader/mod.ts";
+import { withoutProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";
+import { stderrStyle } from "../terminal/color.ts";
+import { BuildOutputs } from "./build_outputs.ts";
+import { buildForDev } from "./dev_build.ts";
+import { devUrls } from "./dev_config.ts";
+import type { DevLog } from "./dev_log.ts";
+import { devVariables } from "./dev_variables.ts";
+import { MigrationId } from "./migration_id.ts";
+import { ServiceInputs } from "./service_inputs.ts";
+
+/** A service waits no longer for another one's build or start. After a save, somebody waits for the answer. */
+const WAIT_MS_MAX = { first: 30 * SECOND, later: 2 * SECOND };
+
+/** The session as its services see it. */
+export interface DevContext {
+  readonly root: string;
+  readonly agent: AgentClient;
+  readonly log: DevLog;
+  readonly inspected: string | undefined;
+  readonly services: ReadonlyMap<string, DevService>;
+  /** Resolves to the gateway's port when the node can take a release. */
+  ready(): Promise<number>;
+  /** A service has finished a step, after which it or its callers may be out of date. */
+  onProgress(): void;
+}
+
+/** Keeps the release of one service up to date with its files. */
+export class DevService {
+  readonly inputs: ServiceInputs;
+  phase: "building" | "deploying" | "starting" | "up" | "failed" | "removed" = "failed";
+  #built: BuiltPackage | undefined;
+  readonly #outputs = new BuildOutputs();
+  readonly #migration = new MigrationId();
+  readonly #phases = new Notifier();
+  #awaited: DevService | undefined;
+  /** The other services that its code has imported in this session. */
+  readonly #imports = new Set<string>();
+  /** The inputs of the last attempt that are not files. */
+  #used: { variables?: Record<string, string> | undefined; callees?: Map<string, Schema> } = {};
+  #attempts = 0;
+  #isStale = false;
+  #isHostTaken = false;
+
+  constructor(public identity: ServiceIdentity, private readonly context: DevContext) {
+    this.inputs = new ServiceInputs(context.root);
+  }
+
+  /** Makes a new release if an input has changed. It replaces a release that is still starting. */
+  refresh(): void {
+    if (this.phase === "building" || this.phase === "deploying") return;
+    const changed = this.inputs.changes(this.identity);
+    if (this.#attempts > 0) this.#outputs.onEdited(changed);
+    this.#migration.onChanged(changed);
+    const now = { variables: orElse(() => this.#variables(), undefined), callees: this.#callees() };
+    if (changed.length === 0 && !this.#isStale && Bun.deepEquals(now, this.#used)) return;
+    [this.#used, this.#isStale] = [now, false];
+    void this.#release(++this.#attempts);
+  }
+
+  /** Has the next `refresh` try again if this service may have failed because of `other`, which has started or gone. */
+  retryAfter(other: string): void {
+    const isNeeded = this.#imports.has(other) || programSettings(this.identity.config).uses.includes(other);
+    this.#isStale ||= this.phase === "failed" && (isNeeded || this.#isHostTaken);
+  }
+
+  /** Abandons the release that is under way. */
+  abandon(): void {
+    this.#attempts++;
+    this.phase = "removed";
+    this.#phases.notify();
+  }
+
+  async #release(attempt: number): Promise<void> {
+    const { agent, log, services } = this.context;
+    const { name } = this.identity;
+    const [startedAtMs, wasUp] = [performance.now(), this.phase === "up"];
+    const enter = (phase: DevService["phase"]): boolean => {
+      if (attempt !== this.#attempts) return false;
+      this.phase = phase;
+      this.#phases.notify();
+      if (phase !== "building") this.context.onProgress();
+      return true;
+    };
+    try {
+      enter("building");
+      const built = await this.#build();
+      const env = this.#used.variables = this.#variables();
+      if (!enter("deploying")) return;
+      await this.#waitForDependencies(built);
+      const port = await this.context.ready();
+      if (attempt !== this.#attempts) return;
+      const { action } = await agent.deploy({
+        service: name,
+        package: built.sha256,
+        mode: "deploy",
+        env: { ...env, ...this.#migration.variables },
+        force: true,
+        observeMs: 0,
+      });
+      enter("starting");
+      await Array.fromAsync(agent.follow(name));
+      if (!enter("up") || (action === "unchanged" && wasUp)) return;
+      const state = `${stderrStyle().green("ready")} in ${Math.round(performance.now() - startedAtMs)} ms`;
+      log.say(name, [state, ...devUrls(name, built.config, port)].join("  "));
+      for (const other of services.values()) other.retryAfter(name);
+    } catch (error) {
+      const hasStarted = this.phase === "starting";
+      if (!enter("failed")) return;
+      this.#isHostTaken = toCellError(error).code === "ALREADY_EXISTS";
+      // The further lines of the agent's message repeat the log.
+      log.error(name, hasStarted ? toCellError(error).message.split("\n")[0] : error);
+      log.say(name, "waiting for a change");
+    }
+  }
+
+  async #build(): Promise<BuiltPackage> {
+    const { log, inspected, services } = this.context;
+    const { name, folder, config } = this.identity;
+    const tell = (line: string): void => log.say(name, line);
+    await runBuildCommand(folder, tell, undefined, tell).finally(() => {
+      if (config.build !== undefined) this.#isStale = this.#outputs.needsRepeat(this.inputs.changes(this.identity));
+    });
+    const source = serviceSource(folder, name);
+    if (source.kind === "typescript") this.#addImports(scanImports(source.file).services);
+    for (const callee of this.#imports) {
+      // The types of the store come from its running instance.
+      await (services.has(callee) ? this.#waitWhile(services.get(callee), ["building"]) : this.context.ready());
+    }
+    const { built, reading } = await buildForDev(source, this.#used.callees = this.#callees(), name === inspected);
+    for (const line of built.warnings.filter((line) => !this.#built?.warnings.includes(line))) {
+      tell(`${stderrStyle().yellow("warning:")} ${line}`);
+    }
+    this.inputs.compiled = reading?.files ?? [];
+    this.#addImports(Object.keys(reading?.remoteImports ?? {}));
+    this.#migration.onBuilt(source, built.sha256);
+    return this.#built = built;
+  }
+
+  /** Waits for the services that this one calls or uses, and for the handlers of its events. */
+  async #waitForDependencies({ config, events }: BuiltPackage): Promise<void> {
+    const { services } = this.context;
+    for (const name of [...this.#imports, ...programSettings(config).uses]) {
+      await this.#waitWhile(services.get(name), ["building", "deploying", "starting"]);
+    }
+    if (this.#attempts > 1 || Object.keys(events?.publishes ?? {}).length === 0) return;
+    for (const other of services.values()) {
+      if (programSettings(other.identity.config).http?.static === undefined) await this.#waitWhile(other, ["building"]);
+      if (other.#built?.events !== undefined) await this.#waitWhile(other, ["deploying", "starting"]);
+    }
+  }
+
+  /** Does not wait for a service that waits for this one. */
+  async #waitWhile(other: DevService | undefined, phases: readonly DevService["phase"][]): Promise<void> {
+    for (let link = other; link !== undefined; link = link.#awaited) if (link === this) return;
+    this.#awaited = other;
+    const timeout = AbortSignal.timeout(this.#attempts === 1 ? WAIT_MS_MAX.first : WAIT_MS_MAX.later);
+    while (other !== undefined && phases.includes(other.phase) && !timeout.aborted) {
+      await other.#phases.after(other.#phases.count, timeout);
+    }
+    this.#awaited = undefined;
+  }
+
+  #addImports(names: Iterable<string>): void {
+    for (const name of names) if (name !== this.identity.name) this.#imports.add(name);
+  }
+
+  #callees(): Map<string, Schema> {
+    const callees = [...this.#imports].flatMap((name) => this.context.services.get(name) ?? []);
+    const packages = callees.flatMap((callee) => callee.#built ?? []);
+    return new Map(packages.map(({ service, schema }) => [service, withoutProxyMethods(schema)]));
+  }
+
+  #variables(): Record<string, string> {
+    const secrets = [...this.context.services.values()].flatMap(({ identity }) => identity.config.secrets ?? []);
+    return devVariables(this.context.root, this.identity, secrets);
+  }
+}

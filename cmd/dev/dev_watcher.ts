@@ -1,0 +1,103 @@
+import { join, relative } from "node:path";
+import { MS } from "../../lib/base/mod.ts";
+import { configFile } from "../../lib/project/package/mod.ts";
+import { FileWatcher } from "../../lib/service/watch/mod.ts";
+import { warn } from "../terminal/warn.ts";
+import { readDevProject } from "./dev_project.ts";
+import { type DevContext, DevService } from "./dev_service.ts";
+import { listSources } from "./service_inputs.ts";
+
+/** An editor's save takes less. A longer change, such as a checkout, may cost a second release. */
+const SETTLE_MS = 15 * MS;
+
+/** The dependencies of `DevWatcher`. */
+export interface DevWatcherOptions extends Pick<DevContext, "root" | "agent" | "log" | "inspected"> {
+  readonly isApp: boolean;
+  /** The services that the agent has from the last session. */
+  readonly deployed: readonly string[];
+  /** Resolves to the gateway's port when the roles are up. */
+  readonly port: Promise<number>;
+}
+
+/** Watches a project: adds and removes its services, and has each one look at its files after a change. */
+export class DevWatcher implements Disposable {
+  readonly #services = new Map<string, DevService>();
+  readonly #files = new FileWatcher(() => this.#refresh(), (line) => warn([line]), SETTLE_MS);
+  readonly #deployed: Set<string>;
+  readonly #settled = Promise.withResolvers<readonly DevService[]>();
+  readonly #context: DevContext;
+  #problems: ReadonlyMap<string, string> = new Map();
+  #removals: Promise<unknown> = Promise.resolve();
+  #watched = new Set<string>();
+  #timer: Timer | undefined;
+
+  constructor(private readonly options: DevWatcherOptions) {
+    this.#deployed = new Set(options.deployed);
+    this.#context = {
+      ...options,
+      services: this.#services,
+      ready: () => this.#removals.then(() => options.port),
+      onProgress: () => this.#timer ??= setTimeout(() => this.#refresh(), SETTLE_MS),
+    };
+    this.#refresh();
+  }
+
+  /** Resolves when every service is up or has failed, for the first time. */
+  get settled(): Promise<readonly DevService[]> {
+    return this.#settled.promise;
+  }
+
+  [Symbol.dispose](): void {
+    clearTimeout(this.#timer);
+    this.#files[Symbol.dispose]();
+    for (const service of this.#services.values()) service.abandon();
+  }
+
+  #refresh(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    const { root, isApp, log } = this.options;
+    const { services: found, problems } = readDevProject(root, isApp);
+    for (const [folder, text] of problems) {
+      if (this.#problems.get(folder) !== text) log.error(relative(root, folder) || "cell", text);
+    }
+    this.#problems = problems;
+    for (const [name, rivals] of Map.groupBy(found, ({ name }) => name)) {
+      const known = this.#services.get(name);
+      const identity = rivals.find(({ folder }) => folder === known?.identity.folder) ?? rivals[0]!;
+      if (known === undefined) this.#services.set(name, new DevService(identity, this.#context));
+      else known.identity = identity;
+      this.#deployed.add(name);
+      log.fit(name);
+    }
+    const names = new Set(found.map(({ name }) => name));
+    // A faulty cell.toml hides its service's name, and a removed service loses the events that wait for it.
+    if (problems.size === 0) { for (const name of this.#deployed.difference(names)) this.#remove(name); }
+    for (const name of names) this.#services.get(name)!.refresh();
+    const services = [...this.#services.values()];
+    if (services.every(({ phase }) => phase === "up" || phase === "failed")) this.#settled.resolve(services);
+
+    const places = [root, ...found.map(({ folder }) => folder), ...problems.keys()];
+    const watched = new Set([
+      ...places.flatMap((folder) => [configFile(folder), join(folder, ".env")]),
+      ...services.flatMap(({ inputs }) => [...inputs.files, ...inputs.folders]),
+      ...isApp ? listSources(root, places).folders : [],
+    ]);
+    this.#files.watch(watched);
+    // A new folder may have got its cell.toml since it was read.
+    if (!watched.isSubsetOf(this.#watched)) this.#context.onProgress();
+    this.#watched = watched;
+  }
+
+  #remove(name: string): void {
+    const { agent, log } = this.options;
+    this.#services.get(name)?.abandon();
+    this.#services.delete(name);
+    this.#deployed.delete(name);
+    this.#removals = this.#removals.then(async () => {
+      if ((await agent.status()).services.some((service) => service.name === name)) await agent.remove(name);
+      log.say(name, "removed, because it has left the folder. Its data stays");
+    }).catch((error: unknown) => log.error(name, error));
+    for (const service of this.#services.values()) service.retryAfter(name);
+  }
+}

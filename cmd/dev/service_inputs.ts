@@ -1,0 +1,101 @@
+import { fstatSync, readdirSync, statSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
+import { orElse } from "../../lib/base/mod.ts";
+import { configFile, programSettings, type ServiceIdentity } from "../../lib/project/package/mod.ts";
+import { filesMatching, gitignoreFilter } from "../../lib/project/package/unbundled/mod.ts";
+import { scanImports } from "../../lib/service/loader/mod.ts";
+import { fileState } from "../../lib/service/watch/mod.ts";
+import { STDERR, STDOUT } from "../terminal/tty.ts";
+
+/** Hidden files, installed packages, editors' temporary files, logs and databases. */
+const NO_SOURCE = /^[.#]|^(?:node_modules|__pycache__|4913)$|(?:~|___|\.(?:tmp|log|db|sqlite3?)|-(?:wal|shm|journal))$/;
+const SCRIPT = /\.(?:[cm]?[jt]sx?|vue|svelte)$/;
+/** One of these changes when a package is installed. */
+const PACKAGE_FILES = ["package.json", "node_modules/.package-lock.json", "bun.lock", "pnpm-lock.yaml", "yarn.lock"];
+/** A walk enters no more folders once it has found so many files. */
+const FILES_MAX = 20_000;
+
+/** The files and folders in `root` that a developer may edit. `root` is the first folder. */
+export function listSources(root: string, skipped: readonly string[]): { files: string[]; folders: string[] } {
+  const isIgnored = gitignoreFilter(root);
+  const [files, folders]: [string[], string[]] = [[], [root]];
+  for (const folder of folders) {
+    if (files.length >= FILES_MAX) break;
+    // The folder may have been removed a moment ago.
+    for (const entry of orElse(() => readdirSync(folder, { withFileTypes: true }), [])) {
+      const path = join(folder, entry.name);
+      if (NO_SOURCE.test(basename(path)) || skipped.includes(path) || isIgnored(path, entry.isDirectory())) continue;
+      (entry.isDirectory() ? folders : files).push(path);
+    }
+  }
+  return { files, folders };
+}
+
+/** Finds the files that a service's package is made from. */
+export class ServiceInputs {
+  /** The folders in which a new file would be an input. */
+  folders: readonly string[] = [];
+  /** The files that only the compiler finds, such as those of `paths` in a tsconfig.json. */
+  compiled: readonly string[] = [];
+  #imported = new Set<string>();
+  #states = new Map<string, string>();
+
+  constructor(private readonly root: string) {}
+
+  get files(): Iterable<string> {
+    return this.#states.keys();
+  }
+
+  /** Looks at the disk, and returns the files that have changed, appeared or gone since the last call. */
+  changes(service: ServiceIdentity): string[] {
+    const before = this.#states;
+    const own = this.#ownFiles(service);
+    const states = new Map([...own, ...this.#imported].map((path) => [path, fileState(path)]));
+    const isDifferent = (path: string): boolean => states.get(path) !== before.get(path);
+    for (const path of this.compiled) if (before.has(path)) states.set(path, states.get(path) ?? fileState(path));
+    const gone = [...before.keys()].filter((path) => !states.has(path) && fileState(path) !== before.get(path));
+    const changed = [...states.keys().filter(isDifferent), ...gone].filter((path) => !isOwnOutput(path));
+    if (changed.length > 0) this.#imported = importedBy(own);
+    for (const path of [...this.#imported, ...this.compiled]) states.set(path, states.get(path) ?? fileState(path));
+    this.#states = states;
+    return changed;
+  }
+
+  #ownFiles({ folder, config }: ServiceIdentity): string[] {
+    const { command = [], http } = programSettings(config);
+    const site = http?.static === undefined ? [] : [join(folder, http.static)];
+    const isBuilt = config.build !== undefined;
+    const listings = [listSources(folder, site), ...isBuilt ? [] : site.map((path) => listSources(path, []))];
+    this.folders = listings.flatMap(({ folders }) => folders);
+    // Git may ignore these. Without a build command, another tool writes them.
+    const patterns = isBuilt
+      ? []
+      : [...config.files ?? [], ...command.slice(0, 1), ...config.entry ? [config.entry] : []];
+    const named = patterns.flatMap((pattern) => orElse(() => filesMatching(resolve(folder, pattern)), []));
+    return [
+      configFile(folder),
+      ...listings.flatMap(({ files }) => files),
+      ...named.filter((path) => !NO_SOURCE.test(basename(path))),
+      ...PACKAGE_FILES.flatMap((name) => [join(this.root, name), join(folder, name)]),
+      join(this.root, "tsconfig.json"),
+    ];
+  }
+}
+
+/** The other files that scripts import by relative paths, and the places where they look in vain. */
+function importedBy(own: readonly string[]): Set<string> {
+  const imported = new Set<string>();
+  for (const script of own) {
+    if (!SCRIPT.test(script) || imported.has(script)) continue;
+    // The build reports an import that cannot be looked at.
+    const found = orElse(() => scanImports(script), undefined);
+    for (const path of [...found?.files ?? [], ...found?.missing ?? []]) imported.add(path);
+  }
+  return imported.difference(new Set(own));
+}
+
+/** Whether this command prints into the file, as after `cell dev > out.txt`. */
+function isOwnOutput(path: string): boolean {
+  const file = orElse(() => statSync(path), undefined);
+  return [STDOUT, STDERR].map((fd) => fstatSync(fd)).some(({ dev, ino }) => dev === file?.dev && ino === file.ino);
+}

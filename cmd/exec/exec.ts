@@ -1,0 +1,72 @@
+import { CellError, toCellError } from "../../lib/base/mod.ts";
+import type { ExecControl, ExecRequest, TerminalSize } from "../../lib/service/agent_api/mod.ts";
+import { type AgentClient, isTooOld } from "../../lib/service/agent_client/mod.ts";
+import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { SignalRelay } from "../cli/signal_relay.ts";
+import { parseDeployedName } from "../options/service_name.ts";
+import { programOutput } from "../terminal/stdout.ts";
+import { isTerminal, STDERR, STDOUT } from "../terminal/tty.ts";
+import { warn } from "../terminal/warn.ts";
+import { connectToServiceNode } from "./service_node.ts";
+
+const STDIN = 0;
+
+/** `cell exec` */
+export function command(): AnyCommand {
+  return createCommand("exec", {
+    description: "Run one command with a service's release, variables, secrets, working folder and sandbox, " +
+      "on the node that has the service.",
+    examples: [
+      ["cell exec orders -- sqlite3 orders.db", "opens its database"],
+      ["cell exec orders -- ./migrate.ts", "Cell runs a packed script"],
+      ["cell exec web --on attic -- ls -l", "the folder of one replica"],
+    ],
+    notes: "The exit code is the command's. It gets a terminal if stdin, stdout and stderr\nare terminals. " +
+      "Like ssh, it reads all of stdin: in a loop or a piped script,\nadd </dev/null.",
+  })
+    .usage("<service> [options] -- <command...>")
+    .argument("<service>", "a deployed service; it need not run", parseDeployedName)
+    .argument("<command...>", "what to run, with its arguments")
+    .option("--on <node>", "the node of the replica: its name or id")
+    .action(async (service, words, { on }) => {
+      await using agent = await connectToServiceNode(service, on);
+      const terminal = [STDIN, STDOUT, STDERR].every(isTerminal) &&
+        { name: process.env["TERM"] ?? "xterm", size: terminalSize() };
+      try {
+        await relay(agent, { service, command: words, ...terminal && { terminal } });
+      } catch (error) {
+        if (!isTooOld(error)) throw error;
+        const { node } = await agent.status();
+        throw new CellError("FAILED_PRECONDITION", `${node} runs a cell that is too old for cell exec. Upgrade it`);
+      } finally {
+        if (terminal) process.stdin.setRawMode(false);
+      }
+    });
+}
+
+/** Joins this process's standard files, signals and exit code to those of the command. */
+async function relay(agent: AgentClient, request: ExecRequest): Promise<void> {
+  const signals = new SignalRelay();
+  const write = { stdout: programOutput("stdout"), stderr: programOutput("stderr") };
+  for await (const event of agent.exec(request, input())) {
+    if (event.kind === "stdout" || event.kind === "stderr") await write[event.kind](event.bytes);
+    else if (event.kind === "ended") process.exitCode = event.exitCode;
+    else {
+      const send = (control: ExecControl): void =>
+        void agent.controlExec(event.id, control).catch((error) => warn([toCellError(error).message]));
+      signals.onSignal = (signal) => send({ signal: signal as NonNullable<ExecControl["signal"]> });
+      if (event.hasTerminal) {
+        process.stdin.setRawMode(true);
+        process.stdout.on("resize", () => send({ size: terminalSize() }));
+      } else if (request.terminal) warn(["the command gets no terminal, because its sandbox is Landlock"]);
+    }
+  }
+}
+
+async function* input(): AsyncGenerator<Uint8Array, void, void> {
+  yield* process.stdin.iterator({ destroyOnReturn: false });
+}
+
+function terminalSize(): TerminalSize {
+  return { columns: process.stdout.columns || 80, rows: process.stdout.rows || 24 };
+}

@@ -1,0 +1,52 @@
+import { CellError, didYouMean, toCellError } from "../../lib/base/mod.ts";
+import { findMember } from "../../lib/service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { UsageError } from "../cli/usage_error.ts";
+import { connectToOwner } from "../data/data_nodes.ts";
+import { findKept, keptNames, whereaboutsOf } from "../deploy/kept/fleet_queries.ts";
+
+/**
+ * The agent of the node that has a service, or that owns its data. Throws UsageError if several nodes have files of their own and
+ * `on` names none, and FAILED_PRECONDITION if `on` is not the owner.
+ */
+export async function connectToServiceNode(service: string, on: string | undefined): Promise<AgentClient> {
+  await using own = await connectToAgent();
+  const kept = await findKept(own, service);
+  if (kept === null) {
+    const here = (await own.status()).services.map(({ name }) => name);
+    if (on !== undefined || here.includes(service)) return await connectToAgent({ node: on });
+    const { deployedOn, absence } = await whereaboutsOf(own, service);
+    if (deployedOn.length > 0) return await connectToAgent({ node: onlyOne(service, deployedOn) });
+    if (absence !== null) throw new CellError("UNAVAILABLE", absence);
+    const near = didYouMean(service, new Set([...here, ...await keptNames(own)]));
+    throw new CellError("NOT_FOUND", `no service named ${service} is deployed.${near}`);
+  }
+  if (await isCopied(own, service)) {
+    const asked = on === undefined ? undefined : findMember(await own.members(), on).name;
+    const owner = await connectToOwner(service);
+    const { node } = await owner.status();
+    if (node === (asked ?? node)) return owner;
+    await owner.close();
+    throw new CellError("FAILED_PRECONDITION", `${node} owns the data of ${service}, not ${asked}. Leave out --on`);
+  }
+  const holders = kept.holders.filter(({ release }) => release !== null);
+  const node = on ?? onlyOne(service, holders.filter(({ hasData }) => hasData).map(({ node }) => node)) ??
+    holders.filter(({ state }) => state !== "missing").toSorted((one, other) => other.up - one.up)[0]?.nodeId;
+  if (node === undefined) throw new CellError("UNAVAILABLE", `no node has ${service} now. See cell health --all`);
+  return await connectToAgent({ node });
+}
+
+async function isCopied(agent: AgentClient, service: string): Promise<boolean> {
+  try {
+    await agent.dataStatus(service);
+    return true;
+  } catch (error) {
+    if (toCellError(error).code === "NOT_FOUND") return false;
+    throw error;
+  }
+}
+
+function onlyOne(service: string, nodes: readonly string[]): string | undefined {
+  if (nodes.length <= 1) return nodes[0];
+  throw new UsageError(`${service} has its own folder on each of ${nodes.toSorted().join(", ")}. Choose one with --on`);
+}

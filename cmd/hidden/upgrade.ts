@@ -1,0 +1,85 @@
+import { copyFileSync, rmSync, statSync } from "node:fs";
+import {
+  agentBinary,
+  agentPid,
+  assertSpace,
+  beginAttempt,
+  type Build,
+  checkBuild,
+  explainedIfFull,
+  failingBefore,
+  hashOf,
+  isReplaceable,
+  keepPrevious,
+  lockUpgrade,
+  putBack,
+  stagedPath,
+  switchOver,
+  upgradeNode,
+} from "../../lib/agent/upgrade/mod.ts";
+import { CellError, toCellError } from "../../lib/base/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import type { Program } from "../cli/command.ts";
+import { EXIT } from "../cli/exit_code.ts";
+import { sourceCommitTimeMs } from "../cli/source_commit.ts" with { type: "macro" };
+import { enterAgentHome } from "../remote/server/agent_home.ts";
+import { COMMAND_BINARY } from "../setup/layout.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import type { SshOutcome } from "../upgrade/over_ssh.ts";
+import { upgradeNotes } from "../upgrade/upgrade_notes.ts";
+
+/** `cell __upgrade STEP`: the agent runs "build" and "guard", and the script of `over_ssh.ts` runs the other steps. */
+export async function main(args: string[], { version }: Program): Promise<void> {
+  const [step, file = "", allowsDowngrade] = args;
+  try {
+    if (step === "build") return await printJson({ version, committedAtMs: sourceCommitTimeMs() } satisfies Build);
+    if (step === "guard") return await guard(file);
+    enterAgentHome(["__upgrade", ...args]);
+    if (step === "pid") return await printLines([`${agentPid()}`]);
+    if (step === "notes") {
+      return await printLines(upgradeNotes({ path: agentBinary()?.path, failingBefore: failingBefore() }));
+    }
+    using _lock = lockUpgrade();
+    if (step === "install") await printLines([await install(file, allowsDowngrade === "true")]);
+    else if (step === "switch") await switchOver();
+    else if (step === "back") await putBack(COMMAND_BINARY, say);
+    else throw new CellError("INVALID_ARGUMENT", `an upgrade has no step "${step}"`);
+  } catch (error) {
+    // Only the last line of a script's errors reaches the user.
+    say(toCellError(error).message.replaceAll("\n", ". "));
+    process.exitCode = EXIT.failed;
+  }
+}
+
+/** An agent that names no binary has started the guard from it, and has not kept the previous one. */
+async function guard(binary: string): Promise<void> {
+  if (binary === "") keepPrevious(process.execPath, agentBinary()?.running ?? process.execPath);
+  await upgradeNode(binary || process.execPath);
+}
+
+async function install(file: string, allowsDowngrade: boolean): Promise<SshOutcome> {
+  await (await connectToAgent()).close();
+  // The kernel hides the binary of an agent that has a capability from its unit.
+  const { path, running } = agentBinary() ?? { path: COMMAND_BINARY, running: undefined };
+  if (running !== undefined && await hashOf(running) === await hashOf(file)) return "current";
+  await checkBuild(file, running ?? path, allowsDowngrade);
+  const sizeBytes = statSync(file).size;
+  if (isReplaceable(path)) {
+    assertSpace(path, running ?? path, sizeBytes);
+    try {
+      copyFileSync(file, stagedPath(path));
+      keepPrevious(path, running ?? path);
+    } catch (error) {
+      rmSync(stagedPath(path), { force: true });
+      throw explainedIfFull(error, path, running ?? path, sizeBytes);
+    }
+    await upgradeNode(path);
+    return "upgraded";
+  }
+  if (path !== COMMAND_BINARY) {
+    throw new CellError("PERMISSION_DENIED", `the agent's user may not replace ${path}: see docs/upgrading.md`);
+  }
+  await beginAttempt();
+  return "needs-root";
+}

@@ -1,0 +1,48 @@
+import { orElse, toCellError } from "../../../lib/base/mod.ts";
+import { nodeFile, nodeIdOfHost, NUCLEUS, readNodeFile } from "../../../lib/host/home/mod.ts";
+import { ALL_SERVICES } from "../../../lib/host/logs/mod.ts";
+import { findMember } from "../../../lib/service/agent_api/mod.ts";
+import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
+import { findKept } from "../../deploy/kept/fleet_queries.ts";
+import { isAbsent } from "../../node/agent_status_probe.ts";
+import { Deadline } from "../../options/deadline.ts";
+import { ANSWER_MS_MAX } from "../ask_nodes.ts";
+import type { LogNode } from "./node_logs.ts";
+
+/** Where `cell logs` reads. */
+export interface LogNodes {
+  readonly nodes: readonly LogNode[];
+  /** Whether these are all nodes of the cluster, so that later ones count too. */
+  readonly isCluster: boolean;
+  /** Says that other nodes may have more. */
+  readonly note?: string;
+}
+
+/** The node that a user has named. Throws NOT_FOUND with near names. */
+export async function namedNode(name: string): Promise<LogNodes> {
+  await using agent = await connectToAgent();
+  return { nodes: [findMember(await agent.members(), name)], isCluster: false };
+}
+
+/** All nodes for `ALL_SERVICES` and for a kept service, and else this one. This node's logs need no agent. */
+export async function nodesFor(service: string): Promise<LogNodes> {
+  const name = orElse(() => readNodeFile(nodeFile())?.id, undefined) ?? nodeIdOfHost();
+  const alone = { nodes: [{ id: name, name, isSelf: true }], isCluster: service === ALL_SERVICES };
+  if (service === NUCLEUS) return alone;
+  try {
+    return await new Deadline(ANSWER_MS_MAX).within(askAgent(service), "asking the nucleus for other nodes");
+  } catch (error) {
+    if (isAbsent(error) && !alone.isCluster) return alone;
+    return { ...alone, note: `these are the lines of this node only: ${toCellError(error).message}` };
+  }
+}
+
+async function askAgent(service: string): Promise<LogNodes> {
+  await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
+  const nodes = (await agent.members()).filter(({ state, isSelf }) => isSelf || state !== "left");
+  if (service === ALL_SERVICES || await findKept(agent, service) !== null) return { nodes, isCluster: true };
+  const own = nodes.find(({ isSelf }) => isSelf)!;
+  const other = (await agent.discover(service)).find(({ nodeId }) => nodeId !== own.id);
+  const note = other && `${service} also runs on other nodes, such as ${other.node}: cell logs ${service} --all`;
+  return { nodes: [own], isCluster: false, ...note && { note } };
+}

@@ -1,0 +1,61 @@
+import { CellError, mapConcurrent, MS, Notifier, SECOND } from "../../../lib/base/mod.ts";
+import type { LogQuery } from "../../../lib/service/agent_api/mod.ts";
+import { NODES_AT_ONCE_MAX } from "../ask_nodes.ts";
+import { LineOrder, type NodeLine } from "./line_order.ts";
+import { type LogNode, NodeLogs } from "./node_logs.ts";
+
+/** How often a follower looks for nodes and services that are new or have returned. */
+const POLL_MS = 1 * SECOND;
+const PRINT_MS = 50 * MS;
+/** With so many unprinted lines, the streams wait. */
+const HELD_LINES_MAX = 10_000;
+
+/**
+ * The lines of several nodes in order of time, in batches. With `follow` it goes on until `signal` aborts, and asks `laterNodes`
+ * for nodes that join. Otherwise it throws if no node has answered. The streams end with the process.
+ */
+export async function* mergedLines(
+  query: LogQuery,
+  nodes: readonly LogNode[],
+  laterNodes: () => Promise<readonly LogNode[]>,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<NodeLine[], void, void> {
+  const sinceMs = query.since?.getTime() ?? Date.now();
+  const logs = new Map<string, NodeLogs>();
+  const add = (node: LogNode): void => {
+    // This node's id is unknown while its agent is down.
+    const key = node.isSelf ? "" : node.id;
+    if (!logs.has(key)) logs.set(key, new NodeLogs(node, query, sinceMs));
+  };
+  nodes.forEach(add);
+  const order = new LineOrder();
+  const histories = await mapConcurrent([...logs.values()], NODES_AT_ONCE_MAX, (log) => log.history());
+  for (const line of histories.flat()) order.add(line);
+  const history = order.take();
+  yield history.slice(Math.max(0, history.length - query.last));
+  if (!query.follow) {
+    const failures = [...logs.values()].flatMap(({ failure }) => failure ?? []);
+    if (failures.length === logs.size) throw new CellError(failures[0]!.code, "reading logs: no node has answered");
+    return;
+  }
+
+  const printed = new Notifier();
+  const take = async (line: NodeLine): Promise<void> => {
+    order.add(line, performance.now());
+    if (order.size >= HELD_LINES_MAX) await printed.after(printed.count);
+  };
+  const keepPolling = async (): Promise<void> => {
+    while (!signal?.aborted) {
+      for (const log of logs.values()) void log.poll(take);
+      await Bun.sleep(POLL_MS);
+      (await laterNodes()).forEach(add);
+    }
+  };
+  void keepPolling();
+  while (!signal?.aborted) {
+    await Bun.sleep(PRINT_MS);
+    const due = order.take(signal?.aborted || order.size >= HELD_LINES_MAX ? Infinity : performance.now());
+    if (due.length > 0) yield due;
+    printed.notify();
+  }
+}

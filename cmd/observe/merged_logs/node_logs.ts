@@ -1,0 +1,151 @@
+import { answerWithin, CellError, SECOND, stagedName, toCellError } from "../../../lib/base/mod.ts";
+import { currentStage } from "../../../lib/host/home/mod.ts";
+import {
+  ALL_SERVICES,
+  followLogs,
+  LINES_MAX,
+  loggedServices,
+  type LogLine,
+  readLogs,
+} from "../../../lib/host/logs/mod.ts";
+import type { LogQuery, Member } from "../../../lib/service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
+import { say } from "../../terminal/stderr.ts";
+import { ANSWER_MS_MAX } from "../ask_nodes.ts";
+import type { NodeLine } from "./line_order.ts";
+import { LogCursor } from "./log_cursor.ts";
+
+/** A node whose logs are read. */
+export type LogNode = Pick<Member, "id" | "name" | "isSelf">;
+
+/** Reads one node's logs: this node's from its files, and another's through its agent. A failure is a note on stderr. */
+export class NodeLogs {
+  /** Why the node's lines are missing at the moment. */
+  failure: CellError | undefined;
+  readonly #cursors = new Map<string, LogCursor>();
+  readonly #followed = new Set<string>();
+  #agent: Promise<AgentClient> | undefined;
+  /** An older agent refuses `ALL_SERVICES`, and is asked for each of its services. */
+  #isOlder = false;
+  #isPolling = false;
+
+  /** A log that `history` has not read is followed from `sinceMs` on. */
+  constructor(private readonly node: LogNode, private readonly query: LogQuery, private sinceMs: number) {}
+
+  /** The last lines of each log. */
+  async history(): Promise<NodeLine[]> {
+    const logs: LogLine[][] = [];
+    try {
+      for (const service of await this.#inTime(this.#services())) logs.push(await this.#lastLines(service));
+      this.sinceMs = this.query.since?.getTime() ?? 0;
+    } catch (error) {
+      this.#fail(error);
+    }
+    if (!this.query.follow) this.#disconnect();
+    return logs.flat().map((line) => ({ ...line, node: this.node.name }));
+  }
+
+  /** Checks that the node answers, and follows each log that has no stream yet, or has lost it. */
+  async poll(take: (line: NodeLine) => Promise<void>): Promise<void> {
+    if (this.#isPolling) return;
+    this.#isPolling = true;
+    try {
+      for (const service of await this.#inTime(this.#services())) {
+        if (!this.#followed.has(service)) void this.#follow(service, take);
+      }
+    } catch (error) {
+      this.#fail(error);
+    }
+    this.#isPolling = false;
+  }
+
+  async #services(): Promise<string[]> {
+    const { service } = this.query;
+    const stage = service === ALL_SERVICES ? currentStage() : undefined;
+    const isInStage = (name: string): boolean => stagedName(name, stage) === name;
+    if (this.node.isSelf) return stage === undefined ? [service] : loggedServices().filter(isInStage);
+    const agent = await (this.#agent ??= connectToAgent({ node: this.node.id, timeoutMs: ANSWER_MS_MAX }));
+    if (this.#isOlder || stage !== undefined) {
+      return (await agent.status()).services.map(({ name }) => name).filter(isInStage);
+    }
+    try {
+      await Array.fromAsync(agent.logs({ service, last: 0, follow: false }));
+      return [service];
+    } catch (error) {
+      const { code } = toCellError(error);
+      if (code === "NOT_FOUND") return [];
+      if (code !== "INVALID_ARGUMENT" || service !== ALL_SERVICES) throw error;
+      this.#isOlder = true;
+      return await this.#services();
+    }
+  }
+
+  async #lastLines(service: string): Promise<LogLine[]> {
+    // The cursor needs the newest line, also if none is to be shown.
+    const last = Math.max(1, this.query.last);
+    const stream = this.#open({ ...this.query, service, last, follow: false });
+    const lines: LogLine[] = [];
+    const reading = Array.fromAsync(stream, (line) => lines.push(line));
+    // A long log may take its time, as long as lines arrive.
+    for (let count = 0; await answerWithin(reading, ANSWER_MS_MAX) === undefined; count = lines.length) {
+      if (lines.length === count) throw silence();
+    }
+    const cursor = new LogCursor(this.query.since?.getTime() ?? 0);
+    for (const line of lines) cursor.advance(line);
+    // The count may have cut off earlier lines of the last millisecond.
+    const isCut = lines.length === last && lines[0]!.time.getTime() === cursor.sinceMs;
+    this.#cursors.set(service, isCut ? new LogCursor(cursor.sinceMs + 1) : cursor);
+    return lines;
+  }
+
+  async #follow(service: string, take: (line: NodeLine) => Promise<void>): Promise<void> {
+    const cursor = this.#cursors.get(service) ?? new LogCursor(this.sinceMs);
+    this.#cursors.set(service, cursor);
+    this.#followed.add(service);
+    try {
+      const stream = this.#open({ ...this.query, service, last: LINES_MAX, since: new Date(cursor.sinceMs) });
+      for await (const line of cursor.unread(stream)) {
+        if (this.failure !== undefined) say(`node ${this.node.name} answers again`);
+        this.failure = undefined;
+        await take({ ...line, node: this.node.name });
+      }
+    } catch (error) {
+      this.#fail(error);
+    }
+    this.#followed.delete(service);
+  }
+
+  /** A log that the node does not have is empty. */
+  async *#open(query: LogQuery): AsyncGenerator<LogLine, void, void> {
+    const wanted = { ...query, ...query.since && { sinceMs: query.since.getTime() } };
+    try {
+      if (this.node.isSelf) yield* (query.follow ? followLogs : readLogs)(query.service, wanted);
+      else yield* (await this.#agent)?.logs(query) ?? [];
+    } catch (error) {
+      if (toCellError(error).code !== "NOT_FOUND") throw error;
+    }
+  }
+
+  #inTime<T>(answer: Promise<T>): Promise<T> {
+    return answerWithin(answer, ANSWER_MS_MAX, () => {
+      throw silence();
+    });
+  }
+
+  #fail(thrown: unknown): void {
+    const error = toCellError(thrown);
+    if (this.failure === undefined) say(`note: the lines of node ${this.node.name} are missing: ${error.message}`);
+    this.failure = error;
+    this.#disconnect();
+  }
+
+  #disconnect(): void {
+    // `#fail` has reported a connection that could not be made.
+    void this.#agent?.then((agent) => agent.close()).catch(() => {});
+    this.#agent = undefined;
+  }
+}
+
+function silence(): CellError {
+  return new CellError("DEADLINE_EXCEEDED", `it has not answered for ${ANSWER_MS_MAX / SECOND} s`);
+}

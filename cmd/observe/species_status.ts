@@ -1,0 +1,44 @@
+/** The species of kept services in `cell status --all`, and who still calls them. */
+import type { KeptService, SpeciesUse } from "../../lib/service/agent_api/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { SECOND } from "../../lib/base/mod.ts";
+import { formatDuration } from "../options/duration.ts";
+import { askForAdvice } from "../deploy/advice_query.ts";
+import type { Style } from "../terminal/color.ts";
+import { type Column, titledTable } from "../terminal/table.ts";
+
+const COLUMNS: readonly Column[] = ["SERVICE", "SPECIES", "RELEASE", "UP", "CALLERS"]
+  .map((title) => ({ title, align: "left" }));
+
+/** A kept service. One with old species has the use of each species. */
+export type ServiceWithSpecies = KeptService & { species?: SpeciesUse[] };
+
+/** Asks the nodes of each service that has old species. A service that was removed meanwhile stays as it is. */
+export function withSpecies(agent: AgentClient, services: readonly KeptService[]): Promise<ServiceWithSpecies[]> {
+  return Promise.all(services.map(async (kept) => {
+    const species = kept.oldSpecies && await askForAdvice(`who calls ${kept.name}`, agent.speciesUse(kept.name));
+    return species ? { ...kept, species } : kept;
+  }));
+}
+
+/** The table of species; no lines if every service has only one. */
+export function speciesLines(services: readonly ServiceWithSpecies[], nowMs: number, style: Style): string[] {
+  const rows = services.flatMap(({ name, species = [], isStopped }) =>
+    species.map((use) => [
+      name,
+      use.species,
+      use.isNewest ? String(use.release) : `${use.release} (old)`,
+      use.up === 0 && !isStopped ? "asleep" : String(use.up),
+      callersText(use, nowMs),
+    ])
+  );
+  return rows.length === 0 ? [] : titledTable(COLUMNS, rows, style);
+}
+
+function callersText({ callers, watchedSince }: SpeciesUse, nowMs: number): string {
+  const since = (time: Date): string =>
+    formatDuration(Math.max(Math.round((nowMs - time.getTime()) / SECOND), 0) * SECOND);
+  const known = callers.map(({ service, lastCallAt }) => `${service} (${since(lastCallAt)} ago)`).join(", ");
+  if (watchedSince === null) return `${known || "none known"}; a node does not answer`;
+  return known || `none for ${since(watchedSince)}`;
+}

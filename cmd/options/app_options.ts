@@ -1,0 +1,15 @@
+import type { AnyCommand } from "../cli/command.ts";
+import { UsageError } from "../cli/usage_error.ts";
+
+const GLOBAL_OPTIONS = ["stage", "remote"];
+
+/** Throws UsageError for an option on the command line whose name is not among those that an application takes. */
+export function assertAppOptions(command: AnyCommand, allowed: readonly string[], advice: string): void {
+  const stray = command.options.find((option) =>
+    command.getOptionValueSource(option.attributeName()) === "cli" &&
+    ![...allowed, ...GLOBAL_OPTIONS].includes(option.name())
+  );
+  if (stray !== undefined) {
+    throw new UsageError(`${stray.long} is for a single service, not for an application. ${advice}`);
+  }
+}

@@ -1,0 +1,44 @@
+/** `--stage` sets CELL_STAGE, so the option and the variable are one mechanism, and child processes stay in the stage. */
+import { assertStageName, toCellError } from "../../lib/base/mod.ts";
+import { currentStage, STAGE_VARIABLE } from "../../lib/host/home/mod.ts";
+import type { AnyCommand } from "../cli/command.ts";
+import { UsageError } from "../cli/usage_error.ts";
+
+/** The commands about services, events or keys. The others are about a node or the cluster, which have no stages. */
+const STAGED_COMMANDS: readonly string[] = [
+  ...["deploy", "swap", "rollback", "scale", "stop", "restart", "move", "rm", "secret", "data", "exec"],
+  ...["run", "call", "forward", "bench", "route", "publish", "events", "kv", "lock", "gateway token"],
+  ...["ps", "status", "top", "logs", "discover", "describe", "check", "diff", "generate", "test"],
+];
+
+/** Gives `--stage` to the command `name` and its actions. Any other command leaves the stage: an agent must not inherit it. */
+export function withStageOption(name: string, command: AnyCommand): AnyCommand {
+  if (STAGED_COMMANDS.includes(name)) return addStageOption(command);
+  const action = command.commands.find((one) => STAGED_COMMANDS.includes(`${name} ${one.name()}`));
+  if (action === undefined) {
+    delete process.env[STAGE_VARIABLE];
+    return command;
+  }
+  addStageOption(action);
+  return command.hook("preAction", (_, running) => {
+    if (running !== action) delete process.env[STAGE_VARIABLE];
+  });
+}
+
+function addStageOption(command: AnyCommand): AnyCommand {
+  for (const one of [command, ...command.commands]) {
+    one.option("--stage <name>", "in this stage, or $CELL_STAGE", enterStage);
+  }
+  // The option takes the line of --help, so that each help still fits a screen.
+  command.addHelpOption(command.createOption("-h, --help").hideHelp());
+  return command.hook("preAction", () => void currentStage());
+}
+
+function enterStage(name: string): string {
+  try {
+    assertStageName(name);
+    return process.env[STAGE_VARIABLE] = name;
+  } catch (error) {
+    throw new UsageError(toCellError(error).message);
+  }
+}

@@ -1,0 +1,29 @@
+/** Both sides of `cell backup --remote`. */
+import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { type BackupOptions, receiveBackup, writeBackup, type WrittenBackup } from "../../lib/agent/backup/mod.ts";
+import { CellError } from "../../lib/base/mod.ts";
+import { cacheDirectory } from "../../lib/host/home/mod.ts";
+import type { RpcClient } from "../../lib/rpc/mod.ts";
+import type { BackupPiece } from "./protocol.ts";
+
+/** Backs this node up, and gives the file in pieces. It is written in the home, because /tmp may be in memory. */
+export async function* sendBackup(keys: boolean, data: boolean): AsyncGenerator<BackupPiece> {
+  const folder = mkdtempSync(join(cacheDirectory(), "backup-"));
+  process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
+  const { file, services, warnings } = await writeBackup(join(folder, "backup"), { keys, data });
+  for await (const bytes of Bun.file(file).stream()) yield { bytes };
+  yield { bytes: new Uint8Array(), summary: { services: [...services], warnings: [...warnings] } };
+}
+
+/** Saves a backup of the server's node in a file of this machine. */
+export function fetchBackup(session: RpcClient, path: string, options: BackupOptions): Promise<WrittenBackup> {
+  return receiveBackup(path, async (draft) => {
+    const pieces = session.stream("backup", [options.keys ?? false, options.data ?? true]);
+    for await (const { bytes, summary } of pieces as AsyncIterable<BackupPiece>) {
+      appendFileSync(draft, bytes, { mode: 0o600 });
+      if (summary !== undefined) return summary;
+    }
+    throw new CellError("DATA_LOSS", "the server did not send all of it");
+  });
+}

@@ -1,0 +1,47 @@
+/** Where each command runs under `--remote`. The table of commands refers to these rules. */
+
+/**
+ * - "server": on the other machine. It must take no path. It gets stdin only at a terminal, or if an argument is "-".
+ * - "server-stdin": the same, and it always gets stdin.
+ * - "client": on this machine, with this machine's files. It reaches agents and services through ssh, and has an empty home.
+ * - "local": it has nothing to do with the other machine. It ignores CELL_REMOTE, and refuses `--remote`.
+ * - "option": it gets the host as its own option `--remote`, and connects by itself.
+ * - `{ refused }`: it cannot work remotely, for this reason.
+ */
+export type Place = "server" | "server-stdin" | "client" | "local" | "option" | { readonly refused: string };
+
+/** A command's place, or how it follows from the arguments. */
+export type Placement = Place | ((args: readonly string[]) => Place);
+
+/** For a command that serves until it is stopped. */
+export const FOREGROUND: Place = { refused: "it would end with the connection. Use cell up or cell deploy" };
+
+/** For a command that replaces a node's state by a file. */
+export const REPLACES_STATE: Place = {
+  refused: "it replaces the node's state from a file. Copy the file to that machine, and run the command there",
+};
+
+/** For a command that calls a method. An argument such as `data=@file` needs this machine. */
+export function placeOfCall(args: readonly string[]): Place {
+  return args.some((word) => /(^|=)@/.test(word)) ? "client" : "server";
+}
+
+/** For a command that measures calls. On this machine it would measure the ssh connection. */
+export function placeOfMeasurement(args: readonly string[]): Place {
+  if (placeOfCall(args) === "server") return "server";
+  return {
+    refused: "it measures on the other machine, which cannot read an @FILE of this one. Give the value as JSON",
+  };
+}
+
+/** For `cell ROLE` and the commands below it. */
+export function placeOfRole(role: string, args: readonly string[]): Place {
+  const [action] = args;
+  if (action === undefined || action.startsWith("-")) return FOREGROUND;
+  const hasOperand = args.slice(1).some((word) => !word.startsWith("-"));
+  if (role === "dht" && action === "key" && hasOperand) return "local";
+  if (role === "dht" && args.some((word) => /^(-[a-z]*k|--key)/.test(word))) return "client";
+  if (role === "consensus" && action === "snapshot") return args.includes("restore") ? REPLACES_STATE : "client";
+  if (role === "consensus" && action === "recover" && hasOperand) return REPLACES_STATE;
+  return role === "gateway" && args.includes("add") ? "server-stdin" : "server";
+}

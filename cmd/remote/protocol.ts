@@ -1,0 +1,102 @@
+/** The service that `cell ssh-server` offers on its stdin and stdout. A later version may add methods, and changes none. */
+import { type Link, tunnelLink } from "../../lib/net/mod.ts";
+import { finishSchema, type Schema } from "../../lib/schema/mod.ts";
+
+/** The command that serves one connection. */
+export const SERVER_COMMAND = "ssh-server";
+
+/** The server prints this before its first frame. Whatever comes earlier is from a login script. */
+export const GREETING = "\0cell ssh-server\0";
+
+/** The client calls the server this often, so that the server notices a client that has vanished. */
+export const HEARTBEAT_MS = 10_000;
+
+/** The variables that a command takes to the server. */
+export const FORWARDED_VARIABLES = [
+  "TERM",
+  "NO_COLOR",
+  "FORCE_COLOR",
+  "CI",
+  "CELL_LOG",
+  "CELL_STAGE",
+  "CELL_TRANSPORT",
+];
+
+/** A command for the server to run. */
+export interface RunRequest {
+  /** The arguments of `cell`. */
+  readonly words: readonly string[];
+  readonly env: readonly { readonly name: string; readonly value: string }[];
+  /** The standard descriptors (0, 1, 2) that are the user's terminal. */
+  readonly terminals: readonly number[];
+  readonly columns: number;
+  readonly rows: number;
+}
+
+/** A piece of a command's output for the descriptor `fd`. The last piece has the exit code. */
+export interface RunOutput {
+  readonly fd: number;
+  readonly bytes: Uint8Array;
+  readonly exitCode?: number;
+}
+
+/** A piece of a backup. The last piece has the summary. */
+export interface BackupPiece {
+  readonly bytes: Uint8Array;
+  readonly summary?: { readonly services: string[]; readonly warnings: string[] };
+}
+
+const text = { kind: "string" } as const;
+const number = { kind: "number" } as const;
+const boolean = { kind: "boolean" } as const;
+const bytes = { kind: "bytes" } as const;
+const nothing = { kind: "undefined" } as const;
+const texts = { kind: "array", items: text } as const;
+const input = { name: "input", type: bytes, stream: true } as const;
+const service = { name: "service", type: text } as const;
+const variable = { kind: "object", properties: { name: { type: text }, value: { type: text } } } as const;
+const summary = { kind: "object", properties: { services: { type: texts }, warnings: { type: texts } } } as const;
+const request = {
+  kind: "object",
+  properties: {
+    words: { type: texts },
+    env: { type: { kind: "array", items: variable } },
+    terminals: { type: { kind: "array", items: number } },
+    columns: { type: number },
+    rows: { type: number },
+  },
+} as const;
+
+/** `server/serve.ts` describes the methods. */
+export const SESSION_SCHEMA: Schema = finishSchema({
+  name: SERVER_COMMAND,
+  types: {},
+  methods: {
+    heartbeat: { params: [], result: nothing },
+    find: { params: [service], result: nothing },
+    connect: { params: [service, input], result: bytes, resultStream: true },
+    hasEvents: { params: [], result: boolean },
+    foundStore: { params: [], result: text },
+    backup: {
+      params: [{ name: "keys", type: boolean }, { name: "data", type: boolean }],
+      result: { kind: "object", properties: { bytes: { type: bytes }, summary: { type: summary, optional: true } } },
+      resultStream: true,
+    },
+    run: {
+      params: [{ name: "request", type: request }, input],
+      result: {
+        kind: "object",
+        properties: { fd: { type: number }, bytes: { type: bytes }, exitCode: { type: number, optional: true } },
+      },
+      resultStream: true,
+    },
+    signal: { params: [{ name: "name", type: text }], result: nothing },
+    resize: { params: [{ name: "columns", type: number }, { name: "rows", type: number }], result: nothing },
+  },
+});
+
+/** A client's link to `service` on `host`. Its peer counts as remote, so an upload on a slow line leaves room for other calls. */
+export function clientLink(host: string, service: string, open: Parameters<typeof tunnelLink>[0]): Link {
+  const names = { cluster: host, node: host, nodeName: host, address: host, service, instance: service };
+  return tunnelLink(open, { kind: "instance", ...names }).link;
+}

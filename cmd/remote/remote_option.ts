@@ -1,0 +1,32 @@
+import { UsageError } from "../cli/usage_error.ts";
+
+/** A command line without its `--remote`. */
+export interface RemoteOption {
+  /** Undefined if the option is not given. */
+  readonly host: string | undefined;
+  readonly words: string[];
+}
+
+/** Takes `--remote HOST` or `--remote=HOST` out of the words before `--`. Throws UsageError. */
+export function takeRemoteOption(given: readonly string[]): RemoteOption {
+  const rest = [...given];
+  const words: string[] = [];
+  const hosts = new Set<string>();
+  while (rest.length > 0 && rest[0] !== "--") {
+    const word = rest.shift()!;
+    if (word === "--remote") hosts.add(checkedHost(rest.shift() ?? "", "--remote"));
+    else if (word.startsWith("--remote=")) hosts.add(checkedHost(word.slice("--remote=".length), "--remote"));
+    else words.push(word);
+  }
+  if (hosts.size > 1) throw new UsageError(`--remote: expected one host, found ${[...hosts].join(" and ")}`);
+  return { host: [...hosts][0], words: [...words, ...rest] };
+}
+
+/**
+ * Returns `host` if ssh can take it only as a destination. A ProxyCommand puts the host into a shell command, so the shell's
+ * special characters are refused, too. Throws a UsageError that begins with `source`.
+ */
+export function checkedHost(host: string, source: string): string {
+  if (/^[\p{L}\d_.:@%+/[\]-]+$/u.test(host) && !/(^|[@/])-/.test(host)) return host;
+  throw new UsageError(`${source}: expected an ssh host such as root@vps, found ${JSON.stringify(host)}`);
+}

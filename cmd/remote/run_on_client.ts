@@ -1,0 +1,68 @@
+import { existsSync, rmSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { CellError, toCellError, tolerating } from "../../lib/base/mod.ts";
+import { cacheDirectory, home, NUCLEUS } from "../../lib/host/home/mod.ts";
+import { makeTemporaryFolder } from "../../lib/host/sys/mod.ts";
+import type { Link } from "../../lib/net/mod.ts";
+import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
+import type { Endpoint } from "../../lib/rpc/routing/mod.ts";
+import { AGENT_SCHEMA, type AgentConnection } from "../../lib/service/agent_api/mod.ts";
+import { useRemoteNode } from "../../lib/service/mod.ts";
+import { clientLink } from "./protocol.ts";
+
+/** Prepares this process for a command that works with local files and the server's node. */
+export function useServerNode(session: RpcClient, host: string): void {
+  useTemporaryHome();
+  const dial = (service: string): Link =>
+    clientLink(
+      host,
+      service,
+      (bytes) => session.stream("connect", [service, bytes]) as AsyncGenerator<Uint8Array, void, void>,
+    );
+  const found = new Map<string, Endpoint[]>();
+  const find = async (service: string): Promise<Endpoint[]> => {
+    await session.call("find", [service]).catch((error: unknown) => {
+      const { code, message } = toCellError(error);
+      throw new CellError(code, `${host}: ${message}`, { data: { started: false }, retryable: false, cause: error });
+    });
+    // The server chooses among the instances.
+    const endpoint = { id: `${host}/${service}`, species: undefined, release: undefined, distance: 1 } as const;
+    found.set(service, [{ ...endpoint, dial: () => Promise.resolve(dial(service)) }]);
+    return found.get(service)!;
+  };
+  let agent: Promise<RpcClient> | undefined;
+  useRemoteNode({
+    directory: { find, list: (service) => Promise.resolve(found.get(service) ?? []) },
+    async connectAgent(signatures) {
+      if (signatures !== "compiled") return createClient(dial(NUCLEUS), { service: NUCLEUS });
+      agent ??= find(NUCLEUS).then(() => createClient(dial(NUCLEUS), { schema: AGENT_SCHEMA, service: NUCLEUS }));
+      return shareOf(await agent);
+    },
+  });
+}
+
+/** A deploy connects to its agent a dozen times, so all share one link. Closing a share cancels only its own calls. */
+function shareOf(client: RpcClient): AgentConnection {
+  const closed = new AbortController();
+  const { signal } = closed;
+  return {
+    call: (method, args, options) => client.call(method, args, { ...options, signal }),
+    stream: (method, args) => client.stream(method, args, { signal }),
+    close: () => Promise.resolve(closed.abort()),
+  };
+}
+
+/**
+ * Packages are built in a home that ends with the command, and in which no local agent can be found by mistake. It shares the
+ * cache of types and the trusted authors of the user's home, if that home is usable.
+ */
+function useTemporaryHome(): void {
+  const folder = makeTemporaryFolder("cell-remote-");
+  process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
+  if (tolerating(CellError, cacheDirectory) !== undefined) {
+    for (const name of ["cache", "registry"]) {
+      if (existsSync(join(home(), name))) symlinkSync(join(home(), name), join(folder, name));
+    }
+  }
+  process.env["CELL_HOME"] = folder;
+}

@@ -1,0 +1,94 @@
+import { CellError } from "../../../lib/base/mod.ts";
+import { NUCLEUS } from "../../../lib/host/home/mod.ts";
+import { packageManifest, readArchive, roleOf } from "../../../lib/project/package/mod.ts";
+import type { AgentMethods, DeployRequest } from "../../../lib/service/agent_api/mod.ts";
+import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
+import type { RunRequest } from "../protocol.ts";
+import { isStageRemoval } from "../stage_removal.ts";
+
+type AgentMethod = keyof AgentMethods;
+
+/** The agent's methods that a deploy needs, and that change no service. `secrets` gives names only. */
+// deno-fmt-ignore
+const QUERIES: readonly AgentMethod[] = [
+  "status", "health", "instances", "cluster", "members", "discover", "services", "speciesSchema", "capacity", "unfitFor",
+  "fleet", "kept", "whereabouts", "keptFailure", "releases", "origins", "guards", "secrets", "scaling", "sandboxWarnings",
+  "follow", "followKept", "gap", "endsForPort", "portNews", "logs", "readings", "dataStatus", "schemaChanges",
+  "sites", "publicNode", "renewCertificate", "eventParties", "eventsStatus", "delayedStatus", "schedules",
+  "appMembers", "serviceImports", "lockApp",
+];
+
+/** The agent's methods whose first argument is a service, or a request to deploy one. They are refused for roles. */
+// deno-fmt-ignore
+const CHANGES = [
+  "previewDeploy", "previewKeep", "previewRollback", "deploy", "deployCanary", "deployScaled", "keep", "rollback",
+  "remove", "setSecrets",
+] as const satisfies readonly AgentMethod[];
+
+/** The agent's methods whose last argument names one or more services of an application. They are refused for roles, too. */
+const APP_CHANGES = ["beginAppStep", "finishAppDeploy", "cancelAppDeploy", "restoreAppMember"] as const;
+
+/** All methods that the key may call, by service. */
+const ALLOWED: ReadonlyMap<string, readonly string[]> = new Map([
+  [NUCLEUS, [...QUERIES, ...CHANGES, ...APP_CHANGES, "storePackage", "tunnel"]],
+  ["gateway", ["status"]],
+  ["consensus", ["members"]],
+]);
+
+const SESSION_METHODS = ["heartbeat", "find", "connect", "hasEvents", "foundStore", "run", "signal", "resize"];
+
+/** The allow-list of `cell ssh-server --deploy-only`. A method or command that a later version adds is refused. */
+export class DeployOnly {
+  constructor(private readonly roles: readonly string[]) {}
+
+  /** The error for a method of the session that the key may not call. */
+  sessionRefusal(method: string): CellError | undefined {
+    return SESSION_METHODS.includes(method) ? undefined : refusal(method);
+  }
+
+  /** The error for a method of a service, or of an agent, that the key may not call. */
+  callRefusal(service: string, method: string): CellError | undefined {
+    return ALLOWED.get(service)?.includes(method) ? undefined : refusal(`calling ${service}.${method}`);
+  }
+
+  /** Throws PERMISSION_DENIED for every command but the removal of a stage. */
+  assertCommand({ words }: Pick<RunRequest, "words">): void {
+    if (!isStageRemoval(words)) throw refusal(`this cell ${words[0]}`);
+  }
+
+  /** The methods of `agent` whose arguments need a check, with that check. */
+  checkedMethods(agent: AgentMethods): Pick<AgentMethods, "storePackage"> {
+    const check = (method: AgentMethod, index: number) => [method, async (...args: unknown[]) => {
+      for (const subject of [args.at(index)].flat()) await this.#assertNoRole(agent, subject as string | DeployRequest);
+      return await Reflect.apply(agent[method], agent, args);
+    }];
+    const checked = [...CHANGES.map((method) => check(method, 0)), ...APP_CHANGES.map((method) => check(method, -1))];
+    return {
+      ...Object.fromEntries(checked),
+      // A package for another node is stored here, too, because the check reads its manifest.
+      async storePackage(sha256, archive) {
+        await using own = await connectToAgent();
+        await own.storePackage(sha256, archive);
+        await agent.storePackage(sha256, readArchive(sha256));
+      },
+    };
+  }
+
+  async #assertNoRole(agent: AgentMethods, subject: string | DeployRequest): Promise<void> {
+    const service = typeof subject === "string" ? subject : subject.service;
+    const isRole = [NUCLEUS, ...this.roles].includes(service) ||
+      (typeof subject !== "string" && await bringsRole(agent, subject));
+    if (isRole) throw refusal(`changing the role ${service}`);
+  }
+}
+
+/** Throws for a package that this node cannot inspect, unless the service runs it already. */
+async function bringsRole(agent: AgentMethods, { service, package: sha256 }: DeployRequest): Promise<boolean> {
+  const releases = (await agent.status()).services.find(({ name }) => name === service)?.releases ?? [];
+  if (!releases.some((release) => release.package === sha256)) packageManifest(sha256);
+  return roleOf(sha256) !== undefined;
+}
+
+function refusal(what: string): CellError {
+  return new CellError("PERMISSION_DENIED", `this ssh key may only deploy services: ${what} is not allowed`);
+}

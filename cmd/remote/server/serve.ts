@@ -1,0 +1,72 @@
+import { existsSync } from "node:fs";
+import { eventsFolder } from "../../../lib/host/home/mod.ts";
+import { createServer, type RpcServer } from "../../../lib/rpc/mod.ts";
+import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
+import type { Program } from "../../cli/command.ts";
+import { SignalRelay } from "../../cli/signal_relay.ts";
+import { UsageError } from "../../cli/usage_error.ts";
+import { GREETING, HEARTBEAT_MS, type RunRequest, SERVER_COMMAND, SESSION_SCHEMA } from "../protocol.ts";
+import { enterAgentHome } from "./agent_home.ts";
+import { ChildCommand } from "./child_command.ts";
+import { DeployOnly } from "./deploy_only.ts";
+import { handlersOf, proxyOf, serveBytes } from "./service_proxy.ts";
+
+/** The server ends when the client was silent for so many heartbeats. A build on the client may hold some of them up. */
+const MISSED_HEARTBEATS_MAX = 30;
+
+/** `cell ssh-server [--deploy-only]`: serves one client on stdin and stdout, until that client is gone. */
+export async function main(args: string[], { roles }: Program): Promise<void> {
+  if (args.some((word) => word !== "--deploy-only") || process.stdin.isTTY) {
+    throw new UsageError(`cell ${SERVER_COMMAND} [--deploy-only] is what --remote starts over ssh. See docs/remote.md`);
+  }
+  delete process.env["CELL_STAGE"];
+  enterAgentHome([SERVER_COMMAND, ...args]);
+  const limit = args.length > 0 ? new DeployOnly(roles.map(({ name }) => name)) : undefined;
+  const proxies = new Map<string, RpcServer>();
+  const commands: ChildCommand[] = [];
+  const gone = Promise.withResolvers<unknown>();
+  let missed = 0;
+  const server = createServer({
+    schema: SESSION_SCHEMA,
+    instance: SERVER_COMMAND,
+    restrict: (_, method) => limit?.sessionRefusal(method),
+    handlers: handlersOf({
+      heartbeat: () => void (missed = 0),
+      /** Throws unless a service or the agent answers. */
+      find: async (service: string) => void proxies.set(service, proxies.get(service) ?? await proxyOf(service, limit)),
+      /** Carries a connection to it. */
+      async *connect(service: string, input: AsyncIterable<Uint8Array>) {
+        yield* serveBytes(proxies.get(service) ?? await proxyOf(service, limit), input);
+      },
+      /** Whether the node has ever met an event. */
+      hasEvents: () => existsSync(eventsFolder()),
+      /** Founds the store if the cluster has none. Returns the node of its member, or "". */
+      async foundStore() {
+        await using agent = await connectToAgent();
+        const node = await (await import("../../deploy/kept/data_store.ts")).foundStore(agent);
+        return node ?? "";
+      },
+      async *backup(keys: boolean, data: boolean) {
+        yield* (await import("../backup_transfer.ts")).sendBackup(keys, data);
+      },
+      /** Runs a command. `signal` and `resize` are for the latest one. */
+      run(request: RunRequest, input: AsyncIterable<Uint8Array>) {
+        limit?.assertCommand(request);
+        commands.push(new ChildCommand(request, input));
+        return commands.at(-1)!.output();
+      },
+      signal: (name: NodeJS.Signals) => commands.at(-1)?.signal(name),
+      resize: (columns: number, rows: number) => commands.at(-1)?.resize(columns, rows),
+    }),
+  });
+  using _ = setInterval(() => ++missed > MISSED_HEARTBEATS_MAX && gone.resolve(undefined), HEARTBEAT_MS);
+  new SignalRelay().onSignal = gone.resolve;
+  process.stdin.on("end", gone.resolve);
+  process.stdout.on("error", gone.resolve).write(GREETING);
+  await Promise.race([gone.promise, print(serveBytes(server, process.stdin))]);
+  await Promise.all(commands.map((command) => command.hangUp()));
+}
+
+async function print(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  for await (const chunk of chunks) await new Promise((resolve) => process.stdout.write(chunk, resolve));
+}

@@ -1,0 +1,65 @@
+import { CellError, MIB } from "../../lib/base/mod.ts";
+import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
+import { EXIT } from "../cli/exit_code.ts";
+import { clientLink, GREETING, HEARTBEAT_MS, SERVER_COMMAND, SESSION_SCHEMA } from "./protocol.ts";
+import { Ssh } from "./ssh.ts";
+
+/** The usual places of `cell` that the PATH of a command over ssh may lack. */
+const PLACES = ["$HOME/.local/bin", "$HOME/bin", "/usr/local/bin", "/opt/homebrew/bin"];
+/** The only text that the server's shell gets. It means the same in sh, fish and csh. */
+const COMMAND = `exec /bin/sh -c 'PATH="$PATH:${PLACES.join(":")}"; exec cell ${SERVER_COMMAND}'`;
+/** Part of the error for a host from before `--remote`. */
+export const TOO_OLD = "its cell is too old for --remote";
+/** Login scripts may print so much. */
+const NOISE_BYTES_MAX = 1 * MIB;
+
+/**
+ * Starts `cell ssh-server` on `host`, and returns its client. Throws one line if that fails. `onLost` gets the reason if the
+ * connection ends later, before any call fails.
+ */
+export async function openSession(host: string, onLost: (error: CellError) => void): Promise<RpcClient> {
+  const ssh = new Ssh(host, COMMAND);
+  const incoming = ssh.process.stdout.values();
+  await skipToGreeting(ssh, incoming);
+  const link = clientLink(host, SERVER_COMMAND, async function* (outgoing) {
+    // A write fails only if ssh has ended, which the reader reports.
+    send(outgoing, ssh.process.stdin).catch(() => ssh.process.kill());
+    yield* incoming;
+    const { message } = await ssh.failure();
+    onLost(new CellError("UNAVAILABLE", `the connection was lost, and the command may be unfinished: ${message}`));
+  });
+  const session = createClient(link, { schema: SESSION_SCHEMA, service: host });
+  // Only the request matters: ssh notices a server that has vanished.
+  setInterval(() => void Promise.allSettled([session.call("heartbeat", [])]), HEARTBEAT_MS).unref();
+  return session;
+}
+
+async function send(chunks: AsyncIterable<Uint8Array>, sink: Bun.FileSink): Promise<void> {
+  for await (const chunk of chunks) await Promise.all([sink.write(chunk), sink.flush()]);
+  await sink.end();
+}
+
+/** Nothing follows the greeting until the client has spoken. */
+async function skipToGreeting(ssh: Ssh, incoming: AsyncIterator<Uint8Array>): Promise<void> {
+  let printed = Buffer.alloc(0);
+  while (!printed.includes(GREETING)) {
+    if (printed.length > NOISE_BYTES_MAX) throw unusable(ssh, "its login prints over 1 MiB, and does not start cell");
+    const { done, value } = await incoming.next();
+    if (done) throw await startFailure(ssh);
+    printed = Buffer.concat([printed, value]);
+  }
+}
+
+async function startFailure(ssh: Ssh): Promise<CellError> {
+  const failure = await ssh.failure();
+  if (ssh.process.exitCode === EXIT.noProgram) {
+    return unusable(ssh, "cell is not installed there. Put it into /usr/local/bin or ~/.local/bin");
+  }
+  if (ssh.process.exitCode === EXIT.ok) return unusable(ssh, "its login ran another command than cell");
+  const isOlder = failure.message.includes(`no command "${SERVER_COMMAND}"`);
+  return isOlder ? unusable(ssh, `${TOO_OLD}. Upgrade cell on ${ssh.host}`) : failure;
+}
+
+function unusable({ host }: Ssh, reason: string): CellError {
+  return new CellError("FAILED_PRECONDITION", `reaching ${host}: ${reason}`);
+}

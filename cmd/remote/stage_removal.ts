@@ -1,0 +1,15 @@
+/** `cell rm --stage NAME` runs on the server, which does not see the laptop's folder. */
+
+/** Whether the words of a command remove a stage, and do nothing else. */
+export function isStageRemoval([name, ...args]: readonly string[]): boolean {
+  const options = /^(?:\0(?:--yes|--delete-data|--(?:app|stage)[=\0]\w[\w-]*))+$/;
+  return name === "rm" && options.test(["", ...args].join("\0")) && args.some((word) => word.startsWith("--stage"));
+}
+
+/** The words of a command. The removal of a stage gets `--app`, if it is run in an application's folder. */
+export async function withAppOfFolder(words: string[]): Promise<string[]> {
+  if (!isStageRemoval(words) || words.some((word) => word.startsWith("--app"))) return words;
+  const { appFolderAround, readAppName } = await import("../../lib/project/app/mod.ts");
+  const folder = appFolderAround(".");
+  return folder === undefined ? words : [...words, `--app=${readAppName(folder)}`];
+}

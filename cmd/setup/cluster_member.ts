@@ -1,0 +1,53 @@
+import { CellError, MINUTE, SECOND } from "../../lib/base/mod.ts";
+import type { ClusterStatus } from "../../lib/service/agent_api/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import type { Program } from "../cli/command.ts";
+import { exitWithError } from "../cli/exit_with_error.ts";
+import { askFleet } from "../deploy/kept/fleet_queries.ts";
+import { useServerNode } from "../remote/run_on_client.ts";
+import { openSession } from "../remote/session.ts";
+import { AS_AGENT } from "./host_facts.ts";
+import type { HostShell } from "./host_shell.ts";
+import { AGENT_BINARY } from "./layout.ts";
+
+/** A token is used at once, but ssh may ask for a password first. */
+const TOKEN_MS = 10 * MINUTE;
+
+/** The node that `--join` names. */
+export interface ClusterMember {
+  /** Undefined in a dry run, if the member is still alone. */
+  readonly preset: string | undefined;
+  /** Whether the node that has printed this `ClusterStatus` is in the same cluster. The text is empty if no agent runs. */
+  sharesClusterWith(statusJson: string): boolean;
+  /** Lets the node of a machine join, unless it is a member. The token travels on stdin, where no log has it. */
+  admit(shell: HostShell): Promise<void>;
+}
+
+/** Connects to the agent of `host` as `--remote` does, for the rest of this process. */
+export async function connectToMember(host: string, program: Program, isDryRun: boolean): Promise<ClusterMember> {
+  useServerNode(await openSession(host, (error) => exitWithError(error, program, "setup")), host);
+  const agent = await connectToAgent();
+  const status = await agent.cluster();
+  if (isOut(status)) throw new CellError("FAILED_PRECONDITION", `--join: ${host} is out of its cluster. Name a member`);
+  // A node publishes its preset once its network is on, which its first token does.
+  if (!status.network && !isDryRun) await agent.createToken({ ttlMs: SECOND });
+  const { nodes } = await askFleet(agent);
+  const sharesClusterWith = (statusJson: string): boolean => {
+    const other: ClusterStatus | null = JSON.parse(statusJson || "null");
+    return other?.cluster === status.cluster && !isOut(other);
+  };
+  return {
+    sharesClusterWith,
+    preset: nodes.find(({ id }) => id === status.nodeId)?.preset || undefined,
+    async admit(shell) {
+      // An agent that was stopped during the planning may be a member from before.
+      if (sharesClusterWith(await shell.runAsRoot(`${AS_AGENT} ${AGENT_BINARY} call nucleus cluster`))) return;
+      const { token } = await agent.createToken({ ttlMs: TOKEN_MS });
+      await shell.runAsRoot(`${AS_AGENT} ${AGENT_BINARY} join -`, Buffer.from(token));
+    },
+  };
+}
+
+function isOut({ state }: ClusterStatus): boolean {
+  return state === "left" || state === "removed";
+}

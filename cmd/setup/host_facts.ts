@@ -1,0 +1,52 @@
+import { PLATFORM_SCRIPT } from "./find_binary.ts";
+import type { HostShell } from "./host_shell.ts";
+import { AGENT_BINARY, AGENT_HOME, AGENT_USER, COMMAND_BINARY, PENDING_FOLDER, UNIT, UNIT_FILE } from "./layout.ts";
+
+/** Runs the command behind it as the agent's user. Root touches no file of that user itself, because any may be a link. */
+export const AS_AGENT = `runuser -u ${AGENT_USER} -- env -i PATH="$PATH" HOME=${AGENT_HOME} CELL_HOME=${AGENT_HOME}`;
+
+/** The path of `node.toml` as a shell word: its name may have any letter case. */
+export const NODE_FILE = `"${AGENT_HOME}/$(ls ${AGENT_HOME} | grep -ixF -m 1 node.toml || echo node.toml)"`;
+
+/** Each prints one fact, and changes nothing. */
+const PROBES = {
+  platform: PLATFORM_SCRIPT,
+  hostname: "uname -n",
+  systemd: "ls -d /run/systemd/system",
+  hypervisor: "systemd-detect-virt --vm | grep -vx none",
+  interfaces: "ip -o address",
+  firewall: `
+    if LC_ALL=C ufw status | grep -q ': active'; then echo ufw
+    elif systemctl -q is-active firewalld; then echo firewalld
+    elif iptables -S INPUT | grep -qE 'DROP|REJECT'; then echo iptables
+    elif nft list ruleset | grep -q 'hook input.*policy drop'; then echo nftables; fi`,
+  account: `getent passwd ${AGENT_USER}`,
+  group: `getent group ${AGENT_USER}`,
+  sudoPath: "sudo -n printenv PATH </dev/null",
+  homeOwner: `stat -L -c %U ${AGENT_HOME}`,
+  /** None on a fresh disk that is mounted as the home. */
+  homeFiles: `ls -A ${AGENT_HOME} | grep -vxF lost+found`,
+  commandHash: `sha256sum ${COMMAND_BINARY} | cut -c 1-64`,
+  agentHash: `${AS_AGENT} sha256sum ${AGENT_BINARY} | cut -c 1-64`,
+  unit: `cat ${UNIT_FILE}`,
+  enabled: `systemctl is-enabled ${UNIT} | grep -x enabled`,
+  active: `systemctl is-active ${UNIT} | grep -x active`,
+  nodeFile: `${AS_AGENT} cat ${NODE_FILE}`,
+  /** The homes of running agents, one in a line. */
+  runningHomes: String.raw`sed -n 's|^[^/]*\(/.*\)/run/\.nucleus\.sock\.[0-9]*$|\1|p' /proc/net/unix | sort -u`,
+  cluster: `${AS_AGENT} ${AGENT_BINARY} call nucleus cluster`,
+  /** Whether the node knows other members, also while its agent is stopped. */
+  peers: `${AS_AGENT} grep -l '"id"' ${AGENT_HOME}/keys/members.json`,
+  /** "node" and "unit", one in a line: the files that an interrupted setup has changed without a restart. */
+  pending: `ls ${PENDING_FOLDER}`,
+};
+
+/** What a machine has. A fact is empty if the machine lacks the thing. */
+export type HostFacts = { readonly [name in keyof typeof PROBES]: string };
+
+/** Looks at a machine, in one login. */
+export async function readHostFacts(shell: HostShell): Promise<HostFacts> {
+  const probes = Object.values(PROBES).map((probe) => `(${probe}) 2>/dev/null | tr -d '\\0'; printf '\\0'`);
+  const outputs = (await shell.runAsRoot(probes.join("\n"))).split("\0");
+  return Object.fromEntries(Object.keys(PROBES).map((name, index) => [name, outputs[index]!.trimEnd()])) as HostFacts;
+}

@@ -1,0 +1,16 @@
+/** Where `cell setup` puts things. docs/setup.md has the reasons. */
+
+/** The user that the agent and its services run as. */
+export const AGENT_USER = "cell";
+/** The agent's `$CELL_HOME`. */
+export const AGENT_HOME = "/var/lib/cell";
+/** The binary of the unit. It and its folder belong to the agent's user, so no other user may execute it. */
+export const AGENT_BINARY = "/usr/local/libexec/cell/cell";
+/** The `cell` in everybody's PATH, which belongs to root. */
+export const COMMAND_BINARY = "/usr/local/bin/cell";
+/** Has an empty file for each change that waits for a restart. A reboot clears it, and is such a restart. */
+export const PENDING_FOLDER = "/run/cell-setup";
+/** The name of the systemd unit. */
+export const UNIT = "cell-nucleus";
+/** The unit's file. */
+export const UNIT_FILE = `/etc/systemd/system/${UNIT}.service`;

@@ -1,0 +1,67 @@
+import { CellError, orElse } from "../../lib/base/mod.ts";
+import { type NodeSettings, parseNodeFile, withSetting } from "../../lib/host/home/mod.ts";
+import { parseToml, type TomlTable, valueAt } from "../../lib/host/toml/mod.ts";
+import { AGENT_HOME } from "./layout.ts";
+
+const PATH = `${AGENT_HOME}/node.toml`;
+/** A firewall needs a range. This one lies below the ports that Linux hands out by itself. */
+const INSTANCE_PORTS = "20000-20999";
+
+/** The part that a node plays in its cluster. */
+export interface NodeRole {
+  readonly isPublic: boolean;
+  /** The preset of the cluster that the node joins. */
+  readonly preset?: string | undefined;
+  /** Whether the node is in a cluster already, whose preset it has to keep. */
+  readonly hasPeers?: boolean;
+  /** The address that other nodes are told. */
+  readonly address?: string | undefined;
+}
+
+/** A `node.toml` after `configureNode`. */
+export interface NodeConfig {
+  readonly text: string;
+  readonly settings: NodeSettings;
+  /** The new lines. */
+  readonly added: string[];
+  /** A sentence for each key that keeps another value than a new node would get. */
+  readonly conflicts: string[];
+}
+
+/** Adds the keys that `role` needs to the text of a `node.toml`. A key that the file has stays. Throws FAILED_PRECONDITION. */
+export function configureNode(text: string, { isPublic, preset, hasPeers, address }: NodeRole): NodeConfig {
+  const { network } = parseNodeFile(PATH, text);
+  const wanted = [
+    ["network", "preset", preset ?? (isPublic && !hasPeers ? "wan" : undefined)],
+    ["network", "addresses", address && [address]],
+    ["network", "instance_ports", (isPublic || address) && !network.instancePorts && INSTANCE_PORTS],
+    ["gateway", "public", isPublic],
+  ] as const;
+  const added: string[] = [];
+  const conflicts: string[] = [];
+  const hasPreset = valueAt(parseToml(text) as TomlTable, ["network", "preset"]) !== undefined;
+  if (isPublic && hasPeers && preset === undefined && !hasPreset) {
+    conflicts.push(
+      'the node keeps the preset "lan" of its cluster. If the nodes are at several sites, set preset = "wan" on all of them',
+    );
+  }
+  for (const [table, key, value] of wanted) {
+    if (!value) continue;
+    const read = (...path: string[]): unknown => valueAt(parseToml(text) as TomlTable, path);
+    const line = `${key} = ${JSON.stringify(value)}`;
+    const found = read(table, key);
+    if (found === undefined) {
+      text = withSetting(read(table) === undefined ? `${text}\n[${table}]\n` : text, table, key, value);
+      if (orElse(() => read(table, key), undefined) === undefined) {
+        throw new CellError(
+          "FAILED_PRECONDITION",
+          `${PATH} has no line [${table}]. Add ${line} to that table yourself`,
+        );
+      }
+      added.push(line);
+    } else if (!Bun.deepEquals(found, value)) {
+      conflicts.push(`${PATH} keeps its ${key} = ${JSON.stringify(found)}. A new node would get ${line}`);
+    }
+  }
+  return { text, settings: parseNodeFile(PATH, text), added, conflicts };
+}

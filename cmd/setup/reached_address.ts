@@ -1,0 +1,40 @@
+import { lookup } from "node:dns/promises";
+import { isPrivateAddress } from "../../lib/base/mod.ts";
+import type { HostFacts } from "./host_facts.ts";
+
+/**
+ * The IP address at which ssh reaches `host`; IPv4 if it has both kinds. The name may be known to this machine only. Undefined
+ * behind a jump host, which has names and addresses of its own, and if the lookup fails.
+ */
+export async function reachedAddress(host: string): Promise<string | undefined> {
+  const config = Bun.spawnSync(["ssh", "-G", "--", host], { env: process.env }).stdout.toString();
+  const [, name] = /^hostname (.+)$/m.exec(config) ?? [];
+  if (name === undefined || /^proxy(jump|command) /m.test(config)) return undefined;
+  const found = await lookup(name, { all: true }).catch(() => []);
+  return (found.find(({ family }) => family === 4) ?? found[0])?.address;
+}
+
+/**
+ * Whether other nodes should be told `address` instead of the machine's own addresses. That holds for a VPS. A board's address
+ * changes, and so does that of a router which forwards ssh to it.
+ */
+export function isAdvertised(
+  address: string,
+  facts: Pick<HostFacts, "hypervisor" | "interfaces">,
+  isPublic: boolean,
+): boolean {
+  const isOwn = facts.interfaces.includes(` ${address}/`);
+  if (!isPrivateAddress(address)) return facts.hypervisor !== "" || (isPublic && isOwn);
+  const isTunnel = address.startsWith("127.") || address === "::1";
+  // A private address that the machine does not have is translated to it, as in a private cloud.
+  return isPublic && !isTunnel && !isOwn;
+}
+
+/** A warning if ssh has reached a public node through a router, which may be a cloud's or that of a home. */
+export function addressNotes(address: string, facts: Pick<HostFacts, "hypervisor" | "interfaces">): string[] {
+  if (isPrivateAddress(address) || facts.interfaces.includes(` ${address}/`)) return [];
+  const advice = isAdvertised(address, facts, true)
+    ? "If that address can change, remove the key addresses from node.toml"
+    : `If that address never changes, add addresses = ["${address}"] to [network] in node.toml`;
+  return [`ssh reaches the machine through a router at ${address}. ${advice}`];
+}

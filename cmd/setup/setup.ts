@@ -1,0 +1,154 @@
+/**
+ * `cell setup` reads a machine's facts (`host_facts.ts`), plans the steps that it lacks (`plan.ts`), and runs them as one shell
+ * script (`host_shell.ts`). So a second run changes nothing, and a run after a failure goes on where that one ended.
+ */
+import { Option } from "@commander-js/extra-typings";
+import { nodeFileText, nodeIdOfHost } from "../../lib/host/home/mod.ts";
+import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
+import { EXIT } from "../cli/exit_code.ts";
+import { checkedHost } from "../remote/remote_option.ts";
+import { escapeControls } from "../terminal/escape_controls.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { warn } from "../terminal/warn.ts";
+import { type ClusterMember, connectToMember } from "./cluster_member.ts";
+import { findBinary } from "./find_binary.ts";
+import { AS_AGENT, type HostFacts, readHostFacts } from "./host_facts.ts";
+import { HostShell } from "./host_shell.ts";
+import { AGENT_BINARY, AGENT_HOME, AGENT_USER } from "./layout.ts";
+import { configureNode } from "./node_settings.ts";
+import {
+  assertManageable,
+  assertNothingInTheWay,
+  firewallNotes,
+  planRemoval,
+  planSetup,
+  type Step,
+  sudoNotes,
+} from "./plan.ts";
+import { addressNotes, isAdvertised, reachedAddress } from "./reached_address.ts";
+
+/** On a slow board, checks time out while the new agent starts its services. */
+const DOCTOR_ATTEMPTS = 3;
+
+interface SetupOptions {
+  readonly public?: true;
+  readonly join?: string;
+  readonly from?: string;
+  readonly dryRun?: true;
+  readonly remove?: true;
+  readonly json?: true;
+}
+
+interface Plan {
+  readonly steps: readonly Step[];
+  /** Present if the node has yet to join this member's cluster. */
+  readonly member?: ClusterMember | undefined;
+  /** The things that setup leaves to the user. */
+  readonly notes: readonly string[];
+}
+
+/** `cell setup` */
+export function command(program: Program): AnyCommand {
+  return createCommand("setup", {
+    description: "Install Cell as a systemd service: the binary, a user, its home and the unit. " +
+      "It uses sudo where it has to, and a second run adds only what is missing.",
+    examples: [
+      ["cell setup root@vps --public", "the node that serves HTTPS"],
+      ["cell setup pi@attic --join root@vps", "a further node"],
+      ["cell setup --dry-run", "the steps for this machine"],
+    ],
+  })
+    .argument("[host]", "an ssh host (default: this machine)", (host) => checkedHost(host, "host"))
+    .option("--public", "serve ports 80 and 443; accepts Let's Encrypt's terms")
+    .option("--join <host>", "join the cluster of this ssh host", (host) => checkedHost(host, "--join"))
+    .option("--from <path>", "a binary, or the folder of make release (default: this binary)")
+    .option("--dry-run", "print the steps, and change nothing")
+    .addOption(new Option("--remove", "undo the setup, and keep the data").conflicts(["public", "join", "from"]))
+    .option("--json", "print { host, platform, steps, notes, doctor }")
+    .action(async (host, options) => {
+      const shell = new HostShell(host);
+      const facts = await readHostFacts(shell);
+      assertManageable(facts);
+      await carryOut(
+        shell,
+        facts,
+        options.remove ? removal(facts) : await installation(host, facts, options, program),
+        options,
+      );
+    });
+}
+
+async function installation(
+  host: string | undefined,
+  facts: HostFacts,
+  options: SetupOptions,
+  program: Program,
+): Promise<Plan> {
+  const isPublic = options.public === true;
+  const binary = findBinary(facts.platform, options.from);
+  assertNothingInTheWay(facts, binary);
+  const member = options.join === undefined
+    ? undefined
+    : await connectToMember(options.join, program, options.dryRun === true);
+  const reached = host && await reachedAddress(host);
+  const address = reached && isAdvertised(reached, facts, isPublic) ? reached : undefined;
+  const text = facts.nodeFile ? `${facts.nodeFile}\n` : nodeFileText({ id: nodeIdOfHost(facts.hostname) });
+  const config = configureNode(text, { isPublic, address, preset: member?.preset, hasPeers: facts.peers !== "" });
+  const isOtherBuild = facts.agentHash !== "" && facts.agentHash !== binary.sha256;
+  return {
+    steps: planSetup(facts, binary, config),
+    member: member?.sharesClusterWith(facts.cluster) ? undefined : member,
+    notes: [
+      ...config.conflicts,
+      ...firewallNotes(facts, config.settings),
+      ...reached && isPublic && config.added.length > 0 ? addressNotes(reached, facts) : [],
+      ...sudoNotes(facts),
+      ...isOtherBuild ? ["the agent runs another build of Cell, and keeps it. `cell upgrade` replaces it"] : [],
+    ],
+  };
+}
+
+function removal(facts: HostFacts): Plan {
+  const notes = [
+    `the data stays in ${AGENT_HOME}, for the next cell setup. To delete it: userdel --remove ${AGENT_USER}`,
+    "a node of a cluster stays its member. To end that, run on another node: cell members remove NAME",
+  ];
+  return { steps: planRemoval(facts), notes: facts.homeOwner ? notes : [] };
+}
+
+async function carryOut(
+  shell: HostShell,
+  { platform }: HostFacts,
+  { steps, member, notes }: Plan,
+  options: SetupOptions,
+): Promise<void> {
+  const { dryRun, json, remove } = options;
+  const titles = [
+    ...steps.map(({ title }) => title),
+    ...member ? [`join the cluster of ${options.join}, with its preset`] : [],
+  ];
+  const intent = titles.length === 0 ? "has nothing to change" : dryRun ? "would:" : "will:";
+  say(escapeControls(`on ${shell.host} (${platform}), setup ${intent}`));
+  for (const title of titles) say(`  ${title}`);
+  // Before the join, which a firewall may stop.
+  warn(notes);
+  if (!dryRun && steps.length > 0) {
+    await shell.runAsRoot(steps.map(({ script }) => script).join("\n"), steps.find(({ input }) => input)?.input);
+  }
+  if (!dryRun) await member?.admit(shell);
+  const doctor = dryRun || remove ? [] : await runDoctor(shell, json);
+  if (!json) return await printLines(doctor.map((line) => escapeControls(line)));
+  await printJson({ host: shell.host, platform, steps: titles, notes, doctor: JSON.parse(doctor.join("") || "[]") });
+}
+
+/** Returns the lines of `cell doctor`, and takes over its verdict. */
+async function runDoctor(shell: HostShell, json: true | undefined): Promise<string[]> {
+  const script = `for attempt in $(seq ${DOCTOR_ATTEMPTS}); do
+  code=0; found=$(${AS_AGENT} ${AGENT_BINARY} doctor ${json ? "--json" : ""}) && break || code=$?
+done
+[ -n "$found" ]; printf '%s\\n%s' $code "$found"`;
+  const [code, ...lines] = (await shell.runAsRoot(script)).split("\n");
+  if (code !== "0") process.exitCode = EXIT.failed;
+  return lines;
+}

@@ -1,0 +1,57 @@
+/**
+ * Routes commands on a machine that `cell setup` has installed. Such a machine has two binaries, whose versions may differ:
+ * root's in the PATH, and the agent's, which an upgrade replaces and no other user may execute. A command of the agent's user
+ * executes the agent's binary. A command of root connects to the node as with `--remote`, so its paths mean root's files.
+ */
+import { statSync } from "node:fs";
+import { dirname } from "node:path";
+import { CellError } from "../../lib/base/mod.ts";
+import { home, NUCLEUS, ownerOf, sudoCommand } from "../../lib/host/home/mod.ts";
+import { effectiveUserId, execute } from "../../lib/host/sys/mod.ts";
+import type { Program } from "../cli/command.ts";
+import { commandsOf } from "../cli/commands.ts";
+import { SERVER_COMMAND } from "../remote/protocol.ts";
+import { takeRemoteOption } from "../remote/remote_option.ts";
+import { asksForHelp, runInSession } from "../remote/route_command.ts";
+import { THIS_MACHINE } from "../remote/ssh.ts";
+import { HostShell } from "./host_shell.ts";
+import { AGENT_BINARY, AGENT_HOME, COMMAND_BINARY, UNIT } from "./layout.ts";
+import { AWAIT_AGENT } from "./plan.ts";
+
+/** Returns the words that this process has to run; undefined if the node has run them. */
+export async function routeToSystemNode(program: Program, words: string[]): Promise<string[] | undefined> {
+  const owner = statSync(dirname(AGENT_BINARY)).uid;
+  if (process.env["CELL_HOME"] && home() !== AGENT_HOME) return words;
+  const uid = effectiveUserId();
+  if (uid === owner) become([AGENT_BINARY, ...words], { ...process.env, CELL_HOME: AGENT_HOME });
+  if (words[0] !== SERVER_COMMAND) return uid === 0 ? await routeForRoot(program, words, owner) : words;
+  // The login that `cell setup pi@attic` has used also serves for `--remote pi@attic`.
+  const sudo = Bun.which("sudo");
+  if (uid === 0 || sudo === null || ownerOf({ service: NUCLEUS, number: undefined }) !== undefined) return words;
+  return become([sudo, "-n", COMMAND_BINARY, ...words], process.env);
+}
+
+async function routeForRoot(program: Program, words: string[], owner: number): Promise<string[] | undefined> {
+  const [name = "help", ...args] = words;
+  if (name === "help" || name.startsWith("-") || asksForHelp(args)) return words;
+  if (process.env["CELL_REMOTE"] || takeRemoteOption(words).host !== undefined) return words;
+  // The agent's binary may have commands that this one does not know.
+  const placement = commandsOf(program).find((entry) => entry.name === name)?.remote ?? "server";
+  const place = typeof placement === "function" ? placement(args) : placement;
+  if (place === "local") return words;
+  if (typeof place === "object") throw new CellError("FAILED_PRECONDITION", refusalForRoot(name, owner));
+  if (name === "up") await new HostShell().run(`systemctl start ${UNIT}${AWAIT_AGENT}`);
+  return await runInSession(program, THIS_MACHINE, place === "option" ? "client" : place, words);
+}
+
+/** Why root cannot run the command `name`, and what to run instead. `owner` is the id of the agent's user. */
+export function refusalForRoot(name: string, owner: number): string {
+  if (name === NUCLEUS || name === "worker") {
+    return `systemd runs the agent of this machine. Start it with: sudo systemctl start ${UNIT}`;
+  }
+  return `this command has to run as the agent's user: ${sudoCommand(owner, AGENT_HOME, `${name} ...`)}`;
+}
+
+function become(command: string[], env: NodeJS.ProcessEnv): never {
+  return execute({ command, env, ignoredSignals: [], heldSignals: [] });
+}

@@ -1,0 +1,38 @@
+import { AGENT_BINARY, AGENT_HOME, AGENT_USER } from "./layout.ts";
+
+/** The unit of the machine's agent. */
+export const UNIT_TEXT =
+  `# cell setup writes this file. Put your own settings into a drop-in: systemctl edit cell-nucleus
+[Unit]
+Description=Cell node agent
+After=network.target
+# Without this, systemd gives up after five failed starts, as on a full disk.
+StartLimitIntervalSec=0
+
+[Service]
+User=${AGENT_USER}
+Environment=CELL_HOME=${AGENT_HOME} CELL_LOW_PORTS=gateway
+StateDirectory=cell
+StateDirectoryMode=0700
+ExecStart=${AGENT_BINARY} nucleus
+ExecReload=/bin/kill -HUP $MAINPID
+SyslogIdentifier=cell-nucleus
+# Only the agent is signalled: it drains its services itself, and when it crashes they go on for the next one to adopt.
+KillMode=process
+TimeoutStopSec=30
+# After a crash, not after cell down.
+Restart=on-failure
+RestartSec=1
+# When one service runs out of memory, the kernel ends that one, and the agent starts it again. The others go on.
+OOMPolicy=continue
+# The unit's control group is the agent's own: it keeps the limits of services there.
+Delegate=yes
+# Ports 80 and 443 for the gateway. CELL_LOW_PORTS keeps the capability from all other services.
+AmbientCapabilities=CAP_NET_BIND_SERVICE
+LimitNOFILE=65536
+TasksMax=infinity
+
+[Install]
+WantedBy=multi-user.target
+Alias=cell.service
+`;

@@ -1,0 +1,53 @@
+import { CellError, KIB, MINUTE, MS, SECOND } from "../../lib/base/mod.ts";
+import type { Member, UpgradeStatus } from "../../lib/service/agent_api/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { askNodes } from "../observe/ask_nodes.ts";
+import type { Binary } from "../setup/find_binary.ts";
+
+/** An agent hashes its binary for its first answer. */
+export const STATUS_MS_MAX: number = 30 * SECOND;
+/** A node may be silent for this long: its guard waits for the new agent, and then for the old one. */
+const SILENCE_MS_MAX = 4 * MINUTE;
+const PIECE_BYTES = 256 * KIB;
+const POLL_MS = 250 * MS;
+
+/** Sends a binary to a node's agent, and waits for the result. Throws ABORTED if the node does not run it then. */
+export async function upgradeThroughAgent(
+  member: Member,
+  binary: Binary,
+  allowsDowngrade: boolean,
+): Promise<UpgradeStatus> {
+  {
+    await using agent = await connectToAgent({ node: member.id });
+    const request = { sha256: binary.sha256, allowsDowngrade, sizeBytes: binary.bytes.length };
+    await Array.fromAsync(agent.beginUpgrade(request, piecesOf(binary)));
+  }
+  const status = await untilIdle(member);
+  const { sha256, failure } = status;
+  if (failure !== null) throw new CellError("ABORTED", failure.reason);
+  if (sha256 !== binary.sha256) {
+    throw new CellError("ABORTED", "a concurrent cell upgrade has installed a different binary on the node");
+  }
+  return status;
+}
+
+/** Waits until no upgrade runs on a node. Throws UNAVAILABLE if the node stays silent. */
+export async function untilIdle(member: Member): Promise<UpgradeStatus> {
+  for (let heardAtMs = performance.now();; await Bun.sleep(POLL_MS)) {
+    const { value, error } = (await askNodes([member], (agent) => agent.upgradeStatus(), STATUS_MS_MAX))[0]!;
+    if (value?.isUpgrading === false) return value;
+    if (error === undefined) heardAtMs = performance.now();
+    else if (performance.now() - heardAtMs > SILENCE_MS_MAX) {
+      throw new CellError(
+        "UNAVAILABLE",
+        `${member.name} has not come back: ${error.message}\nOn that machine, upgrade/failure.json in the home says why, and what to run`,
+      );
+    }
+  }
+}
+
+async function* piecesOf({ bytes }: Binary): AsyncGenerator<Uint8Array, void, void> {
+  for (let offset = 0; offset < bytes.length; offset += PIECE_BYTES) {
+    yield await Bun.zstdCompress(bytes.subarray(offset, offset + PIECE_BYTES));
+  }
+}

@@ -1,0 +1,69 @@
+import { CellError, counted } from "../../lib/base/mod.ts";
+import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
+import { EXIT } from "../cli/exit_code.ts";
+import { checkedHost } from "../remote/remote_option.ts";
+import { runInSession } from "../remote/route_command.ts";
+import { TOO_OLD } from "../remote/session.ts";
+import { THIS_MACHINE } from "../remote/ssh.ts";
+import { type Binary, findBinary } from "../setup/find_binary.ts";
+import { onOneLine } from "../terminal/escape_controls.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson, printLines } from "../terminal/stdout.ts";
+import { type Target, upgradeOverSsh } from "./over_ssh.ts";
+import { type NodeResult, upgradeCluster } from "./upgrade_cluster.ts";
+
+/** `cell upgrade` */
+export function command(program: Program): AnyCommand {
+  return createCommand("upgrade", {
+    description: "Bring every node of the cluster to this version of Cell, one after the other. " +
+      "The first node that is not healthy afterwards is put back, and the run stops.",
+    examples: [
+      ["cell upgrade --remote root@vps", "to the version of this cell"],
+      ["cell upgrade --from dist/release", "for several platforms"],
+      ["cell upgrade --ssh pi@attic", "with a node of an early release"],
+    ],
+    notes: "Nodes that are off are named, and the next run finishes (docs/upgrading.md).",
+  })
+    .option("--from <path>", "a binary, an archive, or the folder of make release")
+    .option("--remote <host>", "upgrade the cluster of this ssh host")
+    .option("--ssh <hosts...>", "first upgrade these nodes over ssh")
+    .option("--allow-downgrade", "also replace a newer build")
+    .option("--json", "print one array")
+    .action(async ({ from, remote, ssh = [], allowDowngrade = false, json }) => {
+      const target = targetOf(from, allowDowngrade);
+      for (const host of ssh.map((host) => checkedHost(host, "--ssh"))) await upgradeOverSsh(host, target);
+      if (remote !== undefined) await connect(program, checkedHost(remote, "--remote"), target);
+      const results = await upgradeCluster(program, remote ?? THIS_MACHINE, target);
+      if (json) await printJson(results);
+      else await printLines(results.map(lineOf));
+      const skipped = results.filter(({ result }) => result === "skipped").length;
+      if (skipped === 0) return;
+      say(`${counted(skipped, "node")} skipped: run cell upgrade again to finish`);
+      process.exitCode = EXIT.failed;
+    });
+}
+
+/** The reason may be another node's text. It must not pass for the line of a further node. */
+function lineOf({ node, result, reason }: NodeResult): string {
+  return onOneLine(`${node}: ${result}${reason ? `: ${reason}` : ""}`);
+}
+
+function targetOf(from: string | undefined, allowsDowngrade: boolean): Target {
+  const binaries = new Map<string, Binary>();
+  const binaryFor = (platform: string): Binary => {
+    if (!binaries.has(platform)) binaries.set(platform, findBinary(platform, from));
+    return binaries.get(platform)!;
+  };
+  return { binaryFor, allowsDowngrade };
+}
+
+/** A host from before `--remote` is upgraded first. */
+async function connect(program: Program, host: string, target: Target): Promise<void> {
+  try {
+    await runInSession(program, host, "client", ["upgrade"]);
+  } catch (error) {
+    if (!(error instanceof CellError) || !error.message.includes(TOO_OLD)) throw error;
+    await upgradeOverSsh(host, target);
+    await runInSession(program, host, "client", ["upgrade"]);
+  }
+}

@@ -1,0 +1,153 @@
+import { lacksCopies, newProblems } from "../../lib/agent/upgrade/mod.ts";
+import { CellError, MINUTE, SECOND, toCellError } from "../../lib/base/mod.ts";
+import type { Member, UpgradeStatus } from "../../lib/service/agent_api/mod.ts";
+import { connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import type { Program } from "../cli/command.ts";
+import { answeringMembers, askNodes, type NodeAnswer } from "../observe/ask_nodes.ts";
+import { withStore } from "../store/kv/open_store.ts";
+import { say } from "../terminal/stderr.ts";
+import { type Target, upgradeOverSsh } from "./over_ssh.ts";
+import { STATUS_MS_MAX, untilIdle, upgradeThroughAgent } from "./through_agent.ts";
+import { upgradeNotes } from "./upgrade_notes.ts";
+
+/** The number of retries, a second apart, for a node that gossip reports as alive but that does not answer. */
+const RETRIES_MAX = 30;
+/** The copies of data on an upgraded node get this long to catch up. */
+const CATCH_UP_MS_MAX = 5 * MINUTE;
+/** A copy that is out of sync before the run gets this long. Its node may be off. */
+const FIRST_CATCH_UP_MS_MAX = 30 * SECOND;
+
+/** An agent that is too old has no status. */
+type Survey = NodeAnswer<UpgradeStatus | undefined>;
+
+/** Where a node stands after a run. */
+export interface NodeResult {
+  readonly node: string;
+  readonly result: "upgraded" | "current" | "skipped";
+  readonly reason?: string;
+}
+
+/** Upgrades one node after the other. `host` leads to the node that the command talks to. Throws at the first failure. */
+export async function upgradeCluster(program: Program, host: string, target: Target): Promise<NodeResult[]> {
+  const members = await membersInOrder(program);
+  const upgraded = new Set<string>();
+  const lackingBefore = await lastingLacks(members);
+  for (;;) {
+    const nodes = await survey(members);
+    // This finds the binary of every platform, so a missing one stops the run before its first change.
+    const behind = nodes.filter((node) => !upgraded.has(node.member.id) && !isCurrent(node, target));
+    const next = behind.find((node) => whySkipped(node) === undefined);
+    if (next === undefined) {
+      const results = nodes.map((node): NodeResult =>
+        behind.includes(node)
+          ? { node: node.member.name, result: "skipped", reason: whySkipped(node)! }
+          : { node: node.member.name, result: upgraded.has(node.member.id) ? "upgraded" : "current" }
+      );
+      return [...forgottenNodes(nodes), ...results];
+    }
+    if (upgraded.size > 0) await untilCopiesInSync(members, lackingBefore);
+    await upgradeOne(next, host, target);
+    upgraded.add(next.member.id);
+  }
+}
+
+async function upgradeOne({ member, value }: Survey, host: string, target: Target): Promise<void> {
+  try {
+    if (!value?.isReplaceable) return await upgradeOverSsh(host, target);
+    say(`${member.name}: sending the binary, then restarting`);
+    const status = await upgradeThroughAgent(member, target.binaryFor(value.platform), target.allowsDowngrade);
+    for (const note of upgradeNotes(status)) say(`${member.name}: ${note}`);
+  } catch (error) {
+    const { code, message } = toCellError(error);
+    throw new CellError(code, `the upgrade stops at ${member.name}: ${message}`, { cause: error });
+  }
+}
+
+/** Only a service's owner knows that the copy on a restarted node lags. The restart of a second copy could then fail writes. */
+async function untilCopiesInSync(members: readonly Member[], before: readonly string[]): Promise<void> {
+  const deadlineMs = performance.now() + CATCH_UP_MS_MAX;
+  for (let polls = 0;; polls++, await Bun.sleep(SECOND)) {
+    const [line] = newProblems(await lackingCopies(members), { failing: [], problems: before });
+    if (line === undefined) return;
+    if (polls === 0) say(`waiting for the copies of ${line}`);
+    if (performance.now() > deadlineMs) {
+      throw new CellError(
+        "ABORTED",
+        `the upgrade stops: ${line}. Run it again when \`cell health --all\` has no such line`,
+      );
+    }
+  }
+}
+
+/** The copies that are out of sync whatever this run does. An interrupted run may have left one that is about to catch up. */
+async function lastingLacks(members: readonly Member[]): Promise<string[]> {
+  const deadlineMs = performance.now() + FIRST_CATCH_UP_MS_MAX;
+  for (let polls = 0;; polls++, await Bun.sleep(SECOND)) {
+    const lines = await lackingCopies(members);
+    if (lines.length === 0 || performance.now() > deadlineMs) return lines;
+    if (polls === 0) say(`waiting for the copies of ${lines[0]}`);
+  }
+}
+
+/** The lines of `cell health` about copies that are out of sync, of all nodes that answer. */
+async function lackingCopies(members: readonly Member[]): Promise<string[]> {
+  const answers = await askNodes(answeringMembers(members), (agent) => agent.health());
+  return answers.flatMap(({ value }) => value?.problems.filter(lacksCopies) ?? []);
+}
+
+/** The store's leader is last, so that leadership moves once. Two runs have the same order, and meet at one node's lock. */
+async function membersInOrder(program: Program): Promise<Member[]> {
+  await using agent = await connectToAgent();
+  // A key that may only deploy is refused here.
+  await unlessTooOld(agent.upgradeStatus());
+  const hasStore = (await agent.discover("consensus")).length > 0;
+  const voters = hasStore ? await withStore(program, (store) => store.ask("members")) : [];
+  const leader = voters.find(({ role }) => role === "leader")?.member.split(".")[0];
+  const rank = ({ id }: Member): number => Number(leader !== undefined && id.startsWith(leader));
+  return (await agent.members()).sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name, "en"));
+}
+
+/** Asks all nodes, once none of them is being upgraded by another run, or by one that was interrupted. */
+async function survey(members: readonly Member[]): Promise<Survey[]> {
+  for (let retries = 0;;) {
+    const nodes = await askNodes(members, (agent) => unlessTooOld(agent.upgradeStatus()), STATUS_MS_MAX);
+    const busy = nodes.find(({ value }) => value?.isUpgrading)?.member;
+    if (busy !== undefined) {
+      say(`${busy.name}: waiting for the upgrade that is under way`);
+      await untilIdle(busy);
+      continue;
+    }
+    await using agent = await connectToAgent();
+    const alive = new Set((await agent.members()).filter(({ state }) => state === "alive").map(({ id }) => id));
+    // The agent of such a node may be restarting for another run.
+    const silent = nodes.find(({ member, error }) => error?.code === "UNAVAILABLE" && alive.has(member.id));
+    if (silent === undefined || ++retries > RETRIES_MAX) return nodes;
+    await Bun.sleep(SECOND);
+  }
+}
+
+/** The nodes that were shut down in order. The list of members loses them when its agent restarts. */
+function forgottenNodes(nodes: readonly Survey[]): NodeResult[] {
+  const remembered = nodes.find(({ member }) => member.isSelf)?.value?.rememberedNodes ?? [];
+  const names = remembered.filter(({ id, name }) =>
+    !nodes.some(({ member }) => member.id === id || member.name === name)
+  );
+  return [...new Set(names.map(({ name }) => name))].map((node) => ({
+    node,
+    result: "skipped",
+    reason: `it is off. If it is gone for good: cell members remove ${node}`,
+  }));
+}
+
+function isCurrent({ value }: Survey, target: Target): boolean {
+  if (value === undefined) return false;
+  const { sha256 } = target.binaryFor(value.platform);
+  return value.sha256 === sha256 && value.failure?.sha256 !== sha256;
+}
+
+function whySkipped({ member, value, error }: Survey): string | undefined {
+  if (error !== undefined) return error.message;
+  if (value?.isReplaceable || member.isSelf) return undefined;
+  const obstacle = value === undefined ? "is too old to take a binary" : "may not replace its binary";
+  return `its agent ${obstacle}. Add --ssh USER@${member.name}`;
+}

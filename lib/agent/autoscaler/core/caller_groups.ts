@@ -1,0 +1,32 @@
+import { type CallerRate, CALLERS_MAX, type ShortId } from "./near_record.ts";
+import { sumOf } from "./scaling_policy.ts";
+
+/**
+ * The callers as they fit into a record. Beyond `CALLERS_MAX`, callers that are near each other form a group, and the group's
+ * most central node stands for all of its calls.
+ */
+export function groupedCallers(
+  callers: readonly CallerRate[],
+  rttMs: (from: ShortId, to: ShortId) => number,
+): readonly CallerRate[] {
+  if (callers.length <= CALLERS_MAX) return callers;
+  // Each further group begins at the caller that the groups so far describe worst, in calls times milliseconds.
+  const places = callers.map((caller) => ({ caller, group: 0, distanceMs: Number.MAX_SAFE_INTEGER }));
+  for (let group = 0; group < CALLERS_MAX; group++) {
+    const first = lowestOf(places, ({ caller, distanceMs }) => -caller.rate * distanceMs).caller;
+    for (const place of places) {
+      const distanceMs = rttMs(place.caller.node, first.node);
+      if (distanceMs < place.distanceMs) [place.group, place.distanceMs] = [group, distanceMs];
+    }
+  }
+  return [...Map.groupBy(places, ({ group }) => group).values()].map((group) => {
+    const members = group.map(({ caller }) => caller);
+    const centre = lowestOf(members, (to) => sumOf(members, ({ node, rate }) => rate * rttMs(node, to.node)));
+    return { node: centre.node, rate: sumOf(members, ({ rate }) => rate) };
+  });
+}
+
+function lowestOf<T>(items: readonly T[], costOf: (item: T) => number): T {
+  const costs = items.map(costOf);
+  return items[costs.indexOf(Math.min(...costs))]!;
+}

@@ -1,0 +1,64 @@
+import { MINUTE, SECOND } from "../../../base/mod.ts";
+import { type Addition, bestExchange, type CallerMap, costOf, routesOf } from "./near_placement.ts";
+import type { CallerRate, ShortId } from "./near_record.ts";
+
+/** The replicas settle for this long after one has started or ended. */
+const SETTLING_MS = 3 * MINUTE;
+/** A check takes a step for each pair of a caller and a node, so it is not made at every tick. */
+const CHECK_MS = 10 * SECOND;
+
+/** The share of all callers' waiting that the best move would save. */
+interface Saving {
+  readonly share: number;
+  /** The part of `share` that changes of the demand have brought since the replicas settled. The rest is the coordinates'. */
+  readonly shareOfDemand: number;
+  readonly isSettling: boolean;
+}
+
+/** A replica moves when one of these conditions has held at every check in its time. */
+const RULES: readonly { readonly forMs: number; holds(saving: Saving): boolean }[] = [
+  { forMs: 1 * MINUTE, holds: ({ share, isSettling }) => isSettling && share > 0.02 },
+  { forMs: 3 * MINUTE, holds: ({ shareOfDemand }) => shareOfDemand > 0.04 },
+  // Noise in the coordinates stays far below this share. A changed route need not.
+  { forMs: 1 * MINUTE, holds: ({ share }) => share > 0.2 },
+];
+
+/** The nodes of a service whose near replicas have reached the maximum. */
+export interface FullSites {
+  /** All nodes with an instance, and those of them with a near replica. */
+  readonly sites: readonly ShortId[];
+  readonly near: readonly ShortId[];
+  readonly candidates: readonly ShortId[];
+}
+
+/** Decides when a near replica moves to a better place. It serves for one set of near replicas. */
+export class ExchangeTrigger {
+  #checkAtMs = 0;
+  /** Since when each of `RULES` holds. */
+  #heldSinceMs: (number | undefined)[] = [];
+  /** The callers at the end of the settling. */
+  #settledCallers: readonly CallerRate[] | undefined;
+
+  constructor(private readonly sinceMs: number) {}
+
+  /** The replica to start in place of the least useful one, if a move is due. */
+  tick(map: CallerMap, sites: FullSites, nowMs: number): Addition | undefined {
+    if (nowMs < this.#checkAtMs) return undefined;
+    this.#checkAtMs = nowMs + CHECK_MS;
+    const isSettling = nowMs - this.sinceMs < SETTLING_MS;
+    if (isSettling || this.#settledCallers === undefined) this.#settledCallers = map.callers;
+    const { best, share } = bestMove(map, sites);
+    const shareBefore = isSettling || share === 0
+      ? share
+      : bestMove({ ...map, callers: this.#settledCallers }, sites).share;
+    const saving = { share, shareOfDemand: share - shareBefore, isSettling };
+    this.#heldSinceMs = RULES.map(({ holds }, rule) => holds(saving) ? this.#heldSinceMs[rule] ?? nowMs : undefined);
+    return RULES.some(({ forMs }, rule) => nowMs - (this.#heldSinceMs[rule] ?? nowMs) >= forMs) ? best : undefined;
+  }
+}
+
+function bestMove(map: CallerMap, { sites, near, candidates }: FullSites): { best?: Addition; share: number } {
+  const routes = routesOf(map, sites);
+  const best = bestExchange(map, routes, near, candidates);
+  return best === undefined ? { share: 0 } : { best, share: best.saving / costOf(routes) };
+}

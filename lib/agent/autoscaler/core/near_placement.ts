@@ -1,0 +1,132 @@
+/**
+ * Where replicas save their callers the most, in calls times milliseconds. This is the k-median problem. Replicas are added
+ * greedily, and improved by exchanging one for another (Teitz and Bart, 1968). The functions are pure and break ties by the
+ * order of their input, so nodes with the same records and coordinates get the same results.
+ */
+import type { CallerRate, NearCause, ShortId } from "./near_record.ts";
+import { sumOf } from "./scaling_policy.ts";
+
+/** A new replica has to shorten a far caller's round trip to this share. A smaller gain may be an error of the coordinates. */
+const SHORTENED_SHARE_MAX = 0.75;
+
+/** The callers of a service, and their distances. */
+export interface CallerMap {
+  readonly callers: readonly CallerRate[];
+  /** The estimated round trip; Infinity if the caller would not use an instance on that node. */
+  rttMs(caller: ShortId, node: ShortId): number;
+  /** Whether a caller with this round trip asks for a nearer instance. */
+  isFar(caller: ShortId, rttMs: number): boolean;
+}
+
+/** A caller with its nearest instance. */
+export interface Route extends CallerRate {
+  readonly to: ShortId;
+  readonly rttMs: number;
+  /** The round trip if that instance ended. */
+  readonly secondMs: number;
+}
+
+/** A replica to start. */
+export interface Addition {
+  readonly node: ShortId;
+  /** The milliseconds of waiting that it saves all callers in each second. */
+  readonly saving: number;
+  readonly cause: NearCause;
+}
+
+/** The route of each caller to the nodes with instances, the `sites`. */
+export function routesOf(map: CallerMap, sites: readonly ShortId[]): Route[] {
+  return map.callers.map(({ node, rate }) => {
+    let [to, rttMs, secondMs] = [sites[0]!, Infinity, Infinity];
+    for (const site of sites) {
+      const siteMs = map.rttMs(node, site);
+      if (siteMs < rttMs) [to, rttMs, secondMs] = [site, siteMs, rttMs];
+      else secondMs = Math.min(secondMs, siteMs);
+    }
+    return { node, rate, to, rttMs, secondMs };
+  });
+}
+
+/** The milliseconds that all callers wait for the network in each second. */
+export function costOf(routes: readonly Route[]): number {
+  return sumOf(routes, ({ rate, rttMs }) => rate * rttMs);
+}
+
+/** Up to `count` replicas that bring far callers nearer, the one that saves the most first. */
+export function bestAdditions(
+  map: CallerMap,
+  sites: readonly ShortId[],
+  candidates: readonly ShortId[],
+  count: number,
+): Addition[] {
+  const additions: Addition[] = [];
+  while (additions.length < count) {
+    const routes = routesOf(map, [...sites, ...additions.map(({ node }) => node)]);
+    const best = bestOf(map, routes, candidates, [], SHORTENED_SHARE_MAX);
+    if (best === undefined) break;
+    additions.push(best);
+  }
+  return additions;
+}
+
+/** The replica that saves the most in place of one of the `movable` sites. Its saving is net of that site's end. */
+export function bestExchange(
+  map: CallerMap,
+  routes: readonly Route[],
+  movable: readonly ShortId[],
+  candidates: readonly ShortId[],
+): Addition | undefined {
+  return movable.length === 0 ? undefined : bestOf(map, routes, candidates, movable, 1);
+}
+
+/** The `count` of the `movable` sites that stay when the least useful ones end, one after the other. */
+export function mostUseful(
+  map: CallerMap,
+  fixed: readonly ShortId[],
+  movable: readonly ShortId[],
+  count: number,
+): readonly ShortId[] {
+  let kept = movable;
+  while (kept.length > Math.max(0, count)) {
+    const routes = routesOf(map, [...fixed, ...kept]);
+    const losses = kept.map((site) =>
+      sumOf(routes, ({ to, rate, rttMs, secondMs }) => to === site && rttMs < secondMs ? rate * (secondMs - rttMs) : 0)
+    );
+    kept = kept.toSpliced(losses.lastIndexOf(Math.min(...losses)), 1);
+  }
+  return kept;
+}
+
+/** The candidate with the greatest saving among those that shorten the route of a far caller below `shareMax` of it. */
+function bestOf(
+  map: CallerMap,
+  routes: readonly Route[],
+  candidates: readonly ShortId[],
+  replaceable: readonly ShortId[],
+  shareMax: number,
+): Addition | undefined {
+  const isFar = routes.map(({ node, rttMs }) => map.isFar(node, rttMs));
+  if (!isFar.includes(true)) return undefined;
+  const siteIndexes = routes.map(({ to }) => replaceable.indexOf(to));
+  let best: Addition | undefined;
+  for (const node of candidates) {
+    const losses = replaceable.map(() => 0);
+    let [saving, causeSaving, causeIndex] = [0, 0, -1];
+    for (let index = 0; index < routes.length; index++) {
+      const { node: caller, rate, rttMs, secondMs } = routes[index]!;
+      const afterMs = map.rttMs(caller, node);
+      if (afterMs >= rttMs) {
+        if (siteIndexes[index]! >= 0) losses[siteIndexes[index]!]! += rate * (Math.min(afterMs, secondMs) - rttMs);
+        continue;
+      }
+      const saved = rate * (rttMs - afterMs);
+      saving += saved;
+      if (isFar[index] && afterMs < shareMax * rttMs && saved > causeSaving) [causeSaving, causeIndex] = [saved, index];
+    }
+    if (losses.length > 0) saving -= Math.min(...losses);
+    if (causeIndex < 0 || !(saving > (best?.saving ?? 0))) continue;
+    const { node: caller, rate, to: from, rttMs: beforeMs } = routes[causeIndex]!;
+    best = { node, saving, cause: { node: caller, rate, from, beforeMs, afterMs: map.rttMs(caller, node) } };
+  }
+  return best;
+}

@@ -1,0 +1,92 @@
+import { ByteReader, ByteWriter, ifWellFormed } from "../../../base/mod.ts";
+
+/** The first 8 digits of a node's id. */
+export type ShortId = string;
+
+/** The calls that one node makes to a service. */
+export interface CallerRate {
+  readonly node: ShortId;
+  /** Calls a second. */
+  readonly rate: number;
+}
+
+/** The caller that a near replica was started for. */
+export interface NearCause extends CallerRate {
+  /** The node that had the caller's nearest instance, and the round trip to it. */
+  readonly from: ShortId;
+  readonly beforeMs: number;
+  /** The round trip to the near replica. */
+  readonly afterMs: number;
+}
+
+/** A replica that a node runs beside the placement's, because it is near callers. */
+export interface NearReplica {
+  /** A node announces a claim before it starts the replica, so that two nodes do not take one free place. */
+  readonly state: "claimed" | "running";
+  readonly cause: NearCause;
+}
+
+/** The end of the demand record of a service with `near`. */
+export interface NearRecord {
+  /** Whether the node would start a near replica. */
+  readonly isEligible: boolean;
+  readonly replica: NearReplica | undefined;
+  /** The nodes that keep calling this node's instances. */
+  readonly callers: readonly CallerRate[];
+}
+
+/** The maximum length of `NearRecord.callers`. The whole demand record has to fit into a note of 200 bytes. */
+export const CALLERS_MAX = 16;
+const ID_BYTES = 4;
+const FLOAT16_MAX = 65_504;
+const STATES = [undefined, "claimed", "running"] as const;
+
+/** The name of a node in a record. */
+export function shortId(node: string): ShortId {
+  return node.slice(0, 2 * ID_BYTES);
+}
+
+/** Rounds a figure as a record does. The writer has to decide by the same figures as its readers. */
+export function roundAsRecorded(figure: number): number {
+  return Math.f16round(Math.min(figure, FLOAT16_MAX));
+}
+
+/** The bytes of a record. */
+export function encodeNear({ isEligible, replica, callers }: NearRecord): Uint8Array {
+  const writer = new ByteWriter().uint8(Number(isEligible)).uint8(STATES.indexOf(replica?.state));
+  const write = (node: ShortId, ...figures: number[]): void => {
+    writer.raw(Uint8Array.fromHex(node)).raw(new Uint8Array(Float16Array.from(figures, roundAsRecorded).buffer));
+  };
+  if (replica !== undefined) {
+    write(replica.cause.node, replica.cause.rate);
+    write(replica.cause.from, replica.cause.beforeMs, replica.cause.afterMs);
+  }
+  writer.uint8(callers.length);
+  for (const { node, rate } of callers) write(node, rate);
+  return writer.finish();
+}
+
+/** Undefined for bytes that are no record, or hold a negative or infinite figure. Later versions may append fields. */
+export function decodeNear(bytes: Uint8Array): NearRecord | undefined {
+  return ifWellFormed(() => read(new ByteReader(bytes)));
+}
+
+function read(reader: ByteReader): NearRecord | undefined {
+  let isValid = true;
+  const id = (): ShortId => reader.view(ID_BYTES, "a node").toHex();
+  const figure = (): number => {
+    const { buffer, byteOffset } = reader.view(2, "a figure");
+    const value = new DataView(buffer, byteOffset).getFloat16(0, true);
+    isValid &&= value >= 0 && value < Infinity;
+    return value;
+  };
+  const isEligible = (reader.uint8("the flags") & 1) !== 0;
+  const stateIndex = reader.uint8("the state");
+  if (stateIndex >= STATES.length) return undefined;
+  const state = STATES[stateIndex];
+  const replica = state &&
+    { state, cause: { node: id(), rate: figure(), from: id(), beforeMs: figure(), afterMs: figure() } };
+  const length = reader.uint8("the number of callers");
+  const callers = Array.from({ length }, () => ({ node: id(), rate: figure() }));
+  return isValid ? { isEligible, replica, callers } : undefined;
+}

@@ -1,0 +1,116 @@
+import { orElse, SECOND, sum } from "../../base/mod.ts";
+import { nodesWithWantedData, type Plan } from "../../cluster/fleet/mod.ts";
+import { nodeFile, readNodeWeight } from "../../host/home/mod.ts";
+import type { CallsByNode } from "../../service/agent_api/mod.ts";
+import { IDLE_MS_DEFAULT } from "../deployed/mod.ts";
+import { type Member, NearController, NearPlanner, type NearRecord, shortId } from "./core/mod.ts";
+import type { NodeDistances } from "./node_distances.ts";
+
+/** `weight` in `node.toml` is read again after this time. */
+const WEIGHT_MS = 20 * SECOND;
+
+/** The facts of a tick, beside the placement. */
+export interface NearFacts {
+  readonly nearMs: number;
+  /** `max_replicas`. */
+  readonly max: number;
+  readonly members: readonly Member[];
+  readonly distances: NodeDistances;
+  /** The instances that this node runs for the load. */
+  readonly extra: number;
+  /** The further instances that this node has memory for. */
+  readonly room: number;
+  /** Whether this node has failed to start the service lately. */
+  readonly isBlocked: boolean;
+}
+
+/** Connects the planner and the controller of one kept service to its workers' reports and to the fleet's placement. */
+export class NearReplicas {
+  /** The result of the last tick. */
+  record: NearRecord | undefined;
+  /** Whether callers count on this node's instance. They wake a sleeping one only if no instance runs anywhere. */
+  staysAwake = false;
+  #weight = { value: 1, readAtMs: -Infinity };
+  readonly #planner = new NearPlanner();
+  readonly #controller: NearController;
+
+  constructor(private readonly self: string) {
+    this.#controller = new NearController(shortId(self));
+  }
+
+  /** A worker may report anything, so only the calls of members count. */
+  onCalls(callers: CallsByNode, isMember: (node: string) => boolean): void {
+    for (const [id, calls] of callers) {
+      const node = id === "" ? this.self : id;
+      if (isMember(node) && calls >= 0 && calls < Infinity) this.#controller.meter.add(shortId(node), calls);
+    }
+  }
+
+  tick(plan: Plan, { nearMs, max, members, distances, extra, room, isBlocked }: NearFacts, nowMs: number): NearRecord {
+    const placed = members.filter(({ base }) => base > 0).map(({ node }) => shortId(node));
+    const input = {
+      nearMs,
+      replicasMax: max - sum([...plan.ownShares.values()]),
+      members: members.map(({ node, base, demand }) => (
+        { node: shortId(node), isPlaced: base > 0, record: demand?.near }
+      )),
+      distances: distances.forPlacement(placed),
+    };
+    const nearPlan = this.#planner.tick(input, nowMs);
+    const isUnplacedMember = members.some(({ node, base }) => node === this.self && base === 0);
+    // Old files on this node would become the service's if a replica started on them.
+    const hasFiles = nodesWithWantedData(plan.reports).length > 0 ||
+      plan.reports.get(this.self)?.status.hasData === true;
+    // The fleet ends a replica only when all chosen nodes are up, so one may stay for as long as a node is away.
+    const leaving = [...plan.reports].filter(([node, { isFresh, status }]) =>
+      isFresh && status.up > 0 && !plan.shares.has(node)
+    ).map(([node]) => node);
+    const running = members.filter(({ base, demand }) => base === 0 && demand?.near?.replica?.state === "running");
+    const facts = {
+      isAllowed: isUnplacedMember && !isBlocked && !hasFiles && this.#takesCalls(nowMs),
+      hasRoom: room > 0,
+      hasInstance: extra > 0 || leaving.includes(this.self),
+      isFull: leaving.length + running.length >= input.replicasMax,
+      idleMs: plan.size.idleMs ?? IDLE_MS_DEFAULT,
+    };
+    this.record = this.#controller.tick(nearPlan, facts, input.distances, nowMs);
+    this.staysAwake = this.record.replica?.state === "running" ||
+      (!isUnplacedMember && nearPlan.inUse.includes(shortId(this.self)));
+    return this.record;
+  }
+
+  /** The instances of a node with `weight = 0` stand by, so a near replica would get no calls there. */
+  #takesCalls(nowMs: number): boolean {
+    if (nowMs >= this.#weight.readAtMs + WEIGHT_MS) {
+      this.#weight = { value: orElse(() => readNodeWeight(nodeFile()), this.#weight.value), readAtMs: nowMs };
+    }
+    return this.#weight.value > 0;
+  }
+}
+
+/** The reason for a node's near replica; undefined if it runs none. */
+export function nearReasonOf({ node, base, demand }: Member, distances: NodeDistances): string | undefined {
+  const replica = demand?.near?.replica;
+  return base === 0 && replica?.state === "running" ? distances.describe(shortId(node), replica.cause) : undefined;
+}
+
+/** The lines of `cell scale --why` about a service's callers: its near replicas, and what keeps others from starting. */
+export function nearNotesOf(plan: Plan, members: readonly Member[], distances: NodeDistances, max: number): string[] {
+  const reasons = members.flatMap((member) => nearReasonOf(member, distances) ?? []);
+  const withFiles = nodesWithWantedData(plan.reports).map(({ name }) => name);
+  const unmeasured = members.filter(({ demand }) => demand?.near === undefined);
+  return [
+    ...reasons,
+    ...withFiles.length > 0
+      ? [`no replica starts near callers, because it would lack the service's files on ${withFiles.join(", ")}`]
+      : [],
+    ...sum([...plan.ownShares.values()]) + reasons.length >= max
+      ? [`no further replica starts near callers: the maximum is ${max}`]
+      : [],
+    ...unmeasured.map(({ node }) =>
+      `${
+        distances.nameOf(shortId(node))
+      } has sent no record, so it gets no near replica and its callers are unknown. It may run an earlier release of Cell`
+    ),
+  ];
+}

@@ -1,0 +1,42 @@
+import { type Directory, type Endpoint, type KeptCanary, nodeOf, speciesToReach } from "../../rpc/routing/mod.ts";
+
+/**
+ * The instances that a client of `species` may be connected to. Its species is woken if it sleeps. Such a client makes all calls
+ * on one connection, so a canary gets its share of the connections. `lot` is from 0 to below 1. Throws as `Directory.find`.
+ */
+export async function instancesForConnection(
+  directory: Directory,
+  service: string,
+  species: string | undefined,
+  lot: number,
+): Promise<Endpoint[]> {
+  const kept = directory.keptSpecies?.(service);
+  const listed = await directory.find(service, kept?.canary === undefined ? "near" : "everywhere");
+  const needed = speciesToReach(listed, species, kept);
+  const own = listed.filter((endpoint) => needed.includes(endpoint.species!));
+  if (needed.length > 0 && own.every(({ isSilent }) => isSilent)) {
+    // The instances of a silent node may still answer.
+    const woken = await directory.wake?.(service, needed.at(-1)!).catch((error) =>
+      own.length > 0 ? [] : Promise.reject(error)
+    ) ?? [];
+    return own.length + woken.length > 0 ? [...own, ...woken] : listed;
+  }
+  const found = needed.length > 0 ? own : listed;
+  if (kept?.canary === undefined) return found;
+  const canaries = canariesAmong(listed, kept.canary);
+  const others = found.filter((endpoint) => !canaries.includes(endpoint));
+  const isOfOldSpecies = species !== kept.canary.replaces && others.some((one) => one.species === species);
+  const isDrawn = lot < kept.canary.share && canaries.length > 0 && !isOfOldSpecies;
+  return isDrawn || others.length === 0 ? canaries : others;
+}
+
+/** The instances of the canary's species that run beside the release before, or are the newest on the canary's node. */
+function canariesAmong(found: readonly Endpoint[], { species, replaces, release, node }: KeptCanary): Endpoint[] {
+  return found.filter((endpoint) => {
+    if (endpoint.species !== species) return false;
+    const beside = found.filter((other) => nodeOf(other) === nodeOf(endpoint));
+    if (beside.some((other) => other.species === replaces && other.release! < endpoint.release!)) return true;
+    return nodeOf(endpoint) === `${node}/` && endpoint.release! >= release &&
+      beside.every((other) => other.release! <= endpoint.release!);
+  });
+}

@@ -1,0 +1,123 @@
+import { SECOND, toCellError } from "../../base/mod.ts";
+import { formatInstanceId } from "../../host/home/mod.ts";
+import { LogFile } from "../../host/logs/mod.ts";
+import { beforeReleaseOf, packageManifest } from "../../project/package/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import { LINES_SHOWN_MAX } from "../crash_log/mod.ts";
+import type { DeployedServices } from "../deployed/mod.ts";
+import type { StoredRelease } from "../state/mod.ts";
+import type { Task } from "./task.ts";
+import type { StartedTask, Tasks } from "./task_table.ts";
+
+/** So many characters of the output are kept for the deploy's error. */
+const TAIL_LENGTH_MAX = 4000;
+/** An outcome that a full disk has refused is stored again after this time. */
+const STORE_RETRY_MS = 5 * SECOND;
+const INTERRUPTED = "was interrupted";
+
+/** The supervisor's side of the runs. */
+export interface BeforeReleaseHost {
+  /** Whether a worker has started that may still link its own files into the working directory. */
+  mayLinkFiles(service: string, release: StoredRelease): boolean;
+  tell(service: string, level: "info" | "error", message: string): void;
+  /** Stores the outcome, and lets the release start or gives it up. Throws as the store does. */
+  settle(service: string, release: StoredRelease, failure: string | undefined): void;
+}
+
+/** Runs `before_release` for each release that is marked as due. An interrupted run leaves the mark, and so begins again. */
+export class BeforeReleaseRuns {
+  readonly #runs = new Map<string, { readonly release: StoredRelease; task?: Task }>();
+  #marked = { revision: -1, services: [] as string[] };
+
+  constructor(
+    private readonly tasks: Tasks,
+    private readonly deployed: DeployedServices,
+    private readonly host: BeforeReleaseHost,
+  ) {}
+
+  /** Starts the runs that are due, and ends those that are not any more. Cheap enough for every heartbeat. */
+  review(): void {
+    const { revision } = this.deployed;
+    if (revision !== this.#marked.revision) {
+      const marked = this.deployed.all().filter(({ releases }) => releases.at(-1)?.marks.beforeRelease === "due");
+      this.#marked = { revision, services: marked.map(({ name }) => name) };
+    }
+    for (const [service, { release, task }] of this.#runs) {
+      if (task?.stopReason === undefined && !isSame(this.#dueOf(service), release)) task?.stop(INTERRUPTED);
+    }
+    for (const service of this.#marked.services) {
+      const release = this.#dueOf(service);
+      if (release === undefined || this.#runs.has(service) || this.host.mayLinkFiles(service, release)) continue;
+      this.#runs.set(service, { release });
+      outsideCalls(() => void this.#run(service, release).then(() => (this.#runs.delete(service), this.review())));
+    }
+  }
+
+  #dueOf(service: string): StoredRelease | undefined {
+    const stored = this.deployed.get(service);
+    const release = stored?.releases.at(-1);
+    if (this.tasks.isEnding || release?.marks.beforeRelease !== "due") return undefined;
+    if (stored!.stopped && release.role === "active") return undefined;
+    return release.marks.isLeased && this.tasks.fenceOf(service) === undefined ? undefined : release;
+  }
+
+  /** Never throws. */
+  async #run(service: string, release: StoredRelease): Promise<void> {
+    const { host } = this;
+    const output = { tail: "" };
+    let started: StartedTask | undefined;
+    const failure = await Promise.try(async () => {
+      const { command, timeoutMs } = beforeReleaseOf(packageManifest(release.package))!;
+      started = this.tasks.start(service, release, { command, isBeforeRelease: true });
+      this.#runs.set(service, { release, task: started.task });
+      host.tell(service, "info", "before_release runs");
+      const exitCode = await follow(started.task, timeoutMs, output);
+      if (exitCode !== 0) return `the command exited with code ${exitCode}`;
+      return void await started.copied();
+    }).catch((error: unknown) => toCellError(error).message);
+    const isCut = this.tasks.isEnding || started?.hasLease() === false || started?.task.stopReason === INTERRUPTED;
+    if (failure !== undefined && isCut) return host.tell(service, "info", `before_release ${INTERRUPTED}`);
+    const headline = failure && `before_release has failed: ${failure}`;
+    host.tell(service, headline ? "error" : "info", headline ?? "before_release has succeeded");
+    for (;;) {
+      const current = this.deployed.get(service)?.releases.find((one) => isSame(one, release));
+      try {
+        return current && host.settle(service, current, headline && headline + lastLines(output.tail));
+      } catch (error) {
+        host.tell(service, "error", `storing the outcome of before_release: ${toCellError(error).message}`);
+        await Bun.sleep(STORE_RETRY_MS);
+      }
+    }
+  }
+}
+
+/** Writes the task's output into its log, and keeps the end in `output`. Returns the exit code; throws like `Task.output`. */
+async function follow(started: Task, timeoutMs: number, output: { tail: string }): Promise<number> {
+  await using task = started;
+  task.stdin[Symbol.dispose]();
+  const log = new LogFile(formatInstanceId(task.id));
+  const decoders = { stdout: new TextDecoder(), stderr: new TextDecoder() };
+  const overdue = `ran for more than ${timeoutMs / SECOND} s (before_release_timeout)`;
+  const timer = setTimeout(() => task.stop(overdue), timeoutMs);
+  try {
+    for await (const { kind, bytes } of task.output()) {
+      const text = decoders[kind].decode(bytes, { stream: true });
+      log.output(kind, text);
+      output.tail = (output.tail + text).slice(-TAIL_LENGTH_MAX);
+    }
+    return await task.ended;
+  } finally {
+    clearTimeout(timer);
+    log.close();
+  }
+}
+
+function lastLines(tail: string): string {
+  const lines = Bun.stripANSI(tail).split(/[\r\n]+/).filter((line) => line.trim() !== "").slice(-LINES_SHOWN_MAX);
+  return lines.length === 0 ? "" : `\nIts last lines:\n${lines.map((line) => `  ${line}`).join("\n")}`;
+}
+
+/** Numbers begin anew when a service is removed and deployed again. */
+function isSame(one: StoredRelease | undefined, other: StoredRelease): boolean {
+  return one?.number === other.number && one.createdAt.getTime() === other.createdAt.getTime();
+}

@@ -1,0 +1,42 @@
+/**
+ * The agent's channel to a runner: lines of JSON in the own folder of the sandbox. The agent locks the file, so the runner notices
+ * when it dies. A further pipe would have to pass through each launcher of a sandbox.
+ */
+import { closeSync, openSync, readSync, writeSync } from "node:fs";
+import { KIB } from "../../base/mod.ts";
+import { tryLockExclusive } from "../../host/sys/mod.ts";
+import type { ExecControl, ExecRequest } from "../../service/agent_api/mod.ts";
+
+/** Holds a `TaskOrder` as JSON. */
+export const TASK_VARIABLE = "CELL_TASK";
+
+/** The instructions for a runner. */
+export interface TaskOrder extends Pick<ExecRequest, "service"> {
+  readonly command: readonly string[];
+  readonly terminal?: ExecRequest["terminal"] | undefined;
+  readonly package: string;
+  readonly isBeforeRelease: boolean;
+  readonly controlFile: string;
+}
+
+/** Makes the file and locks it. */
+export function createControlFile(path: string): { send(control: ExecControl): void } & Disposable {
+  const fd = openSync(path, "ax", 0o600);
+  tryLockExclusive(fd);
+  return {
+    send: (control) => void writeSync(fd, `${JSON.stringify(control)}\n`),
+    [Symbol.dispose]: () => closeSync(fd),
+  };
+}
+
+/** The result gives the messages since its last call, and SIGKILL once the agent is gone. */
+export function followControlFile(path: string): () => ExecControl[] {
+  const [fd, buffer] = [openSync(path, "r"), Buffer.alloc(4 * KIB)];
+  let rest = "";
+  return () => {
+    if (tryLockExclusive(fd)) return [{ signal: "SIGKILL" }];
+    const lines = (rest + buffer.toString("utf8", 0, readSync(fd, buffer))).split("\n");
+    rest = lines.pop()!;
+    return lines.map((line) => JSON.parse(line) as ExecControl);
+  };
+}

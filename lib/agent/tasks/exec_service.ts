@@ -1,0 +1,75 @@
+import { CellError, counted, KIB } from "../../base/mod.ts";
+import { roleOf } from "../../project/package/mod.ts";
+import { currentCall, outsideCalls } from "../../rpc/mod.ts";
+import type { ExecApi, ExecControl, ExecEvent, ExecRequest } from "../../service/agent_api/mod.ts";
+import { type DeployedServices, unknownServiceError } from "../deployed/mod.ts";
+import type { StoredRelease } from "../state/mod.ts";
+import type { Task } from "./task.ts";
+import type { Tasks } from "./task_table.ts";
+
+/** The command travels in one variable, which Linux limits to 128 KiB. */
+const COMMAND_BYTES_MAX = 100 * KIB;
+
+/** Answers `cell exec`. */
+export class ExecService implements ExecApi {
+  readonly #running = new Map<string, Task>();
+
+  constructor(
+    private readonly tasks: Tasks,
+    private readonly deployed: DeployedServices,
+    private readonly log: (line: string) => void,
+  ) {}
+
+  exec(request: ExecRequest, stdin: AsyncIterable<Uint8Array>): AsyncGenerator<ExecEvent, void, void> {
+    const { signal, peer, caller } = currentCall()!;
+    return this.#run(request, stdin, signal, peer.kind === "instance" ? `node ${peer.nodeName}` : `pid ${caller.pid}`);
+  }
+
+  controlExec(id: string, control: ExecControl): Promise<void> {
+    return Promise.resolve(this.#running.get(id)?.control(control));
+  }
+
+  async *#run(
+    { service, command, terminal }: ExecRequest,
+    stdin: AsyncIterable<Uint8Array>,
+    gone: AbortSignal,
+    caller: string,
+  ): AsyncGenerator<ExecEvent, void, void> {
+    if (!command[0] || Buffer.byteLength(JSON.stringify(command)) > COMMAND_BYTES_MAX) {
+      throw new CellError("INVALID_ARGUMENT", `expected a command of at most ${COMMAND_BYTES_MAX / KIB} KiB`);
+    }
+    gone.throwIfAborted();
+    const asked = { command, terminal, isBeforeRelease: false };
+    const started = outsideCalls(() => this.tasks.start(service, this.#releaseOf(service), asked));
+    await using task = started.task;
+    const id = crypto.randomUUID();
+    this.#running.set(id, task);
+    // Arguments may hold secrets, and so may a first word such as PASSWORD=x.
+    const name = `${service}: exec of ${/^[\w./+-]{1,100}$/.exec(command[0])?.[0] ?? "a program"} for ${caller}`;
+    this.log(`${name} begins, with ${counted(command.length - 1, "argument")}`);
+    void task.ended.then((exitCode) => {
+      this.#running.delete(id);
+      this.log(`${name} ${task.stopReason ?? `exited with code ${exitCode}`}`);
+    });
+    const hangUp = (): void => task.stopReason === undefined ? task.stop("has lost its caller", "SIGHUP") : undefined;
+    gone.addEventListener("abort", hangUp);
+    // If the input stream fails, the command gets SIGHUP. Closing its stdin would make the partial input look complete.
+    feed(task, stdin).catch(hangUp);
+    yield { kind: "started", id, hasTerminal: task.hasTerminal };
+    yield* task.output();
+    await outsideCalls(started.copied);
+    yield { kind: "ended", exitCode: await task.ended };
+  }
+
+  #releaseOf(service: string): StoredRelease {
+    const release = this.deployed.get(service)?.releases.findLast(({ role }) => role === "active");
+    if (release === undefined) throw unknownServiceError("", service, this.deployed, "");
+    if (roleOf(release.package) === undefined) return release;
+    throw new CellError("FAILED_PRECONDITION", `${service} is a part of Cell, and runs no commands`);
+  }
+}
+
+async function feed({ stdin }: Task, input: AsyncIterable<Uint8Array>): Promise<void> {
+  for await (const bytes of input) if (!await stdin.write(bytes)) break;
+  stdin[Symbol.dispose]();
+}

@@ -1,0 +1,137 @@
+import { closeSync } from "node:fs";
+import { join } from "node:path";
+import { CellError, SECOND, succeeds } from "../../base/mod.ts";
+import { dataDirectory, formatInstanceId } from "../../host/home/mod.ts";
+import { type Launch, makeOwnFolder, removeSandbox, storeSandbox } from "../../host/sandbox/mod.ts";
+import { pauseAfter, PolledPipe } from "../../host/sys/mod.ts";
+import type { ExecControl } from "../../service/agent_api/mod.ts";
+import type { InstanceId } from "../core/mod.ts";
+import {
+  identityOf,
+  killGroup,
+  makeExpendable,
+  ownPlaces,
+  prepareStage,
+  type ReleaseSandboxes,
+  workerEnvironment,
+} from "../process/mod.ts";
+import type { ReleaseCode } from "../state/mod.ts";
+import { createControlFile, TASK_VARIABLE, type TaskOrder } from "./control_file.ts";
+
+/** A task that was told to end is killed with its runner after this time. */
+const STOP_MS_MAX = 5 * SECOND;
+/** The exit code after SIGKILL. */
+const KILLED = 137;
+
+/** The command of a task. */
+export type TaskCommand = Pick<TaskOrder, "command" | "terminal" | "isBeforeRelease">;
+
+/** How runners are started. */
+export interface TaskLauncher {
+  /** With `--task`, it calls `runTask`. */
+  readonly workerCommand: readonly string[];
+  readonly sandboxes: ReleaseSandboxes | undefined;
+}
+
+/** The agent's side of one runner. Disposing of it ends the command and closes its pipes. */
+export class Task implements AsyncDisposable {
+  readonly stdin: PolledPipe;
+  readonly hasTerminal: boolean;
+  /** Resolves to the exit code, when the sandbox is gone. */
+  readonly ended: Promise<number>;
+  /** Why the agent has ended it, in words that follow "the command". */
+  stopReason: string | undefined;
+  readonly #outputs: { readonly stdout: PolledPipe; readonly stderr: PolledPipe };
+  readonly #control: ReturnType<typeof createControlFile>;
+  readonly #kill: () => void;
+  #isOver = false;
+
+  /** Starts the runner. `code.env` has all variables. Throws what keeps it from being started. */
+  constructor(readonly id: InstanceId, code: ReleaseCode, asked: TaskCommand, launcher: TaskLauncher) {
+    const { sandboxes, workerCommand } = launcher;
+    const [{ service }, instance, cwd] = [id, formatInstanceId(id), dataDirectory(id.service)];
+    using undo = new DisposableStack();
+    using childFds = new DisposableStack();
+    const chosen = sandboxes?.choose(code);
+    const plan = chosen && sandboxes!.prepare(id, code, chosen, "no log");
+    const folder = undo.adopt(plan?.ownFolder ?? makeOwnFolder(), removeSandbox);
+    const controlFile = join(folder, "control");
+    this.#control = undo.use(createControlFile(controlFile));
+    // Landlock could only allow all terminals of the user.
+    this.hasTerminal = asked.terminal !== undefined && !(plan?.level === "landlock" && plan.view === "own");
+    const terminal = this.hasTerminal ? asked.terminal : undefined;
+    const order: TaskOrder = { ...asked, terminal, service, package: code.package, controlFile };
+    const own = { ...ownPlaces(service, plan), ...code.env, ...prepareStage(service, code.package) };
+    const runner: Launch = {
+      command: [...workerCommand, "--task"],
+      env: workerEnvironment(instance, own, { [TASK_VARIABLE]: JSON.stringify(order) }),
+      files: [],
+      folder: cwd,
+    };
+    const { command, env, files } = plan === undefined ? runner : sandboxes!.wrap(plan, runner);
+    for (const fd of files) childFds.adopt(fd, closeSync);
+    const pipe = (direction: "to child" | "from child"): PolledPipe =>
+      childFds.adopt(undo.use(new PolledPipe(direction)), ({ childFd }) => closeSync(childFd));
+    const [stdin, stdout, stderr] = [pipe("to child"), pipe("from child"), pipe("from child")];
+    const spawn = (limited: { cgroup?: string }): Bun.Subprocess =>
+      Bun.spawn([...command], {
+        ...limited,
+        cwd,
+        env,
+        stdio: [stdin.childFd, stdout.childFd, stderr.childFd, ...files],
+        detached: true,
+      });
+    const child = plan === undefined ? spawn({}) : sandboxes!.limiter.start(plan, spawn);
+    const identity = identityOf(child.pid);
+    this.#kill = () => killGroup(identity);
+    undo.defer(() => (this.#kill(), void sandboxes?.limiter.end(instance, false)));
+    makeExpendable(child.pid);
+    if (plan !== undefined) storeSandbox({ plan, launcher: identity });
+    undo.move();
+    [this.stdin, this.#outputs] = [stdin, { stdout, stderr }];
+    this.ended = child.exited.then((exitCode) => {
+      this.#isOver = true;
+      this.#kill();
+      this.#control[Symbol.dispose]();
+      const overLimit = sandboxes?.limiter.end(instance, exitCode === KILLED);
+      if (overLimit !== undefined) this.stopReason ??= `was ended: ${overLimit}`;
+      // The next agent removes, or reports, a folder that stays.
+      succeeds(() => removeSandbox(folder));
+      return exitCode;
+    });
+  }
+
+  /** All that the command prints. Throws ABORTED at the end if the agent has ended it. */
+  async *output(): AsyncGenerator<{ kind: "stdout" | "stderr"; bytes: Uint8Array }, void, void> {
+    for (let idlePolls = 0;;) {
+      const wasOver = this.#isOver;
+      const pieces = (["stdout", "stderr"] as const).flatMap((kind) => {
+        const bytes = this.#outputs[kind].read();
+        return bytes === undefined ? [] : [{ kind, bytes }];
+      });
+      if (pieces.length === 0 && wasOver) break;
+      yield* pieces;
+      if (pieces.length > 0) idlePolls = 0;
+      await (pieces.length > 0 ? new Promise(setImmediate) : pauseAfter(idlePolls++));
+    }
+    if (this.stopReason !== undefined) throw new CellError("ABORTED", `the command ${this.stopReason}`);
+  }
+
+  control(control: ExecControl): void {
+    if (!this.#isOver) this.#control.send(control);
+  }
+
+  /** Sends `signal` to the command, and kills it if that is not enough. */
+  stop(reason: string, signal: "SIGTERM" | "SIGHUP" | "SIGKILL" = "SIGTERM"): void {
+    if (this.#isOver) return;
+    if (!succeeds(() => this.control({ signal }))) this.#kill();
+    if (this.stopReason === undefined) setTimeout(() => this.#isOver || this.#kill(), STOP_MS_MAX).unref();
+    this.stopReason ??= reason;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    if (this.stopReason === undefined) this.stop("has lost its caller", "SIGHUP");
+    await this.ended;
+    for (const pipe of [this.stdin, ...Object.values(this.#outputs)]) pipe[Symbol.dispose]();
+  }
+}

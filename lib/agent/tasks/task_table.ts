@@ -1,0 +1,106 @@
+import { CellError, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { checkDataDisk, INSTANCE_NUMBER_MAX } from "../../host/home/mod.ts";
+import { dataSettings, packageManifest } from "../../project/package/mod.ts";
+import type { ReleaseCode } from "../state/mod.ts";
+import { Task, type TaskCommand, type TaskLauncher } from "./task.ts";
+
+/** Of `cell exec`, for one service on one node. */
+const COMMANDS_MAX = 16;
+const POLL_MS = 50 * MS;
+/** A task may write far more than a call does, so the copies get longer than one sync waits. */
+const COPY_MS_MAX = 1 * MINUTE;
+
+/** The leases of this node, as `DataLeases` has them. */
+export interface TaskLeases {
+  fenceOf(service: string): number | undefined;
+  sync(service: string, fence: number): Promise<void>;
+}
+
+/** The dependencies of `Tasks`. */
+export interface TasksOptions extends TaskLauncher {
+  leases(): TaskLeases | undefined;
+  environmentOf(service: string, release: ReleaseCode): ReleaseCode["env"];
+  isDeployed(service: string): boolean;
+}
+
+/** A task that runs. */
+export interface StartedTask {
+  readonly task: Task;
+  /** Whether the node still has the lease under which the task began. True if it needs none. */
+  hasLease(): boolean;
+  /** Resolves when the copies have the task's writes. Throws UNAVAILABLE otherwise. */
+  copied(): Promise<void>;
+}
+
+/** The tasks of this node. */
+export class Tasks {
+  isEnding = false;
+  readonly #running = new Set<Task>();
+
+  constructor(private readonly options: TasksOptions) {}
+
+  /** Whether a task may write to the folder of a service. */
+  has(service: string): boolean {
+    return this.#running.values().some(({ id }) => id.service === service);
+  }
+
+  /** Undefined unless this node has the lease of a service, and owns its data if that is copied. */
+  fenceOf(service: string): number | undefined {
+    return this.options.leases()?.fenceOf(service);
+  }
+
+  /** Throws RESOURCE_EXHAUSTED for one command too many, and whatever would keep a worker of the release from starting. */
+  start(service: string, release: ReleaseCode, asked: TaskCommand): StartedTask {
+    const { environmentOf, isDeployed } = this.options;
+    if (this.isEnding) throw new CellError("FAILED_PRECONDITION", "the nucleus is going down");
+    const fence = release.marks.isLeased && this.fenceOf(service);
+    const isCopied = dataSettings(packageManifest(release.package)) !== undefined;
+    if (isCopied && fence === undefined) {
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `this node does not own the data of ${service}. See cell data ${service}`,
+      );
+    }
+    checkDataDisk(service);
+    const id = { service, number: asked.isBeforeRelease ? INSTANCE_NUMBER_MAX : this.#freeNumber(service) };
+    // With `kept`, the data's owner notes the schemas at the start of a release. A command of `cell exec` starts none.
+    const kept = asked.isBeforeRelease ? release.marks.kept : undefined;
+    const marks = { ...release.marks, kept, isLeased: fence !== undefined || undefined };
+    const task = new Task(id, { ...release, env: environmentOf(service, { ...release, marks }) }, asked, this.options);
+    const hasLease = (): boolean => fence === undefined || this.fenceOf(service) === fence;
+    const polling = setInterval(() => {
+      if (!hasLease()) task.stop(`was killed, because this node no longer owns ${service}`, "SIGKILL");
+      else if (!isDeployed(service)) task.stop(`was killed, because ${service} has left this node`, "SIGKILL");
+    }, POLL_MS);
+    this.#running.add(task);
+    void task.ended.then(() => (clearInterval(polling), this.#running.delete(task)));
+    return { task, hasLease, copied: async () => isCopied ? await this.#sync(service, fence!) : undefined };
+  }
+
+  /** Ends all tasks, and starts no more. */
+  async end(): Promise<void> {
+    this.isEnding = true;
+    for (const task of this.#running) task.stop("was ended, because the nucleus is going down");
+    await Promise.all(this.#running.values().map(({ ended }) => ended));
+  }
+
+  async #sync(service: string, fence: number): Promise<void> {
+    for (const untilMs = performance.now() + COPY_MS_MAX;; await Bun.sleep(1 * SECOND)) {
+      try {
+        return await this.options.leases()!.sync(service, fence);
+      } catch (error) {
+        if (this.fenceOf(service) === fence && performance.now() < untilMs) continue;
+        const message = `the command has ended, but the copies may lack its writes: ${toCellError(error).message}`;
+        throw new CellError("UNAVAILABLE", message, { retryable: false });
+      }
+    }
+  }
+
+  /** Workers count from 1 upwards, and never get this far. */
+  #freeNumber(service: string): number {
+    for (let number = INSTANCE_NUMBER_MAX - COMMANDS_MAX; number < INSTANCE_NUMBER_MAX; number++) {
+      if (!this.#running.values().some(({ id }) => id.service === service && id.number === number)) return number;
+    }
+    throw new CellError("RESOURCE_EXHAUSTED", `${COMMANDS_MAX} commands of ${service} run on this node already`);
+  }
+}

@@ -1,0 +1,147 @@
+import { chmodSync, readFileSync, readlinkSync, renameSync, rmSync, statSync } from "node:fs";
+import { dirname } from "node:path";
+import { CellError, MINUTE, orElse, SECOND, toCellError } from "../../base/mod.ts";
+import { NUCLEUS, writeJson } from "../../host/home/mod.ts";
+import { commandOf, jsonIfReadable, syncPath } from "../../host/sys/mod.ts";
+import { connectToAgent, startDetached, unlessTooOld, waitForAgent } from "../../service/agent_client/mod.ts";
+import { holdsWithin } from "./holds_within.ts";
+import { agentPid, ANSWER_MS_MAX, type Condition, readCondition, untilHealthy } from "./node_health.ts";
+import { backUpState, isStateMigrated, restoreState } from "./state_backup.ts";
+import { unitStartCommand } from "./systemd_unit.ts";
+import { hashOf, previousPath, recordFailure, stagedPath, upgradeFile } from "./upgrade_files.ts";
+
+/** A service manager gets this long to start the agent again. */
+const MANAGER_MS_MAX = 20 * SECOND;
+/** An agent gets this long to drain the calls that it relays, and to restart. */
+const RESTART_MS_MAX = 30 * SECOND;
+
+/** The node before the upgrade. It is in a file, because root's script runs each step in a process of its own. */
+interface Before extends Condition {
+  /** The command that starts the agent's systemd unit, if it has one. */
+  readonly unitStart?: string | undefined;
+  /** Whether `cell up` has started the agent, so that no service manager starts it again. */
+  readonly isDetached: boolean;
+}
+
+/** The path that the agent was started from, and the link to what it runs. Undefined if the kernel does not tell. */
+export function agentBinary(): { path: string; running: string } | undefined {
+  const running = `/proc/${agentPid()}/exe`;
+  return orElse(() => ({ path: readlinkSync(running).replace(/ \(deleted\)$/, ""), running }), undefined);
+}
+
+/** Upgrades the node to the staged binary, or puts it back and throws. The caller holds the lock, and has called `keepPrevious`. */
+export async function upgradeNode(binary: string): Promise<void> {
+  const [staged, previous] = [stagedPath(binary), previousPath(binary)];
+  const sha256 = await hashOf(staged);
+  let isSwapped = false;
+  try {
+    await beginAttempt();
+    chmodSync(staged, statSync(binary).mode);
+    install(staged, binary);
+    isSwapped = true;
+    await switchOver();
+  } catch (error) {
+    rmSync(staged, { force: true });
+    if (!isSwapped) rmSync(previous, { force: true });
+    const outcome = isSwapped ? await revert(previous, binary) : "Nothing was changed";
+    const reason = `${toCellError(error).message}\n${outcome}`;
+    recordFailure({ sha256, reason });
+    throw new CellError("ABORTED", reason, { cause: error });
+  }
+  recordFailure(null);
+  rmSync(previous);
+}
+
+/** The step before the swap: records the node's condition, and backs up its state. */
+export async function beginAttempt(): Promise<void> {
+  const condition = await readCondition();
+  const pid = agentPid()!;
+  const isDetached = commandOf(pid)?.includes("--detached") === true;
+  const unitStart = isDetached
+    ? undefined
+    : unitStartCommand(orElse(() => readFileSync(`/proc/${pid}/cgroup`, "utf8"), ""));
+  writeJson(upgradeFile("before.json"), { ...condition, isDetached, unitStart } satisfies Before);
+  backUpState();
+}
+
+/** The services that were failing before the last upgrade. */
+export function failingBefore(): string[] {
+  return jsonIfReadable(upgradeFile("before.json"), ({ failing }: Before) => [...failing]) ?? [];
+}
+
+/** The step after the swap: restarts the agent, the roles and the services. Throws unless the node is healthy then. */
+export async function switchOver(): Promise<void> {
+  await untilHealthy(before(), await restartAgent());
+  await renewWorkers();
+}
+
+/** The step after the old file is back at `binary`. It needs no help from the new agent. `tell` hears of undone changes. */
+export async function putBack(binary: string, tell: (sentence: string) => void): Promise<void> {
+  // An orderly restart cuts no call, so an agent that still works gets one chance.
+  if (isStateMigrated() || agentPid() === undefined) await replaceAgent(binary, tell);
+  else await restartAgent().then(untilRestarted).catch(() => replaceAgent(binary, tell));
+  await renewWorkers();
+}
+
+async function revert(previous: string, binary: string): Promise<string> {
+  const notes: string[] = [];
+  try {
+    install(previous, binary);
+    await putBack(binary, (sentence) => notes.push(sentence));
+    return ["The node was put back, and is healthy", ...notes].join("\n");
+  } catch (error) {
+    return [...notes, `Putting the node back failed, too: ${toCellError(error).message}`].join("\n");
+  }
+}
+
+/** Asks the agent to restart. Returns the time at which the old agent had started, which tells the two apart. */
+async function restartAgent(): Promise<number> {
+  await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
+  const { startedAt } = await agent.status();
+  await agent.restart(NUCLEUS);
+  return startedAt.getTime();
+}
+
+async function untilRestarted(replacedStartMs: number): Promise<void> {
+  const isNew = async () => (await waitForAgent(ANSWER_MS_MAX)).startedAt.getTime() !== replacedStartMs;
+  if (!await holdsWithin(RESTART_MS_MAX, isNew)) throw new CellError("ABORTED", "the agent has not restarted");
+}
+
+/** The workers outlive a killed agent, and the next one adopts them. */
+async function replaceAgent(binary: string, tell: (sentence: string) => void): Promise<void> {
+  const pid = agentPid();
+  if (pid !== undefined) {
+    process.kill(pid, "SIGKILL");
+    if (!await holdsWithin(MINUTE, () => agentPid() !== pid)) throw new CellError("ABORTED", `pid ${pid} does not end`);
+  }
+  const undone = isStateMigrated() ? restoreState() : undefined;
+  if (undone !== undefined) tell(undone);
+  const { isDetached, unitStart } = before();
+  const isStarted = !isDetached && await holdsWithin(MANAGER_MS_MAX, () => agentPid() !== undefined);
+  // Outside of its unit, the agent would lack its limits and ports, and would keep the unit from starting.
+  if (!isStarted && unitStart !== undefined) {
+    throw new CellError("ABORTED", `the old binary is back, but systemd has not started the agent. Run: ${unitStart}`);
+  }
+  await waitForAgent(MINUTE, isStarted ? undefined : startDetached([binary, NUCLEUS, "--detached"]));
+}
+
+/** One service at a time, because a small board has no memory for all of them twice. */
+async function renewWorkers(): Promise<void> {
+  await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
+  for (const { name } of (await agent.status()).services) {
+    await unlessTooOld(Array.fromAsync(agent.renewWorkers(name))).catch((error: unknown) => {
+      if (!before().failing.includes(name)) throw error;
+    });
+  }
+  await untilHealthy(before());
+}
+
+function install(source: string, binary: string): void {
+  syncPath(source);
+  renameSync(source, binary);
+  syncPath(dirname(binary));
+}
+
+function before(): Before {
+  return JSON.parse(readFileSync(upgradeFile("before.json"), "utf8"));
+}

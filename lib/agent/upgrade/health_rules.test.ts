@@ -1,0 +1,40 @@
+import { expect, test } from "bun:test";
+import { HOUR } from "../../base/mod.ts";
+import { failingServices, newProblems } from "./health_rules.ts";
+
+const WELL = { failing: [], problems: [] };
+
+test.each([
+  "gateway: public is off: the port is in use",
+  "consensus: no majority: 1 of 3 members answers",
+  "shop: port 8080, which the instance before had, is open no more. See: cell logs shop",
+  "orders: its data has 2 of 3 copies: ann is behind",
+])("%s: counts against a binary only if it is new", (line) => {
+  expect(newProblems([line], WELL)).toEqual([line]);
+  expect(newProblems([`${line}, in other words`], { failing: [], problems: [line] })).toEqual([]);
+});
+
+test("another listener that is off is a new problem, and a dead letter is none", () => {
+  const before = { failing: [], problems: ["gateway: http is off: in use"] };
+  const now = [...before.problems, "gateway: public is off: in use", "shop: shop.take has dead letters: 1"];
+  expect(newProblems(now, before)).toEqual([now[1]!]);
+});
+
+test("a service that was failing before does not count, and another one does", () => {
+  const lines = ["preview is down, 0 of 1 up", "preview@7 is crash-looping", "shop@1 fails its health check: 500"];
+  expect(newProblems(lines, { failing: ["preview"], problems: [] })).toEqual([lines[2]!]);
+});
+
+test("a service fails if it is down or between two crashes, and not if it starts or has crashed long ago", () => {
+  const services = [
+    { name: "down", state: "down" },
+    { name: "new", state: "starting" },
+    { name: "loops", state: "up" },
+    { name: "old", state: "up" },
+  ] as const;
+  const instances = [
+    { service: "loops", state: "up", restarts: 9, uptimeMs: 1 },
+    { service: "old", state: "up", restarts: 9, uptimeMs: HOUR },
+  ] as const;
+  expect(failingServices(services, instances, ["down is down", "new is starting"])).toEqual(["down", "loops"]);
+});

@@ -1,0 +1,59 @@
+/** Decides which of a node's problems count against a new binary. It has no I/O. */
+import { MINUTE } from "../../base/mod.ts";
+import { type InstanceStatus, isClusterFault, type ServiceStatus } from "../../service/agent_api/mod.ts";
+
+/** An instance that has crashed so often, and is younger than `STABLE_MS`, is only between two crashes. */
+const CRASHES_MIN = 3;
+const STABLE_MS = 1 * MINUTE;
+/** A line of `cell health` about the state of a service or an instance. The group is the service. */
+const SERVICE_LINE = /^([^\s:@]+)(?: is (?:starting|degraded|down)\b|@\d+ (?:is|fails) )/;
+/**
+ * The notes of `cell health` that a binary can cause: a listener or a certificate of the gateway, and a lost port. Others, such as
+ * dead letters, come and go with the users' traffic.
+ */
+const SERIOUS_NOTE = /^gateway: |, is open no more\./;
+/** The note of an owner whose copies are out of sync. */
+const COPIES_NOTE = /^\S+: (?:writes fail|its data has \d+ of)/;
+
+/** The problems that a node had before its upgrade. */
+export interface Baseline {
+  /** The services that were not working. */
+  readonly failing: readonly string[];
+  /** The lines of `cell health`. */
+  readonly problems: readonly string[];
+}
+
+/** The services that do not work. `problems` are the lines of `cell health`. */
+export function failingServices(
+  services: readonly Pick<ServiceStatus, "name" | "state">[],
+  instances: readonly Pick<InstanceStatus, "service" | "state" | "restarts" | "uptimeMs">[],
+  problems: readonly string[],
+): string[] {
+  return services.filter(({ name, state }) =>
+    (state !== "starting" && problems.some((line) => SERVICE_LINE.exec(line)?.[1] === name)) ||
+    instances.some(({ service, state, restarts, uptimeMs }) =>
+      service === name && (state === "crash-looping" || (restarts >= CRASHES_MIN && (uptimeMs ?? 0) < STABLE_MS))
+    )
+  ).map(({ name }) => name);
+}
+
+/** The lines of `cell health` that are serious, and that the node did not have before. */
+export function newProblems(problems: readonly string[], before: Baseline): string[] {
+  const known = new Set(before.problems.map(topicOf));
+  return problems.filter((line) => {
+    const service = SERVICE_LINE.exec(line)?.[1];
+    if (before.failing.includes(service ?? line.split(":")[0]!)) return false;
+    if (service !== undefined) return true;
+    return (SERIOUS_NOTE.test(line) || lacksCopies(line) || isClusterFault(line)) && !known.has(topicOf(line));
+  });
+}
+
+/** Whether a line of `cell health` says that copies of a service's data are out of sync. */
+export function lacksCopies(line: string): boolean {
+  return COPIES_NOTE.test(line);
+}
+
+/** A line's subject and first clause. The reasons and the advice behind them change. */
+function topicOf(line: string): string {
+  return line.split(/[.,:;]\s/, 2).join(": ").replace(/\d+ (?:ms|s|min|h|d)\w*/g, "");
+}

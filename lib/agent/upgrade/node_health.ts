@@ -1,0 +1,95 @@
+import { CellError, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { NUCLEUS, ownerOf } from "../../host/home/mod.ts";
+import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
+import { type Baseline, failingServices, newProblems } from "./health_rules.ts";
+import { StoreMemberCheck } from "./store_member_check.ts";
+
+/** A node gets this long to become healthy, also a board with a busy SD card. */
+const HEALTHY_MS_MAX = 1 * MINUTE;
+/** Before an upgrade, services get this long to start, and the network to lose a problem. */
+const SETTLE_MS_MAX = 15 * SECOND;
+/** An agent that takes longer for an answer hangs. */
+export const ANSWER_MS_MAX: number = 15 * SECOND;
+const POLL_MS = 250 * MS;
+/** So many checks in a row have to pass. A new agent needs a moment to notice problems. */
+const PASSES_MIN = 4;
+
+/** A node before its upgrade. Afterwards it has to be at least as well. */
+export interface Condition extends Baseline {
+  /** Whether the node saw another node. */
+  readonly hasPeers: boolean;
+  /** Whether the node had a member of the store that was in touch with a leader. */
+  readonly isInStore: boolean;
+}
+
+/** The pid of this home's agent; undefined if none runs. */
+export function agentPid(): number | undefined {
+  return ownerOf({ service: NUCLEUS, number: undefined })?.pid;
+}
+
+/** Watches the node for a moment. Throws FAILED_PRECONDITION if its network has a problem. */
+export async function readCondition(): Promise<Condition> {
+  await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
+  const deadlineMs = performance.now() + SETTLE_MS_MAX;
+  const [failing, problems] = [new Set<string>(), new Set<string>()];
+  const store = new StoreMemberCheck();
+  let isInStore = false;
+  for (let polls = 1;; polls++, await Bun.sleep(POLL_MS)) {
+    const [{ services }, instances, health] = [await agent.status(), await agent.instances(), await agent.health()];
+    for (const service of failingServices(services, instances, health.problems)) failing.add(service);
+    for (const line of health.problems) problems.add(line);
+    isInStore ||= await store.problem(instances) === undefined;
+    const starting = instances.filter(({ service, state }) => state === "starting" && !failing.has(service));
+    const problem = await networkProblem(agent);
+    const isSettled = polls >= PASSES_MIN && starting.length === 0 && problem === undefined;
+    if (!isSettled && performance.now() < deadlineMs) continue;
+    if (problem !== undefined) {
+      const advice = "Repair that first (`cell doctor` on the node helps), or upgrade it by hand: docs/upgrading.md";
+      throw new CellError("FAILED_PRECONDITION", `the node's network has a problem: ${problem}\n${advice}`);
+    }
+    for (const { service } of starting) failing.add(service);
+    return { failing: [...failing], problems: [...problems], hasPeers: await seesPeers(agent), isInStore };
+  }
+}
+
+/**
+ * Waits until the node is as well as `before`, and the agent that started at `replacedStartMs` is gone. Throws FAILED_PRECONDITION
+ * with the last problem, at once if the agent has ended.
+ */
+export async function untilHealthy(before: Condition, replacedStartMs?: number): Promise<void> {
+  const deadlineMs = performance.now() + HEALTHY_MS_MAX;
+  const store = new StoreMemberCheck();
+  for (let passes = 0; passes < PASSES_MIN; await Bun.sleep(POLL_MS)) {
+    if (agentPid() === undefined) throw new CellError("FAILED_PRECONDITION", "the agent has ended");
+    const problem = await findProblem(before, store, replacedStartMs).catch((error) => toCellError(error).message);
+    passes = problem === undefined ? passes + 1 : 0;
+    if (problem !== undefined && performance.now() > deadlineMs) {
+      throw new CellError("FAILED_PRECONDITION", `the node is not healthy: ${problem}`);
+    }
+  }
+}
+
+async function findProblem(
+  before: Condition,
+  store: StoreMemberCheck,
+  replacedStartMs: number | undefined,
+): Promise<string | undefined> {
+  await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
+  if ((await agent.status()).startedAt.getTime() === replacedStartMs) return "the agent has not restarted";
+  if (before.hasPeers && !await seesPeers(agent)) return "it sees no other node";
+  const problems = newProblems((await agent.health()).problems, before);
+  if (problems.length > 0) return problems.join("; ");
+  const instances = await agent.instances();
+  const starting = instances.find(({ service, state }) => state === "starting" && !before.failing.includes(service));
+  if (starting !== undefined) return `${starting.instance} is still starting`;
+  return await networkProblem(agent) ?? (before.isInStore ? await store.problem(instances) : undefined);
+}
+
+async function networkProblem(agent: AgentClient): Promise<string | undefined> {
+  const { state, problem } = (await agent.status()).network;
+  return state === "left" ? undefined : problem ?? undefined;
+}
+
+async function seesPeers(agent: AgentClient): Promise<boolean> {
+  return (await agent.members()).some(({ isSelf, state }) => !isSelf && state === "alive");
+}

@@ -1,0 +1,82 @@
+/** The backup of the files that a new agent migrates. Users' data, events and the store keep their formats, and are never put back. */
+import { Database } from "bun:sqlite";
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { basename, join } from "node:path";
+import { CellError, orElse, toCellError } from "../../base/mod.ts";
+import { home, stateFile } from "../../host/home/mod.ts";
+import { replaceFile, syncPath } from "../../host/sys/mod.ts";
+import { roleOf } from "../../project/package/mod.ts";
+import { scalingModeOf } from "../deployed/mod.ts";
+import { formatOf, SIDE_FILES, StateStore, type StoredService } from "../state/mod.ts";
+import { upgradeFile } from "./upgrade_files.ts";
+
+/** Replaces the backup of the last upgrade. */
+export function backUpState(): void {
+  try {
+    copyState(upgradeFile("backup"));
+  } catch (error) {
+    const { code, message } = toCellError(error);
+    throw new CellError(code, `backing up the state in ${home()}: ${message}`, { cause: error });
+  }
+}
+
+function copyState(folder: string): void {
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder);
+  StateStore.copy(stateFile(), savedState());
+  for (const name of sideFilesIn(home())) copyFileSync(join(home(), name), join(folder, name));
+  for (const name of [...readdirSync(folder), "."]) syncPath(join(folder, name));
+}
+
+/** Whether the state has another format than its backup, or cannot be read. */
+export function isStateMigrated(): boolean {
+  return orElse(() => formatAt(stateFile()), undefined) !== formatAt(savedState());
+}
+
+/** Puts the backup in place. No agent may have the state open. Returns a sentence about the changes that this undoes, if any. */
+export function restoreState(): string | undefined {
+  const folder = upgradeFile("backup");
+  const changed = orElse(changedServices, undefined);
+  for (const name of sideFilesIn(folder)) replaceFile(join(home(), name), readFileSync(join(folder, name)));
+  for (const suffix of ["-wal", "-shm"]) rmSync(stateFile() + suffix, { force: true });
+  replaceFile(stateFile(), readFileSync(savedState()));
+  if (changed === undefined) {
+    return "Its state was damaged: repeat any deploy, rm or scale that it got during the upgrade";
+  }
+  if (changed.length === 0) return undefined;
+  return `That has undone the changes to ${changed.join(", ")} during the upgrade: repeat them`;
+}
+
+/** The services that a user has changed since the backup. The agent itself deploys roles and kept services again. */
+function changedServices(): string[] {
+  const summaries = (path: string) =>
+    new Map(StateStore.read(path).filter(isByHand).map((one) => [one.name, summaryOf(one)]));
+  const [before, now] = [summaries(savedState()), summaries(stateFile())];
+  return [...new Set([...before.keys(), ...now.keys()])].filter((name) =>
+    !Bun.deepEquals(before.get(name), now.get(name))
+  );
+}
+
+function isByHand({ releases }: StoredService): boolean {
+  return releases.every((release) => release.marks.kept === undefined && roleOf(release.package) === undefined);
+}
+
+function summaryOf(service: StoredService): unknown {
+  const { replicas, minReplicas, maxReplicas, stopped, rules, releases } = service;
+  const fixedReplicas = scalingModeOf(service) === "auto" ? undefined : replicas;
+  return [fixedReplicas, minReplicas, maxReplicas, stopped, rules, releases.map((one) => [one.package, one.env])];
+}
+
+function savedState(): string {
+  return join(upgradeFile("backup"), basename(stateFile()));
+}
+
+function sideFilesIn(folder: string): string[] {
+  return SIDE_FILES.filter((name) => existsSync(join(folder, name)));
+}
+
+function formatAt(path: string): number {
+  using database = new Database(path, { readonly: true });
+  database.run("PRAGMA busy_timeout = 5000");
+  return formatOf(database);
+}

@@ -1,0 +1,61 @@
+/**
+ * A stage is a copy of an application beside production. Its services and events are ordinary ones named NAME--STAGE. Only a
+ * package's manifest says that a service belongs to a stage, because other services may have "--" in their names, too.
+ */
+import { CellError } from "./errors.ts";
+
+/** A stage, as the manifests of its services have it. */
+export interface Stage {
+  readonly name: string;
+  /** The services of production that the stage may call. */
+  readonly shared: readonly string[];
+}
+
+const SEPARATOR = "--";
+const STAGE_NAME = /^[a-z0-9]+(?:-[a-z0-9]+)*$/;
+const STAGE_LENGTH_MAX = 40;
+
+/** Cell's own services, which a cluster has once for production and all stages. */
+export const CLUSTER_SERVICES: readonly string[] = ["nucleus", "consensus", "dht", "vivaldi", "gateway", "autoscaler"];
+
+/** Throws INVALID_ARGUMENT unless a stage may have this name. The message begins with `place`. */
+export function assertStageName(name: string, place = ""): void {
+  if (name !== "production" && name.length <= STAGE_LENGTH_MAX && STAGE_NAME.test(name)) return;
+  const why = name === ""
+    ? "the stage's name is empty. For production, name no stage at all"
+    : name === "production"
+    ? "production is not a stage. For production, name no stage at all"
+    : `a stage's name has at most ${STAGE_LENGTH_MAX} lower-case letters and digits, with single hyphens between them, ` +
+      `such as pr-17; found ${JSON.stringify(name.slice(0, 80))}`;
+  throw new CellError("INVALID_ARGUMENT", place + why);
+}
+
+/** The name of a service or an event in a stage; undefined is production. A name that has the stage's suffix stays as it is. */
+export function stagedName(name: string, stage: string | undefined): string {
+  return stage === undefined || name.endsWith(SEPARATOR + stage) ? name : name + SEPARATOR + stage;
+}
+
+/** The reverse of `stagedName`: the name that the code uses. */
+export function plainName(name: string, stage: string | undefined): string {
+  return stage !== undefined && name.endsWith(SEPARATOR + stage) ? name.slice(0, -(SEPARATOR + stage).length) : name;
+}
+
+/** The service that code of a stage means by `name`. A name with another cluster's key is complete. */
+export function serviceInStage(name: string, stage: Stage | undefined): string {
+  if (stage === undefined || stage.shared.includes(name) || CLUSTER_SERVICES.includes(name)) return name;
+  return name.includes("@") ? name : stagedName(name, stage.name);
+}
+
+/** The stage of a service that is known to belong to one. Undefined for a name that no stage's service can have. */
+export function stageSuffix(service: string): string | undefined {
+  const at = service.lastIndexOf(SEPARATOR);
+  return at === -1 ? undefined : service.slice(at + SEPARATOR.length);
+}
+
+/** The keys of all stages begin with this. */
+export const STAGE_KEYS = "cell-stage/";
+
+/** The prefix of a stage's keys in the store. */
+export function stageKeyPrefix(stage: string): string {
+  return `${STAGE_KEYS}${stage}/`;
+}

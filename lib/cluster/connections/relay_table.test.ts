@@ -1,0 +1,47 @@
+import { expect, test } from "bun:test";
+import { MINUTE, MS } from "../../base/mod.ts";
+import type { Link } from "../../net/mod.ts";
+import { RelayTable } from "./relay_table.ts";
+
+const [USER, STORE] = [{}, {}] as [Link["peer"], Link["peer"]];
+
+function world() {
+  const dismissed: string[] = [];
+  const table = new RelayTable((peer) => dismissed.push(peer === USER ? "user" : "store"));
+  table.add({ peer: STORE, instance: "consensus@1", node: "ann" });
+  return { dismissed, table, call: table.add({ peer: USER, instance: "shop@1", node: "ann" }) };
+}
+
+test("a drain waits for the calls to users' services, and the store and the agents go on meanwhile", async () => {
+  const { dismissed, table, call } = world();
+  const drained = table.drain(MINUTE);
+  expect(dismissed).toEqual(["user"]);
+  expect(() => table.add({ peer: USER, instance: "shop@1" })).toThrow("restarting");
+  table.add({ peer: STORE, instance: "nucleus" });
+  expect(Bun.peek.status(drained)).toBe("pending");
+  call[Symbol.dispose]();
+  await drained;
+});
+
+test("a drain gives up on a call that does not end, and a failed restart ends it", async () => {
+  const { table } = world();
+  await table.drain(1 * MS);
+  table.endDrain();
+  expect(() => table.add({ peer: USER, instance: "shop@1" })).not.toThrow();
+});
+
+test("only the callers of the node that drains are dismissed", () => {
+  const { dismissed, table } = world();
+  table.dismissCallersOf("bob", "all");
+  table.dismissCallersOf("ann", "drained");
+  expect(dismissed).toEqual(["user"]);
+  table.dismissCallersOf("ann", "all");
+  expect(dismissed).toEqual(["user", "store", "user"]);
+});
+
+test("an agent keeps its connection to this one when a node that it reaches through here is lost", () => {
+  const { dismissed, table } = world();
+  table.add({ peer: STORE, instance: "nucleus", node: "bob" });
+  table.dismissCallersOf("bob", "all");
+  expect(dismissed).toEqual([]);
+});

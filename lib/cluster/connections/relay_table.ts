@@ -1,0 +1,66 @@
+import { answerWithin, CellError, Notifier } from "../../base/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
+import type { Link } from "../../net/mod.ts";
+
+/** A drain leaves these services alone: leases and copies of data need them, and their callers retry. */
+const EXEMPT_SERVICES: readonly string[] = [NUCLEUS, "consensus"];
+
+/** One connection that this agent carries. */
+export interface Relay {
+  /** The caller of `relay` or `pass`. */
+  readonly peer: Link["peer"];
+  readonly instance: string;
+  /** Of `pass`: the node behind the reverse tunnel. */
+  readonly node?: string;
+}
+
+/** The connections that this agent relays. A restart of the agent cuts them, so it drains them first. */
+export class RelayTable {
+  readonly #relays = new Set<Relay>();
+  readonly #removed = new Notifier();
+  #isDraining = false;
+
+  /** `dismiss` tells a caller to start no more calls over its connection. */
+  constructor(private readonly dismiss: (peer: Link["peer"], why: string) => void) {}
+
+  /** Lists a connection until the result is disposed. Throws UNAVAILABLE during a drain, and the caller tries again. */
+  add(relay: Relay): Disposable {
+    if (this.#isDraining && isDrained(relay)) {
+      throw new CellError("UNAVAILABLE", `relaying to ${relay.instance}: the agent is restarting`, {
+        retryable: true,
+        data: { started: false },
+      });
+    }
+    this.#relays.add(relay);
+    return { [Symbol.dispose]: () => (this.#relays.delete(relay), this.#removed.notify()) };
+  }
+
+  /** Dismisses the callers whose connections lead to `node`. While its agent only drains its relays, the exempt ones stay. */
+  dismissCallersOf(node: string, which: "all" | "drained"): void {
+    for (const relay of this.#relays) {
+      if (relay.node !== node || (which === "drained" && !isDrained(relay))) continue;
+      // Another agent uses one connection to this one for everything. It hears of the drain inside the relayed connection.
+      if (relay.instance === NUCLEUS) continue;
+      this.dismiss(relay.peer, "the agent behind it is restarting");
+    }
+  }
+
+  /** Refuses new connections, and dismisses the callers. Resolves when their calls have ended, or after `timeoutMs`. */
+  async drain(timeoutMs: number): Promise<void> {
+    this.#isDraining = true;
+    const open = (): Relay[] => [...this.#relays].filter(isDrained);
+    for (const { peer } of open()) this.dismiss(peer, "the agent is restarting");
+    for (const untilMs = performance.now() + timeoutMs; open().length > 0 && performance.now() < untilMs;) {
+      await answerWithin(this.#removed.after(this.#removed.count), untilMs - performance.now());
+    }
+  }
+
+  /** Accepts new connections again, because the restart has failed. */
+  endDrain(): void {
+    this.#isDraining = false;
+  }
+}
+
+function isDrained({ instance }: Relay): boolean {
+  return !EXEMPT_SERVICES.includes(instance.split("@")[0]!);
+}

@@ -1,0 +1,198 @@
+/**
+ * The journal records the application of a service, and its state before the application last changed it. A service has two
+ * records: one for a deploy that is pending, and one for the last finished deploy. So a deploy that fails leaves the target of a
+ * rollback as it was.
+ *
+ * A deploy first closes an interrupted one, so its pending records have the state before its own run, and a failure takes back
+ * nothing else. If it continues the interrupted deploy, their `deploy` names that one, and a rollback undoes both.
+ */
+import { CellError, compareText, DAY } from "../../../base/mod.ts";
+import type { AppMember } from "../../../service/agent_api/mod.ts";
+import type { FleetCore } from "./fleet_core.ts";
+import { obeys } from "./fleet_membership.ts";
+import type { Sha256 } from "./placement.ts";
+import type { AppRecord, Signed, Sizing } from "./record_types.ts";
+import { lifeOf } from "./secret_changes.ts";
+import { DEFAULT_SIZING } from "./service_record_edits.ts";
+import { isSameBody } from "./signed_record.ts";
+import { askedOf } from "./size_trial.ts";
+
+/** A deploy continues an interrupted one only for so long after that one's releases. */
+const CONTINUE_MS_MAX = 1 * DAY;
+
+/** Reads the records of applications, and drafts the next ones. It changes nothing itself. */
+export class AppJournal {
+  constructor(private readonly core: FleetCore, private readonly sha256: Sha256) {}
+
+  /** See `AppsApi.appMembers`. */
+  members(): AppMember[] {
+    const services = new Set(this.core.records.table.group("app", "").map(({ body }) => body.service));
+    return [...services].sort(compareText).flatMap((service) => {
+      const record = this.latest(service) ?? this.#record(service, false)?.body;
+      if (record === undefined) return [];
+      const { app, isPending, deploy, step, release, life } = this.#withContinued(record);
+      const isKept = life === this.#lifeOf(service) && this.#isKept(service);
+      return [{ service, app, isKept, isPending, deploy, step, releaseBefore: release === 0 ? null : release }];
+    });
+  }
+
+  /** The pending record of a service, or else its finished one. Those from before a `cell rm` do not count. */
+  latest(service: string): AppRecord | undefined {
+    return this.#recordsOf(service)[0];
+  }
+
+  /** The numbers of the releases that a failed deploy or a rollback of the service's application would bring back. */
+  rollbackTargets(service: string): number[] {
+    return this.#recordsOf(service).filter(({ release, isPending, deploy }) => release > 0 && (isPending || deploy > 0))
+      .map(({ release }) => release);
+  }
+
+  /** Whether two services belong to one application. */
+  areSiblings(one: string, other: string): boolean {
+    const app = this.latest(one)?.app;
+    return app !== undefined && app === this.latest(other)?.app;
+  }
+
+  /** See `AppsApi.beginAppStep`. */
+  begin(app: string, step: number, services: readonly string[], nowMs: number): Signed[] {
+    const interrupted = step > 0 ? [] : this.#pendingOf(app).filter((record) => this.#hasChanged(record));
+    const deploy = this.#lastDeploy(app) + 1;
+    const continued = interrupted.every((record) => this.#mayContinue(record, nowMs)) ? deploy : 0;
+    const pending = new Map(interrupted.map(({ service, step }) => {
+      return [service, { ...this.#snapshot(app, service), deploy: continued, step }];
+    }));
+    for (const service of services) {
+      const earlier = pending.get(service) ?? this.#own(app, service);
+      pending.set(service, { ...this.#snapshot(app, service), deploy: earlier?.isPending ? earlier.deploy : 0, step });
+    }
+    return [...interrupted.map((record) => this.#finished(record, deploy)), ...pending.values()]
+      .map((record) => this.#draft(record));
+  }
+
+  /** See `AppsApi.finishAppDeploy`. */
+  finish(app: string, services: readonly string[], nowMs: number): Signed[] {
+    const pending = this.members().filter((one) => one.app === app && one.isPending).map(({ service }) => service);
+    const deploy = Math.max(nowMs, this.#lastDeploy(app) + 1);
+    const changed = this.#pendingOf(app).map((record) => this.#finished(record, deploy));
+    const others = services.filter((service) => !pending.includes(service)).flatMap((service): AppRecord[] => {
+      const record = this.#own(app, service);
+      if (record === undefined) return [{ ...this.#snapshot(app, service), isPending: false, sizing: undefined }];
+      return this.core.records.canTravel(this.#record(service, false)!) ? [] : [record];
+    });
+    return [...[...changed, ...others].map((record) => this.#draft(record)), ...this.cancel(app, pending)];
+  }
+
+  /** See `AppsApi.cancelAppDeploy`. */
+  cancel(app: string, services: readonly string[]): Signed[] {
+    return services.flatMap((service) => {
+      const record = this.#record(service, true)?.body;
+      return record?.app === app ? [this.#draft({ ...record, app: "", sizing: undefined })] : [];
+    });
+  }
+
+  /** The pending records of an application's kept services, as `#withContinued` gives them. */
+  #pendingOf(app: string): AppRecord[] {
+    return this.members().filter((one) => one.app === app && one.isPending && one.isKept)
+      .map(({ service }) => this.#withContinued(this.latest(service)!));
+  }
+
+  /** A pending record that continues an interrupted deploy gets the state from before that one. */
+  #withContinued(record: AppRecord): AppRecord {
+    if (!record.isPending) return record;
+    const closed = this.#record(record.service, false)?.body;
+    if (record.deploy === 0 || closed?.deploy !== record.deploy) return { ...record, deploy: 0 };
+    return { ...record, deploy: 0, release: closed.release, sizing: closed.sizing ?? record.sizing };
+  }
+
+  #finished(record: AppRecord, deploy: number): AppRecord {
+    // A rollback must not undo a later `cell scale` if the deploy has brought no settings.
+    const isSame = isSameBody(record, { ...record, sizing: this.#snapshot(record.app, record.service).sizing });
+    return { ...record, isPending: false, deploy, sizing: isSame ? undefined : record.sizing };
+  }
+
+  #hasChanged(record: AppRecord): boolean {
+    const { release, sizing } = this.#snapshot(record.app, record.service);
+    return !isSameBody(record, { ...record, release, sizing });
+  }
+
+  /** False if the service has got other code since the interrupted deploy, or has run that deploy's code for long. */
+  #mayContinue({ service, release }: AppRecord, nowMs: number): boolean {
+    const since = Math.max(release, this.latest(service)!.release);
+    const { releases } = this.core.plan(service)!;
+    const newer = releases.filter(({ number }) => number > release);
+    return newer.filter(({ number, again }) => number > since && again === 0).length <= 1 &&
+      newer.every(({ createdAtMs }) => nowMs - createdAtMs <= CONTINUE_MS_MAX);
+  }
+
+  #lastDeploy(app: string): number {
+    const members = this.members().filter((member) => member.app === app);
+    return Math.max(0, ...members.map(({ service }) => this.#record(service, false)?.body.deploy ?? 0));
+  }
+
+  #recordsOf(service: string): AppRecord[] {
+    return [true, false].flatMap((isPending) => this.#record(service, isPending)?.body ?? [])
+      .filter(({ life }) => life === this.#lifeOf(service));
+  }
+
+  /** As `latest`, for a record of this application. Throws ALREADY_EXISTS if the service belongs to another one. */
+  #own(app: string, service: string): AppRecord | undefined {
+    const record = this.latest(service);
+    if (record === undefined || record.app === app) return record;
+    if (!this.#isKept(service)) return undefined;
+    throw new CellError("ALREADY_EXISTS", `deploying ${app}: ${service} belongs to the application ${record.app}`);
+  }
+
+  /** A pending record with the service as it is now. A release on trial does not count, because the next one replaces it. */
+  #snapshot(app: string, service: string): AppRecord {
+    const plan = this.core.plan(service);
+    const isOnTrial = plan !== undefined && plan.releases.length > 1 && this.core.report(plan).service.isRollingOut;
+    const release = plan?.releases[Number(isOnTrial)]?.number ?? 0;
+    const size = (isOnTrial ? plan.before?.size : undefined) ?? plan?.size;
+    const sizing = size && release > 0 ? { ...DEFAULT_SIZING, ...deployedSettings(askedOf(size)) } : undefined;
+    return {
+      kind: "app",
+      service,
+      app,
+      isPending: true,
+      life: this.#lifeOf(service),
+      deploy: 0,
+      step: 0,
+      release,
+      sizing,
+    };
+  }
+
+  /** For a name that is not kept, this is the life that its first release will begin. */
+  #lifeOf(service: string): number {
+    const code = this.core.records.table.get("code", service)?.body;
+    return code === undefined ? 0 : code.phase === "removed" ? code.generation : lifeOf(code);
+  }
+
+  #isKept(service: string): boolean {
+    return this.core.plan(service)?.releases[0] !== undefined;
+  }
+
+  /** A restore signs the record's settings as this node's own, so only the records of its managers count. */
+  #record(service: string, isPending: boolean): Signed<AppRecord> | undefined {
+    const { records, self } = this.core;
+    const record = records.table.get("app", this.#subjectOf({ service, isPending }));
+    if (record === undefined || record.body.app === "") return undefined;
+    return obeys(self, { id: record.writer, name: records.nameOf(record.writer) }) ? record : undefined;
+  }
+
+  #draft(record: AppRecord): Signed {
+    return this.core.records.draft(this.#subjectOf(record), record);
+  }
+
+  #subjectOf({ service, isPending }: Pick<AppRecord, "service" | "isPending">): string {
+    return `app-${this.sha256(`${service}/${isPending ? "pending" : "finished"}`).toHex().slice(0, 32)}`;
+  }
+}
+
+/** The settings that a deploy can change. Moves and restarts are not among them. */
+export function deployedSettings(sizing: Sizing): Partial<Sizing> {
+  const { keep, spread, where, replaceAfterMs, isReplaceAfterSet, isStopped } = sizing;
+  const { minReplicas, maxReplicas, idleMs, isFixed, policy } = sizing;
+  const scaling = { minReplicas, maxReplicas, idleMs, isFixed, policy };
+  return { keep, spread, where, replaceAfterMs, isReplaceAfterSet, isStopped, ...scaling };
+}

@@ -1,0 +1,66 @@
+/**
+ * Old species run beside the newest release, on its nodes and with as many replicas. Each release lists the releases that stay
+ * beside it, so an undone release brings back the species of the release before. They count among the remembered releases,
+ * which keeps their packages. An old species has its own variables, and always the secrets of the newest release.
+ */
+import { RELEASES_KEPT } from "./record_body_codec.ts";
+import type { CodeRecord, Release } from "./record_types.ts";
+
+/** The record also has to hold the newest release and the one that it falls back on. */
+export const OLD_SPECIES_MAX: number = RELEASES_KEPT - 2;
+
+/**
+ * The rule by which a new release replaces the running species.
+ *
+ * - "deploy": it replaces the release of its own species. If there is none, it replaces all.
+ * - "parallel": it replaces only the release of its own species.
+ * - "rollback": it replaces the release of its own species. If there is none, it replaces the newest, unless the two have run
+ *   side by side: then it brings a removed species back.
+ */
+export type Succession = "deploy" | "parallel" | "rollback";
+
+/** The releases that run beside `release`, newest first. `releases` are the remembered ones. */
+export function oldSpeciesOf(release: Release | undefined, releases: readonly Release[]): Release[] {
+  return releases.filter(({ number }) => release?.beside?.includes(number));
+}
+
+/** The newest of these releases, followed by those that run beside it. */
+export function runningSpeciesOf(releases: readonly Release[]): Release[] {
+  return [...releases.slice(0, 1), ...oldSpeciesOf(releases[0], releases)];
+}
+
+/** The releases that stay beside a new release of `species`. `proved` lacks `trial`, which the new release replaces. */
+export function survivorsOf(
+  proved: readonly Release[],
+  trial: Release | undefined,
+  species: string,
+  succession: Succession,
+): Release[] {
+  const running = runningSpeciesOf(proved);
+  const others = running.filter((release) => release.species !== species);
+  const continuesParallel = trial?.species === species && trial.beside !== undefined;
+  if (succession === "parallel" || continuesParallel || others.length < running.length) return others;
+  if (succession !== "rollback") return [];
+  const isAdded = running.length <= OLD_SPECIES_MAX && haveRunTogether(proved, species, running[0]?.species);
+  return isAdded ? running : running.slice(1);
+}
+
+function haveRunTogether(releases: readonly Release[], ...species: readonly (string | undefined)[]): boolean {
+  return releases.some((release) => {
+    const together = [release, ...oldSpeciesOf(release, releases)];
+    return species.every((one) => together.some((other) => other.species === one));
+  });
+}
+
+/** Whether a release of this record has old species. */
+export function hasOldSpecies({ releases }: CodeRecord): boolean {
+  return releases.some(({ beside }) => beside !== undefined);
+}
+
+/** An outcome that an earlier release of Cell has signed, with the old species of the record that it has replaced. */
+export function withOldSpeciesOf(replaced: CodeRecord, outcome: CodeRecord): CodeRecord {
+  const releases = outcome.releases.map((release) => (
+    { ...release, beside: replaced.releases.find(({ id }) => id === release.id)?.beside }
+  ));
+  return { ...outcome, releases };
+}

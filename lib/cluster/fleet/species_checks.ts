@@ -1,0 +1,98 @@
+/** The checks that a kept service and its nodes have to pass for `--parallel` and `--canary`. */
+import type { KeepRequest } from "../../service/agent_api/mod.ts";
+import {
+  BEFORE_RELEASE_CONDITION,
+  CellError,
+  hasCopies,
+  isMachineTerm,
+  isOnePerNode,
+  ONE_PER_NODE_TEXT,
+  SPECIES_CONDITION,
+} from "../../base/mod.ts";
+import { OLD_SPECIES_MAX, type Release, runningSpeciesOf, type Sizing } from "./core/mod.ts";
+import type { DeployPort } from "./agent_interfaces.ts";
+
+/** The conditions of a release, and those under which the releases `others` can run on its nodes. */
+export async function conditionsBeside(
+  service: string,
+  own: readonly string[],
+  others: readonly Release[],
+  deploys: DeployPort,
+): Promise<readonly string[]> {
+  if (others.length === 0) return own;
+  const lists = await Promise.all(others.map((release) => deploys.conditionsOf({ ...release, service })));
+  // The other releases have run their `before_release` already, so their nodes need not be able to run it.
+  const needed = lists.flat().filter((condition) => condition !== BEFORE_RELEASE_CONDITION);
+  return [...new Set([...own, ...needed, SPECIES_CONDITION])];
+}
+
+/** Throws FAILED_PRECONDITION if one of these settings forbids two releases on a node. */
+export function assertMayOverlap(what: string, ...sizings: readonly Pick<Sizing, "keep" | "where">[]): void {
+  for (const { keep, where } of sizings) {
+    if (hasCopies(where)) {
+      throw refusal(what, "a service with [cell.data] has one instance, so two releases cannot run");
+    }
+    if (keep === "exactly-one") throw refusal(what, "a service that is kept as exactly-one cannot run two releases");
+    if (isOnePerNode(where)) throw refusal(what, ONE_PER_NODE_TEXT);
+  }
+}
+
+/** Throws FAILED_PRECONDITION unless a release of `species` can be added to those that run. */
+export function assertParallel(service: string, species: string, proved: readonly Release[]): void {
+  const what = `deploying ${service} beside what runs`;
+  const running = runningSpeciesOf(proved);
+  const same = running.find((release) => release.species === species);
+  if (same !== undefined) {
+    const why = `release ${same.number} has the same species ${species}, so callers could not choose`;
+    throw refusal(what, `${why}. Deploy without --parallel to replace it`);
+  }
+  if (running.length <= OLD_SPECIES_MAX) return;
+  const advice = `End one first: cell rm ${service} --species ${running.at(-1)!.species}`;
+  throw refusal(what, `it has ${running.length} species, and the cluster keeps no more of one service. ${advice}`);
+}
+
+/** Throws INVALID_ARGUMENT for a canary that no service can have. `swap` is that of the package. */
+export function assertCanaryRequest({ service, canary, parallel }: KeepRequest, swap: string | undefined): void {
+  if (canary === undefined) return;
+  const why = !(canary > 0 && canary <= 1)
+    ? `expected a share above 0 and at most 1, found ${canary}`
+    : parallel
+    ? "with --parallel each species keeps its own callers"
+    : swap === "after"
+    ? 'it has swap = "after", so it never runs beside the release before'
+    : undefined;
+  if (why !== undefined) throw new CellError("INVALID_ARGUMENT", `deploying a canary of ${service}: ${why}`);
+}
+
+/** Throws FAILED_PRECONDITION unless the newest release can run beside a canary of `species`, to be compared with it. */
+export function assertCanary(
+  service: string,
+  species: string,
+  proved: readonly Release[],
+  before: Sizing,
+  after: Sizing,
+): void {
+  const what = `deploying a canary of ${service}`;
+  const askedOf = ({ where }: Sizing): string => where.filter((condition) => !isMachineTerm(condition)).join();
+  if (before.isStopped) throw refusal(what, `it is stopped. cell restart ${service} starts it`);
+  if (askedOf(before) !== askedOf(after)) {
+    throw refusal(what, "both releases run on one node, so --where cannot change with it. Change that first");
+  }
+  if (runningSpeciesOf(proved).slice(1).some((release) => release.species === species)) {
+    throw refusal(what, `${species} is an old species, and only the newest one can have a canary`);
+  }
+}
+
+/** Throws FAILED_PRECONDITION for `--parallel` or `--canary` in a take-over, which replaces every deployment by hand. */
+export function assertPlainTakeover({ service, parallel, canary }: KeepRequest): void {
+  if (!parallel && canary === undefined) return;
+  const option = parallel ? "--parallel" : "--canary";
+  throw refusal(
+    `keeping ${service} with ${option}`,
+    "it is deployed by hand. Keep the code that runs first, with --keep",
+  );
+}
+
+function refusal(what: string, why: string): CellError {
+  return new CellError("FAILED_PRECONDITION", `${what}: ${why}`, { data: { started: false } });
+}

@@ -1,0 +1,160 @@
+import type { MethodForm } from "../form_types.ts";
+import type { Overview } from "../overview_types.ts";
+import { FormCall } from "./form_call.ts";
+import { fieldView, requestOf } from "./form_fields.ts";
+import type { PanelHost } from "./gateway_request.ts";
+import { type Child, h, type Shape } from "./virtual_dom.ts";
+
+/** A process of this age may have brought new types. */
+const YOUNG_MS = 3000;
+
+/** The card that calls a method. What was entered lasts as long as the page, also through other choices and new types. */
+export class CallPanel {
+  service = "";
+  #method = "";
+  /** A text says why there are none. */
+  #forms: readonly MethodForm[] | string = "";
+  /** The instances that the forms were read of. */
+  #instances = "";
+  readonly #drafts = new Map<string, string>();
+  /** The bodies of the forms that are edited as JSON. */
+  readonly #bodies = new Map<string, string>();
+  #problem: string | undefined;
+  #call: FormCall | undefined;
+
+  constructor(private readonly host: PanelHost) {}
+
+  get #form(): MethodForm | undefined {
+    const forms = this.#forms;
+    return typeof forms === "string" ? undefined : forms.find(({ name }) => name === this.#method) ?? forms[0];
+  }
+
+  get #path(): string {
+    return `${this.service}/${encodeURIComponent(this.#form!.name)}`;
+  }
+
+  /** Follows the page's selection, unless that would start a service that sleeps. */
+  onSelected(service: string | undefined, { services }: Overview): void {
+    if (service !== this.service && services.some(({ name, up }) => name === service && up > 0)) this.#choose(service!);
+  }
+
+  /** Reads the types again when the instances of the service change. */
+  onOverview({ services }: Overview): void {
+    const up = services.find(({ name }) => name === this.service)?.instances.filter(({ state }) => state === "up") ??
+      [];
+    const before = this.#instances;
+    this.#instances = up.map(({ node, instance, release }) => `${node} ${instance} ${release}`).join();
+    if (up.some(({ uptimeMs }) => before !== this.#instances || (uptimeMs ?? Infinity) < YOUNG_MS)) void this.#load();
+  }
+
+  onInput({ id, type, value, checked }: HTMLInputElement): void {
+    this.#problem = undefined;
+    if (id === "call-service") this.#choose(value);
+    else if (id === "call-method") this.#method = value;
+    else if (id === "call-body") this.#bodies.set(this.#path, value);
+    else this.#drafts.set(id, type !== "checkbox" ? value : checked ? "true" : "");
+  }
+
+  /** Changes between the fields and the body that they stand for. */
+  toggleJson(): void {
+    const body = this.#bodies.delete(this.#path) ? undefined : this.#request()?.body;
+    if (body !== undefined) this.#bodies.set(this.#path, body);
+  }
+
+  /** Calls the method, unless a call runs. */
+  submit(): void {
+    const request = this.#request();
+    if (request === undefined || this.#call?.isRunning) return;
+    this.#call = new FormCall(this.host, this.#path, request.query, this.#bodies.get(this.#path) ?? request.body);
+  }
+
+  stop(): void {
+    this.#call?.stop();
+  }
+
+  view({ services }: Overview): Child {
+    const [form, forms] = [this.#form, this.#forms];
+    const names = new Set(["", ...services.map(({ name }) => name), this.service]);
+    const option = (value: string, chosen: string) =>
+      h("option", { key: value, value, selected: value === chosen }, value || "Choose a service");
+    const methods = typeof forms !== "string" && form && forms.map(({ name }) => option(name, form.name));
+    const absence = typeof forms === "string" ? forms : `${this.service} has no methods.`;
+    return [
+      h(
+        "header",
+        {},
+        h("h2", {}, "Call a method"),
+        h(
+          "div",
+          { class: "controls" },
+          h(
+            "select",
+            { id: "call-service", "aria-label": "Service to call" },
+            [...names].map((name) => option(name, this.service)),
+          ),
+          methods && h("select", { key: this.service, id: "call-method", "aria-label": "Method" }, methods),
+        ),
+      ),
+      form === undefined ? absence && h("p", { class: "empty" }, absence) : h(
+        "div",
+        { class: "halves" },
+        this.#formView(form),
+        h("div", { id: "call-result" }, this.#call?.view() ?? h("p", { class: "empty" }, "The result appears here.")),
+      ),
+    ];
+  }
+
+  #formView({ signature, doc, fields, bodyField }: MethodForm): Shape {
+    const body = this.#bodies.get(this.#path);
+    const shown = fields.filter(({ name }) => body === undefined || (bodyField !== null && name !== bodyField));
+    const isRunning = this.#call?.isRunning === true;
+    return h(
+      "form",
+      { key: this.#path, id: "call-form" },
+      h("code", {}, signature),
+      doc && h("p", { class: "doc" }, doc),
+      shown.map((field) => fieldView(field, this.#path, this.#drafts)),
+      body !== undefined && h("textarea", { id: "call-body", "aria-label": "Body as JSON", spellcheck: "false" }, body),
+      this.#problem && h("p", { key: "problem", class: "failure", role: "alert" }, this.#problem),
+      // A button that is disabled or removed would lose the focus.
+      h(
+        "div",
+        { class: "controls" },
+        h(
+          "button",
+          { id: "call-send", "aria-disabled": String(isRunning), "aria-keyshortcuts": "Control+Enter" },
+          "Call",
+        ),
+        h("button", { id: "call-stop", type: "button", "aria-disabled": String(!isRunning) }, "Stop"),
+        fields.length > 0 &&
+          h("button", { id: "call-json", type: "button", "aria-pressed": String(body !== undefined) }, "Edit as JSON"),
+      ),
+    );
+  }
+
+  #request(): ReturnType<typeof requestOf> | undefined {
+    try {
+      return requestOf(this.#form!, this.#path, this.#drafts);
+    } catch (error) {
+      this.#problem = (error as Error).message;
+      return undefined;
+    }
+  }
+
+  #choose(service: string): void {
+    this.service = service;
+    this.#forms = service && "Reading its methods…";
+    if (service !== "") void this.#load();
+  }
+
+  async #load(): Promise<void> {
+    const { service, host } = this;
+    const forms = await host.request(`_cell/forms/${service}`, { method: "POST" })
+      .then((response): Promise<MethodForm[]> => response.json()).catch((error: Error) => error.message);
+    // A form stays while its service restarts. A call tells what is wrong.
+    if (service !== this.service || (typeof forms === "string" && this.#form !== undefined)) return;
+    this.#forms = forms;
+    this.#method = this.#form?.name ?? "";
+    host.draw();
+  }
+}

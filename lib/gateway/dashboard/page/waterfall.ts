@@ -1,0 +1,60 @@
+import type { Interval, Trace, TraceRow } from "../trace_types.ts";
+import { microsText } from "./number_format.ts";
+import { type Child, h, type Shape } from "./virtual_dom.ts";
+
+const INDENTS_MAX = 8;
+/** The narrowest bar, in percent. */
+const WIDTH_MIN = 0.6;
+
+/** The service and the name of a step, and its error. */
+export function stepName({ kind, service, name, code }: Pick<TraceRow, "kind" | "service" | "name" | "code">): Shape {
+  const what = kind === "publish" ? `publishes ${name}` : kind === "event" ? `${name} (event)` : name;
+  return h("span", { class: "step-name" }, h("b", {}, service), ` ${what}`, code !== "OK" && [" ", h("em", {}, code)]);
+}
+
+/** The steps of a trace on one axis of time. */
+export function waterfall({ rows, isCut }: Trace): Child {
+  const endMs = (interval: Interval | null): number => interval === null ? 0 : interval.offsetMs + interval.durationMs;
+  const wholeMs = Math.max(0.001, ...rows.flatMap((row) => [endMs(row), endMs(row.work)]));
+  const text = (ms: number): string => ms === 0 ? "0" : microsText(ms * 1000);
+  const bar = (name: string, { offsetMs, durationMs }: Interval): Shape => {
+    const width = Math.max(WIDTH_MIN, 100 * durationMs / wholeMs);
+    return h("rect", {
+      class: name,
+      x: `${Math.min(100 * offsetMs / wholeMs, 100 - width)}%`,
+      width: `${width}%`,
+      height: "100%",
+      rx: 2,
+    });
+  };
+  const step = (row: TraceRow): Shape => {
+    const { depth, kind, code, work } = row;
+    const times = `starts at ${text(row.offsetMs)}${work ? `, ${text(work.durationMs)} in the service` : ""}`;
+    return h(
+      "li",
+      { class: `step ${code === "OK" ? kind : "failed"}`, "aria-level": depth + 1 },
+      h(
+        "div",
+        { class: "step-label" },
+        Array.from({ length: Math.min(depth, INDENTS_MAX) }, () => h("i")),
+        h("div", {}, stepName(row), work && h("span", { class: "note" }, `${work.instance} on ${work.node}`)),
+      ),
+      h("svg", { role: "img" }, h("title", {}, times), bar("wait", row), work && bar("work", work)),
+      h("span", { class: "time" }, text(row.durationMs)),
+    );
+  };
+  return [
+    h(
+      "div",
+      { class: "step", "aria-hidden": "true" },
+      h("div", { class: "ticks note" }, [0, 0.5, 1].map((share) => h("span", {}, text(share * wholeMs)))),
+    ),
+    h("ul", {}, rows.map(step)),
+    h(
+      "p",
+      { class: "note" },
+      isCut && `Only the first ${rows.length} steps are shown. `,
+      "Solid: time in the service. Pale: the rest of its caller's wait.",
+    ),
+  ];
+}

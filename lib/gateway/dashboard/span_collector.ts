@@ -1,0 +1,77 @@
+import { type Code, SECOND, toCellError } from "../../base/mod.ts";
+import type { RecordedSpan } from "../../rpc/recording/mod.ts";
+import type { ProcessSpans, SpanCursors } from "../../service/agent_api/mod.ts";
+import type { SpanSource } from "../poller/mod.ts";
+
+/** The gateway forgets the spans that have ended first. */
+export const SPANS_MAX = 10_000;
+/** All pages share the readings of a node. */
+const READING_MS_MIN = SECOND / 2;
+
+/** A span, and the process that has recorded it. */
+export interface CollectedSpan extends RecordedSpan {
+  readonly node: string;
+  readonly instance: string;
+  /** The service of that instance. */
+  readonly recorder: string;
+}
+
+interface NodeState {
+  cursors: SpanCursors;
+  /** Infinity during a reading. */
+  dueAtMs: number;
+  /** Why the last reading has failed. */
+  failure?: Code | undefined;
+}
+
+/** Fetches the spans of all nodes when it is told to, and keeps the latest ones in memory. */
+export class SpanCollector {
+  /** By id. */
+  readonly spans = new Map<string, CollectedSpan>();
+  #nodes = new Map<string, NodeState>();
+
+  constructor(private readonly sources: () => readonly SpanSource[]) {}
+
+  /** The names of the nodes whose last reading has failed, each with the error's code. */
+  get missing(): string[] {
+    return this.sources().flatMap(({ id, name }) => {
+      const failure = this.#nodes.get(id)?.failure;
+      return failure === undefined ? [] : `${name} (${failure})`;
+    });
+  }
+
+  /** Reads each node that is due. Never rejects. `nowMs` is monotonic. */
+  async collect(nowMs: number): Promise<void> {
+    const sources = this.sources();
+    this.#nodes = new Map(
+      sources.map(({ id }) => [id, this.#nodes.get(id) ?? { cursors: {}, dueAtMs: nowMs }]),
+    );
+    await Promise.all(sources.map(async ({ id, name, read }) => {
+      const state = this.#nodes.get(id)!;
+      if (nowMs < state.dueAtMs) return;
+      state.dueAtMs = Infinity;
+      const processes = await read(state.cursors).catch((error: unknown) =>
+        void (state.failure = toCellError(error).code)
+      );
+      state.dueAtMs = nowMs + READING_MS_MIN;
+      if (processes === undefined) return;
+      state.failure = undefined;
+      const before = new Map(Object.entries(state.cursors));
+      state.cursors = Object.fromEntries(
+        processes.map(({ instance, spans }) => [instance, spans.at(-1)?.id ?? before.get(instance) ?? ""]),
+      );
+      this.#add(name, processes);
+    }));
+  }
+
+  #add(node: string, processes: readonly ProcessSpans[]): void {
+    const all = this.spans;
+    for (const { service: recorder, instance, spans } of processes) {
+      for (const span of spans) if (!all.has(span.id)) all.set(span.id, { ...span, node, instance, recorder });
+    }
+    if (all.size <= SPANS_MAX) return;
+    // A tenth goes at once, so that most readings need no sorting.
+    const byEnd = [...all.values()].sort((a, b) => a.startMs + a.durationMs - b.startMs - b.durationMs);
+    for (const { id } of byEnd.slice(0, -0.9 * SPANS_MAX)) all.delete(id);
+  }
+}

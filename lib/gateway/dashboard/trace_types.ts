@@ -1,0 +1,45 @@
+/** Traces as the page gets them. */
+
+/** A part of a trace's time. */
+export interface Interval {
+  /** From the trace's start. */
+  readonly offsetMs: number;
+  readonly durationMs: number;
+}
+
+/** One step of a trace. */
+export interface TraceRow extends Interval {
+  readonly depth: number;
+  readonly kind: "request" | "call" | "handler" | "publish" | "event";
+  readonly service: string;
+  readonly name: string;
+  readonly code: string;
+  /** The time inside the service; null if only its caller has recorded the step. */
+  readonly work: Interval & { readonly instance: string; readonly node: string } | null;
+}
+
+/** A trace in the list. It has the name of its first step, the duration of its longest, and its first error. */
+export interface TraceSummary extends Pick<TraceRow, "kind" | "service" | "name" | "code" | "durationMs"> {
+  readonly id: string;
+  /** Epoch milliseconds. */
+  readonly startMs: number;
+  readonly isStream: boolean;
+  readonly steps: number;
+}
+
+/** A waterfall. */
+export interface Trace {
+  readonly summary: TraceSummary;
+  /** Each step is followed by the steps that it has caused. */
+  readonly rows: readonly TraceRow[];
+  readonly isCut: boolean;
+}
+
+/** The answer of `/_cell/traces`. */
+export interface TracesAnswer {
+  readonly slowest: readonly TraceSummary[];
+  /** The trace that was asked for, if the gateway has it. Without an id, the slowest. */
+  readonly chosen: Trace | null;
+  /** The nodes that gave no spans, each as "NAME (CODE)". */
+  readonly missing: readonly string[];
+}

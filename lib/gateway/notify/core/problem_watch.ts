@@ -1,0 +1,175 @@
+import { MINUTE, SECOND } from "../../../base/mod.ts";
+import { nextClock, type Told } from "./shared_state.ts";
+
+/** A problem begins when it was seen for so long, and ends when it was absent for so long. */
+const PATIENCE_MS = 30 * SECOND;
+/** The dashboard shows a past crash or failed call for a minute. If it shows them for so long, they recur. */
+const RECURRING_MS = 3 * MINUTE;
+/** The patience for a problem that shows as a node returns: its services have yet to start, and its copies to catch up. */
+const RECOVERY_MS = 3 * MINUTE;
+/** A message waits at most so long for other changes that are under way. One that only resolves problems waits longer. */
+const GROUP_MS_MAX = 30 * SECOND;
+const RESOLVED_GROUP_MS_MAX = 3 * MINUTE;
+/** A problem flaps if it came back so often, each time within `FLAPPING_MS`. It then has to be absent for that long. */
+const FLAPPING_REPEATS = 2;
+const FLAPPING_MS = 10 * MINUTE;
+
+/** Something that is wrong now. */
+export interface Problem {
+  /** Stays the same while the words and figures change. */
+  readonly key: string;
+  /** "past": only the trace of a fault. "outage": its one node does not answer. */
+  readonly level: "past" | "warn" | "bad" | "outage";
+  readonly nodes: readonly string[];
+  readonly title: string;
+  readonly details: readonly string[];
+  /** Of an outage: the keys of the problems on other nodes that are among its details. They are not over. */
+  readonly hides: readonly string[];
+}
+
+/** The changes that one request reports. */
+export interface Message {
+  readonly began: readonly Problem[];
+  readonly ended: readonly Told[];
+}
+
+interface Sighting {
+  readonly problem: Problem;
+  readonly patienceMs: number;
+  readonly firstMs: number;
+  readonly lastMs: number;
+  /** For how long it was seen as more than a trace, and as more than a warning. */
+  readonly seenMs: number;
+  readonly badMs: number;
+  /** When it was last seen as more than a warning; `firstMs` if never. */
+  readonly lastBadMs: number;
+}
+
+/** The problems that one sender has seen since it took the role. Times are monotonic. */
+export class ProblemWatch {
+  readonly #sightings = new Map<string, Sighting>();
+  /** By node, when its outage was last seen. */
+  readonly #outageAtMs = new Map<string, number>();
+  /** By destination, since when a message waits. */
+  readonly #waitingSinceMs = new Map<string, number>();
+  #nowMs: number;
+
+  constructor(private readonly sinceMs: number) {
+    this.#nowMs = sinceMs;
+  }
+
+  /** Whether no problem has lasted, warnings aside. A problem in a new sender's first poll may be old, so it counts at once. */
+  get isWell(): boolean {
+    return !this.#recent().some((one) =>
+      one.badMs >= PATIENCE_MS || (isBad(one.problem) && one.firstMs === this.sinceMs)
+    );
+  }
+
+  observe(problems: readonly Problem[], nowMs: number): void {
+    const recent = new Map(this.#recent().map((one) => [one.problem.key, one]));
+    const isRecovering = [...recent].some(([key, one]) =>
+      one.problem.level === "outage" && hasLasted(one) && !problems.some((problem) => problem.key === key)
+    );
+    for (const problem of problems) {
+      const before = recent.get(problem.key);
+      const stepMs = before === undefined || problem.level === "past" ? 0 : nowMs - this.#nowMs;
+      this.#sightings.set(problem.key, {
+        problem,
+        patienceMs: before?.patienceMs ?? (isRecovering && problem.level !== "outage" ? RECOVERY_MS : PATIENCE_MS),
+        firstMs: before?.firstMs ?? nowMs,
+        lastMs: nowMs,
+        seenMs: (before?.seenMs ?? 0) + stepMs,
+        badMs: (before && nowMs - before.lastBadMs <= PATIENCE_MS ? before.badMs : 0) + (isBad(problem) ? stepMs : 0),
+        lastBadMs: isBad(problem) ? nowMs : before?.lastBadMs ?? nowMs,
+      });
+      if (problem.level === "outage") this.#outageAtMs.set(problem.nodes[0]!, nowMs);
+    }
+    for (const [key, { lastMs }] of this.#sightings) if (nowMs - lastMs > FLAPPING_MS) this.#sightings.delete(key);
+    for (const [node, atMs] of this.#outageAtMs) if (nowMs - atMs > FLAPPING_MS) this.#outageAtMs.delete(node);
+    this.#nowMs = nowMs;
+  }
+
+  /** The problems that began with an outage and have ended before it. Their end is not worth a message of its own. */
+  outlasted(told: readonly Told[]): Told[] {
+    const isAway = (node: string): boolean => this.#outageAtMs.get(node) === this.#nowMs;
+    return told.filter((one) => isOpen(one) && this.#isOver(one) && one.causes.some(isAway));
+  }
+
+  /** The message that is due for the destination `id`, which was told `told`. */
+  messageFor(id: string, told: readonly Told[]): Message | undefined {
+    const open = new Map(told.filter(isOpen).map((one) => [one.key, one]));
+    const present = this.#recent().filter((one) =>
+      one.lastMs === this.#nowMs && isUntold(one, open.get(one.problem.key))
+    );
+    const began = present.filter(hasLasted).map(({ problem }) => problem);
+    const ended = [...open.values()].filter((one) => this.#isOver(one));
+    if (began.length + ended.length === 0) return void this.#waitingSinceMs.delete(id);
+
+    const isComing = present.some((one) => !hasLasted(one) && one.problem.level !== "past");
+    const isGoing = [...open.values()].some((one) =>
+      !this.#isOver(one) &&
+      (this.#absentMs(one) > 0 || ended.some(({ nodes }) => nodes.some((node) => one.causes.includes(node))))
+    );
+    if (!this.#waitingSinceMs.has(id)) this.#waitingSinceMs.set(id, this.#nowMs);
+    const waitedMs = this.#nowMs - this.#waitingSinceMs.get(id)!;
+    if ((isComing || isGoing) && waitedMs < (began.length > 0 ? GROUP_MS_MAX : RESOLVED_GROUP_MS_MAX)) return undefined;
+    return { began, ended: [...ended, ...told.filter((one) => one.state === "ended" && this.#isOver(one))] };
+  }
+
+  #recent(): Sighting[] {
+    return [...this.#sightings.values()].filter(({ lastMs }) => this.#nowMs - lastMs < PATIENCE_MS);
+  }
+
+  #isOver(told: Told): boolean {
+    return this.#absentMs(told) >= (told.repeats >= FLAPPING_REPEATS ? FLAPPING_MS : PATIENCE_MS);
+  }
+
+  /** An outage hides the problems of its node, so they do not count as absent meanwhile. */
+  #absentMs({ key, nodes }: Told): number {
+    const hiddenAtMs = nodes.flatMap((node) => this.#outageAtMs.get(node) ?? []);
+    for (const { problem, lastMs } of this.#sightings.values()) {
+      if (problem.hides.includes(key)) hiddenAtMs.push(lastMs);
+    }
+    return this.#nowMs - Math.max(this.#sightings.get(key)?.lastMs ?? this.sinceMs, ...hiddenAtMs);
+  }
+}
+
+/** The entries that change when a message was delivered. */
+export function toldBy({ began, ended }: Message, told: readonly Told[], wallMs: number): Told[] {
+  const outages = began.filter(({ level }) => level === "outage").flatMap(({ nodes }) => nodes);
+  const opened = began.map((problem): Told => {
+    const { key, title, nodes, level } = problem;
+    const before = told.find((one) => one.key === key);
+    const isSoon = before !== undefined && wallMs - before.clock < FLAPPING_MS;
+    return {
+      key,
+      title,
+      nodes,
+      state: isBad(problem) ? "bad" : "warn",
+      causes: level === "outage" ? [] : outages,
+      repeats: isSoon ? before.repeats + Number(!isOpen(before)) : 0,
+      clock: nextClock(before, wallMs),
+    };
+  });
+  return [...opened, ...ended.map((one): Told => ({ ...one, state: "resolved", clock: nextClock(one, wallMs) }))];
+}
+
+/** A problem is told again when it has become worse, and when it has been only a warning for long. */
+function isUntold({ problem, badMs, lastMs, lastBadMs }: Sighting, told: Told | undefined): boolean {
+  if (told === undefined) return true;
+  if (told.state === "warn") return isBad(problem) && badMs >= PATIENCE_MS;
+  return !isBad(problem) && lastMs - lastBadMs >= FLAPPING_MS;
+}
+
+function hasLasted({ seenMs, patienceMs, firstMs, lastMs }: Sighting): boolean {
+  return seenMs >= patienceMs || lastMs - firstMs >= RECURRING_MS;
+}
+
+/** Whether it is more than a warning. */
+export function isBad({ level }: Problem): boolean {
+  return level === "bad" || level === "outage";
+}
+
+function isOpen({ state }: Told): boolean {
+  return state === "warn" || state === "bad";
+}

@@ -1,0 +1,79 @@
+import { compareText, MINUTE } from "../../../base/mod.ts";
+
+/** So many resolved problems are remembered for each URL, so that a node that was off does not bring them back. */
+export const RESOLVED_MAX = 64;
+/** The latest are remembered beyond that number, because the other nodes have yet to hear of them. */
+const LATEST_MS = 10 * MINUTE;
+
+/** Of two versions of an entry, the one with the higher clock wins. A clock is wall time, and above the one that it replaces. */
+interface Versioned {
+  readonly clock: number;
+}
+
+/** What a URL was told of one problem. */
+export interface Told extends Versioned {
+  readonly key: string;
+  readonly title: string;
+  readonly nodes: readonly string[];
+  /** "ended": the problem is over, and the next message says so. */
+  readonly state: "warn" | "bad" | "ended" | "resolved";
+  /** The other nodes whose outage began in the same message. */
+  readonly causes: readonly string[];
+  /** How often in a row it came back soon after its end. */
+  readonly repeats: number;
+}
+
+/** A URL. Its clock is the version of `error`. */
+export interface Destination extends Versioned {
+  readonly id: string;
+  readonly kind: "messages" | "heartbeat";
+  readonly url: string;
+  /** Why the last request has failed. */
+  readonly error: string | null;
+  readonly told: readonly Told[];
+}
+
+/** The state that the nodes exchange and store, as JSON. */
+export interface SharedState {
+  readonly destinations: readonly Destination[];
+  /** The ids of removed destinations. An id is never used again. */
+  readonly removed: readonly string[];
+}
+
+/** The state before the first URL. */
+export const NO_STATE: SharedState = { destinations: [], removed: [] };
+
+/** Merges two states, with the same result in either order. A URL that two nodes have added keeps the smaller id. */
+export function mergeStates(one: SharedState, other: SharedState): SharedState {
+  const removed = new Set([...one.removed, ...other.removed]);
+  const all = [...one.destinations, ...other.destinations].filter(({ id }) => !removed.has(id))
+    .sort((a, b) => compareText(a.id, b.id));
+  const destinations = [...Map.groupBy(all, ({ kind, url }) => kind + url).values()].map((versions) => ({
+    ...newest(versions),
+    id: versions[0]!.id,
+    told: mergeTold(versions.flatMap(({ told }) => told)),
+  }));
+  for (const { id } of all) if (!destinations.some((kept) => kept.id === id)) removed.add(id);
+  return { destinations, removed: [...removed].sort() };
+}
+
+/** The clock of the version that replaces `before`. */
+export function nextClock(before: Versioned | undefined, wallMs: number): number {
+  return Math.max(wallMs, (before?.clock ?? 0) + 1);
+}
+
+function mergeTold(all: readonly Told[]): Told[] {
+  let resolved = 0;
+  return [...Map.groupBy(all, ({ key }) => key).values()].map(newest).sort(newestFirst)
+    .filter(({ state, clock }, _, [latest]) =>
+      state !== "resolved" || ++resolved <= RESOLVED_MAX || latest!.clock - clock < LATEST_MS
+    );
+}
+
+function newest<T extends Versioned>(versions: readonly T[]): T {
+  return versions.toSorted(newestFirst)[0]!;
+}
+
+function newestFirst(one: Versioned, other: Versioned): number {
+  return other.clock - one.clock || compareText(JSON.stringify(one), JSON.stringify(other));
+}

@@ -1,0 +1,122 @@
+import { MINUTE, shortened } from "../../base/mod.ts";
+import type { Trouble } from "../dashboard/mod.ts";
+import type { Problem } from "./core/mod.ts";
+
+/** With `TITLE_LENGTH_MAX`, this bounds the state that the nodes exchange. */
+export const PROBLEMS_MAX = 128;
+const TITLE_LENGTH_MAX = 160;
+/** The headline of a line of `cell health`. A node or a service can have several of them, for unrelated reasons. */
+const HEALTH_LINE = "has a problem";
+const FAILED_CALLS = /^(?:fails |had failed calls)/;
+const NO_SPARE_NODE = "no other node can take one";
+/** A trouble that does not name a node counts as an effect of its outage only if it begins this soon after the outage. */
+const ONSET_MS_MAX = 3 * MINUTE;
+/** An outage or an effect that is absent for longer is a new one when it returns. */
+const GAP_MS_MAX = 1 * MINUTE;
+const LEVELS: readonly Problem["level"][] = ["outage", "bad", "warn", "past"];
+
+/** Turns the dashboard's troubles into problems. It remembers which troubles began with an outage. */
+export class ProblemFinder {
+  /** By node. */
+  readonly #outages = new Map<string, { readonly firstMs: number; readonly lastMs: number }>();
+  /** By `effectKeyOf`. */
+  readonly #effects = new Map<string, { readonly node: string; readonly missing: number; readonly lastMs: number }>();
+
+  /**
+   * The problems of one poll, the worst first: one for each outage, each service and each line of `cell health`.
+   * A trouble that follows from an outage is only a detail of it, so it comes and goes without a message.
+   */
+  problemsOf(troubles: readonly Trouble[], nowMs: number): Problem[] {
+    for (const seen of [this.#outages, this.#effects]) {
+      for (const [key, { lastMs }] of seen) if (nowMs - lastMs > GAP_MS_MAX) seen.delete(key);
+    }
+    const away = troubles.filter(isOutage).flatMap(({ nodes }) => nodes);
+    for (const node of away) {
+      this.#outages.set(node, { firstMs: this.#outages.get(node)?.firstMs ?? nowMs, lastMs: nowMs });
+    }
+    const byCause = Map.groupBy(troubles, (one) => isOutage(one) ? undefined : this.#causeOf(one, away, nowMs));
+    return problemsByCause(byCause);
+  }
+
+  /** The node of `away` that explains a trouble. */
+  #causeOf(trouble: Trouble, away: readonly string[], nowMs: number): string | undefined {
+    const [key, missing] = [effectKeyOf(trouble), Number(/^misses (\d+)/.exec(trouble.headline)?.[1] ?? 0)];
+    let node = evidentCause(trouble, away);
+    if (node === undefined && mayFollowOutage(trouble)) {
+      const known = this.#effects.get(key);
+      node = known !== undefined && away.includes(known.node) && missing <= known.missing
+        ? known.node
+        : away.find((one) => nowMs - this.#outages.get(one)!.firstMs <= ONSET_MS_MAX);
+    }
+    if (node !== undefined) this.#effects.set(key, { node, missing, lastMs: nowMs });
+    return node;
+  }
+}
+
+/** `byCause` has the troubles that are problems of their own under undefined, and the others under the node that is away. */
+function problemsByCause(byCause: ReadonlyMap<string | undefined, readonly Trouble[]>): Problem[] {
+  const problems = (byCause.get(undefined) ?? []).map((trouble): Problem => {
+    const { nodes, headline, detail } = trouble;
+    const effects = isOutage(trouble) ? byCause.get(nodes[0]) ?? [] : [];
+    const title = titleOf(trouble);
+    return {
+      key: keyOf(trouble),
+      level: isOutage(trouble) ? "outage" : headline.startsWith("had ") ? "past" : trouble.level,
+      nodes,
+      title,
+      details: [...detail === null || title.includes(detail) ? [] : [detail], ...effects.map(titleOf)],
+      hides: effects.filter((one) => !one.nodes.includes(nodes[0]!)).map(keyOf),
+    };
+  }).sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level));
+  return [...Map.groupBy(problems, ({ key }) => key).values()].slice(0, PROBLEMS_MAX).map(([worst, ...others]) => ({
+    ...worst!,
+    details: [...worst!.details, ...others.flatMap(({ title, details }) => [title, ...details])],
+  }));
+}
+
+function isOutage({ service, headline }: Trouble): boolean {
+  return service === null && headline !== HEALTH_LINE;
+}
+
+/** The node of `away` that a trouble itself points to. */
+function evidentCause({ nodes, instances, detail }: Trouble, away: readonly string[]): string | undefined {
+  if (nodes.length > 0 && nodes.every((node) => away.includes(node))) return nodes[0];
+  if (instances.length > 0) return undefined;
+  if (detail?.includes(NO_SPARE_NODE)) return away[0];
+  // The owner of a service's data reports a missing copy by the name of its node.
+  const words = detail?.split(/[.,:;]?(?:\s|$)/) ?? [];
+  return away.find((node) => words.includes(node));
+}
+
+/** Whether an outage can cause such a trouble, as can other faults. */
+function mayFollowOutage({ level, service, nodes, instances, headline }: Trouble): boolean {
+  // The remaining nodes carry more load, and the store now waits for its slowest member.
+  if (FAILED_CALLS.test(headline) && (level === "warn" || service === "consensus")) return true;
+  // A kept service lacks a replica that no other node can take.
+  return instances.length === 0 && nodes.length === 0 && level === "bad";
+}
+
+/** Stays the same while the trouble's figures change. */
+function effectKeyOf(trouble: Trouble): string {
+  return `${subjectOf(trouble)} ${FAILED_CALLS.test(trouble.headline) ? "fails" : trouble.headline.split(" ")[0]}`;
+}
+
+function keyOf(trouble: Trouble): string {
+  return subjectOf(trouble) + (trouble.headline === HEALTH_LINE ? `: ${topicOf(trouble).replace(/\d+/g, "")}` : "");
+}
+
+function subjectOf({ service, nodes }: Trouble): string {
+  return service ?? `node ${nodes[0]}`;
+}
+
+/** The first clause of a line of `cell health`. Figures and advice follow it. */
+function topicOf({ detail }: Trouble): string {
+  return (detail ?? "").split(/[.,:;]\s/)[0]!.slice(0, TITLE_LENGTH_MAX);
+}
+
+function titleOf(trouble: Trouble): string {
+  const { service, nodes, headline } = trouble;
+  const what = headline === HEALTH_LINE ? `: ${topicOf(trouble)}` : ` ${headline}`;
+  const where = service === null || nodes.length === 0 ? "" : ` (${nodes.join(", ")})`;
+  return shortened(subjectOf(trouble) + what + where, TITLE_LENGTH_MAX);
+}

@@ -1,0 +1,58 @@
+import { rmSync } from "node:fs";
+import { dirname } from "node:path";
+import { KeyedMutex, MIB, toCellError } from "../../base/mod.ts";
+import { Envelope, SealKey } from "../../cluster/fleet/artifacts/mod.ts";
+import { replaceFile } from "../../host/sys/mod.ts";
+import { readKeyFile } from "../../net/identity/mod.ts";
+import { mergeStates, NO_STATE, type SharedState } from "./core/mod.ts";
+
+const FILE_BYTES_MAX = 1 * MIB;
+
+/**
+ * The state in an envelope that is sealed for this node. The file at `path` exists only while a URL is set, which tells a starting
+ * agent to load this code. Without a URL, a second file keeps the removed ids for nodes that were off.
+ */
+export class StateFile {
+  readonly #key: SealKey;
+  readonly #paths: readonly string[];
+  readonly #writes = new KeyedMutex();
+  #stored = "";
+
+  constructor(path: string) {
+    this.#key = SealKey.load(dirname(path));
+    this.#paths = [path, `${path}.removed`];
+  }
+
+  /** Logs a damaged file and ignores it: the other nodes send the state again. */
+  read(log: (line: string) => void): SharedState {
+    let state = NO_STATE;
+    for (const path of this.#paths) {
+      try {
+        const bytes = readKeyFile(path, FILE_BYTES_MAX);
+        if (bytes === undefined) continue;
+        const text = Envelope.decode(bytes).open(this.#key);
+        if (text === undefined) throw new Error("it is damaged, or was sealed for another seal.key");
+        state = mergeStates(state, JSON.parse(text) as SharedState);
+      } catch (error) {
+        log(`warn: notify: ${path} is ignored: ${toCellError(error).message}`);
+      }
+    }
+    this.#stored = JSON.stringify(state);
+    return state;
+  }
+
+  /** Writes only a changed state, in the order of the calls. Throws as `replaceFile`. */
+  write(state: SharedState): Promise<void> {
+    return this.#writes.run("", () => this.#replace(state));
+  }
+
+  async #replace(state: SharedState): Promise<void> {
+    const text = JSON.stringify(state);
+    if (text === this.#stored) return;
+    const envelope = await Envelope.seal("nucleus", text, [{ id: "", name: "", sealKey: this.#key.publicKey }]);
+    const [path, other] = state.destinations.length > 0 ? this.#paths : this.#paths.toReversed();
+    replaceFile(path!, envelope.encode());
+    rmSync(other!, { force: true });
+    this.#stored = text;
+  }
+}

@@ -1,0 +1,26 @@
+import { assertStageName, CLUSTER_SERVICES, type Stage } from "../../base/mod.ts";
+
+/** The stage of a command, or of a worker and all that it starts. */
+export const STAGE_VARIABLE = "CELL_STAGE";
+/** The names that stay as they are, with commas. Generated clients read it, too. */
+const SHARED_VARIABLE = "CELL_STAGE_SHARED";
+
+/** The name of this process's stage, from `--stage` or CELL_STAGE; undefined in production. Throws like `assertStageName`. */
+export function currentStage(): string | undefined {
+  const name = process.env[STAGE_VARIABLE];
+  if (name !== undefined) assertStageName(name, `${STAGE_VARIABLE}: `);
+  return name;
+}
+
+/** The same with the services that the stage shares with production. */
+export function ownStage(): Stage | undefined {
+  const name = currentStage();
+  return name === undefined ? undefined : { name, shared: process.env[SHARED_VARIABLE]?.match(/[^,]+/g) ?? [] };
+}
+
+/** The variables that put a process into a stage. */
+export function stageVariables(stage: Stage | undefined): Record<string, string> {
+  return stage === undefined
+    ? {}
+    : { [STAGE_VARIABLE]: stage.name, [SHARED_VARIABLE]: [...stage.shared, ...CLUSTER_SERVICES].join(",") };
+}

@@ -1,0 +1,13 @@
+import { key, listOf } from "../../host/toml/mod.ts";
+import { SERVICE_NAME } from "../package/mod.ts";
+
+/** The keys of an application's `cell.toml`, without its `[stage]` tables. */
+export const APP_KEYS = {
+  app: {
+    name: key("app.name", SERVICE_NAME, { unset: "the folder's", doc: "The application's name in the cluster." }),
+    shared: key("app.shared", listOf({ ...SERVICE_NAME, expected: 'a list of services such as ["mailer"]' }), {
+      default: [],
+      doc: "The services of production that every stage uses, too.",
+    }),
+  },
+};

@@ -1,0 +1,101 @@
+import { join, relative, resolve } from "node:path";
+import { CellError } from "../../base/mod.ts";
+import { inspectPath, usersThatCount } from "../../host/file_trust/mod.ts";
+import { assertUserServiceName, serviceNameOf } from "../../host/home/mod.ts";
+import { KeyReader, rowsOf } from "../../host/toml/mod.ts";
+import {
+  CONFIG_FILE,
+  configFile,
+  programSettings,
+  readConfigText,
+  type ServiceConfig,
+  serviceIdentity,
+} from "../package/mod.ts";
+import { APP_KEYS } from "./app_keys.ts";
+import { findServiceFolders } from "./find_services.ts";
+import { readStageTables, type StageTables } from "./stage_tables.ts";
+
+/** One service of an application. */
+export interface AppService {
+  readonly name: string;
+  /** Absolute. */
+  readonly folder: string;
+  /** Its own `cell.toml`, without the overrides of a stage. */
+  readonly config: ServiceConfig;
+}
+
+/** An application as its folder describes it. */
+export interface App {
+  readonly name: string;
+  /** Absolute. */
+  readonly folder: string;
+  /** The services of production that every stage uses, too. */
+  readonly shared: readonly string[];
+  /** Sorted by name. */
+  readonly services: readonly AppService[];
+  readonly stages: StageTables;
+}
+
+/** Reads an application and the `cell.toml` of each of its services. Throws INVALID_ARGUMENT with the place of a mistake. */
+export function readApp(path: string): App {
+  const { reader, ...app } = readAppTable(path);
+  const services = readServices(app.folder);
+  const hosts = services.flatMap(({ config }) => programSettings(config).http?.hosts ?? []);
+  return { ...app, services, stages: readStageTables(reader, services.map(({ name }) => name), hosts) };
+}
+
+/** The name of an application, whatever state its services are in. Throws like `readApp`. */
+export function readAppName(path: string): string {
+  return readAppTable(path).name;
+}
+
+function readAppTable(path: string): Pick<App, "name" | "folder" | "shared"> & { reader: KeyReader } {
+  const folder = resolve(path);
+  const file = trustedConfigFile(folder, folder);
+  const reader = new KeyReader({ keys: APP_KEYS, code: "INVALID_ARGUMENT", advice }, file, readConfigText(file) ?? "");
+  if (reader.table("app") === undefined) throw refusal(folder, `expected a ${CONFIG_FILE} with [app]`);
+  reader.refuseUnknown([], [...rowsOf(APP_KEYS).map((row) => row.path.split(".")), ["stage"]]);
+  const { name = serviceNameOf(join(folder, "index.ts")), shared } = reader.read(APP_KEYS.app);
+  return { name, folder, shared, reader };
+}
+
+function readServices(root: string): AppService[] {
+  const services = new Map<string, AppService>();
+  for (const folder of findServiceFolders(root)) {
+    trustedConfigFile(root, folder);
+    const service = serviceIdentity(folder, undefined);
+    assertUserServiceName(service.name);
+    const other = services.get(service.name);
+    if (other !== undefined) {
+      const both = `${relative(root, other.folder)} and ${relative(root, folder)}`;
+      throw refusal(root, `the services in ${both} are both named ${service.name}. Give one another [cell] name`);
+    }
+    services.set(service.name, service);
+  }
+  if (services.size === 0) {
+    throw refusal(root, `it has no service. A service is a folder below it with a ${CONFIG_FILE}`);
+  }
+  return [...services.values()].sort((a, b) => a.name < b.name ? -1 : 1);
+}
+
+/** Nobody names the services, so another user must not be able to add one. */
+function trustedConfigFile(root: string, folder: string): string {
+  const file = configFile(folder);
+  const objection = inspectPath(file, usersThatCount(root))?.objection;
+  if (objection === undefined) return file;
+  const remedy = objection.remedy === undefined ? "" : `. Close it to others: ${objection.remedy}`;
+  throw refusal(root, `${relative(root, file)} is not trusted, because ${objection.why}${remedy}`);
+}
+
+function advice(path: string): string | undefined {
+  if (path === "cell") {
+    return `An application is no service: write [cell] into the ${CONFIG_FILE} of a folder below it.`;
+  }
+  return /^stage\.[^.]+\.[^.]+\.cell$/.test(path)
+    ? "Leave out .cell: a stage's table is [stage.STAGE.SERVICE], with the keys of the service's [cell]."
+    : undefined;
+}
+
+function refusal(folder: string, why: string): CellError {
+  return new CellError("INVALID_ARGUMENT", `reading the application ${folder}: ${why}`);
+}

@@ -1,0 +1,66 @@
+import { cacheDirectory } from "../../host/home/mod.ts";
+import { declareModule, type Schema } from "../../schema/mod.ts";
+import { loadService, SchemaErrors } from "../../schema/typescript/mod.ts";
+import { findPinnedSchema, scanImports } from "../../service/mod.ts";
+import { recordServices } from "../editor_setup/mod.ts";
+import { stepsOf } from "./plan.ts";
+
+/** The types of an application's services, and of the other services that they import. */
+export interface AppTypes {
+  readonly schemas: ReadonlyMap<string, Schema>;
+  /** The problems of the sources that cannot be read, those of callees first. */
+  readonly failures: readonly SchemaErrors[];
+}
+
+/**
+ * Reads the schemas of TypeScript entries, given by their services' names, and records each in `.cell/types` of the entries that
+ * import it. Checks and builds then see the sources of the siblings, whatever runs. `outside` finds any other service.
+ */
+export async function recordAppTypes(
+  entries: ReadonlyMap<string, string>,
+  outside: (service: string, importer: string) => Promise<Schema | undefined>,
+): Promise<AppTypes> {
+  const imports = new Map([...entries].map(([name, file]) => [name, [...scanImports(file).services]]));
+  const schemas = new Map<string, Schema>();
+  for (const [name, file] of entries) {
+    for (const other of imports.get(name)!.filter((other) => !entries.has(other))) {
+      const schema = await outside(other, file);
+      if (schema === undefined) continue;
+      schemas.set(other, schema);
+      recordServices(file, [[other, schema]]);
+    }
+  }
+  const failures = new Map<string, SchemaErrors>();
+  const order = stepsOf(imports, entries.keys()).flat();
+  const due = new Set(order);
+  // In a cycle a service is read before one that it imports, and again after that one.
+  for (let round = 0; round <= order.length && due.size > 0; round++) {
+    for (const name of order) {
+      if (!due.delete(name)) continue;
+      const schema = await readSchema(name, entries.get(name)!);
+      if (schema instanceof SchemaErrors) failures.set(name, schema);
+      else failures.delete(name);
+      if (schema instanceof SchemaErrors || Bun.deepEquals(schema, schemas.get(name))) continue;
+      schemas.set(name, schema);
+      for (const caller of order.filter((caller) => imports.get(caller)!.includes(name))) {
+        recordServices(entries.get(caller)!, [[name, schema]]);
+        due.add(caller);
+      }
+    }
+  }
+  return { schemas, failures: [...failures.values()] };
+}
+
+/** Reads as a build does, so that the build finds the result in the cache. */
+async function readSchema(name: string, file: string): Promise<Schema | SchemaErrors> {
+  const remoteDeclarations = (service: string): string | undefined => {
+    const schema = service === name ? undefined : findPinnedSchema(file, service);
+    return schema && declareModule({ ...schema, name: service });
+  };
+  try {
+    return (await loadService(file, { name, cacheDirectory: cacheDirectory(), remoteDeclarations })).schema;
+  } catch (error) {
+    if (error instanceof SchemaErrors) return error;
+    throw error;
+  }
+}

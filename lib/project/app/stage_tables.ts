@@ -1,0 +1,53 @@
+import { assertStageName, didYouMean, toCellError } from "../../base/mod.ts";
+import { isTable, type KeyReader, rowsOf } from "../../host/toml/mod.ts";
+import { CELL_KEYS } from "../package/mod.ts";
+
+/** The table `[stage.STAGE.SERVICE]` as it is written. It has the keys of a service's `[cell]`. */
+export type ServiceOverrides = { readonly [key: string]: unknown };
+
+/** The tables below `[stage]`, by stage and by service. */
+export type StageTables = { readonly [stage: string]: { readonly [service: string]: ServiceOverrides } };
+
+/** Reads `[stage]`. Throws INVALID_ARGUMENT with the line of an unknown service, an unknown key or a wrong value. */
+export function readStageTables(
+  reader: KeyReader,
+  services: readonly string[],
+  productionHosts: readonly string[],
+): StageTables {
+  // The checks take tables out of the reader's document.
+  const stages = JSON.parse(JSON.stringify(reader.table("stage") ?? {})) as StageTables;
+  for (const stage of Object.keys(stages)) {
+    try {
+      assertStageName(stage);
+    } catch (error) {
+      throw reader.refused(["stage", stage], toCellError(error).message);
+    }
+    for (const service of Object.keys(reader.table("stage", stage)!)) {
+      const keys = ["stage", stage, service];
+      if (!services.includes(service)) {
+        const advice = didYouMean(service, services) || ` Its services are ${services.join(", ")}.`;
+        throw reader.refused(keys, `the application has no such service.${advice}`);
+      }
+      checkOverrides(reader, keys);
+      // With a longer path, the stage would get some of production's requests.
+      const place = [...keys, "http", "hosts"];
+      const { hosts } = reader.read({ hosts: { ...CELL_KEYS.http.hosts, path: place.join(".") } });
+      const taken = hosts.find((host) => productionHosts.includes(host));
+      if (taken !== undefined) throw reader.refused(place, `${taken} belongs to production. Give the stage its own`);
+    }
+  }
+  return stages;
+}
+
+function checkOverrides(reader: KeyReader, keys: string[]): void {
+  if ("name" in reader.table(...keys)!) throw reader.refused([...keys, "name"], "a stage cannot rename a service");
+  if ("dependencies" in reader.table(...keys)!) {
+    throw reader.refused([...keys, "dependencies"], "a stage uses the same services from the registry as production");
+  }
+  for (const [name, value] of Object.entries(reader.table(...keys, "routing") ?? {})) {
+    if (isTable(value)) reader.take(CELL_KEYS.routing, ...keys, "routing", name);
+  }
+  const rows = rowsOf(CELL_KEYS).map(({ path, type, doc }) => ({ below: path.split(".").slice(1), type, doc }));
+  reader.refuseUnknown(keys, rows.map(({ below }) => below));
+  for (const { below, ...row } of rows) reader.read({ value: { ...row, path: [...keys, ...below].join(".") } });
+}

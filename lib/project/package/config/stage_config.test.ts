@@ -1,0 +1,43 @@
+import { expect, test } from "bun:test";
+import { dataSettings } from "./data_settings.ts";
+import { programSettings } from "./program_settings.ts";
+import { parseServiceConfig } from "./service_config.ts";
+import { type BuildStage, stagedAccessList, stagedServiceName } from "./stage_config.ts";
+
+const STAGE = { name: "pr-17", shared: ["mailer"] };
+const TEXT = `[cell]
+public = true
+env = { A = "1", B = "2" }
+http = { hosts = ["shop.example.com"], path = "/shop" }
+data = { backup = "s3://bucket/shop" }
+`;
+
+const staged = (overrides?: BuildStage["overrides"]) => parseServiceConfig("cell.toml", TEXT, { ...STAGE, overrides });
+
+test("a stage inherits neither hosts, nor the backup, nor public", () => {
+  const config = staged();
+  expect(programSettings(config).http).toMatchObject({ hosts: [], path: "/shop" });
+  expect([dataSettings(config)!.backup, config.isPublic]).toEqual([undefined, undefined]);
+});
+
+test("overrides merge into tables", () => {
+  const config = staged({ env: { B: "3" }, http: { hosts: ["pr.example.com"] } });
+  expect(config.env).toEqual({ A: "1", B: "3" });
+  expect(programSettings(config).http).toMatchObject({ hosts: ["pr.example.com"], path: "/shop" });
+});
+
+test("a stage cannot name production's host or backup", () => {
+  expect(() => staged({ http: { hosts: ["shop.example.com"] } })).toThrow("belongs to production");
+  expect(() => staged({ data: { backup: "s3://bucket/shop/" } })).toThrow("belongs to production");
+});
+
+test("an access list names the callers of the stage", () => {
+  const unchanged = ["cell", "gateway", "mailer", "ops-*"];
+  expect(stagedAccessList(["web", ...unchanged], STAGE)).toEqual(["web--pr-17", ...unchanged]);
+});
+
+test("a stage refuses a name that is too long, shared, or Cell's own", () => {
+  expect(() => stagedServiceName("a".repeat(57), STAGE)).toThrow("would have 64 characters");
+  expect(() => stagedServiceName("mailer", STAGE)).toThrow("[app] shared");
+  expect(() => stagedServiceName("gateway", STAGE)).toThrow("Cell's own service");
+});

@@ -1,0 +1,77 @@
+import {
+  CellError,
+  CLUSTER_SERVICES,
+  COMMAND_SERVICE,
+  serviceInStage,
+  type Stage,
+  stagedName,
+} from "../../../base/mod.ts";
+import { assertUserServiceName, isServiceName } from "../../../host/home/mod.ts";
+import { isTable, type KeyReader, type TomlTable } from "../../../host/toml/mod.ts";
+import { type ServiceEvents, stagedEvent } from "../../../schema/mod.ts";
+import { CELL_KEYS } from "./cell_keys.ts";
+
+/** The stage that a service is built for. */
+export interface BuildStage extends Stage {
+  /** The table `[stage.STAGE.SERVICE]` as the file has it. Its keys replace those below the service's `[cell]`. */
+  readonly overrides?: TomlTable | undefined;
+}
+
+/** The name of a service that is built for a stage. Throws INVALID_ARGUMENT if the stage cannot have that service. */
+export function stagedServiceName(service: string, stage: Stage): string {
+  assertUserServiceName(service);
+  const name = stagedName(service, stage.name);
+  const refused = (why: string) =>
+    new CellError("INVALID_ARGUMENT", `${service} cannot be in the stage ${stage.name}: ${why}`);
+  if (CLUSTER_SERVICES.includes(service)) throw refused("there that name means Cell's own service");
+  if (stage.shared.includes(service)) throw refused("[app] shared lists it, so every stage uses that of production");
+  if (!isServiceName(name)) throw refused(`its name there would have ${name.length} characters, and the limit is 63`);
+  return name;
+}
+
+/**
+ * Turns a service's `cell.toml` into that of its stage. The stage inherits neither the hosts, nor the place of the backup, nor
+ * `public`. Throws INVALID_ARGUMENT if the overrides name production's host or place.
+ */
+export function applyStage(reader: KeyReader, { name, overrides = {} }: BuildStage): void {
+  const claims = (): string[] =>
+    [...reader.read(CELL_KEYS.http).hosts, ...[reader.read(CELL_KEYS.data).backup ?? []].flat()]
+      .map((claim) => claim.replace(/\/+$/, ""));
+  const ofProduction = claims();
+  delete reader.table("cell")?.["public"];
+  delete reader.table("cell", "http")?.["hosts"];
+  delete reader.table("cell", "data")?.["backup"];
+  merge(reader.table()!, { cell: overrides });
+  const taken = claims().find((claim) => ofProduction.includes(claim));
+  if (taken === undefined) return;
+  throw new CellError("INVALID_ARGUMENT", `[stage.${name}]: ${taken} belongs to production. Give the stage its own`);
+}
+
+/** An access list with the names that the callers have in a stage. */
+export function stagedAccessList(allow: readonly string[], stage: Stage | undefined): string[] {
+  return allow.map((one) => one !== COMMAND_SERVICE && isServiceName(one) ? serviceInStage(one, stage) : one);
+}
+
+/** A service's events with the names that they have in a stage. */
+export function stagedEvents({ handles, publishes }: ServiceEvents, stage: string | undefined): ServiceEvents {
+  return {
+    handles: Object.fromEntries(
+      Object.entries(handles).map(([method, handler]) => [method, { ...handler, on: stagedEvent(handler.on, stage) }]),
+    ),
+    publishes: byStagedEvent(publishes, stage),
+  };
+}
+
+/** A table by events, with the names that they have in a stage. */
+export function byStagedEvent<T>(table: Record<string, T>, stage: string | undefined): Record<string, T> {
+  return Object.fromEntries(Object.entries(table).map(([event, value]) => [stagedEvent(event, stage), value]));
+}
+
+/** Tables merge key by key. Any other value, a list included, replaces the old one. */
+function merge(target: TomlTable, overrides: TomlTable): void {
+  for (const [key, value] of Object.entries(overrides)) {
+    const old = Object.hasOwn(target, key) ? target[key] : undefined;
+    if (isTable(old) && isTable(value)) merge(old, value);
+    else target[key] = structuredClone(value);
+  }
+}

@@ -1,0 +1,24 @@
+import { resolve } from "node:path";
+import { CellError } from "../../../base/mod.ts";
+import { beforeReleaseOf } from "../config/before_release.ts";
+import type { ServiceConfig } from "../config/service_config.ts";
+import { isInside, kindOf } from "./file_patterns.ts";
+
+/** Other arguments may name the developer's own database, which must not be packed. */
+const SOURCE_NAME = /\.(?:[cm]?[jt]s|py|rb|php|sh|sql)$/;
+
+/**
+ * The files that `before_release` names, absolute: the script that Cell runs, and the program and the sources among the other
+ * words. Throws INVALID_ARGUMENT if the first word names a missing file.
+ */
+export function beforeReleaseFiles(folder: string, config: ServiceConfig): { script?: string; others: string[] } {
+  const { command: [word = "", ...args] = [], script } = beforeReleaseOf(config) ?? {};
+  const first = resolve(folder, word);
+  const isOwn = script !== undefined || /^[^/{].*\//.test(word);
+  if (isOwn && kindOf(first) !== "file") {
+    throw new CellError("INVALID_ARGUMENT", `[cell] before_release: there is no file ${first}`);
+  }
+  const sources = args.filter((arg) => SOURCE_NAME.test(arg)).map((arg) => resolve(folder, arg))
+    .filter((path) => isInside(path, folder) && kindOf(path) === "file");
+  return script === undefined ? { others: isOwn ? [first, ...sources] : sources } : { script: first, others: sources };
+}

@@ -1,0 +1,79 @@
+import { type Code, TokenBucket } from "../../base/mod.ts";
+
+/** A process forgets its older spans. */
+export const SPANS_PER_PROCESS_MAX = 512;
+/** A process begins no more spans, whatever its callers ask for. */
+export const SPANS_PER_SECOND_MAX = 1000;
+/** Further calls of one handler are not recorded: a loop would displace all other traces. */
+export const CHILDREN_MAX = 100;
+/** The form of a span's id. */
+export const SPAN_ID = /^[\w-]{8,64}$/;
+
+/** A span that has ended. It holds no arguments, results or messages of errors. */
+export interface RecordedSpan {
+  id: string;
+  parent: string | null;
+  /** A gateway makes a "request" and a service a "call"; a "handler" answers both. An "event" handles a "publish". */
+  kind: "request" | "call" | "handler" | "publish" | "event";
+  /** The service that is called, or that publishes. */
+  service: string;
+  /** A method, an event, or an HTTP method with a path. */
+  name: string;
+  /** A stream lasts as long as its reader likes, so it is not slow. */
+  isStream: boolean;
+  /** Epoch milliseconds. */
+  startMs: number;
+  durationMs: number;
+  /** "OK", or the code of the error. */
+  code: string;
+}
+
+type SpanHead = Pick<RecordedSpan, "parent" | "kind" | "service" | "name" | "isStream">;
+
+const ended: RecordedSpan[] = [];
+let budget: TokenBucket | undefined;
+
+/** This process's spans that have ended after the span `id`, oldest first. All of them, if that one is forgotten. */
+export function spansAfter(id: unknown): RecordedSpan[] {
+  return ended.slice(ended.findLastIndex((span) => span.id === id) + 1);
+}
+
+/** A span that has not ended yet. */
+export class OpenSpan {
+  #children = 0;
+
+  private constructor(private readonly head: SpanHead, readonly id: string, private readonly startedAtMs: number) {}
+
+  /** Undefined beyond `SPANS_PER_SECOND_MAX`. */
+  static begin(head: SpanHead, id?: string): OpenSpan | undefined {
+    const nowMs = performance.now();
+    budget ??= new TokenBucket(SPANS_PER_SECOND_MAX, SPANS_PER_SECOND_MAX, nowMs);
+    if (!budget.take(nowMs)) return undefined;
+    return new OpenSpan(head, id ?? Math.floor((1 + Math.random()) * 2 ** 52).toString(36), nowMs);
+  }
+
+  /** Begins the span of a nested call. */
+  call(service: string, method: string): OpenSpan | undefined {
+    return this.#child("call", service, method);
+  }
+
+  /** Begins the span of an event's publishing. */
+  publish(event: string, id: string): OpenSpan | undefined {
+    return this.#child("publish", this.head.service, event, id);
+  }
+
+  /** `code` is undefined for a success. */
+  end(code: Code | undefined): void {
+    const durationMs = performance.now() - this.startedAtMs;
+    // The monotonic clock is finer, but misses a laptop's sleep and a step of the time of day.
+    const [fineMs, coarseMs] = [performance.timeOrigin + this.startedAtMs, Date.now() - durationMs];
+    const startMs = Math.abs(fineMs - coarseMs) < 2 ? fineMs : coarseMs;
+    ended.push({ ...this.head, id: this.id, startMs, durationMs, code: code ?? "OK" });
+    if (ended.length > SPANS_PER_PROCESS_MAX) ended.shift();
+  }
+
+  #child(kind: SpanHead["kind"], service: string, name: string, id?: string): OpenSpan | undefined {
+    if (this.#children++ >= CHILDREN_MAX) return undefined;
+    return OpenSpan.begin({ parent: this.id, kind, service, name, isStream: false }, id);
+  }
+}

@@ -1,0 +1,31 @@
+import { SECOND } from "../../base/mod.ts";
+
+/**
+ * With `CELL_TRACES=all` a service or a gateway records every trace for the dashboard, and with `off` it begins none. An agent
+ * passes the variable on to its workers.
+ */
+export const TRACES_VARIABLE = "CELL_TRACES";
+/** Traces that may begin at once. One more may begin every second. */
+export const TRACES_BURST = 5;
+
+/** Decides which calls begin a trace. Unlike a `TokenBucket`, it reads no clock, which would slow every call. */
+export class TraceSampler {
+  /** The traces that may begin now. */
+  credit: number;
+
+  /** `mode` is the value of `TRACES_VARIABLE`. */
+  constructor(mode: string | undefined) {
+    this.credit = mode === "all" ? Infinity : mode === "off" ? 0 : TRACES_BURST;
+  }
+
+  /** Whether a trace begins. */
+  take(): boolean {
+    if (this.credit === 0) return false;
+    if (this.credit-- === TRACES_BURST) this.#refill();
+    return true;
+  }
+
+  #refill(): void {
+    setTimeout(() => ++this.credit < TRACES_BURST && this.#refill(), SECOND).unref();
+  }
+}

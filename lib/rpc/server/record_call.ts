@@ -1,0 +1,17 @@
+import { isRecordedEvent, OpenSpan, type TraceSampler } from "../recording/mod.ts";
+import type { ActiveCall } from "./active_call.ts";
+
+/** Gives a call a span for the dashboard if its caller or publisher has one, or if `sampler` lets it begin a trace. */
+export function recordCall(call: ActiveCall, callerSpan: string | undefined, sampler: TraceSampler): void {
+  const { event, served: { name, hasStreams: isStream } } = call;
+  const parent = callerSpan ?? (event !== undefined && isRecordedEvent(event.id) ? event.id : null);
+  if (parent === null && !(isFirstOfTrace(call) && sampler.take())) return;
+  const kind = event === undefined ? "handler" : "event";
+  call.recorded = OpenSpan.begin({ parent, kind, service: call.service, name, isStream });
+}
+
+/** A nested call has a `traceparent`. Its caller has decided against recording, and so has a gateway. */
+function isFirstOfTrace(call: ActiveCall): boolean {
+  return (call.receivedTrace === undefined || call.event !== undefined) && call.served.proxyKind === undefined &&
+    call.callerService !== "gateway";
+}

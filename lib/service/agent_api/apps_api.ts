@@ -1,0 +1,61 @@
+/** The agent's methods for applications: part of `AgentMethods`. An application in a stage is named APP/STAGE. */
+import type { KeepAnswer } from "./fleet_api.ts";
+
+/** A service that an application has deployed, with the last deploy that has changed it. */
+export interface AppMember {
+  service: string;
+  app: string;
+  /** False once the service is removed, and while it has no release. */
+  isKept: boolean;
+  /** Whether that deploy is still running, or was interrupted. */
+  isPending: boolean;
+  /** Orders the finished deploys of an application; 0 if none has changed the service. */
+  deploy: number;
+  /** The service's place in the order of that deploy. */
+  step: number;
+  /** The release from before that deploy; null if the deploy has created the service. */
+  releaseBefore: number | null;
+}
+
+/** What a deployed service needs of other services. */
+export interface ServiceImports {
+  service: string;
+  /** The names that it imports, by service. "*" stands for all methods, and "[cell.tcp]" for `uses`. */
+  imports: { [service: string]: string[] };
+}
+
+/** The command that deploys an application holds its lock, and calls `keep` for each service. */
+export interface AppsApi {
+  /** The services of all applications, sorted by name. */
+  appMembers(): Promise<AppMember[]>; // @remote @idempotent
+  /**
+   * Takes and renews the lock of an application. It answers each heartbeat: with null if the caller has the lock, else with the
+   * name of the node through which another command has it. The lock ends with the call, or after 30 s without a heartbeat.
+   */
+  lockApp(app: string, heartbeats: AsyncIterable<boolean>): AsyncGenerator<string | null, void, void>; // @remote
+  /**
+   * Records the releases and settings of services that are about to change. Step 0 first closes an interrupted deploy. Throws
+   * ALREADY_EXISTS for the services of another application.
+   */
+  beginAppStep(app: string, step: number, services: string[]): Promise<void>; // @remote @idempotent
+  /** Makes the pending changes the application's last deploy, and `services` its members. */
+  finishAppDeploy(app: string, services: string[]): Promise<void>; // @remote @idempotent
+  /** Forgets the pending changes of services that were taken back. */
+  cancelAppDeploy(app: string, services: string[]): Promise<void>; // @remote @idempotent
+  /**
+   * Brings back the release and the settings from before `AppMember`'s deploy. For a pending deploy, that is the state
+   * before its latest run. Null for a service that the deploy has created. That
+   * of a pending deploy is removed, and its secrets wait for the next deploy. That of a finished deploy is stopped.
+   * A service stays `exactly-one` while its code changes: a second call, after the roll-out, restores its number.
+   */
+  restoreAppMember(app: string, service: string): Promise<KeepAnswer | null>; // @remote
+  /** The services of a stage that have a folder in `data/` or a copy on this node, also removed ones. Sorted. */
+  stageData(stage: string): Promise<string[]>; // @remote @idempotent
+  /**
+   * Deletes the folder and the copy that a removed service of a stage has on this node, once its processes have ended. Throws
+   * FAILED_PRECONDITION for any other service.
+   */
+  deleteStageData(service: string): Promise<void>; // @remote @idempotent
+  /** The imports of the kept services and of those that are deployed on this node, as far as their packages can be read. */
+  serviceImports(): Promise<ServiceImports[]>; // @remote @idempotent
+}

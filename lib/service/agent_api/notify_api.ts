@@ -1,0 +1,37 @@
+/** The agent's methods for `cell notify`: part of `AgentMethods`. No answer and no error contains a URL. */
+
+/** A URL that gets the problems, or one that is called every minute while there is none. */
+export interface NotifyUrl {
+  kind: "messages" | "heartbeat";
+  url: string;
+}
+
+/** What may be shown of a URL. */
+export interface NotifyTarget {
+  id: string;
+  kind: "messages" | "heartbeat";
+  /** The last two labels of its host, or its IP address. */
+  domain: string;
+  /** Why the last request has failed. */
+  error: string | null;
+}
+
+/** The URLs of the cluster. */
+export interface NotifyStatus {
+  targets: NotifyTarget[];
+  /** The name of the node that sends; null without a URL, and until the nodes have chosen one. */
+  sender: string | null;
+  /** A sentence for each node that cannot send. */
+  warnings: string[];
+}
+
+/** Sets and tries the URLs that are told of problems. */
+export interface NotifyApi {
+  notifyStatus(): Promise<NotifyStatus>; // @remote @idempotent
+  /** Adds those that are not set yet. Throws INVALID_ARGUMENT, and RESOURCE_EXHAUSTED for more than 8 in all. */
+  addNotify(urls: NotifyUrl[]): Promise<NotifyStatus>; // @remote @idempotent
+  /** Throws NOT_FOUND. */
+  removeNotify(id: string): Promise<NotifyStatus>; // @remote
+  /** Makes one request to each URL from this node, and returns the results. */
+  testNotify(): Promise<NotifyTarget[]>; // @remote
+}

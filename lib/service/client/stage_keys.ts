@@ -1,0 +1,71 @@
+/**
+ * A stage's view of the store: its clients put a prefix before each key, and take it off the answers. The store's members do the
+ * same for clients that do not. The members cannot replace this file, because they do not know the stage of a `cell` command.
+ */
+import { stageKeyPrefix } from "../../base/mod.ts";
+import { type RemoteCallOptions, ServiceClient } from "../../rpc/routing/mod.ts";
+
+const STORE = "consensus";
+/** The fields of requests and answers that have keys, and those that have more of such fields. */
+const KEY_FIELDS = ["key", "keys", "prefix", "from", "to", "after", "waits_for"];
+const NESTED_FIELDS = ["if", "then", "else", "items", "results", "item", "previous"];
+const KEYED_METHODS = ["write", "read", "delete", "range", "txn", "watch", "queue", "leases"];
+
+/** The arguments of one of the store's methods, with the keys of `stage`. */
+export function stagedStoreArguments(method: string, args: readonly unknown[], stage: string): readonly unknown[] {
+  if (!KEYED_METHODS.includes(method)) return args;
+  const prefix = stageKeyPrefix(stage);
+  // "0" is the character after "/".
+  return mapKeys(args, (key) => prefix + key, { from: prefix, to: `${prefix.slice(0, -1)}0` }) as unknown[];
+}
+
+/** An answer of the store, with the keys as the code of `stage` knows them. */
+export function plainStoreAnswer(answer: unknown, stage: string): unknown {
+  const prefix = stageKeyPrefix(stage);
+  return mapKeys(answer, (key) => key.startsWith(prefix) ? key.slice(prefix.length) : key);
+}
+
+/** The class of the clients of `service` in a stage, or in production. */
+export function clientClassOf(service: string, stage: string | undefined): typeof ServiceClient {
+  return service === STORE && stage !== undefined ? stagedStoreClient(stage) : ServiceClient;
+}
+
+function stagedStoreClient(stage: string): typeof ServiceClient {
+  return class extends ServiceClient {
+    override async call(method: string, args: readonly unknown[], options?: RemoteCallOptions): Promise<unknown> {
+      return plainStoreAnswer(await super.call(method, stagedStoreArguments(method, args, stage), options), stage);
+    }
+
+    override callSync(method: string, args: readonly unknown[], options?: RemoteCallOptions): unknown {
+      return plainStoreAnswer(super.callSync(method, stagedStoreArguments(method, args, stage), options), stage);
+    }
+
+    override stream(
+      method: string,
+      args: readonly unknown[],
+      options?: RemoteCallOptions,
+    ): AsyncGenerator<unknown, void, void> {
+      // A generator around the stream could not be ended while it waits for a change.
+      const stream = super.stream(method, stagedStoreArguments(method, args, stage), options);
+      const next = stream.next.bind(stream);
+      stream.next = async () => {
+        const step = await next();
+        return step.done ? step : { done: false, value: plainStoreAnswer(step.value, stage) };
+      };
+      return stream;
+    }
+  };
+}
+
+/** A copy with each key changed. A range with one open end gets that end of `bounds`. */
+function mapKeys(value: unknown, change: (key: string) => string, bounds?: { from: string; to: string }): unknown {
+  if (typeof value === "string") return change(value);
+  if (Array.isArray(value)) return value.map((item) => mapKeys(item, change, bounds));
+  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
+  const fields: Record<string, unknown> = { ...value };
+  for (const name of [...KEY_FIELDS, ...NESTED_FIELDS]) {
+    if (fields[name] !== undefined) fields[name] = mapKeys(fields[name], change, bounds);
+  }
+  if (bounds === undefined || (fields["from"] ?? fields["to"]) === undefined) return fields;
+  return { ...fields, from: fields["from"] ?? bounds.from, to: fields["to"] ?? bounds.to };
+}

@@ -1,0 +1,20 @@
+/**
+ * The agent writes `run/SERVICE.species` for each kept service that has old species or a canary, whether or not this node has a
+ * replica. So a caller learns without a call that the instances of this machine are not all that it has to know.
+ */
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { orElse } from "../../base/mod.ts";
+import type { KeptSpecies } from "../../rpc/routing/mod.ts";
+
+/** Follows the service's name. The content is `KeptSpecies` as JSON. */
+export const KEPT_SPECIES_SUFFIX = ".species";
+
+/** Undefined where the file is missing or unusable. */
+export function readKeptSpecies(home: string, service: string): KeptSpecies | undefined {
+  const path = join(home, "run", service + KEPT_SPECIES_SUFFIX);
+  // Most services have none, and an exception costs more than this check.
+  if (!existsSync(path)) return undefined;
+  const kept = orElse(() => JSON.parse(readFileSync(path, "utf8")) as KeptSpecies | null, null);
+  return Array.isArray(kept?.species) ? kept : undefined;
+}

@@ -1,0 +1,22 @@
+import type { Directory } from "../../rpc/routing/mod.ts";
+import type { AgentConnection, Signatures } from "../agent_api/mod.ts";
+
+/** The node of another machine, which takes the place of this machine's node for a command with `--remote`. */
+export interface RemoteNode {
+  /** Finds the services of that node's cluster. */
+  readonly directory: Directory;
+  /** Connects to its agent. Throws UNAVAILABLE if none runs. */
+  connectAgent(signatures: Signatures): Promise<AgentConnection>;
+}
+
+let chosen: RemoteNode | undefined;
+
+/** Leads all later connections of this process, to services and to agents, through `node`. */
+export function useRemoteNode(node: RemoteNode): void {
+  chosen = node;
+}
+
+/** The node of `useRemoteNode`; undefined if this process uses the node of its own home. */
+export function remoteNode(): RemoteNode | undefined {
+  return chosen;
+}
