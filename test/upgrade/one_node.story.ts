@@ -1,0 +1,52 @@
+import { expect, test } from "bun:test";
+import { existsSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { MINUTE } from "../../lib/base/mod.ts";
+import { inSoak } from "../../lib/base/testing/mod.ts";
+import { BINARY, ClusterNode, until } from "../harness/mod.ts";
+import { install } from "../release/previous/upgrade_methods.ts";
+import { failingUnder, otherBuild, runs } from "./binaries.ts";
+
+const onLinux = test.skipIf(process.platform !== "linux");
+
+onLinux("a node is put back to the binary that its agent ran, although the new one was installed over it", async () => {
+  await using node = new ClusterNode("vps");
+  const bad = otherBuild(node.folder, 2);
+  install(node, BINARY);
+  await node.up();
+  await node.deploy("picky", failingUnder(bad));
+  install(node, bad);
+  expect((await node.cell(["upgrade"])).stderr).toContain("was put back");
+  expect(await runs(node, BINARY)).toBe(true);
+}, 3 * MINUTE);
+
+onLinux("a service that was failing before is named and stops nothing, and so is the target of a link", async () => {
+  await using node = new ClusterNode("vps");
+  const good = otherBuild(node.folder, 1);
+  install(node, BINARY);
+  const [file, link] = [node.command[0]!, join(node.folder, "link")];
+  symlinkSync(file, link);
+  node.command = [link];
+  await node.up();
+  const source = `import { existsSync, writeFileSync } from "node:fs";
+if (existsSync("broken")) throw new Error("broken");
+export function crash(): void { writeFileSync("broken", ""); process.exit(1); }`;
+  await node.deploy("preview", source);
+  await node.cell(["call", "preview", "crash"]);
+  await until(async () => (await node.cell(["health"])).stdout.includes("crash-looping"), "preview to crash in a loop");
+  const { stderr } = await node.ok(["upgrade", "--from", good]);
+  expect(stderr).toContain("vps: preview was failing before");
+  expect(stderr).toContain(`vps: replaced the file ${file}`);
+  expect(await runs(node, good)).toBe(true);
+}, 3 * MINUTE);
+
+inSoak("the guard does not start an agent outside of its systemd unit", async () => {
+  await using node = new ClusterNode("vps");
+  await node.up();
+  await node.ok(["down"]);
+  const before = { failing: [], problems: [], isDetached: false, unitStart: "sudo systemctl start cell" };
+  await Bun.write(join(node.home, "upgrade/before.json"), JSON.stringify(before));
+  await Bun.write(join(node.home, "upgrade/backup/state.db"), Bun.file(join(node.home, "state.db")));
+  expect((await node.cell(["__upgrade", "back"])).stderr).toEndWith("Run: sudo systemctl start cell\n");
+  expect(existsSync(join(node.home, "run/nucleus.sock"))).toBe(false);
+}, 3 * MINUTE);
