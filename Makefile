@@ -19,7 +19,7 @@ SOURCES += $(wildcard lib/gateway/dashboard/page/*.css lib/gateway/dashboard/pag
 # The binary names its commit, and git appends to this log whenever HEAD moves.
 SOURCES += $(wildcard $(shell git rev-parse --git-path logs/HEAD 2>/dev/null))
 
-.PHONY: demo test test-long test-all build check fmt lint bench soak release install clean vectors reference routing-figures vivaldi-figures dashboard-picture bytecode-order
+.PHONY: demo test test-long test-all build check fmt lint bench soak release install clean vectors reference routing-figures vivaldi-figures near-figure dashboard-picture bytecode-order
 
 demo: build
 	@$(BUN) scripts/demo.ts $(OUT)
@@ -78,9 +78,19 @@ vivaldi-figures: node_modules/.installed
 	@$(BUN) bench/vivaldi/report.ts
 	@scripts/deno.sh fmt --quiet docs/vivaldi.md docs/vivaldi/simulation.md
 
+# Rewrites the plot of docs/near.md from the simulation; takes some minutes.
+near-figure: node_modules/.installed
+	@$(BUN) bench/near/plot.ts
+
 # Rewrites the picture of the dashboard in the README; needs chromium.
 dashboard-picture: build
 	@$(BUN) scripts/dashboard_picture.ts
+
+# Times saves in each service of examples/shop under `cell dev`.
+.PHONY: shop-saves
+shop-saves: build
+	@$(BUN) test/shop/install_tools.ts
+	@$(BUN) scripts/shop_saves.ts
 
 # Rewrites scripts/bytecode.order from runs of the binary; worth doing before a release and after a new Bun.
 bytecode-order: build

@@ -15,6 +15,7 @@ import { CONSENSUS_CASES } from "./consensus/mod.ts";
 import { DATA_CASES } from "./data/mod.ts";
 import { crowd } from "./many_idle_instances.ts";
 import { dashboard } from "./dashboard_delay_and_cost.ts";
+import { deployApp } from "./deploy_app.ts";
 import { deploy } from "./deploy.ts";
 import { DHT_CASES } from "./dht/mod.ts";
 import { discovery } from "./dns_discovery.ts";
@@ -34,6 +35,7 @@ import { registryInstall } from "./registry_install.ts";
 import { registryPeers } from "./registry_slow_peer.ts";
 import { ROUTING_CASES } from "./routing/mod.ts";
 import { sandbox } from "./sandbox.ts";
+import { save } from "./saved_change.ts";
 import { SCALING_CASES } from "./autoscaling/mod.ts";
 import { SHM_CASES } from "./shm/mod.ts";
 import { start } from "./cli_startup_time.ts";
@@ -60,6 +62,8 @@ export const CASES: readonly Case[] = [
   idle,
   wake,
   deploy,
+  deployApp,
+  save,
   macros,
   sandbox,
   crowd,
