@@ -68,17 +68,17 @@ reference: node_modules/.installed
 	@$(BUN) scripts/reference.ts
 	@scripts/deno.sh fmt --quiet docs/reference
 
-# Rewrites the tables and the plot of docs/routing from the simulation; takes some minutes.
+# Rewrites the tables and the plot of docs/internals/routing from the simulation; takes some minutes.
 routing-figures: node_modules/.installed
 	@$(BUN) bench/routing_simulator/report.ts
-	@scripts/deno.sh fmt --quiet docs/routing/simulation.md
+	@scripts/deno.sh fmt --quiet docs/internals/routing/simulation.md
 
-# Rewrites the tables and the plot of docs/vivaldi.md from the simulation; takes some minutes.
+# Rewrites the tables and the plot of docs/cluster/round-trips.md from the simulation; takes some minutes.
 vivaldi-figures: node_modules/.installed
 	@$(BUN) bench/vivaldi/report.ts
-	@scripts/deno.sh fmt --quiet docs/vivaldi.md docs/vivaldi/simulation.md
+	@scripts/deno.sh fmt --quiet docs/cluster/round-trips.md docs/internals/vivaldi/simulation.md
 
-# Rewrites the plot of docs/near.md from the simulation; takes some minutes.
+# Rewrites the plot of docs/cluster/near.md from the simulation; takes some minutes.
 near-figure: node_modules/.installed
 	@$(BUN) bench/near/plot.ts
 

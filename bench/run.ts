@@ -1,5 +1,5 @@
 /**
- * Every figure beside its reference: `bun bench/run.ts [case...] [--json] [--list]`. `docs/benchmarks.md` says what each
+ * Every figure beside its reference: `bun bench/run.ts [case...] [--json] [--list]`. `docs/internals/benchmarks.md` says what each
  * case measures and how.
  */
 import { existsSync } from "node:fs";

@@ -19,7 +19,7 @@ try {
   await tab.show(DESK, PIXELS_PER_POINT);
   await Bun.sleep(FAILING_MS);
   await tab.shows("h1", /1 problem$/);
-  await Bun.write(join(import.meta.dir, "../docs/monitoring/dashboard.png"), await tab.picture());
+  await Bun.write(join(import.meta.dir, "../docs/operating/monitoring/dashboard.png"), await tab.picture());
 } finally {
   Bun.WebView.closeAll();
 }

@@ -23,17 +23,19 @@ export const PAGES: { readonly [path: string]: Page } = {
     keys: { ...CELL_KEYS, ...APP_KEYS },
     introduction:
       "`cell.toml` stands beside a service's source, in any letter case. An option of the command line wins over its key. " +
-      "[deploying.md](../deploying.md#celltoml) has an example, and says which settings a later deploy keeps.",
+      "[deploying.md](../operating/deploying.md#celltoml) has an example, and says which settings a later deploy keeps.",
     tables: {
-      app: "This table makes the folder an [application](../applications.md). Such a file has no `[cell]`.",
-      "cell.biology": "The number of instances. Each target is per instance: [scaling.md](../scaling.md).",
+      app: "This table makes the folder an [application](../operating/applications.md). Such a file has no `[cell]`.",
+      "cell.biology": "The number of instances. Each target is per instance: [scaling.md](../operating/scaling.md).",
       "cell.access": "Without this table every service may call.",
-      "cell.routing": "How all callers call this service: [routing.md](../routing.md). A table `[cell.routing.NAME]` " +
+      "cell.routing":
+        "How all callers call this service: [routing.md](../operating/routing.md). A table `[cell.routing.NAME]` " +
         "has the same keys for this service's own calls of NAME, and wins over what NAME says.",
       "cell.capsid":
-        "The [sandbox](../sandbox.md) and its [limits](../limits.md). Even an empty table narrows the sandbox.",
-      "cell.cluster": "How the cluster keeps the service: [fleet.md](../fleet.md).",
-      "cell.dependencies.NAME": "A [service of the registry](../registry-install.md#dependencies) that the code " +
+        "The [sandbox](../operating/sandbox.md) and its [limits](../operating/resources.md). Even an empty table narrows the sandbox.",
+      "cell.cluster": "How the cluster keeps the service: [kept-services.md](../cluster/kept-services.md).",
+      "cell.dependencies.NAME":
+        "A [service of the registry](../cluster/registry-install.md#dependencies) that the code " +
         "imports as NAME. A table `[cell.NAME]` with an `authority` means the same, under any name but `env`.",
     },
   },
@@ -41,12 +43,13 @@ export const PAGES: { readonly [path: string]: Page } = {
     file: "node.toml",
     keys: NODE_KEYS,
     introduction:
-      "`node.toml` stands in the [home](../home.md) of a node, in any letter case. `cell init` or the first `cell up` writes it, " +
+      "`node.toml` stands in the [home](home.md) of a node, in any letter case. `cell init` or the first `cell up` writes it, " +
       "and `cell restart nucleus` reads it again.",
     tables: {
-      network: "How the node listens to the others and finds them: [network.md](../network.md).",
-      gateway: "With this table the agent keeps a [gateway](../gateway.md) running. A port alone means loopback.",
-      registry: "What the node accepts from the [registry](../registry-trust.md). A change needs no restart.",
+      network: "How the node listens to the others and finds them: [network.md](../cluster/network.md).",
+      gateway:
+        "With this table the agent keeps a [gateway](../operating/gateway.md) running. A port alone means loopback.",
+      registry: "What the node accepts from the [registry](../cluster/registry-trust.md). A change needs no restart.",
     },
   },
 };

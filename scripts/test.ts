@@ -28,7 +28,7 @@ const startedAtMs = performance.now();
 for (const path of paths) {
   if (!existsSync(path)) fail(`${path}: no such file or folder`);
   if (Object.values(selectTests(target, [path])).flat().length === 0) {
-    fail(`${path}: no tests for this target; docs/developing.md says which target runs which files`);
+    fail(`${path}: no tests for this target; docs/internals/developing.md says which target runs which files`);
   }
 }
 const { tests, stories, simulations } = selectTests(target, paths);

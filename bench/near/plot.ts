@@ -1,4 +1,4 @@
-/** `make near-figure`: simulates a day with `near` on the measured matrix, and writes the plot of `docs/near.md`. */
+/** `make near-figure`: simulates a day with `near` on the measured matrix, and writes the plot of `docs/cluster/near.md`. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { meanOverCalls, simulateGlobe } from "../../lib/agent/autoscaler/core/testing/globe_simulation.ts";
@@ -41,7 +41,7 @@ const parts = [
   }),
 ];
 writeFileSync(
-  join(import.meta.dir, "../../docs/near/day.svg"),
+  join(import.meta.dir, "../../docs/internals/near/day.svg"),
   `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${SIZE.width} ${SIZE.height}" font-family="sans-serif" ` +
     `font-size="12">\n${parts.join("\n")}\n</svg>\n`,
 );

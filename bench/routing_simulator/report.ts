@@ -1,6 +1,6 @@
 /**
  * `make routing-figures`: simulates every strategy in every scenario from fixed seeds, and writes the tables and the plot
- * into `docs/routing`. Its `simulation.md` describes the model.
+ * into `docs/internals/routing`. Its `simulation.md` describes the model.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { FAULTS, RAMP, type Scenario, TARGET_LOADS, UNIFORM } from "./scenarios.
 import type { Figures } from "./simulate.ts";
 import { type Column, msText, runAll, tableOf } from "./comparison_table.ts";
 
-const DOCS = join(import.meta.dir, "..", "..", "docs", "routing");
+const DOCS = join(import.meta.dir, "..", "..", "docs", "internals", "routing");
 /** The tables between these two lines of the page are replaced. */
 const MARKED = /(<!-- simulation -->\n)[^]*(<!-- end of simulation -->)/;
 const FIGURES: { readonly [title: string]: (figures: Figures) => string } = {

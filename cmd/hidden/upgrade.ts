@@ -78,7 +78,10 @@ async function install(file: string, allowsDowngrade: boolean): Promise<SshOutco
     return "upgraded";
   }
   if (path !== COMMAND_BINARY) {
-    throw new CellError("PERMISSION_DENIED", `the agent's user may not replace ${path}: see docs/upgrading.md`);
+    throw new CellError(
+      "PERMISSION_DENIED",
+      `the agent's user may not replace ${path}: see docs/operating/upgrading.md`,
+    );
   }
   await beginAttempt();
   return "needs-root";

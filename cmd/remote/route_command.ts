@@ -1,6 +1,6 @@
 /**
  * `--remote HOST`: one ssh connection to `cell ssh-server` serves one command. `placement.ts` says whether the command runs there
- * (`run_on_server.ts`) or here (`run_on_client.ts`). docs/decisions has the reasons.
+ * (`run_on_server.ts`) or here (`run_on_client.ts`). docs/internals/decisions has the reasons.
  */
 import { home } from "../../lib/host/home/mod.ts";
 import { execute } from "../../lib/host/sys/mod.ts";

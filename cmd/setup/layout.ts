@@ -1,4 +1,4 @@
-/** Where `cell setup` puts things. docs/setup.md has the reasons. */
+/** Where `cell setup` puts things. docs/operating/setup.md has the reasons. */
 
 /** The user that the agent and its services run as. */
 export const AGENT_USER = "cell";

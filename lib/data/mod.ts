@@ -1,5 +1,5 @@
 /**
- * Copies of a service's data folder on other nodes, and its backup. `docs/data.md` is the manual.
+ * Copies of a service's data folder on other nodes, and its backup. `docs/services/data.md` is the manual.
  *
  *     changes/      changes of files as values: their encoding, their checksums, and how they are applied to a folder
  *     watch/        tells a worker synchronously whether its program has written

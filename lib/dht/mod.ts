@@ -1,6 +1,6 @@
 /**
  * The role `dht` (`DhtRole`): signed values, and the addresses of providers, in a network that needs no cluster and no server.
- * `role_api.ts` declares its methods, and `docs/dht.md` is the manual.
+ * `role_api.ts` declares its methods, and `docs/cluster/dht.md` is the manual.
  *
  *     core/          the protocol, without I/O
  *     network/       runs the core on UDP sockets, and joins it to a network

@@ -10,7 +10,7 @@
  *     service/        connects these parts, and answers the agent's methods for events
  *
  * **No broker.** The publisher's node stores an event and stays responsible for it until every handler is done or has given up.
- * Turned down: a replicated log, which needs a majority and so stops two boards when one dies (docs/decisions/0101).
+ * Turned down: a replicated log, which needs a majority and so stops two boards when one dies (docs/internals/decisions/0101).
  *
  * **The way of an event.** `EventsService` makes a job for each handler. `core/` picks the instance, and sends the job over a
  * channel to that instance's agent (`PeerChannels`). That agent calls the method (`InstanceConnection`). The outcome

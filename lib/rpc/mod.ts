@@ -1,6 +1,6 @@
 /**
  * Calls between processes. A server answers them with functions, a client makes them, over any `Link`.
- * `docs/protocol.md` has the bytes, `docs/calls.md` the way of a call through the files, and a schema (`lib/schema`)
+ * `docs/internals/protocol.md` has the bytes, `docs/internals/life-of-a-call.md` the way of a call through the files, and a schema (`lib/schema`)
  * says what a method takes and gives.
  *
  *     call_conventions/ limits, reserved methods, error payloads, trace context

@@ -98,8 +98,8 @@ describe("the golden vectors", () => {
   });
 });
 
-test("the document in docs/schema.md is valid", () => {
-  const page = readFileSync(join(import.meta.dir, "../../docs/schema.md"), "utf8");
+test("the document in docs/internals/schema.md is valid", () => {
+  const page = readFileSync(join(import.meta.dir, "../../docs/internals/schema.md"), "utf8");
   const [, text] = /```json\n([^]*?)```/.exec(page)!;
   const parsed = parseSchema(JSON.parse(text!));
   expect(Object.keys(parsed.methods)).toEqual(["greet"]);

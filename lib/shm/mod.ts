@@ -1,6 +1,6 @@
 /**
  * Connections in shared memory between processes of one user on one machine. They are the fastest transport;
- * `docs/benchmarks/shared-memory.md` has the figures.
+ * `docs/internals/benchmarks/shared-memory.md` has the figures.
  *
  *     memory/             the segment of a connection, its layout, and a server's memory budget
  *     ring/               the ring buffer: records, growth, memory order, crashes and hostile peers

@@ -29,7 +29,7 @@
  * the spring to a near peer keeps some of its force under any strain.
  *
  * **Invariants.** A node's coordinates are always valid. Memory is bounded by `PEERS_MAX` and `SPRINGS_MAX`. One seed gives one
- * run. `docs/decisions/0049-all-springs-pull-together.md` has the alternatives.
+ * run. `docs/internals/decisions/0049-all-springs-pull-together.md` has the alternatives.
  */
 export {
   type Coordinate,

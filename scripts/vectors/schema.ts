@@ -1,4 +1,4 @@
-/** Writes the golden vectors of docs/schema.md into docs/vectors, for clients in any language. */
+/** Writes the golden vectors of docs/internals/schema.md into docs/vectors, for clients in any language. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { goldenVectors } from "../../lib/schema/testing/golden_vectors.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { processesOf, until } from "../harness/mod.ts";
 import { HAS_PROC, NodeMachine } from "./harness/mod.ts";
 
-const GUIDE = readFileSync(join(import.meta.dir, "../../docs/home.md"), "utf8");
+const GUIDE = readFileSync(join(import.meta.dir, "../../docs/reference/home.md"), "utf8");
 const COMMANDS = [
   "init",
   "nucleus",

@@ -88,7 +88,7 @@ test("a handler of SIGTERM has its time in a deployed service, too", async () =>
 });
 
 test("the guide's SIGTERM handler closes a pool and a database under load, and no call fails", async () => {
-  const guide = readFileSync(join(import.meta.dir, "../../docs/releases.md"), "utf8");
+  const guide = readFileSync(join(import.meta.dir, "../../docs/operating/releases.md"), "utf8");
   const [, handler] = /```ts\n(process\.on\("SIGTERM", async [^]*?)```/.exec(guide)!;
   await machine.deploy(
     "rows",

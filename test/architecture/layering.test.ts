@@ -1,4 +1,4 @@
-/** The rules for imports that docs/code-map.md describes. A module is a folder of lib, and a part is a folder of a module. */
+/** The rules for imports that docs/internals/code-map.md describes. A module is a folder of lib, and a part is a folder of a module. */
 import { expect, test } from "bun:test";
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -106,7 +106,7 @@ test("a module imports only modules of lower layers", () => {
 });
 
 test("the map of the code lists the modules in the order of the layers", () => {
-  const linked = [...read("docs/code-map.md").matchAll(/^\| \[.*?\]\(\.\.\/(.*?)\)/gm)];
+  const linked = [...read("docs/internals/code-map.md").matchAll(/^\| \[.*?\]\(\.\.\/(.*?)\)/gm)];
   expect(linked.map(([, path = ""]) => moduleOf(path))).toEqual(LAYERS.flat());
 });
 

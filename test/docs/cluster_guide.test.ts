@@ -8,7 +8,7 @@ import { readNodeFile } from "../../lib/host/home/mod.ts";
 import { TestCluster, until } from "../harness/mod.ts";
 
 const ROOT = join(import.meta.dir, "../..");
-const GUIDE = ["cluster", "membership", "network"]
+const GUIDE = ["cluster/nodes", "cluster/membership", "cluster/network"]
   .map((page) => readFileSync(join(ROOT, `docs/${page}.md`), "utf8")).join("\n");
 const README = readFileSync(join(ROOT, "README.md"), "utf8");
 

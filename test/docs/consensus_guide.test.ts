@@ -17,7 +17,7 @@ import { DEFAULT_SETTINGS } from "../../lib/store/kv/mod.ts";
 import { KIB, MIB, SECOND } from "../../lib/base/mod.ts";
 import { CommandMachine } from "../harness/mod.ts";
 
-const GUIDE = ["consensus", "store-members"]
+const GUIDE = ["cluster/store", "cluster/store-members"]
   .map((page) => readFileSync(join(import.meta.dir, `../../docs/${page}.md`), "utf8")).join("\n");
 
 /** What a section says up to the next one. */

@@ -14,7 +14,7 @@ function block(page: string, language: string): string {
 test("the cell.toml that the guide shows means what it says", () => {
   const folder = mkdtempSync(join(tmpdir(), "cell-test-guide-"));
   try {
-    writeFileSync(join(folder, "cell.toml"), block("deploying.md", "toml"));
+    writeFileSync(join(folder, "cell.toml"), block("operating/deploying.md", "toml"));
     expect(readServiceConfig(folder)).toEqual({
       name: "shop",
       entry: "main.ts",
@@ -47,7 +47,7 @@ test("cell run gives a service the environment of its cell.toml, and what its ca
 
 test("the files that the guide imports are read", async () => {
   await using machine = new Machine();
-  const file = machine.write("shelf.ts", block("packing.md", "ts"));
+  const file = machine.write("shelf.ts", block("services/packing.md", "ts"));
   machine.write("prices.json", '{"tea":3}');
   machine.write("greeting.txt", "hi\n");
   machine.write("photo.bin", "12345");
@@ -73,6 +73,6 @@ test("the guide's test passes, and its mock fits the example's schema", async ()
     `import { open } from "cell:ledger";
 export const buy = async (customer: string, price: number) => ({ left: (await open(customer, 1000)).cents - price });`,
   );
-  machine.write("shop.test.ts", block("testing.md", "ts"));
+  machine.write("shop.test.ts", block("services/testing.md", "ts"));
   expect(await machine.cell(["test"])).toMatchObject({ exit: 0, stderr: expect.stringContaining(" 1 pass") });
 });

@@ -73,9 +73,9 @@ test("every file that the documents and the essays of the modules name is there"
 });
 
 test.each([
-  ["docs/README.md", "docs/*.md"],
-  ["docs/benchmarks.md", "docs/benchmarks/*.md"],
-  ["docs/code-map.md", "lib/*/mod.ts"],
+  ["docs/README.md", "docs/*/*.md"],
+  ["docs/internals/benchmarks.md", "docs/internals/benchmarks/*.md"],
+  ["docs/internals/code-map.md", "lib/*/mod.ts"],
 ])("%s links to all of %s", (index, pattern) => {
   const linked = [index, ...linksOf(index).map(({ file }) => file)];
   expect([...new Bun.Glob(pattern).scanSync(ROOT)].filter((file) => !linked.includes(file))).toEqual([]);
@@ -83,11 +83,11 @@ test.each([
 
 test("the page of commands lists every command, and no other", () => {
   const names = new Set([...COMMANDS, ...ROLES].map(({ name }) => name));
-  expect(wordsInTables("docs/commands.md").sort()).toEqual([...names].sort());
+  expect(wordsInTables("docs/reference/commands.md").sort()).toEqual([...names].sort());
 });
 
 test("the index of benchmarks has a page for every case", () => {
-  const listed = wordsInTables("docs/benchmarks.md");
+  const listed = wordsInTables("docs/internals/benchmarks.md");
   const missing = CASES.filter(({ name }) => !listed.some((word) => name === word || name.startsWith(`${word}-`)));
   expect(missing.map(({ name }) => name)).toEqual([]);
 });

@@ -7,7 +7,7 @@ import { UNIT_TEXT } from "../../cmd/setup/systemd_unit.ts";
 import { Machine, processesOf, until } from "../harness/mod.ts";
 
 const ROOT = join(import.meta.dir, "../..");
-const GUIDE = readFileSync(join(ROOT, "docs/operations.md"), "utf8");
+const GUIDE = readFileSync(join(ROOT, "docs/operating/agent.md"), "utf8");
 const UNITS = [UNIT_TEXT, ...[...GUIDE.matchAll(/```ini\n([\s\S]*?)```/g)].map(([, text = ""]) => text)];
 const [SYSTEM = "", USER = ""] = UNITS;
 
@@ -83,7 +83,7 @@ test("while the binary is replaced as the guide and the Makefile do it, every st
   const binary = join(bin, "cell");
   mkdirSync(bin, { recursive: true });
   copyFileSync(machine.binary, binary);
-  const lines = readFileSync(join(ROOT, "docs/upgrading.md"), "utf8").split("\n").filter((line) =>
+  const lines = readFileSync(join(ROOT, "docs/operating/upgrading.md"), "utf8").split("\n").filter((line) =>
     /^ {4}(install|mv) .*\/usr\/local\/bin\//.test(line)
   );
   expect(lines).toHaveLength(2);

@@ -27,7 +27,7 @@ test("the first minute is what the binary does", async () => {
   const answer = session.match(/\$ cell call hello greet name=World\n(.*)/)?.[1];
   expect((await machine.cell(["call", "hello", "greet", "name=World"])).stdout).toBe(`${answer}\n`);
 
-  const [command = "", ...complaint] = block("docs/services.md", "console").trimEnd().split("\n");
+  const [command = "", ...complaint] = block("docs/services/writing.md", "console").trimEnd().split("\n");
   const refused = await machine.cell(command.replace("$ cell ", "").split(" "));
   expect(refused.stderr.trimEnd()).toBe(complaint.join("\n"));
 });
@@ -35,7 +35,7 @@ test("the first minute is what the binary does", async () => {
 test("what cell bench is shown to print is what it prints, but for the figures", async () => {
   await using machine = new Machine();
   await machine.serve("hello.ts", readFileSync(join(ROOT, "examples/hello.ts"), "utf8"));
-  const [command = "", ...shown] = block("docs/calling.md", "console").trimEnd().split("\n");
+  const [command = "", ...shown] = block("docs/services/calling.md", "console").trimEnd().split("\n");
   const args = [...command.replace("$ cell ", "").split(" "), "--duration", "200ms"];
   // On a busy machine a warm-up this short ends before the connection has moved.
   const { exit, stdout, stderr } = await machine.cell(args, { env: { CELL_TRANSPORT: "shm" } });
@@ -49,10 +49,10 @@ test("what cell bench is shown to print is what it prints, but for the figures",
 test("the service and the scripts that the first guides show work as they are", async () => {
   await using machine = new Machine();
   await machine.start(["run", join(ROOT, "examples/ledger.ts")]).serving();
-  await machine.serve("shop.ts", block("docs/services.md", "ts"));
-  const script = await machine.cell(["run", machine.write("script.ts", block("docs/calling.md", "ts"))]);
+  await machine.serve("shop.ts", block("docs/services/writing.md", "ts"));
+  const script = await machine.cell(["run", machine.write("script.ts", block("docs/services/calling.md", "ts"))]);
   expect(script).toMatchObject({ exit: 0, stdout: "750\n" });
-  const loop = await machine.cell(["run", machine.write("loop.ts", block("docs/calling.md", "ts", 1))]);
+  const loop = await machine.cell(["run", machine.write("loop.ts", block("docs/services/calling.md", "ts", 1))]);
   expect(loop).toMatchObject({ exit: 0, stdout: "499500\n" });
 
   const refused = await machine.cell(["call", "shop", "buy", "ada", "1000001"]);

@@ -126,8 +126,8 @@ testWith(["nginx"], "nginx resolves a service's name, sends it as Host, and carr
        server {
          listen unix:${folder}/nginx.sock;
          resolver ${pi.status.dns} valid=1s;
-         ${recipeIn("discovery").replace("hello", "lonely").replace("8080", String(pi.portOf("http")))}
-         ${recipeIn("gateway").replace("hello", "lonely").replace("8080", String(pi.portOf("http")))}
+         ${recipeIn("operating/discovery").replace("hello", "lonely").replace("8080", String(pi.portOf("http")))}
+         ${recipeIn("operating/gateway").replace("hello", "lonely").replace("8080", String(pi.portOf("http")))}
        }
      }`,
   );

@@ -9,7 +9,7 @@ import { createServer, type RpcServer } from "../../lib/rpc/mod.ts";
 import { finishSchema, type Type } from "../../lib/schema/mod.ts";
 
 /**
- * A client in another language, written from docs/protocol.md with nothing but its standard library, against a live
+ * A client in another language, written from docs/internals/protocol.md with nothing but its standard library, against a live
  * server: what it cannot do, the document does not say.
  */
 const python = Bun.which("python3");

@@ -7,8 +7,8 @@ import { untilVoters } from "../store/wait_for_voters.ts";
 import { advice, recipe, type } from "./manual.ts";
 import { clusterWithStore, nextFence, valueOf } from "./store_probes.ts";
 
-const [BACKUP, ON_NEW_MACHINE, WHERE_SERVICES_RUN] = recipe("backups", "Backups") as [string, string, string];
-const [COPY_STATE, ...PUT_COPY_IN_PLACE] = recipe("backups", "state.db by hand");
+const [BACKUP, ON_NEW_MACHINE, WHERE_SERVICES_RUN] = recipe("operating/backups", "Backups") as [string, string, string];
+const [COPY_STATE, ...PUT_COPY_IN_PLACE] = recipe("operating/backups", "state.db by hand");
 const HERE = { "/mnt/usb/": "", "/backup/": "" };
 const HELLO = "export const greet = (): string => 'Hello';";
 
@@ -88,7 +88,9 @@ test.concurrent("the events that a restore has replaced are delivered when their
   await type(node, ["cell publish ordered k=a n:=1", BACKUP, "cell publish ordered k=a n:=2"], HERE);
   const [down, restore, up] = WHERE_SERVICES_RUN.split(" && ") as [string, string, string];
   const replaced = /(replaced-\S+)\/events/.exec((await type(node, [down, restore])).stderr)![1]!;
-  await type(node, [...recipe("backups", "Restoring"), up, "cell scale orders 1"], { "replaced-TIME": replaced });
+  await type(node, [...recipe("operating/backups", "Restoring"), up, "cell scale orders 1"], {
+    "replaced-TIME": replaced,
+  });
   await until(async () => (await node.call<number[]>("orders", "all")).length >= 2, "both events");
   expect(await node.call<number[]>("orders", "all")).toEqual([1, 2]);
 });
@@ -120,7 +122,7 @@ test.concurrent(
     await two.kill();
     rmSync(join(data, "consensus"), { recursive: true });
     cpSync(join(image, "consensus"), join(data, "consensus"), { recursive: true });
-    await type(two, [recipe("consensus", "Backups").at(-1)!, "cell up"]);
+    await type(two, [recipe("cluster/store", "Backups").at(-1)!, "cell up"]);
     await untilVoters(two, "node-1", "node-2", "node-3");
     expect(await valueOf(two, "color")).toBe("green");
 
@@ -133,7 +135,7 @@ test.concurrent(
       async () => (await three.cell(["consensus", "status"])).stderr.includes("log ends"),
       "the backup to be read",
     );
-    await type(three, advice("consensus", "Backups", "If they are gone for good"));
+    await type(three, advice("cluster/store", "Backups", "If they are gone for good"));
     expect(await valueOf(three, "color")).toBe("green");
     expect(await nextFence(three)).toBeGreaterThan(fence);
   },

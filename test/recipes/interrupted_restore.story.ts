@@ -8,7 +8,7 @@ import { untilVoters } from "../store/wait_for_voters.ts";
 import { recipe, type } from "./manual.ts";
 import { valueOf } from "./store_probes.ts";
 
-const [SAVE, RESTORE] = recipe("consensus", "Backups") as [string, string];
+const [SAVE, RESTORE] = recipe("cluster/store", "Backups") as [string, string];
 /** What a restore writes, in this order. */
 const STEPS = ["store.here", "member-1", "member-1/id.here", "member-1/0000000001.log"];
 
@@ -45,7 +45,7 @@ test("a new machine whose restore of a backup is killed does not start empty", a
   const { exit, stderr } = await node.cell(["up"]);
   if (exit !== 0) {
     expect(stderr).toContain("a restore of this home was not finished");
-    await type(node, recipe("backups", "Backups").slice(1, 2));
+    await type(node, recipe("operating/backups", "Backups").slice(1, 2));
   }
   expect(await valueOf(node, "color")).toBe("blue");
 });

@@ -7,7 +7,7 @@ import { untilVoters } from "../store/wait_for_voters.ts";
 import { advice, recipe, type } from "./manual.ts";
 import { clusterWithStore, nextFence, valueOf } from "./store_probes.ts";
 
-const RECOVER = recipe("store-members", "When a majority is gone for good");
+const RECOVER = recipe("cluster/store-members", "When a majority is gone for good");
 const FENCE = "export const fence = (): number => Number(process.env.CELL_FENCE);";
 
 test.concurrent("one command recovers a store without its founder, and the lost majority joins it later", async () => {
@@ -43,7 +43,7 @@ test.concurrent("one command recovers a store without its founder, and the lost 
   expect(readdirSync(join(one.home, "data/consensus")).join()).toContain("member-1-replaced-");
 
   await two.kill();
-  await type(one, advice("store-members", "How many", "its machine is gone for good"), { MEMBER: "node-2" });
+  await type(one, advice("cluster/store-members", "How many", "its machine is gone for good"), { MEMBER: "node-2" });
   await untilVoters(one, "node-1", "node-3", "node-4");
 
   // The recovery has given this member another folder. Its backup takes its place all the same.
@@ -59,7 +59,7 @@ test.concurrent.each(["node-1", "node-3"])("the recipe by hand works on %s, the 
   const lost = cluster.nodes.filter((node) => node !== survivor);
   await Promise.all(lost.map((node) => node.kill()));
   for (const node of lost) await cluster.untilSeen(survivor, node.name, "failed");
-  const lines = recipe("store-members", "By hand");
+  const lines = recipe("cluster/store-members", "By hand");
   await type(survivor, lines);
   expect(await valueOf(survivor, "color")).toBe("blue");
   fences.push(await nextFence(survivor));
@@ -82,7 +82,7 @@ test.concurrent("a snapshot takes the place of the only member, whose log is dam
   const node = cluster.node("node-1");
   await node.ok(["deploy", "consensus"]);
   await node.ok(["kv", "put", "color", "blue"]);
-  await type(node, recipe("consensus", "Backups").slice(0, 1));
+  await type(node, recipe("cluster/store", "Backups").slice(0, 1));
   const fence = await nextFence(node);
   await node.kill();
   const log = join(node.home, "data/consensus/member-1/0000000001.log");
@@ -93,7 +93,7 @@ test.concurrent("a snapshot takes the place of the only member, whose log is dam
     "the damage to be found",
   );
   await expect(type(node, RECOVER)).rejects.toThrow("cell consensus recover FILE");
-  await type(node, recipe("store-members", "When no member has a copy"));
+  await type(node, recipe("cluster/store-members", "When no member has a copy"));
   expect(await valueOf(node, "color")).toBe("blue");
   expect(await nextFence(node)).toBeGreaterThan(fence);
 }, 180_000);
@@ -128,14 +128,14 @@ test.concurrent("a snapshot takes the place of a store that ran only on the lost
   await one.ok(["deploy", "consensus"]);
   await one.ok(["kv", "put", "color", "blue"]);
   await untilVoters(two, "node-1");
-  await type(two, recipe("consensus", "Backups").slice(0, 1));
+  await type(two, recipe("cluster/store", "Backups").slice(0, 1));
   const fence = await nextFence(one);
   await one.ok(["down"]);
   await cluster.untilSeen(two, "node-1", "left");
   const missing = await two.cell(["kv", "get", "color"]);
   expect(missing).toMatchObject({ exit: 3, stderr: expect.stringContaining("deployed on node-1, which is away") });
 
-  const { stderr } = await type(two, recipe("store-members", "When no member has a copy"));
+  const { stderr } = await type(two, recipe("cluster/store-members", "When no member has a copy"));
   expect(stderr).toMatch(/the snapshot also replaces any copy on a node that is off: node-1\..*\nwaiting/);
   expect(await valueOf(two, "color")).toBe("blue");
   expect(await nextFence(two)).toBeGreaterThan(fence);

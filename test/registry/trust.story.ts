@@ -149,7 +149,7 @@ test("an exported authority ends a stolen release key, also for a user who has t
   await user.trusts(thiefs);
   expect(await user.finds()).toEqual(["exchange 1", "miner 1"]);
 
-  const [list, revoke] = recipe("registry-trust", "A stolen release key").map((line) =>
+  const [list, revoke] = recipe("cluster/registry-trust", "A stolen release key").map((line) =>
     line.replace("ed25519:91c2...", stolen).replace("--keep 2", "--keep 3")
       .replace("/media/stick/authority.pem", "windows.pem").split(" ").slice(2)
   );
@@ -195,13 +195,13 @@ test("an author whose machine is lost signs on another one, and users keep the r
     "--keep 2": "--keep 3",
     "/media/stick/authority.pem": alice.write("authority.pem", signingKeyPem(one.authorityKey)),
   };
-  const [joining, ...rest] = recipe("registry-trust", "A lost machine");
+  const [joining, ...rest] = recipe("cluster/registry-trust", "A lost machine");
   const key = (await type(alice, [joining!], names)).stdout.trim();
   await type(alice, rest, { ...names, "ed25519:44d0...": key });
   const { stdout } = await type(alice, ["cell registry key --json"]);
   expect(JSON.parse(stdout)).toMatchObject({ releaseKey: key, keys: [key] });
   expect(await user.finds()).toEqual(["exchange 2"]);
-  await type(alice, recipe("registry-trust", "Withdrawing a release"), { "exchange 3": "exchange 2" });
+  await type(alice, recipe("cluster/registry-trust", "Withdrawing a release"), { "exchange 3": "exchange 2" });
   expect(await user.finds()).toEqual(["exchange 1"]);
 });
 

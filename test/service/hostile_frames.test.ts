@@ -23,7 +23,7 @@ export function big(bytes: number): Uint8Array { return new Uint8Array(bytes); }
 `;
 
 const FRAMES_PER_RUN = soakSize(10_000, 500_000);
-/** The header's fields, as docs/protocol.md lays them out. */
+/** The header's fields, as docs/internals/protocol.md lays them out. */
 const HEADER_BYTES = 20;
 const REQUEST = 1;
 /** A service under attack may need working memory, but not memory that the attacker chooses. */

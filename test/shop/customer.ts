@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { Tab } from "../gateway/clients/browser.ts";
 import { until } from "../harness/mod.ts";
 
-const PHOTO = join(import.meta.dir, "../../docs/monitoring/dashboard.png");
+const PHOTO = join(import.meta.dir, "../../docs/operating/monitoring/dashboard.png");
 
 /** Presses the first button that fits, once it is visible. */
 export async function press({ view }: Tab, selector: string): Promise<void> {

@@ -25,7 +25,7 @@ test(
     await until(async () => (await cid.cell(["kv", "get", "from"])).stdout !== "", "cid to find a store");
     for (let turn = 0; turn < 5; turn++) expect((await cid.cell(["kv", "get", "from"])).stdout).toBe("node-1\n");
 
-    await type(bob, recipe("store-members", "Two stores in one cluster"));
+    await type(bob, recipe("cluster/store-members", "Two stores in one cluster"));
     expect((await bob.cell(["kv", "get", "from"])).stdout).toBe("node-1\n");
     await bob.ok(["deploy", "consensus"]);
     await untilVoters(cid, "node-1", "node-2");

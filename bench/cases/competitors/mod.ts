@@ -1,6 +1,6 @@
 /**
  * Calls beside the fastest systems in compiled languages: iceoryx2 over shared memory, gRPC and NATS in Go.
- * docs/benchmarks/peers.md says how each is set up, and what is not alike.
+ * docs/internals/benchmarks/peers.md says how each is set up, and what is not alike.
  */
 import type { Case } from "../../harness/mod.ts";
 import { betweenNodes, oneMachine } from "./go_grpc_and_nats.ts";

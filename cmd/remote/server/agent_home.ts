@@ -5,7 +5,7 @@ import { existingRunDirectory, home, NUCLEUS, ownerOf, systemHomes } from "../..
 import { effectiveUserId, execute } from "../../../lib/host/sys/mod.ts";
 import { selfCommand } from "../../cli/self_exec_argv.ts";
 
-/** The home of the systemd unit in docs/operations.md. */
+/** The home of the systemd unit in docs/operating/agent.md. */
 const UNIT_HOME = "/var/lib/cell";
 const WRITABLE_BY_OTHERS = 0o022;
 const STICKY = 0o1000;
@@ -34,7 +34,7 @@ function findHome(): string {
   if (running.length <= 1) return running[0] ?? (existsSync(UNIT_HOME) ? UNIT_HOME : home());
   throw new CellError(
     "FAILED_PRECONDITION",
-    `agents run in ${running.join(" and ")}. Choose one with CELL_HOME on that machine: see docs/remote.md`,
+    `agents run in ${running.join(" and ")}. Choose one with CELL_HOME on that machine: see docs/operating/remote.md`,
   );
 }
 

@@ -17,7 +17,9 @@ const MISSED_HEARTBEATS_MAX = 30;
 /** `cell ssh-server [--deploy-only]`: serves one client on stdin and stdout, until that client is gone. */
 export async function main(args: string[], { roles }: Program): Promise<void> {
   if (args.some((word) => word !== "--deploy-only") || process.stdin.isTTY) {
-    throw new UsageError(`cell ${SERVER_COMMAND} [--deploy-only] is what --remote starts over ssh. See docs/remote.md`);
+    throw new UsageError(
+      `cell ${SERVER_COMMAND} [--deploy-only] is what --remote starts over ssh. See docs/operating/remote.md`,
+    );
   }
   delete process.env["CELL_STAGE"];
   enterAgentHome([SERVER_COMMAND, ...args]);

@@ -10,7 +10,7 @@
  *
  * **One file that vouches for itself** (`backup_format.ts`). It has the parts of a package's archive, closed by a hash
  * of everything. Cell reads it again before it gets its name, and before a restore touches the home.
- * `docs/decisions/0024-a-backup-vouches-for-itself.md` has the alternatives.
+ * `docs/internals/decisions/0024-a-backup-vouches-for-itself.md` has the alternatives.
  *
  * **One rename decides a restore** (`replace_home.ts`). The backup is laid out beside its place, and each store checks
  * its part. Then the home's content moves into `restoring/old`. If anything stops before `restoring/new` is renamed,

@@ -58,7 +58,7 @@
  * - a caller that waits hears of an instance, or of the reason why there is none, within a bound;
  * - every tick has something to do, and after the last disturbance everything is as it was asked for, within a bound.
  *
- * `docs/decisions/0027-one-core-decides-which-processes-run.md` has the alternatives. error_rate.ts says why no fixed
+ * `docs/internals/decisions/0027-one-core-decides-which-processes-run.md` has the alternatives. error_rate.ts says why no fixed
  * threshold judges the errors of a new release.
  *
  * **The driver** answers every `spawn`, and every `kill` by an exit. It performs effects in their order. It records

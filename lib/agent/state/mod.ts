@@ -4,7 +4,7 @@
  *
  * **One SQLite database**, `state.db`, with a write-ahead log and a full sync of every commit. Once a method has
  * returned, its change survives a loss of power; a method that threw did nothing.
- * `docs/decisions/0012-state-is-one-sqlite-file.md` has the alternatives.
+ * `docs/internals/decisions/0012-state-is-one-sqlite-file.md` has the alternatives.
  *
  * **A file is judged before it is touched** (`open_database.ts`).
  * - SQLite takes an empty file for a new database. So a new one is made beside its place and linked to its name when it

@@ -44,7 +44,8 @@ export async function readCondition(): Promise<Condition> {
     const isSettled = polls >= PASSES_MIN && starting.length === 0 && problem === undefined;
     if (!isSettled && performance.now() < deadlineMs) continue;
     if (problem !== undefined) {
-      const advice = "Repair that first (`cell doctor` on the node helps), or upgrade it by hand: docs/upgrading.md";
+      const advice =
+        "Repair that first (`cell doctor` on the node helps), or upgrade it by hand: docs/operating/upgrading.md";
       throw new CellError("FAILED_PRECONDITION", `the node's network has a problem: ${problem}\n${advice}`);
     }
     for (const { service } of starting) failing.add(service);

@@ -28,7 +28,7 @@ export const UNKNOWN_PATH: PathRecord = { transport: "quic", tripsMs: [], lossAg
 
 /**
  * The record after one more ping; `rttMs` is undefined if it was not answered. Unanswered pings in a row are one loss, since an outage
- * says little of a path. `docs/decisions/0113-near-nodes-call-over-tls.md` has the measurements behind the rule.
+ * says little of a path. `docs/internals/decisions/0113-near-nodes-call-over-tls.md` has the measurements behind the rule.
  */
 export function afterPing(path: PathRecord, rttMs: number | undefined): PathRecord {
   if (rttMs === undefined) return { ...path, isSilent: true };

@@ -16,7 +16,7 @@
  * **Clocks.** Round trips are timed by the steady clock. A version is the time of day, or one above the last version. A node
  * whose clock went back finds its higher version among the statements of others, and goes above it.
  *
- * `docs/decisions/0050-coordinates-travel-beside-the-record.md` has the alternatives.
+ * `docs/internals/decisions/0050-coordinates-travel-beside-the-record.md` has the alternatives.
  */
 export { CoordinateManager, NO_COORDINATES } from "./coordinate_manager.ts";
 export { measureRtt } from "./measure_rtt.ts";

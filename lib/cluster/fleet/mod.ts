@@ -4,7 +4,7 @@
  *
  * **No leader.** The state is a set of signed records, and every node has all of them. Every node computes the same placement
  * from them, and then does its own part only. Turned down: a scheduler led by Raft, which stops two boards exactly when one
- * dies (docs/decisions/0062).
+ * dies (docs/internals/decisions/0062).
  *
  * **Records** (`core/record_types.ts`). A service has a *code* and a *size* record, so that a deploy and a scale on two sides
  * of a partition both survive. Any node may write them; the later one wins. Each node also has its own records: a *node

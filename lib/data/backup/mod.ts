@@ -1,5 +1,5 @@
 /**
- * The continuous backup of a data folder, and the transfers that replace one. `docs/data-backups.md` is the manual.
+ * The continuous backup of a data folder, and the transfers that replace one. `docs/operating/data-backups.md` is the manual.
  *
  * A backup is a series of *generations*. Each has one writer, and consists of a snapshot and the batches that followed it.
  *

@@ -3,7 +3,7 @@
  * and checks every message.
  *
  * **Handlers are known before they run.** Each node declares the handlers in the manifests of its releases, and in its processes
- * of `cell run`. `HandlerSyncer` exchanges declarations between agents and keeps them on disk (docs/decisions/0102). So a service
+ * of `cell run`. `HandlerSyncer` exchanges declarations between agents and keeps them on disk (docs/internals/decisions/0102). So a service
  * that sleeps, or whose node is down, misses nothing.
  */
 export { type EventCluster, HandlerSyncer } from "./handler_syncer.ts";

@@ -1,5 +1,5 @@
 /**
- * The certificates of the published hosts. `docs/https.md` is the manual. This part runs in the agent of a public node, because
+ * The certificates of the published hosts. `docs/operating/https.md` is the manual. This part runs in the agent of a public node, because
  * the agent has the sealing key and the connections to other nodes. The gateway polls it (`public_node.ts`).
  *
  * **All state is records** (`records.ts`): the account, each certificate, and each attempt to get one. A record is one sealed file

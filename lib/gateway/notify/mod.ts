@@ -1,6 +1,6 @@
 /**
  * `cell notify`: posts the dashboard's problems to webhooks. It runs in the agent, so it needs no gateway, and the agent loads
- * it only for a stored URL or for the command. `docs/notifications.md` is the manual.
+ * it only for a stored URL or for the command. `docs/operating/notifications.md` is the manual.
  *
  * `core/` decides which node sends what, and when. `NotifyNode` drives it in rounds: the sender exchanges its state with the
  * other nodes, polls all agents (`survey.ts`), and makes the requests that are due (`webhook.ts`). The other nodes only answer.

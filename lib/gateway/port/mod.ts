@@ -11,6 +11,6 @@
  * **A new gateway gets the socket from the old one** (`socket_handover.ts`), and accepts before the old one is told to end.
  *
  * Outside of Linux each server has a socket of its own. New certificates close idle connections there, and a restart closes
- * the port for a moment. `docs/decisions/0121-a-public-port-is-one-socket.md` has the alternatives.
+ * the port for a moment. `docs/internals/decisions/0121-a-public-port-is-one-socket.md` has the alternatives.
  */
 export { type PortHandlers, PublicPort, type ServedCertificate } from "./public_port.ts";

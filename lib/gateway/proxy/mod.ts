@@ -1,5 +1,5 @@
 /**
- * The reverse proxy: requests for the services with `[cell.http]`, which are called *sites* here. `docs/http.md` is the manual.
+ * The reverse proxy: requests for the services with `[cell.http]`, which are called *sites* here. `docs/services/http.md` is the manual.
  *
  * A request passes these steps:
  * 1. `site_table.ts` finds the site by Host and path. `site_directory.ts` keeps the table current.

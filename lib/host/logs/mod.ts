@@ -7,7 +7,7 @@
  * without this beginning comes from a writer that does not know the format (a synchronous child, native code, the crashing
  * runtime) and belongs to the time of the line before. The files are text, so `tail`, `grep` and `sort` work on them.
  *
- * **The process writes its own log** (docs/decisions/0013): synchronously, so that lines from before a crash are there;
+ * **The process writes its own log** (docs/internals/decisions/0013): synchronously, so that lines from before a crash are there;
  * with one system call per message and O_APPEND, so that the lines of two writers never mix; and with descriptors 1 and
  * 2 on the same file, for all output that does not pass through here. The writer also rotates, so the bound holds
  * without an agent. A failing disk loses lines, which the log says later, and never disturbs the code that printed.

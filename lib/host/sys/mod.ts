@@ -30,7 +30,7 @@
  * guess a name, and a full file system is not in the way. The peer opens `/proc/PID/fd/N`, with the pid that the kernel
  * gives for the socket's other end. Where the kernel forbids that, as in a sandbox, the descriptor is sent. macOS has
  * no memfd: there the memory has a name, which is removed as soon as the peer has it.
- * `docs/decisions/0016-segments-have-no-name.md` has the alternatives.
+ * `docs/internals/decisions/0016-segments-have-no-name.md` has the alternatives.
  *
  * **A mapping that goes wrong ends the process by a signal**, so every cause is ruled out before the first touch.
  * - Somebody cuts the file off (SIGBUS): the size of a memfd is sealed for ever, and one without the seals is refused.

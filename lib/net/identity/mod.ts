@@ -76,7 +76,7 @@
  *   authority.
  * - Bearer tokens instead of client certificates: anybody who sees one has it.
  *
- * `docs/decisions/0020-identities-are-certificates-of-one-shape.md` says why we read certificates ourselves, and why
+ * `docs/internals/decisions/0020-identities-are-certificates-of-one-shape.md` says why we read certificates ourselves, and why
  * requests are not PKCS#10.
  *
  * **Invariants.** No private key leaves the process that made it, except into its own 0600 file. The node that

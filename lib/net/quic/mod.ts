@@ -13,7 +13,7 @@
  * one, of the same instance of the same node (`renewed_certificate_endorsement.ts`). All other checks stay. Connections outlive
  * certificates; those of a revoked node are closed at once (`closeQuicLinksOf`).
  *
- * **Streams.** All frames of a connection go over one stream. `docs/decisions/0021-one-stream-per-connection.md` has
+ * **Streams.** All frames of a connection go over one stream. `docs/internals/decisions/0021-one-stream-per-connection.md` has
  * the figures of several, and of one per call.
  *
  * **Flow control.** The runtime takes in everything that arrives and holds it until it is read: a reader that paused
@@ -68,7 +68,7 @@
  * - A connection takes 130 KiB on either side. At rest its signs of life take 40 us of processor per second; in each of
  *   the first seconds 0.15 ms, while the size of packets is tried out. All of this holds in a compiled executable too.
  *
- * **Speed.** `docs/benchmarks/network.md` says what a call costs, and how TLS over TCP compares.
+ * **Speed.** `docs/internals/benchmarks/network.md` says what a call costs, and how TLS over TCP compares.
  *
  * **Invariants.** A link is handed out only after both sides have accepted each other. An identity comes only from a
  * verified proof, from an endorsement, or from the certificate whose key the handshake proved. `data.started` is false

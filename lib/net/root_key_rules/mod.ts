@@ -20,7 +20,7 @@
  * have exchanged their lists have the same one, in whatever order they heard the statements. A change that an authority
  * made while it was being demoted elsewhere is lost, like the thief's.
  *
- * **One exception** (`docs/decisions/0070-nodes-trust-a-list-of-roots.md`). When authorities demote each other at the same
+ * **One exception** (`docs/internals/decisions/0070-nodes-trust-a-list-of-roots.md`). When authorities demote each other at the same
  * time, each node obeys the demotion that it heard first. Any rule that ranks the two would let a thief win afterwards,
  * by signing the one that ranks higher.
  *

@@ -41,7 +41,7 @@
  * - A listener per certificate: a port cannot be taken over without a gap.
  * - TLS options of the listener, which are fixed when it begins to listen, and `setKeyCert`, which forgets ALPN.
  *
- * `docs/decisions/0022-tls-answers-with-a-frame.md` says why neither the stack nor its alerts refuse clients.
+ * `docs/internals/decisions/0022-tls-answers-with-a-frame.md` says why neither the stack nor its alerts refuse clients.
  *
  * **The runtime** (Bun 1.4.5).
  * - `getPeerX509Certificate` gives the leaf only, `getPeerCertificate(false)` the chain.

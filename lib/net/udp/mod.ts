@@ -16,7 +16,7 @@
  * router drops the answer. The runtime has no IP_PKTINFO, so each such address gets a socket of its own at the same port
  * (`second_addresses.ts`). The listeners of QUIC do the same. This works on Linux only.
  *
- * `docs/decisions/0041-the-ring-is-not-the-default.md` says what was turned down.
+ * `docs/internals/decisions/0041-the-ring-is-not-the-default.md` says what was turned down.
  */
 export { DATAGRAM_BYTES_MAX, type DatagramOptions, type DatagramSocket, type UdpKind } from "./datagram_socket.ts";
 export { openDatagramSocket } from "./open_datagram_socket.ts";

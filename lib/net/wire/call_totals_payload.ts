@@ -1,4 +1,4 @@
-/** The payload of the reserved method stats when it is asked for totals: `docs/protocol.md`, 8.4. */
+/** The payload of the reserved method stats when it is asked for totals: `docs/internals/protocol.md`, 8.4. */
 
 /** Durations of calls. The buckets are those of `LatencyHistogram`: every power of two begins one. */
 export interface Durations {

@@ -1,5 +1,5 @@
 /**
- * Frames: a 20-byte header, then a payload. `docs/protocol.md` is the normative text.
+ * Frames: a 20-byte header, then a payload. `docs/internals/protocol.md` is the normative text.
  *
  * **Why a format of our own.** A fixed header takes a handful of byte loads, gives the payload's length before memory
  * is spent on it, and can be patched after the payload was encoded in place. Turned down: HTTP/2 framing (HPACK and its

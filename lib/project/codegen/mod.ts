@@ -19,7 +19,7 @@
  * Pydantic's model keeps constraints, because checking them is the purpose of that library.
  *
  * **Adding a language** is a folder that exports a `Language`, a line in `languages.ts`, and a program for the suite in
- * `test/project/clients`, which all languages pass. The suite also runs its example in `docs/clients.md`.
+ * `test/project/clients`, which all languages pass. The suite also runs its example in `docs/services/clients.md`.
  */
 export { builtInMacros, loadBuiltInMacro } from "./built_in_macros.ts";
 export { generateClient, type GeneratedClient } from "./generate_client.ts";

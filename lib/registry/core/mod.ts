@@ -1,6 +1,6 @@
 /**
  * The rules of the registry, without I/O: what a history is, which of two counts, and which releases to install. Time comes in as
- * an argument. `docs/registry-format.md` states the same rules for other verifiers.
+ * an argument. `docs/internals/registry-format.md` states the same rules for other verifiers.
  *
  * **A history** is one author's file: lines of JSON and signatures, each with its number and the hash of the line before
  * (`author_history.ts`). The authority's key signs only `keys` lines, which name the keys for all others. So it can stay off

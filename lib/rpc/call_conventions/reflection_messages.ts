@@ -1,6 +1,6 @@
 import type { CallTotals } from "../../net/wire/mod.ts";
 
-/** Version of the protocol that this code speaks; `docs/protocol.md` says what may change within one. */
+/** Version of the protocol that this code speaks; `docs/internals/protocol.md` says what may change within one. */
 export const PROTOCOL_VERSION = 1;
 
 /** Method indexes that every server answers, whatever its schema and whatever gene the request carries. */

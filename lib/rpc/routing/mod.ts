@@ -1,5 +1,5 @@
 /**
- * Chooses the instance of a service that gets a call, and retries a call that fails. `docs/routing.md` has the rules as
+ * Chooses the instance of a service that gets a call, and retries a call that fails. `docs/operating/routing.md` has the rules as
  * users see them.
  *
  * **Callers balance for themselves.** A `Directory` lists the instances; this part does not know where from.

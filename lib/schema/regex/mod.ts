@@ -10,7 +10,7 @@
  * character once (`automaton.ts`; Thompson 1968). Lookaround and backreferences have no automaton. A pattern with them
  * is refused if it could be exponential; otherwise it limits how long a string may be.
  *
- * `docs/decisions/0010-patterns-are-bounded.md` has the alternatives.
+ * `docs/internals/decisions/0010-patterns-are-bounded.md` has the alternatives.
  */
 export { compilePattern, type Pattern } from "./pattern.ts";
 export { samplePattern } from "./sample_string.ts";

@@ -2,7 +2,7 @@
 export const SCHEMA_FORMAT = 1;
 
 /**
- * A service's schema: what its exported functions take and give, as a JSON document. `docs/schema.md` describes every
+ * A service's schema: what its exported functions take and give, as a JSON document. `docs/internals/schema.md` describes every
  * field; `parseSchema` is the only way in for a document from outside.
  */
 export interface Schema {

@@ -14,7 +14,7 @@
  * (`lib/net/tls/foreign_cluster_identity.ts`). If the instance cannot be reached, the same TLS runs through a relay that the
  * record names.
  *
- * `docs/decisions/0043-a-cluster-signs-its-public-services.md` says what was turned down.
+ * `docs/internals/decisions/0043-a-cluster-signs-its-public-services.md` says what was turned down.
  */
 export { ServiceAnnouncer } from "./service_announcer.ts";
 export { DHT_SERVICE, FederatedDirectory, fetchRecord } from "./federated_directory.ts";

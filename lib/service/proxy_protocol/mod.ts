@@ -1,5 +1,5 @@
 /**
- * HTTP requests, WebSockets and TCP connections as calls. `docs/protocol.md` has the messages.
+ * HTTP requests, WebSockets and TCP connections as calls. `docs/internals/protocol.md` has the messages.
  *
  * A service with `[cell.http]` or `[cell.tcp]` gets *proxy methods* in its schema, beside the typed ones. So balancing, retries,
  * waking, canaries, draining, encryption, the relay, traces and figures treat a request as they treat any call.

@@ -4,6 +4,6 @@
  *
  * **Waiting** decides the latency. `Poller` looks after all connections of a process, and `SpinPolicy` decides for each
  * whether it is worth staying awake for. `CoreSharing` makes way for a peer on the same core, and leaves that core.
- * `docs/decisions/0018-waiting-is-a-guess.md` has the options and their figures.
+ * `docs/internals/decisions/0018-waiting-is-a-guess.md` has the options and their figures.
  */
 export { Polled, Poller } from "./poller.ts";

@@ -6,7 +6,7 @@
  * **Cache lines** that travel between the cores are most of a call's time, so few do. A small record that comes alone is
  * copied into the line of `tail` (`small_record_inline_copy.ts`): one line travels there and back, where two did one
  * after the other. The later records of a burst are published in batches (`RingProducer.commit`). Neither needs the
- * peer's consent, because the ring still holds every record. `docs/decisions/0111-a-copy-beside-the-tail.md` has the
+ * peer's consent, because the ring still holds every record. `docs/internals/decisions/0111-a-copy-beside-the-tail.md` has the
  * alternatives.
  *
  * A record is a 4-byte length and that many bytes, at a multiple of 8, and never crosses the end of a lap, so a decoder

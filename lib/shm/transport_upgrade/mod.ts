@@ -1,10 +1,10 @@
 /**
  * How a connection that is in use moves from its Unix socket into shared memory: the messages of both sides, their
- * order, and the proof that each side belongs to the same user. `docs/protocol.md` is the normative text.
+ * order, and the proof that each side belongs to the same user. `docs/internals/protocol.md` is the normative text.
  *
  * **The connection moves while calls go over it.** Each direction moves by itself, at a frame that says so. Everything
  * before that frame is in the socket, everything after it in the ring. So the order of frames stays, and the protocol
- * above notices nothing. `docs/decisions/0017-a-connection-moves-while-it-is-used.md` has the alternatives.
+ * above notices nothing. `docs/internals/decisions/0017-a-connection-moves-while-it-is-used.md` has the alternatives.
  *
  * **Each side proves that it has the user's secret**, over fresh nonces of both sides, before memory is mapped. The
  * kernel has already said that both are the same user. The proof keeps out a process that runs as this user but was

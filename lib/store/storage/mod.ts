@@ -26,7 +26,7 @@
  * **Tested** by storms on a simulated disk (testing/), which does operations in any order and loses, tears and damages
  * what it may. `injected_bugs.test.ts` shows that they find mistakes.
  *
- * **Turned down**: SQLite, see `docs/decisions/0032-the-log-is-our-own.md`. Entries that are read back from the disk: the
+ * **Turned down**: SQLite, see `docs/internals/decisions/0032-the-log-is-our-own.md`. Entries that are read back from the disk: the
  * core holds in memory what it may need.
  */
 export { FolderDisk, LOCK_FILE } from "./folder_disk.ts";

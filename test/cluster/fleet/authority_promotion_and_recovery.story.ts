@@ -30,7 +30,7 @@ console.log(await (await connect(process.argv[2])).call("greet", ["x"]));
 
 /** What the manual says to do when this has happened. */
 function remedy(event: string): string[] {
-  return advice("membership", "Holders", `| ${event}`);
+  return advice("cluster/membership", "Holders", `| ${event}`);
 }
 
 async function holdersAt(node: ClusterNode): Promise<string[]> {
@@ -102,7 +102,9 @@ test.concurrent("a promoted node goes on for a lost founder, and outvotes a stol
   await expectBridged(cid, "newer");
   const [token] = await cid.json<{ id: string; holder: string; usesLeft: number }[]>(["token", "ls", "--json"]);
   expect(token).toMatchObject({ holder: "bob", usesLeft: 1 });
-  await type(dan, advice("security", "With a token", "until it expires").slice(0, 1), { " ID": ` ${token!.id}` });
+  await type(dan, advice("reference/security", "With a token", "until it expires").slice(0, 1), {
+    " ID": ` ${token!.id}`,
+  });
   expect(await bob.ask("tokens")).toEqual([]);
 
   await ann.up();
@@ -118,7 +120,7 @@ test.concurrent("a promoted node goes on for a lost founder, and outvotes a stol
   const pids = (listing: string) => (JSON.parse(listing) as { pid: number }[]).map(({ pid }) => pid);
   expect(pids((await cid.ok(["ps", "--json"])).stdout)).toEqual(pids(workers));
 
-  await type(dan, recipe("membership", "Leaving, and removing a node").slice(-1), { board: "cid" });
+  await type(dan, recipe("cluster/membership", "Leaving, and removing a node").slice(-1), { board: "cid" });
   await cluster.untilSeen(bob, "cid", "gone");
   await bob.kill();
   await expectRefusal(dan, ["token", "create"], 1, "cell members promote NODE --recovery FILE");
@@ -160,7 +162,7 @@ test.concurrent("a lost recovery key, a dead holder and a dead founder are shut 
   const [pi, vps, board] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
   const untilHolders = (names: string) =>
     until(async () => (await holdersAt(board)).sort().join() === names, `the holders to be ${names}`);
-  await type(pi, recipe("membership", "Holders"));
+  await type(pi, recipe("cluster/membership", "Holders"));
   const lost = (await pi.ask<KeyHolder[]>("holders")).find(({ name }) => name.startsWith("recovery"))!.name;
   await type(pi, ["rm key.txt", ...remedy("the recovery key was lost or seen")], { "recovery-a53f2d5c": lost });
   await pi.ok(["members", "promote", "board"]);

@@ -102,7 +102,7 @@ test("no file of any node, and no backup, has a value or its hash", async () => 
 });
 
 test("secret ls marks what a removed node could read, until the value changes", async () => {
-  const [remove, list] = recipe("secrets", "After removing a node") as [string, string];
+  const [remove, list] = recipe("cluster/secrets", "After removing a node") as [string, string];
   await type(ann, [remove], { " pi": " dan" });
   await until(async () => (await secretsAt(ann))[0]!.exposedTo.includes("dan"), "the mark");
   expect((await type(ann, [list])).stdout).toMatch(

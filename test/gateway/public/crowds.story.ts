@@ -1,4 +1,4 @@
-/** The bounds of memory here are those of docs/http.md. */
+/** The bounds of memory here are those of docs/services/http.md. */
 import { afterEach, beforeEach, expect, test as anyTest } from "bun:test";
 import { once } from "node:events";
 import { readdirSync } from "node:fs";

@@ -1,4 +1,4 @@
-"""A client of a Cell service in Python's standard library alone, written from docs/protocol.md.
+"""A client of a Cell service in Python's standard library alone, written from docs/internals/protocol.md.
 
 It exists to prove that the document is complete, and as a start for clients in other languages. As a program it takes
 one command per line of standard input, as JSON, and answers each with a line of JSON:

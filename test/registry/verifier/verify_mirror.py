@@ -1,4 +1,4 @@
-"""A verifier of Cell's registry that follows docs/registry-format.md, and shares no code with cell.
+"""A verifier of Cell's registry that follows docs/internals/registry-format.md, and shares no code with cell.
 
     verify_mirror.py MIRROR AUTHORITY    checks an author's history and packages in a git repository on this machine
     verify_mirror.py --vectors FILE      prints its verdict on each test vector, as JSON

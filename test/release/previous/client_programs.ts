@@ -1,6 +1,6 @@
 /**
  * A program in each language, as a user of fdf4ef19 has written it against a generated client. Each makes a call, reads a stream
- * and meets an error. They are not taken from docs/clients.md, because the guide may change and a user's program does not.
+ * and meets an error. They are not taken from docs/services/clients.md, because the guide may change and a user's program does not.
  */
 
 /** The service that the programs call. */

@@ -15,7 +15,7 @@ export interface Upgrade {
   run(node: ClusterNode): Promise<void>;
 }
 
-/** Makes `binary` the node's `cell`, as docs/upgrading.md says: a copy is renamed over the file that was installed before. */
+/** Makes `binary` the node's `cell`, as docs/operating/upgrading.md says: a copy is renamed over the file that was installed before. */
 export function install(node: ClusterNode, binary: string): void {
   const installed = join(node.folder, "cell");
   copyFileSync(binary, `${installed}.new`);

@@ -1,4 +1,4 @@
-/** Where a segment's control words and rings are; `docs/protocol.md`. */
+/** Where a segment's control words and rings are; `docs/internals/protocol.md`. */
 const CONTROL_BYTES = 4096;
 const RING_WORDS = 128;
 const Word = { tail: 0, head: 32, consumerSleeps: 64, producerWaits: 96 } as const;

@@ -36,7 +36,7 @@
  * - a service that crash-loops gets no further instance because of its load;
  * - the autoscaler never takes the last instance, and never wakes a sleeping service but for its minimum.
  *
- * `docs/decisions/0072-every-node-computes-the-shares.md` has the alternatives.
+ * `docs/internals/decisions/0072-every-node-computes-the-shares.md` has the alternatives.
  */
 export { Autoscaler, type Outcome } from "./autoscaler.ts";
 export { beyondPlacement, decodeDemand, encodeDemand } from "./demand_record.ts";

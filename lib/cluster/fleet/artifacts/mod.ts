@@ -24,7 +24,7 @@
  * record of a node that the current conditions allow, and only if this node obeys the writers of those conditions. A later
  * reader gets no secret that was replaced or removed. A node stores a new reader before it hands out the key.
  *
- * **Turned down** (docs/decisions/0067, 0068): one key for the whole cluster; secrets in the Raft store; every package on
+ * **Turned down** (docs/internals/decisions/0067, 0068): one key for the whole cluster; secrets in the Raft store; every package on
  * every node.
  */
 export { Envelope, type Reader } from "./secret_envelope.ts";

@@ -16,7 +16,7 @@
  * **Invariants**, checked in simulated partitions against the real Raft and store (`testing/`): no two workers live at the
  * same time; a worker's fence is never below an earlier worker's, and above it on another node; after a partition one runs again.
  *
- * **Turned down** (docs/decisions/0069): a lease that the worker holds itself; an agent that kills the worker; a queue of
+ * **Turned down** (docs/internals/decisions/0069): a lease that the worker holds itself; an agent that kills the worker; a queue of
  * waiting nodes.
  */
 export { LeaseManager } from "./lease_manager.ts";

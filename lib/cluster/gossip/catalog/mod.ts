@@ -50,7 +50,7 @@
  *   entries, except that a node's own always have their place in its own catalog.
  * - A look-up takes as long as its result is long. A signature is verified only when every cheaper check has passed.
  *
- * `docs/decisions/0028-each-node-writes-its-own-catalog-entries.md` has the alternatives.
+ * `docs/internals/decisions/0028-each-node-writes-its-own-catalog-entries.md` has the alternatives.
  *
  * **Figures**, 1,000 nodes with 10 instances each, on two cores that other work kept busy five times over (`bun
  * lib/cluster/gossip/catalog/testing/benchmark.ts`): 9.3 MB; a digest of 25,037 bytes, made in 0.1 to 0.25 ms; a record taken in

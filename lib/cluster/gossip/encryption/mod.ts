@@ -28,7 +28,7 @@
  * one's datagrams or suspect it. It cannot change what another node says of itself. It has a certificate of the
  * authority; the remedy is to revoke it.
  *
- * `docs/decisions/0023-gossip-is-sealed.md` has the alternatives and their figures.
+ * `docs/internals/decisions/0023-gossip-is-sealed.md` has the alternatives and their figures.
  *
  * **Invariants.** Nothing is opened twice within the memory of a process. A datagram that has not been authenticated
  * changes nothing but a counter. Refusing one costs a look-up when its key id is unknown, and else the check of a tag.

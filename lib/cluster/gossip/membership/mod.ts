@@ -56,7 +56,7 @@
  * - tables, queues and packets stay within the bounds of protocol_limits.ts; no input throws or loops;
  * - the tick that `nextAtMs` asks for leaves nothing due.
  *
- * `docs/decisions/0019-membership-is-swim-with-lifeguard.md` has the alternatives, and figures for what Lifeguard is
+ * `docs/internals/decisions/0019-membership-is-swim-with-lifeguard.md` has the alternatives, and figures for what Lifeguard is
  * worth.
  */
 export type { Change, Effect } from "./membership_effect.ts";

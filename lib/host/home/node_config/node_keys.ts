@@ -160,7 +160,8 @@ export const NODE_KEYS = {
     trustedProxies: key("gateway.trusted_proxies", listOf(ADDRESS_RANGE, 256), {
       default: [],
       option: "gateway --trusted-proxies",
-      doc: "The proxies whose `X-Forwarded-*` headers the gateway [passes on](../http.md#behind-another-proxy).",
+      doc:
+        "The proxies whose `X-Forwarded-*` headers the gateway [passes on](../services/http.md#behind-another-proxy).",
     }),
     tokens: key("gateway.tokens", BOOLEAN, {
       default: false,
@@ -170,7 +171,7 @@ export const NODE_KEYS = {
     isPublic: key("gateway.public", BOOLEAN, {
       default: false,
       option: "gateway --public",
-      doc: "Whether to serve the published hosts to the internet, [over HTTPS](../https.md).",
+      doc: "Whether to serve the published hosts to the internet, [over HTTPS](../operating/https.md).",
     }),
     publicHttp: key("gateway.public_http", publicAddress(80), {
       default: { host: "::", port: 80 },

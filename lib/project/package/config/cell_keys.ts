@@ -116,14 +116,14 @@ export const CELL_KEYS = {
     }),
     swap: key("cell.swap", oneOf(["beside", "after"]), {
       unset: "beside, where that works",
-      doc: "Whether a [new release](../releases.md) starts beside the one before, or after its end.",
+      doc: "Whether a [new release](../operating/releases.md) starts beside the one before, or after its end.",
     }),
     isPublic: key("cell.public", BOOLEAN, {
       unset: "`false`",
-      doc: "Whether [other clusters](../federation.md) can find the service.",
+      doc: "Whether [other clusters](../cluster/federation.md) can find the service.",
     }),
     external: key("cell.external", listOf(text('a list such as ["sharp"]')), {
-      doc: "npm packages that a deploy [takes along](../packing.md) whole.",
+      doc: "npm packages that a deploy [takes along](../services/packing.md) whole.",
     }),
     files: key("cell.files", listOf(text('a list such as ["templates/**"]')), {
       doc: "Patterns of files that a deploy takes along, relative to the folder.",
@@ -168,17 +168,17 @@ export const CELL_KEYS = {
   settings: {
     startTimeoutMs: key("cell.start_timeout", duration("1s", "1h"), {
       default: 30 * SECOND,
-      doc: "How long an instance may [take to start](../releases.md#timeouts) before the agent kills it.",
+      doc: "How long an instance may [take to start](../operating/releases.md#timeouts) before the agent kills it.",
     }),
     drainTimeoutMs: key("cell.drain_timeout", duration("1s", "1h"), {
       default: DRAIN_GRACE_MS,
       doc:
-        "How long the calls and signal handlers of an instance may [take to finish](../releases.md#timeouts) when it has to end.",
+        "How long the calls and signal handlers of an instance may [take to finish](../operating/releases.md#timeouts) when it has to end.",
     }),
     beforeRelease: key("cell.before_release", COMMAND, {
       example: '["./migrate.ts"]',
       doc:
-        "A command that runs once [before a release starts](../releases.md#before-a-release). Its failure stops the release.",
+        "A command that runs once [before a release starts](../operating/releases.md#before-a-release). Its failure stops the release.",
     }),
     beforeReleaseTimeoutMs: key("cell.before_release_timeout", duration("1s", "1d"), {
       default: 600 * SECOND,
@@ -190,14 +190,14 @@ export const CELL_KEYS = {
     command: key("cell.command", COMMAND, {
       unset: "the TypeScript entry",
       doc:
-        "The [program](../programs.md) and its arguments. `{host}`, `{port}` and `{data}` are replaced. No shell reads it.",
+        "The [program](../services/programs.md) and its arguments. `{host}`, `{port}` and `{data}` are replaced. No shell reads it.",
     }),
     cron: key(
       "cell.cron",
       text('a cron expression in quotes such as "0 3 * * *" or "@daily"', ({ length }) => length <= 256),
       {
         unset: "the command keeps running",
-        doc: "The [schedule](../schedules.md#programs) on which the command runs to its end.",
+        doc: "The [schedule](../services/schedules.md#programs) on which the command runs to its end.",
       },
     ),
     timeZone: key("cell.time_zone", text('a time zone in quotes such as "Europe/Berlin"'), {
@@ -227,7 +227,7 @@ export const CELL_KEYS = {
   http: {
     hosts: key("cell.http.hosts", HOSTS, {
       default: [],
-      doc: "The host names under which gateways [publish the service](../http.md). One may begin with `*.`.",
+      doc: "The host names under which gateways [publish the service](../services/http.md). One may begin with `*.`.",
     }),
     path: key("cell.http.path", PATH_PREFIX, {
       default: "/",
@@ -260,7 +260,7 @@ export const CELL_KEYS = {
     }),
     backup: key("cell.data.backup", BACKUP_PLACE, {
       example: '"s3://bucket/shop"',
-      doc: "The place of the continuous [backup](../data-backups.md).",
+      doc: "The place of the continuous [backup](../operating/data-backups.md).",
     }),
     backupKeepMs: key("cell.data.backup_keep", duration("1h", "3650d"), {
       default: 30 * DAY,
@@ -300,7 +300,7 @@ export const CELL_KEYS = {
     }),
     nearMs: key("cell.cluster.near", scalingRule("nearMs", durationOrZero), {
       doc:
-        "Callers should have an instance within this round trip: [replicas follow them](../near.md), up to `max_replicas`.",
+        "Callers should have an instance within this round trip: [replicas follow them](../cluster/near.md), up to `max_replicas`.",
     }),
   },
   access: {
@@ -313,7 +313,7 @@ export const CELL_KEYS = {
   routing: {
     strategy: key("cell.routing.strategy", routingOption("strategy", strategyNamed), {
       unset: '`"adaptive"`',
-      doc: "How callers [choose an instance](../routing.md#strategies).",
+      doc: "How callers [choose an instance](../operating/routing.md#strategies).",
     }),
     key: key("cell.routing.key", routingOption("key", String), {
       unset: "the first argument",
@@ -357,7 +357,8 @@ export const CELL_KEYS = {
   overload: {
     shed: key("cell.routing.shed", BOOLEAN, {
       default: true,
-      doc: "Whether the service refuses calls under [overload](../routing.md#overload). Not in `[cell.routing.NAME]`.",
+      doc:
+        "Whether the service refuses calls under [overload](../operating/routing.md#overload). Not in `[cell.routing.NAME]`.",
     }),
   },
   capsid: {
@@ -425,7 +426,7 @@ export const CELL_KEYS = {
       option: "deploy --replace-after <duration>",
       flag: { help: "wait so long for a missing node (default: 30s), or never" },
       doc:
-        "How long the cluster waits for a missing node. Without it, a single replica waits for its [files](../fleet.md#files).",
+        "How long the cluster waits for a missing node. Without it, a single replica waits for its [files](../cluster/kept-services.md#files).",
     }),
   },
   dependency: {

@@ -23,7 +23,7 @@ export interface RelationVector {
 const GROUP_ORDER = 2n ** 252n + 27742317777372353535851937790883648493n;
 const IDENTITY = `01${"00".repeat(31)}`;
 
-/** Every rule of docs/registry-format.md but the limits of size, kept and broken. */
+/** Every rule of docs/internals/registry-format.md but the limits of size, kept and broken. */
 export function historyVectors(): HistoryVector[] {
   const first = TestAuthor.named("alice");
   const alice = first.release("exchange", { description: "Prices in €", methods: ["price"] });
@@ -126,7 +126,8 @@ export function relationVectors(): RelationVector[] {
 
 /** The text of docs/vectors/registry.json. */
 export function registryDocument(): string {
-  const about = "See docs/registry-format.md. A file is the UTF-8 of its text, and invalid if it has a fault. " +
+  const about =
+    "See docs/internals/registry-format.md. A file is the UTF-8 of its text, and invalid if it has a fault. " +
     "smallOrderKeys has the canonical encodings of the points of small order.";
   const smallOrderKeys = ED25519_TORSION_SUBGROUP.map((digits) => `ed25519:${digits}`);
   const document = { about, smallOrderKeys, histories: historyVectors(), relations: relationVectors() };

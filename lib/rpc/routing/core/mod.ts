@@ -16,7 +16,7 @@
  *
  * **Invariants**, held for every strategy by `strategies/conformance.test.ts`: a pick gives an instance whenever there is
  * one; no weight, report or jump of the clock keeps a healthy instance from calls for good; one seed gives one run.
- * `docs/decisions/0033-callers-balance-by-latency-at-load.md` has the alternatives.
+ * `docs/internals/decisions/0033-callers-balance-by-latency-at-load.md` has the alternatives.
  */
 export { Balancer, TICK_MS } from "./balancer.ts";
 export type { EjectionReason } from "./circuit_breaker.ts";

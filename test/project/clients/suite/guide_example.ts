@@ -14,13 +14,13 @@ const WAYS: Readonly<Record<string, readonly [file: string, command: string]>> =
   c: ["main.c", "gcc -std=c11 main.c -pthread && ./a.out"],
 };
 
-/** Runs a language's example of docs/clients.md as it stands there, against the service `hello` of a home. */
+/** Runs a language's example of docs/services/clients.md as it stands there, against the service `hello` of a home. */
 export async function runGuideExample(
   language: string,
   { root, folder, write, run }: BuildFolder,
   home: string,
 ): Promise<void> {
-  const section = readFileSync(join(root, "docs/clients.md"), "utf8").split(/^## /m)
+  const section = readFileSync(join(root, "docs/services/clients.md"), "utf8").split(/^## /m)
     .find((text) => text.toLowerCase().startsWith(`${language}\n`))!;
   const [file, command] = WAYS[language]!;
   write(`guide/${file}`, /^```\w+\n([\s\S]*?)^```/m.exec(section)![1]!);

@@ -3,7 +3,7 @@ import { createCipheriv } from "node:crypto";
 const TAG_BYTES = 16;
 
 /**
- * Seals as `docs/node-protocol.md` says, with a nonce that is given: key id (4 bytes, little-endian, also authenticated), nonce,
+ * Seals as `docs/internals/node-protocol.md` says, with a nonce that is given: key id (4 bytes, little-endian, also authenticated), nonce,
  * ciphertext, tag. Shares nothing with the code that it is a vector for.
  */
 export function sealWith(nonce: Uint8Array, keyId: number, secret: Uint8Array, text: Uint8Array): Uint8Array {
