@@ -1,6 +1,9 @@
 import { CellError } from "./errors.ts";
 
-/** A name fits several things, and the user has to say which: INVALID_ARGUMENT. A command exits as for wrong usage. */
+/**
+ * The INVALID_ARGUMENT error for a name with several matches. A command that fails with it exits with the code for
+ * wrong usage.
+ */
 export class AmbiguousName extends CellError {
   constructor(message: string) {
     super("INVALID_ARGUMENT", message);

@@ -1,13 +1,13 @@
 import { MalformedError } from "./malformed_error.ts";
 
 const UINT32_SCALE = 2 ** 32;
-/** The upper half of 2^53. */
+/** The upper 32 bits of 2^53. */
 const HIGH_END = 2 ** 21;
 
 /**
- * Reads little-endian fields one after the other from bytes that anybody may have made: never past their end, and every length is checked
- * against what is left before anything is made of it. Throws `MalformedError` with what was expected; `what` names the field
- * there.
+ * Reads little-endian fields in sequence from untrusted bytes. It never reads past the end, and checks each length
+ * against the remaining bytes before using it. Methods throw `MalformedError`; their parameter `what` names the field
+ * in the message.
  */
 export class ByteReader {
   #offset = 0;
@@ -39,13 +39,13 @@ export class ByteReader {
     return this.#view.getUint32(this.#skip(4, what), true);
   }
 
-  /** A whole number below 2^48, such as a time in milliseconds. */
+  /** Reads an unsigned 48-bit integer, such as a time in milliseconds. */
   uint48(what: string): number {
     const at = this.#skip(6, what);
     return this.#view.getUint16(at + 4, true) * UINT32_SCALE + this.#view.getUint32(at, true);
   }
 
-  /** A whole number in 64 bits, below 2^53: as far as JavaScript counts. */
+  /** Reads an unsigned 64-bit integer. Throws unless it is below 2^53, the limit of JavaScript's safe integers. */
   uint53(what: string): number {
     const at = this.#skip(8, what);
     const high = this.#view.getUint32(at + 4, true);
@@ -59,21 +59,23 @@ export class ByteReader {
     return this.bytes.subarray(start, start + length);
   }
 
-  /** Copies the next bytes into all of `target`, and gives it: of a few bytes, that is quicker than to make a view. */
+  /** Fills `target` with the next bytes and returns it. For a few bytes, this is faster than creating a view. */
   fill(target: Uint8Array, what: string): Uint8Array {
     const start = this.#skip(target.length, what);
     for (let index = 0; index < target.length; index++) target[index] = this.bytes[start + index]!;
     return target;
   }
 
-  /** Bytes behind their length (32 bits): a view. */
+  /** Reads bytes with a 32-bit length prefix. Returns a view, not a copy. */
   block(bytesMax: number, what: string): Uint8Array {
     const length = this.uint32(what);
     if (length > bytesMax) throw new MalformedError(`${what} has ${length} bytes, expected at most ${bytesMax}`);
     return this.view(length, what);
   }
 
-  /** The same in memory of its own: it does not keep the other bytes, and costs less than a view of them and a copy. */
+  /**
+   * Like `block`, but returns a copy, which does not keep the input alive. Faster than copying the result of `block`.
+   */
   blockCopy(bytesMax: number, what: string): Uint8Array {
     const length = this.uint32(what);
     if (length > bytesMax) throw new MalformedError(`${what} has ${length} bytes, expected at most ${bytesMax}`);
@@ -81,7 +83,7 @@ export class ByteReader {
     return this.bytes.slice(start, start + length);
   }
 
-  /** Printable ASCII behind its length (8 bits). */
+  /** Reads printable ASCII with an 8-bit length prefix. */
   ascii(lengthMax: number, what: string): string {
     const length = this.uint8(what);
     if (length > lengthMax) throw new MalformedError(`${what} has ${length} bytes, expected at most ${lengthMax}`);
@@ -95,12 +97,12 @@ export class ByteReader {
     return text;
   }
 
-  /** So many bytes as lower-case hex digits. */
+  /** Reads `byteCount` bytes and returns them as lower-case hex digits. */
   hex(byteCount: number, what: string): string {
     return this.view(byteCount, what).toHex();
   }
 
-  /** Everything that is left: a view. */
+  /** Reads all remaining bytes. Returns a view, not a copy. */
   rest(): Uint8Array {
     return this.view(this.left, "the rest");
   }

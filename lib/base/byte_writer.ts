@@ -3,7 +3,8 @@ import { GrowableBuffer } from "./growable_buffer.ts";
 const UINT32_SCALE = 2 ** 32;
 
 /**
- * Writes what `ByteReader` reads: a `GrowableBuffer` that knows the kinds of fields. Whoever writes has checked that values fit.
+ * A `GrowableBuffer` that writes the fields that `ByteReader` reads. The caller must check that each value fits its
+ * field.
  */
 export class ByteWriter extends GrowableBuffer {
   uint8(value: number): this {
@@ -28,23 +29,23 @@ export class ByteWriter extends GrowableBuffer {
     return this.uint32(value % UINT32_SCALE).uint16(Math.floor(value / UINT32_SCALE));
   }
 
-  /** A whole number below 2^53, in 64 bits. */
+  /** Writes an unsigned integer below 2^53 in 64 bits. */
   uint53(value: number): this {
     return this.uint32(value % UINT32_SCALE).uint32(Math.floor(value / UINT32_SCALE));
   }
 
-  /** The bytes as they are. */
+  /** Writes bytes without a length prefix. */
   raw(value: Uint8Array): this {
     this.append(value);
     return this;
   }
 
-  /** The bytes behind their length (32 bits). */
+  /** Writes bytes with a 32-bit length prefix. */
   block(value: Uint8Array): this {
     return this.uint32(value.length).raw(value);
   }
 
-  /** Printable ASCII behind its length (8 bits). */
+  /** Writes printable ASCII with an 8-bit length prefix. */
   ascii(text: string): this {
     const at = this.#grow(1 + text.length);
     this.bytes[at] = text.length;
@@ -52,9 +53,9 @@ export class ByteWriter extends GrowableBuffer {
     return this;
   }
 
-  /** Lower-case hex digits, two for each byte. */
+  /** Decodes lower-case hex digits and writes the bytes. */
   hex(digits: string): this {
-    // Uint8Array.fromHex would make an array for them first: ids are written often.
+    // Ids are written often, so avoid the array that `Uint8Array.fromHex` would allocate.
     const byteCount = digits.length / 2;
     const at = this.#grow(byteCount);
     const { bytes } = this;
@@ -64,7 +65,7 @@ export class ByteWriter extends GrowableBuffer {
     return this;
   }
 
-  /** What was written, in memory of its own; nothing is written after this. */
+  /** Returns the written bytes in a buffer of exactly their size. Do not write after this call. */
   finish(): Uint8Array<ArrayBuffer> {
     return this.length === this.bytes.length ? this.bytes : this.bytes.slice(0, this.length);
   }
@@ -77,7 +78,7 @@ export class ByteWriter extends GrowableBuffer {
   }
 }
 
-/** Of a lower-case hex digit. */
+/** Returns the value of a lower-case hex digit, given its character code. */
 function nibble(code: number): number {
   return code < 0x3a ? code - 0x30 : code - 0x57;
 }

@@ -3,7 +3,7 @@ export function compareText(one: string, other: string): number {
   return one < other ? -1 : Number(one > other);
 }
 
-/** Orders bytes as a dictionary does; 0 if they are equal. It takes no constant time, so it is not for secrets. */
+/** Compares bytes lexicographically; 0 if they are equal. It is not constant-time, so do not use it for secrets. */
 export function compareBytes(one: Uint8Array, other: Uint8Array): number {
   const length = Math.min(one.length, other.length);
   for (let index = 0; index < length; index++) if (one[index] !== other[index]) return one[index]! - other[index]!;

@@ -3,14 +3,14 @@ import { CellError } from "./errors.ts";
 /** The limits of a `ConnectionQuota`. */
 export interface ConnectionQuotaOptions {
   readonly max: number;
-  /** By one node, so that none takes all of them. */
+  /** The maximum number of connections of one node, so that no node can use up the whole quota. */
   readonly nodeMax: number;
 }
 
 /** Counts the connections that other nodes have open here, in total and for each node. */
 export class ConnectionQuota {
   #taken = 0;
-  /** Of nodes that have any. */
+  /** The number of open connections by node. Nodes without connections have no entry. */
   readonly #byNode = new Map<string, number>();
 
   constructor(private readonly options: ConnectionQuotaOptions) {}
@@ -19,7 +19,10 @@ export class ConnectionQuota {
     return this.#taken;
   }
 
-  /** Takes one until the result is disposed. Throws RESOURCE_EXHAUSTED, saying `what` was attempted. */
+  /**
+   * Counts one connection of `node` until the result is disposed. At a limit, throws RESOURCE_EXHAUSTED with a message
+   * that begins with `what`.
+   */
   take(node: string, what: string): Disposable {
     const { max, nodeMax } = this.options;
     const own = this.#byNode.get(node) ?? 0;

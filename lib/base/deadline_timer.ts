@@ -1,9 +1,11 @@
 import { SECOND } from "./unit_constants.ts";
 
-/** The longest time between two checks of what is due: wall clocks jump, timers do not. */
+/**
+ * The maximum time that a `DeadlineTimer` waits. The wall clock can jump, so deadlines are checked at least this often.
+ */
 export const TIMER_WAIT_MS_MAX = 30 * SECOND;
 
-/** One timer for everything that is due. It keeps no process alive. */
+/** A single timer that fires at the earliest of many deadlines. It does not keep the process alive. */
 export class DeadlineTimer {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #atMs = Infinity;

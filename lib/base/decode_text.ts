@@ -1,6 +1,6 @@
 import { CellError } from "./errors.ts";
 
-/** Bytes that begin a file and say how it was saved. */
+/** The byte-order marks and the encodings that they indicate. */
 const MARKS: readonly (readonly [mark: readonly number[], encoding: TextEncoding])[] = [
   [[0xef, 0xbb, 0xbf], "utf-8"],
   [[0xff, 0xfe], "utf-16le"],
@@ -9,12 +9,12 @@ const MARKS: readonly (readonly [mark: readonly number[], encoding: TextEncoding
 const LINE_FEED = 10;
 const REPLACEMENT = "\uFFFD";
 
-/** The encodings that are read. */
+/** The encodings that `decodeText` supports. */
 export type TextEncoding = "utf-8" | "utf-16le" | "utf-16be";
 
 /**
- * The text of a file as people save it: in UTF-8 or UTF-16, with a byte-order mark or without. Throws INVALID_ARGUMENT
- * for any other encoding, with the line, the byte, and what to do. `name` begins the message.
+ * Decodes a text file in UTF-8 or UTF-16, with or without a byte-order mark. For any other encoding, throws
+ * INVALID_ARGUMENT with a message that begins with `name` and gives the line, the invalid byte and advice.
  */
 export function decodeText(bytes: Uint8Array, name: string): string {
   const encoding = textEncodingOf(bytes);
@@ -26,16 +26,16 @@ export function decodeText(bytes: Uint8Array, name: string): string {
   }
 }
 
-/** How a text is encoded that begins with these bytes. Two are enough. */
+/** Detects the encoding of a text from its first bytes. Two bytes are enough. */
 export function textEncodingOf([first, second, third]: Uint8Array): TextEncoding {
   const marked = MARKS.find(([[one, two, three]]) => first === one && second === two && (three ?? third) === third);
   if (marked !== undefined) return marked[1];
-  // Without a mark the first letter tells: it has a zero beside it in UTF-16, and a text in UTF-8 has no zeros.
+  // Without a byte-order mark, use the first character: it contains a zero byte in UTF-16, but not in UTF-8.
   if (first === undefined || second === undefined || (first === 0) === (second === 0)) return "utf-8";
   return second === 0 ? "utf-16le" : "utf-16be";
 }
 
-/** The first byte of a line that is not UTF-8, and what to do about it. */
+/** Returns an error message that names the first invalid UTF-8 byte of a line and explains how to fix the file. */
 export function wrongByte(line: Uint8Array): string {
   const byte = line[validLength(line)]!;
   const letter = new TextDecoder("windows-1252").decode(Uint8Array.of(byte));
@@ -57,10 +57,10 @@ function firstProblem(bytes: Uint8Array): string {
   }
 }
 
-/** How many bytes stand before the first that is wrong. */
+/** Returns the number of bytes before the first invalid one. */
 function validLength(line: Uint8Array): number {
   const text = new TextDecoder("utf-8", { ignoreBOM: true }).decode(line);
-  // A decoder puts the replacement there. What stands before it has as many bytes as it had in the line.
+  // The decoder replaces invalid bytes with U+FFFD. Encoding the text before that character gives its byte offset.
   for (let at = text.indexOf(REPLACEMENT);; at = text.indexOf(REPLACEMENT, at + 1)) {
     const length = new TextEncoder().encode(text.slice(0, at)).length;
     const isWritten = line[length] === 0xef && line[length + 1] === 0xbf && line[length + 2] === 0xbd;

@@ -1,6 +1,6 @@
-/** A suggestion further away than this share of the word's length helps nobody. */
+/** The maximum edit distance of a suggestion, as a fraction of the word's length. */
 const DISTANCE_SHARE_MAX = 0.4;
-/** Longer words are compared by their beginning: the work is quadratic, and names arrive from outside. */
+/** Longer words are truncated before the comparison, because its cost is quadratic and the words are untrusted. */
 const WORD_LENGTH_MAX = 64;
 const NEAREST_MAX = 3;
 

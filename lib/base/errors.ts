@@ -1,6 +1,6 @@
 /**
- * The canonical codes, as gRPC defines them. They are the whole vocabulary of failure: on the wire, in logs, in exit
- * codes and in `catch` blocks.
+ * The canonical error codes, as gRPC defines them. Cell uses only these: on the wire, in logs, for exit codes and in
+ * `catch` blocks.
  */
 export const CODES = [
   "CANCELLED",
@@ -24,16 +24,16 @@ export const CODES = [
 /** One of the canonical codes. */
 export type Code = (typeof CODES)[number];
 
-/** What an error may carry beside its code and message. */
+/** The optional fields of a `CellError`. */
 export interface CellErrorOptions {
   /**
    * Whether the same call may succeed when it is made again, on this or another instance.
    * @default true for UNAVAILABLE, false for every other code
    */
   retryable?: boolean;
-  /** Anything that MessagePack can carry; it reaches the caller as it is. */
+  /** Details that reach the remote caller unchanged: any value that MessagePack can encode. */
   data?: unknown;
-  /** What led to this error. It stays on this side of the wire. */
+  /** The underlying error. It is not sent to the remote caller. */
   cause?: unknown;
 }
 
@@ -55,16 +55,19 @@ export class CellError extends Error {
   }
 }
 
-/** Any thrown value as a CellError: itself if it is one, else `code` with its message, or its name when that is empty. */
+/**
+ * Converts a thrown value to a `CellError`. A `CellError` is returned unchanged. Any other error gets `code` and keeps
+ * its message, or its name if the message is empty.
+ */
 export function toCellError(thrown: unknown, code: Code = "UNKNOWN"): CellError {
   if (thrown instanceof CellError) return thrown;
   if (thrown instanceof Error) return new CellError(code, thrown.message || thrown.name, { cause: thrown });
   const message = `a value that is not an Error was thrown: ${printed(thrown)}`;
-  // Of anything but an object the message says everything.
+  // A primitive needs no `cause`, because the message already contains its value.
   return new CellError(code, message, typeof thrown === "object" ? { cause: thrown } : {});
 }
 
-/** The text of anything. User code may throw what has no string form, and plain objects that have a message. */
+/** Converts any thrown value to text, including values without a string form and plain objects with a `message`. */
 function printed(thrown: unknown): string {
   try {
     const text = String(thrown);

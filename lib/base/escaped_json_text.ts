@@ -1,12 +1,12 @@
 import { CONTROLS, escapeControl } from "./control_characters.ts";
 
-/** `JSON.stringify` escapes only controls up to U+001F; the new lines that are left are its own. */
+/**
+ * Matches the control characters that `JSON.stringify` leaves unescaped (it escapes only up to U+001F), except the
+ * newlines of its indentation.
+ */
 const UNESCAPED = new RegExp(`(?!\\n)[${CONTROLS}]`, "gu");
 
-/**
- * The JSON text of a value, with every control character escaped: any reader gets the same value, and a terminal that shows
- * the text is not steered by it.
- */
+/** Returns a value as JSON with every control character escaped, so that the text is safe to print on a terminal. */
 export function jsonText(value: unknown, indent?: number): string {
   return JSON.stringify(value, undefined, indent).replace(UNESCAPED, escapeControl);
 }

@@ -1,6 +1,6 @@
 import { MIB } from "./unit_constants.ts";
 
-/** A writer that grew past this after one large message goes back to a small buffer. */
+/** `reset` shrinks a buffer that has grown beyond this size. */
 const KEEP_BYTES_MAX = 1 * MIB;
 
 /**
@@ -40,7 +40,7 @@ export class GrowableBuffer {
     return this.bytes.subarray(0, this.length);
   }
 
-  /** Forgets what was written. */
+  /** Empties the buffer. */
   reset(): void {
     this.length = 0;
     if (this.bytes.length > KEEP_BYTES_MAX) {

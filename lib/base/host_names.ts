@@ -1,6 +1,6 @@
 const LOCAL_NAME = /\.(?:localhost|local|home\.arpa|internal)$|^[\d.]+$|^[^.]+$/;
 
-/** Whether a host is no public DNS name: an IP address, a single label, or a name below a suffix for private use. */
+/** Whether a host is not a public DNS name: an IP address, a single label, or a name with a suffix for private use. */
 export function isLocalName(host: string): boolean {
   return LOCAL_NAME.test(host);
 }

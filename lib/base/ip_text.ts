@@ -2,14 +2,14 @@
 export const PORT_MAX = 65_535;
 const ZEROS = "\0".repeat(16);
 
-/** The 4 or 16 bytes of a valid IP address, one character for each. */
+/** Packs a valid IP address into a string of 4 or 16 characters, one for each byte. */
 export function packIp(host: string): string {
   if (host.includes(":")) {
     const [head = "", tail = ""] = host.replace(/%.*/, "").split("::")
       .map((half) => half === "" ? "" : half.split(":").map(packGroup).join(""));
     return head + ZEROS.slice(head.length + tail.length) + tail;
   }
-  // No split: this runs for every datagram.
+  // Avoid `split`, because this runs for every datagram.
   let ip = 0;
   let part = 0;
   for (let at = 0; at < host.length; at++) {
@@ -26,7 +26,7 @@ function packGroup(group: string): string {
   return String.fromCharCode(value >> 8, value & 0xff);
 }
 
-/** The usual text (RFC 5952) of what `packIp` gives. */
+/** Formats a result of `packIp` in the canonical text form (RFC 5952). */
 export function ipText(ip: string): string {
   if (ip.length === 4) return `${ip.charCodeAt(0)}.${ip.charCodeAt(1)}.${ip.charCodeAt(2)}.${ip.charCodeAt(3)}`;
   const group = (at: number): string => (ip.charCodeAt(2 * at) << 8 | ip.charCodeAt(2 * at + 1)).toString(16);
@@ -35,12 +35,12 @@ export function ipText(ip: string): string {
   return (zeros === undefined ? full : full.replace(zeros, "::")).replace(/^:(?!:)|(?<!:):$/g, "");
 }
 
-/** "192.0.2.7:9043", "[2001:db8::7]:9043", "example.org:9043". */
+/** Joins a host and a port: "192.0.2.7:9043", "[2001:db8::7]:9043", "example.org:9043". */
 export function formatAddress(host: string, port: number): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-/** A socket at one of these listens on all addresses of its machine. */
+/** The wildcard addresses. A socket bound to one of them listens on all addresses of its machine. */
 export const ANY_HOSTS: ReadonlySet<string> = new Set(["0.0.0.0", "::"]);
 
 const PRIVATE =
@@ -51,7 +51,10 @@ export function isPrivateAddress(host: string): boolean {
   return PRIVATE.test(host);
 }
 
-/** The address as people write it. A socket of IPv6 reports a peer of IPv4 as "::ffff:192.0.2.7". */
+/**
+ * Converts an IPv4-mapped address such as "::ffff:192.0.2.7", which IPv6 sockets report, to plain IPv4. Returns other
+ * hosts unchanged.
+ */
 export function plainHost(host: string): string {
   return /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(host)?.[1] ?? host;
 }

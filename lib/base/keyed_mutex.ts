@@ -1,6 +1,8 @@
-/** Runs the work of one key one after the other, in the order of arrival. Different keys do not wait for each other. */
+/**
+ * One mutex for each key. Tasks with the same key run in order of arrival; tasks with different keys run concurrently.
+ */
 export class KeyedMutex {
-  /** By key: the end of the work that came last. It never rejects. */
+  /** By key: a promise that resolves when the last queued task has ended. It never rejects. */
   readonly #ends = new Map<string, Promise<unknown>>();
 
   /** Runs `work` when all earlier work of `key` has ended, whether that failed or not. */
@@ -13,7 +15,7 @@ export class KeyedMutex {
     return result;
   }
 
-  /** Resolves when all work that has come so far has ended. */
+  /** Resolves when all tasks queued so far have ended. */
   async settled(): Promise<void> {
     await Promise.all(this.#ends.values());
   }

@@ -1,4 +1,7 @@
-/** Lets a log have `linesMax` lines in a window of time, and counts the rest. A window begins with its first line. */
+/**
+ * Limits a log to `linesMax` lines per time window, and counts the suppressed lines. A window begins with its first
+ * line.
+ */
 export class LineQuota {
   #beganMs = -Infinity;
   #lines = 0;
@@ -6,7 +9,9 @@ export class LineQuota {
 
   constructor(private readonly linesMax: number, private readonly windowMs: number) {}
 
-  /** Undefined if this line is to be left out; otherwise the number of lines that were left out just before it. */
+  /**
+   * Counts a line. Returns undefined if it must be suppressed, or else the number of lines suppressed just before it.
+   */
   take(nowMs: number): number | undefined {
     if (nowMs - this.#beganMs >= this.windowMs) [this.#beganMs, this.#lines] = [nowMs, 0];
     if (++this.#lines > this.linesMax) return void this.#leftOut++;

@@ -1,6 +1,7 @@
 /**
- * What a package needs of a machine travels as conditions, and what a machine has as labels. So placement needs no other rule,
- * and nodes of an earlier release compute the same places. The keys begin with "_", which no key of a user does.
+ * A package's requirements are encoded as placement conditions, and a machine's capabilities as labels. So placement
+ * needs no extra rule, and nodes of an earlier release compute the same placement. The keys begin with "_", which
+ * users' keys cannot.
  */
 import { type Labels, unmetCondition } from "./node_labels.ts";
 
@@ -12,45 +13,45 @@ const CRON = "_cron";
 const STAGE = "_stage";
 const SPECIES = "_species";
 const LACKS = "_lacks/";
-/** Every node meets it. */
+/** Marks a service that has at most one replica per node. Every node meets this condition. */
 const ONE_PER_NODE = "_replicas!=many";
-/** The names that fit into a condition and a label. */
+/** The program names that are valid in a condition and a label. */
 const PROGRAM_PATTERN = /^[\w./+@-]{1,100}$/;
 
-/** The condition of a package with `before_release`. */
+/** The placement condition that selects nodes that support `before_release`. */
 export const BEFORE_RELEASE_CONDITION: string = `${BEFORE_RELEASE}=1`;
 
-/** The condition of a package with `[cell.data]`. */
+/** The placement condition that selects nodes that support `[cell.data]`. */
 export const COPIES_CONDITION: string = `${DATA}=1`;
 
-/** The condition of a package with a schedule. */
+/** The placement condition that selects nodes that support schedules. */
 export const CRON_CONDITION: string = `${CRON}=1`;
 
-/** The condition of a package of a stage. */
+/** The placement condition that selects nodes that support stages. */
 export const STAGE_CONDITION: string = `${STAGE}=1`;
 
-/** The condition of a service with old species or a canary. */
+/** The placement condition that selects nodes that can run a service's old species (schema versions) or a canary. */
 export const SPECIES_CONDITION: string = `${SPECIES}=1`;
 
-/** Why a service with `[cell.data]` cannot be deployed in another way. */
+/** The error text for an attempt to deploy a service with `[cell.data]` as anything but exactly-one. */
 export const COPIES_TEXT: string =
   "a service with [cell.data] has one instance, which the cluster keeps as exactly-one";
 
-/** Why a service has no second instance on a node, and what to do. */
+/** The message that explains why a service is limited to one instance per node, and how to lift the limit. */
 export const ONE_PER_NODE_TEXT: string =
   "a service with [cell.tcp], or with {data} in its command, has one instance on a node, " +
   "because two would share the data folder. If they can, write max_replicas below [cell.biology] in cell.toml";
 
-/** What a package with `command`, `uses`, `[cell.http]` or `[cell.tcp]` needs. */
+/** The requirements that a package with `command`, `uses`, `[cell.http]` or `[cell.tcp]` places on a machine. */
 export interface MachineNeeds {
-  /** Of a packed binary, such as "linux-x64". */
+  /** The platform of the package's binary, such as "linux-x64". */
   readonly platform?: string | undefined;
-  /** A program that the machine has to have. */
+  /** A program that must be installed on the machine. */
   readonly program?: string | undefined;
   readonly isOnePerNode?: boolean | undefined;
 }
 
-/** The conditions for these needs. */
+/** Returns the placement conditions that select the machines that meet these requirements. */
 export function machineConditions({ platform, program = "", isOnePerNode }: MachineNeeds): string[] {
   return [
     `${PROGRAMS}=1`,
@@ -60,7 +61,7 @@ export function machineConditions({ platform, program = "", isOnePerNode }: Mach
   ];
 }
 
-/** The labels of a machine that lacks these programs, the most important first. */
+/** Returns the labels for a machine's platform, features and missing programs, the most important label first. */
 export function machineLabels(platform: string, lacking: readonly string[]): Labels {
   return {
     [PROGRAMS]: "1",
@@ -74,12 +75,12 @@ export function machineLabels(platform: string, lacking: readonly string[]): Lab
   };
 }
 
-/** Whether a condition or a label's key is one of these, and not a user's. */
+/** Whether Cell generated a condition or label key, and not a user. */
 export function isMachineTerm(text: string): boolean {
   return text.startsWith("_");
 }
 
-/** The programs that conditions need. */
+/** Returns the programs that the conditions require on a machine. */
 export function programsIn(conditions: readonly string[]): string[] {
   return conditions.filter((one) => one.startsWith(LACKS)).map((one) => one.slice(LACKS.length, -"!=1".length));
 }
@@ -89,12 +90,15 @@ export function isOnePerNode(conditions: readonly string[]): boolean {
   return conditions.includes(ONE_PER_NODE);
 }
 
-/** Whether conditions are those of a service whose data is copied. */
+/** Whether the conditions belong to a service with replicated data (`[cell.data]`). */
 export function hasCopies(conditions: readonly string[]): boolean {
   return conditions.includes(COPIES_CONDITION);
 }
 
-/** Why a node does not meet conditions, in words that follow its name; undefined if it does. */
+/**
+ * Explains why a node does not meet the conditions, in a phrase to put after the node's name. Undefined if it meets
+ * them.
+ */
 export function unmetText(conditions: readonly string[], labels: Labels): string | undefined {
   const unmet = unmetCondition(conditions, labels);
   if (unmet === undefined) return undefined;

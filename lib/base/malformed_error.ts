@@ -1,6 +1,6 @@
 import { CellError } from "./errors.ts";
 
-/** What is thrown at bytes from outside that do not have the form they should: INVALID_ARGUMENT. */
+/** The INVALID_ARGUMENT error for malformed untrusted bytes. */
 export class MalformedError extends CellError {
   /** `found` says what was expected and what was there. */
   constructor(found: string) {
@@ -8,7 +8,7 @@ export class MalformedError extends CellError {
   }
 }
 
-/** What `read` gives, or undefined where it throws a `MalformedError`. Rethrows everything else. */
+/** Returns the result of `read`, or undefined if it throws a `MalformedError`. Rethrows other errors. */
 export function ifWellFormed<T>(read: () => T): T | undefined {
   try {
     return read();

@@ -1,4 +1,4 @@
-/** A binary heap: no item `isBefore` the first. The order of two items must not change while the heap holds them. */
+/** A binary min-heap, ordered by `isBefore`. The order of two items must not change while they are in the heap. */
 export class MinHeap<T> {
   readonly #items: T[] = [];
 
@@ -8,7 +8,7 @@ export class MinHeap<T> {
     return this.#items[0];
   }
 
-  /** In no order. */
+  /** All items, in no particular order. */
   get items(): readonly T[] {
     return this.#items;
   }

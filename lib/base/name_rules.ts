@@ -1,15 +1,18 @@
-/** Service names are safe as names of files, hosts and modules. */
+/** Matches a valid service name. Such a name is also safe as the name of a file, a host or a module. */
 export const SERVICE_NAME = /^[a-z](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
-/** The name that `node.toml` gives a node. */
+/** Matches a valid node name in `node.toml`. */
 export const NODE_NAME = /^[A-Za-z0-9](?:[A-Za-z0-9._-]{0,61}[A-Za-z0-9])?$/;
-/** The fingerprint of a service's schema. */
+/** Matches a species: the fingerprint of a service's schema. */
 export const SPECIES_PATTERN = /^[0-9a-f]{16}$/;
-/** The service that commands at a shell call as; its instances are process ids. */
+/** The service name under which the command line makes calls. Its instance names are process ids. */
 export const COMMAND_SERVICE = "cell";
 const INSTANCE_NUMBER = /^[1-9][0-9]{0,3}$/;
 const PROCESS_ID = /^[1-9][0-9]{0,9}$/;
 
-/** Whether an instance of `service` can have this name: the service's own, or that with "@" and a number. */
+/**
+ * Whether `instance` is a valid instance name for `service`: the service's name, optionally followed by "@" and a
+ * number.
+ */
 export function isInstanceOf(service: string, instance: string): boolean {
   if (service === COMMAND_SERVICE) return PROCESS_ID.test(instance);
   if (instance === service) return true;

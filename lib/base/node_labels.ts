@@ -22,7 +22,7 @@ const WORD_PATTERN = /^[a-z0-9][a-z0-9._/-]{0,62}$/;
 const CONDITION_PATTERN = /^([^=!\s]+)\s*(==?|!=)\s*(["']?)([^=!\s"']+)\3$/;
 const SHOWN_LENGTH_MAX = 80;
 
-/** A key or a value in its canonical form; undefined if it cannot be one. */
+/** Returns the canonical form of a label's key or value; undefined if the text is invalid. */
 export function labelWord(text: string): string | undefined {
   const word = text.trim().toLowerCase();
   return WORD_PATTERN.test(word) ? word : undefined;
@@ -56,7 +56,7 @@ export function unmetCondition(conditions: readonly string[], labels: Labels): s
   });
 }
 
-/** A node's own labels together with its name and place. */
+/** Returns a node's labels plus the built-in labels `node`, `region` and `zone`. */
 export function withBuiltInLabels(labels: Labels, place: { node: string; region: string; zone: string }): Labels {
   return { ...labels, ...Object.fromEntries(BUILT_IN_LABELS.map((key) => [key, place[key].toLowerCase()])) };
 }

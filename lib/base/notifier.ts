@@ -1,6 +1,6 @@
 /**
- * Wakes its waiters at every change. A waiter misses no notification between its check and its wait. A waiter that gives up
- * leaves nothing behind, so a notifier may stay silent for a year.
+ * A condition variable: `notify` wakes all waiters. A waiter misses no notification between its check and its wait.
+ * Cancelled waiters are removed, so a notifier that never fires leaks no memory.
  */
 export class Notifier {
   #count = 0;
@@ -11,7 +11,7 @@ export class Notifier {
     return this.#count;
   }
 
-  /** How many wait. */
+  /** The number of waiters. */
   get waiting(): number {
     return this.#waiting.size;
   }

@@ -11,12 +11,12 @@ const UNITS: readonly (readonly [names: readonly string[], ms: number])[] = [
 ];
 const PART = /(\d+(?:\.\d+)?)\s*([a-zµμ]+)\s*/gy;
 
-/** No timer waits longer: they hold 31 bits of milliseconds, which are 24 days. */
+/** The maximum delay of a timer: 31 bits of milliseconds, or 24 days. */
 export const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /**
- * Milliseconds of `500ms`, `2s`, `1.5 m`, `1h30m` or `5 minutes`; undefined for anything else, and for nothing at all. Each
- * unit is smaller than the one before it.
+ * Parses a duration such as `500ms`, `2s`, `1.5 m`, `1h30m` or `5 minutes` into milliseconds. Units must be in
+ * descending order. Returns undefined for invalid or empty text.
  */
 export function parseDurationMs(text: string): number | undefined {
   let total = 0;

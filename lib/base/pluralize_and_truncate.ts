@@ -3,7 +3,7 @@ export function counted(count: number, one: string, many = `${one}s`): string {
   return `${count} ${count === 1 ? one : many}`;
 }
 
-/** A text for a message: a longer one is cut after `lengthMax` code units and ends with "...". */
+/** Truncates a text to `lengthMax` code units, and appends "..." if it was longer. */
 export function shortened(text: string, lengthMax: number): string {
   return text.length > lengthMax ? `${text.slice(0, lengthMax)}...` : text;
 }

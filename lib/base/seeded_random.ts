@@ -1,4 +1,4 @@
-/** Numbers from 0 to below 1 that depend on `seed` alone (mulberry32). */
+/** Returns a deterministic generator of pseudo-random numbers in [0, 1) (mulberry32). */
 export function seededRandom(seed: number): () => number {
   let state = seed >>> 0;
   return () => {

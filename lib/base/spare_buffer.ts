@@ -1,14 +1,17 @@
 /**
- * Keeps one large buffer between two uses. The kernel gives memory in zeroed pages when it is first touched, so a new
- * megabyte costs some ten times as much as filling one that was used before.
+ * Keeps one large buffer for reuse. The kernel zeroes each new page on first access, so filling a new megabyte costs
+ * about ten times as much as filling a reused one.
  */
 export class SpareBuffer {
   private kept: Uint8Array<ArrayBuffer> = new Uint8Array(0);
 
-  /** A buffer of less than `bytesMin` is not worth keeping; one of more than `bytesMax` is too much to keep. */
+  /** Only buffers of `bytesMin` to `bytesMax` bytes are kept. */
   constructor(private readonly bytesMin: number, private readonly bytesMax: number) {}
 
-  /** A buffer of at least `needed` bytes, with anything in it: the kept one, or a new one of `bytes`. */
+  /**
+   * Returns a buffer of at least `needed` bytes with arbitrary contents: the spare buffer, or a new one of size
+   * `bytes`.
+   */
   take(needed: number, bytes: number): Uint8Array<ArrayBuffer> {
     const { kept } = this;
     if (needed < this.bytesMin || kept.length < needed) return new Uint8Array(bytes);
@@ -16,7 +19,10 @@ export class SpareBuffer {
     return kept;
   }
 
-  /** Gives a buffer back, to which nothing may refer any more. The largest one that may be kept is. */
+  /**
+   * Hands a buffer back for reuse; the caller must keep no reference to it. The largest buffer within the limits is
+   * kept.
+   */
   give(bytes: Uint8Array<ArrayBuffer>): void {
     const { length } = bytes;
     if (length >= this.bytesMin && length <= this.bytesMax && length > this.kept.length) this.kept = bytes;

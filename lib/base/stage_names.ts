@@ -4,7 +4,7 @@
  */
 import { CellError } from "./errors.ts";
 
-/** A stage, as the manifests of its services have it. */
+/** A stage (a copy of an application beside production), as recorded in the manifests of its services. */
 export interface Stage {
   readonly name: string;
   /** The services of production that the stage may call. */
@@ -15,7 +15,7 @@ const SEPARATOR = "--";
 const STAGE_NAME = /^[a-z0-9]+(?:-[a-z0-9]+)*$/;
 const STAGE_LENGTH_MAX = 40;
 
-/** Cell's own services, which a cluster has once for production and all stages. */
+/** The built-in services, which production and all stages share. */
 export const CLUSTER_SERVICES: readonly string[] = ["nucleus", "consensus", "dht", "vivaldi", "gateway", "autoscaler"];
 
 /** Throws INVALID_ARGUMENT unless a stage may have this name. The message begins with `place`. */
@@ -30,7 +30,10 @@ export function assertStageName(name: string, place = ""): void {
   throw new CellError("INVALID_ARGUMENT", place + why);
 }
 
-/** The name of a service or an event in a stage; undefined is production. A name that has the stage's suffix stays as it is. */
+/**
+ * Appends the stage's suffix to the name of a service or event, unless it is already there. An undefined `stage` means
+ * production, which has no suffix.
+ */
 export function stagedName(name: string, stage: string | undefined): string {
   return stage === undefined || name.endsWith(SEPARATOR + stage) ? name : name + SEPARATOR + stage;
 }
@@ -40,19 +43,25 @@ export function plainName(name: string, stage: string | undefined): string {
   return stage !== undefined && name.endsWith(SEPARATOR + stage) ? name.slice(0, -(SEPARATOR + stage).length) : name;
 }
 
-/** The service that code of a stage means by `name`. A name with another cluster's key is complete. */
+/**
+ * Resolves a service name used by code that runs in a stage. Shared services, built-in services and services of another
+ * cluster get no stage suffix.
+ */
 export function serviceInStage(name: string, stage: Stage | undefined): string {
   if (stage === undefined || stage.shared.includes(name) || CLUSTER_SERVICES.includes(name)) return name;
   return name.includes("@") ? name : stagedName(name, stage.name);
 }
 
-/** The stage of a service that is known to belong to one. Undefined for a name that no stage's service can have. */
+/**
+ * Returns the stage in a name of the form NAME--STAGE; undefined without "--". The caller must know that the service
+ * belongs to a stage.
+ */
 export function stageSuffix(service: string): string | undefined {
   const at = service.lastIndexOf(SEPARATOR);
   return at === -1 ? undefined : service.slice(at + SEPARATOR.length);
 }
 
-/** The keys of all stages begin with this. */
+/** The common prefix of the store keys of all stages. */
 export const STAGE_KEYS = "cell-stage/";
 
 /** The prefix of a stage's keys in the store. */

@@ -1,15 +1,15 @@
 import { SECOND } from "./unit_constants.ts";
 
-/** Lets `burst` things happen at once, and `perSecond` more every second. */
+/** A rate limiter that holds up to `burst` tokens and gains `perSecond` tokens each second. */
 export class TokenBucket {
   #tokens: number;
 
-  /** Full at `filledAtMs`, by the clock that all calls use. */
+  /** The bucket starts full at `filledAtMs`. All calls must use the same clock. */
   constructor(private readonly perSecond: number, private readonly burst: number, private filledAtMs: number) {
     this.#tokens = burst;
   }
 
-  /** Whether one is left. A clock that goes back adds nothing. */
+  /** Whether a token is available. A clock that jumps back adds no tokens. */
   hasToken(nowMs: number): boolean {
     const passedMs = Math.max(nowMs - this.filledAtMs, 0);
     this.filledAtMs = nowMs;
@@ -17,7 +17,7 @@ export class TokenBucket {
     return this.#tokens >= 1;
   }
 
-  /** Takes one, if one is left. */
+  /** Takes a token. Returns false if none is available. */
   take(nowMs: number): boolean {
     if (!this.hasToken(nowMs)) return false;
     this.#tokens--;

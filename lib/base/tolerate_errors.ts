@@ -16,7 +16,10 @@ export function tolerating<T>(expected: Expected, work: () => T): T | undefined 
   }
 }
 
-/** The result of synchronous `work`; `otherwise` if it fails. Only for a check whose every failure means the same. */
+/**
+ * Returns the result of synchronous `work`, or `otherwise` if it throws. Use it only where the kind of error does not
+ * matter.
+ */
 export function orElse<T, U = T>(work: () => T, otherwise: U): T | U {
   try {
     return work();

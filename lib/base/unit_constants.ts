@@ -1,4 +1,4 @@
-/** One millisecond; every duration at an interface is a number of these. */
+/** One millisecond, the unit of all durations in interfaces. */
 export const MS = 1;
 /** One second, in milliseconds. */
 export const SECOND = 1000 * MS;

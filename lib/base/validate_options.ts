@@ -2,10 +2,16 @@ import { CellError } from "./errors.ts";
 
 type NumberName<Options> = { [Name in keyof Options]: Options[Name] extends number ? Name : never }[keyof Options];
 
-/** By option: the smallest and the largest value. Those whose name ends in `Ms` are milliseconds, all others whole numbers. */
+/**
+ * The minimum and maximum of each numeric option. Options whose name ends in `Ms` are milliseconds; all others must be
+ * integers.
+ */
 export type Bounds<Options> = { readonly [Name in NumberName<Options>]: readonly [minimum: number, maximum: number] };
 
-/** The defaults with `given` in their place. Throws INVALID_ARGUMENT naming the option of `what` and its bounds. */
+/**
+ * Merges `given` over `defaults` and checks the bounds. Throws INVALID_ARGUMENT with a message that names `what`, the
+ * option and its bounds.
+ */
 export function validateOptions<Options extends object>(
   what: string,
   defaults: Options,

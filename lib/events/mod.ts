@@ -1,5 +1,5 @@
 /**
- * Events that find their handlers: a publisher names an event, and one instance of each handling method runs it, at least once.
+ * Durable events: a service publishes an event by name, and each handler runs it on one instance, at least once.
  *
  *     core/           decides where and when each event runs, without I/O
  *     schedule_core/  decides when a schedule runs, without I/O
@@ -7,19 +7,20 @@
  *     instances/      calls the handlers on this node's instances
  *     peers/          channels between agents, and the exchange of handler declarations
  *     schedules/      shares the records of schedules, and publishes their runs
- *     service/        connects these parts, and answers the agent's methods for events
+ *     service/        connects these parts, and implements the agent's methods for events
  *
- * **No broker.** The publisher's node stores an event and stays responsible for it until every handler is done or has given up.
- * Turned down: a replicated log, which needs a majority and so stops two boards when one dies (docs/internals/decisions/0101).
+ * **No broker.** The publisher's node stores an event and stays responsible for it until every handler is done or has
+ * given up. Turned down: a replicated log, which needs a majority, so a cluster of two nodes would stop when one dies
+ * (docs/internals/decisions/0101).
  *
- * **The way of an event.** `EventsService` makes a job for each handler. `core/` picks the instance, and sends the job over a
- * channel to that instance's agent (`PeerChannels`). That agent calls the method (`InstanceConnection`). The outcome
- * goes back the same way.
+ * **The path of an event.** `EventsService` creates a job for each handler. `core/` picks the instance, and sends the
+ * job over a channel to that instance's agent (`PeerChannels`). That agent calls the method (`InstanceConnection`). The
+ * outcome returns along the same path.
  *
- * **An event runs while it is being written.** The publisher's answer waits for the disk; the handler does not. A publisher that
- * gets an error must therefore assume, as with any call, that the event may have been handled.
+ * **An event runs while it is being written.** The reply to the publisher waits for the disk write; the handler does
+ * not. A publisher that gets an error must therefore assume, as with any call, that the event may have been handled.
  *
- * **Nothing is loaded** in an agent that has no handler, no stored event and no question about either.
+ * **An agent loads this module lazily**: only once it has a handler, a stored event, or a request about either.
  */
 export { DeadLetterProblems, EventHub, EventsService, StoredEventsService } from "./service/mod.ts";
 export type { LocalParty } from "./instances/mod.ts";

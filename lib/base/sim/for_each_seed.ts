@@ -1,24 +1,24 @@
-/** The environment of the process. CELL_SEED replays one seed; CELL_SEEDS runs so many that nobody has tried before. */
+/** The environment variables. CELL_SEED replays one seed; CELL_SEEDS sets a number of fresh seeds to run. */
 export type SeedEnvironment = Readonly<Record<string, string | undefined>>;
 
 /** How a test runs its seeds. */
 export interface SeedOptions {
   /** The path of the test file, `import.meta.path`: part of the command that replays a seed. */
   readonly file: string;
-  /** The test's name, or enough of it to find it by. */
+  /** The test's name, or a part that identifies it. */
   readonly test: string;
-  /** How many run when the environment does not say: half of them always the same, half fresh. */
+  /** The number of seeds to run unless the environment overrides it. Half are fixed, and half are new in each run. */
   readonly count: number;
 }
 
-/** Seeds from here on are the fixed ones. */
+/** The first fixed seed. */
 const FIXED_FROM = 1;
 /** Seeds are whole numbers below this. */
 const SEEDS_END = 2 ** 31;
 
 /**
- * The seeds that a run tries: those that every run tries and as many fresh ones, counted on from `freshFrom`; only
- * CELL_SEED where that is set; only fresh ones, CELL_SEEDS of them, where that is.
+ * Returns the seeds for a run. By default half are fixed, and half are fresh and count up from `freshFrom`. CELL_SEED
+ * selects a single seed, and CELL_SEEDS selects that many fresh seeds.
  */
 export function chooseSeeds(count: number, environment: SeedEnvironment, freshFrom: number): number[] {
   const { CELL_SEED: only, CELL_SEEDS: many } = environment;
@@ -30,8 +30,8 @@ export function chooseSeeds(count: number, environment: SeedEnvironment, freshFr
 }
 
 /**
- * Runs `run` with one seed after another. Throws the first error with the command that replays its seed: CELL_SEED
- * replays one, CELL_SEEDS=1000 tries as many that nobody has tried.
+ * Calls `run` for each seed. Throws the first error, with the command that replays its seed. CELL_SEED replays one
+ * seed; CELL_SEEDS=1000 tries 1000 fresh seeds.
  */
 export function forEachSeed(options: SeedOptions, run: (seed: number) => void): void {
   const seeds = chooseSeeds(options.count, environmentOfProcess(), Date.now() % SEEDS_END);
@@ -45,7 +45,7 @@ export function forEachSeed(options: SeedOptions, run: (seed: number) => void): 
   }
 }
 
-/** Wherever this runs, there may be no process to ask. */
+/** Returns `process.env`, or an empty object in a runtime without `process`. */
 function environmentOfProcess(): SeedEnvironment {
   return (globalThis as { process?: { env?: SeedEnvironment } }).process?.env ?? {};
 }

@@ -1,14 +1,15 @@
-/** How long a packet travels, in milliseconds; asked anew for each. */
+/** A latency distribution: returns the travel time of one packet, in milliseconds. */
 export type Latency = (random: () => number) => number;
 
-/** Anything between two bounds, each as likely. */
+/** Returns a latency that is uniformly distributed between two bounds. */
 export function uniformLatency(minMs: number, maxMs: number): Latency {
   return (random) => minMs + random() * (maxMs - minMs);
 }
 
 /**
- * As measured between real machines: most packets take about `medianMs`, a few many times that (log-normal). `spread` is
- * the standard deviation of the logarithm: with 0.5, one in a hundred takes three times the median.
+ * Returns a log-normal latency, as measured between real machines: most packets take about `medianMs`, and a few take
+ * many times that. `spread` is the standard deviation of the logarithm: with 0.5, one packet in a hundred takes three
+ * times the median.
  */
 export function longTailedLatency(medianMs: number, spread = 0.5): Latency {
   return (random) => {

@@ -2,7 +2,7 @@ import { seededRandom } from "../mod.ts";
 
 /** Seeded randomness: the same seed makes the same choices. */
 export class Random {
-  /** In [0, 1). */
+  /** Returns a number in [0, 1). */
   readonly next: () => number;
 
   constructor(seed: number) {

@@ -1,15 +1,18 @@
 import { assert } from "../mod.ts";
 import type { Timeline } from "./virtual_timeline.ts";
 
-/** How wrong a machine's clock is. */
+/** The offset and drift of a machine's clock. */
 export interface Skew {
-  /** What it shows at the timeline's zero. @default 0 */
+  /** The clock's reading when the timeline is at zero. @default 0 */
   readonly offsetMs?: number;
-  /** How much faster than the timeline it runs: 0.0001 gains 8.6 s in a day. @default 0 */
+  /** The fraction by which the clock runs faster than the timeline: 0.0001 gains 8.6 s in a day. @default 0 */
   readonly drift?: number;
 }
 
-/** Less than any timer resolves, and more than the numbers' last digit at a date of today: a timer is never early. */
+/**
+ * Added to each delay so that rounding never makes a timer early. It is below timer resolution, and above the
+ * floating-point precision of a current timestamp.
+ */
 const LATE_MS = 0.001;
 
 /** A machine's own clock: the timeline's time, but offset and at its own speed. */
@@ -27,7 +30,7 @@ export class SimulatedClock {
     return this.#offsetMs + this.timeline.now * this.#rate;
   }
 
-  /** How long from now, by the timeline, until this clock shows `ownMs`; 0 when it has shown it. */
+  /** Returns the timeline's time left until this clock reads `ownMs`; 0 if that time has passed. */
   untilMs(ownMs: number): number {
     const leftMs = (ownMs - this.nowMs) / this.#rate;
     return leftMs > 0 ? leftMs + LATE_MS : 0;

@@ -1,31 +1,30 @@
 import { SimulatedClock, type Skew } from "./simulated_clock.ts";
 import type { Timeline } from "./virtual_timeline.ts";
 
-/** A core with its driver, as a machine runs it. Times are of the machine's own clock. */
+/** A state machine and its driver, which a simulated machine runs. Times use the machine's own clock. */
 export interface Program {
-  /** When `tick` wants to be called; Infinity for never. */
+  /** The time at which to call `tick` next; Infinity for never. */
   readonly nextAtMs: number;
   tick(nowMs: number): void;
-  /** A datagram came. */
+  /** Handles an incoming datagram. */
   receive(from: string, packet: Uint8Array, nowMs: number): void;
-  /** A request came over a reliable stream; gives the answer, undefined to refuse it. */
+  /** Handles a request from a reliable stream. Returns the response, or undefined to refuse the request. */
   answer?(from: string, request: Uint8Array, nowMs: number): Uint8Array | undefined;
 }
 
 /**
- * What a stall holds up. "process": everything, as when the kernel gives it no time or it collects garbage. "messages":
- * what comes in and goes out, while its timers run on time, as when an instrumented send and receive block (the
- * experiment of the Lifeguard paper).
+ * The scope of a stall. "process" pauses everything, like CPU starvation or garbage collection. "messages" blocks only
+ * sending and receiving, while timers fire on time (the experiment of the Lifeguard paper).
  */
 export type StallKind = "process" | "messages";
 
-/** As many datagrams as a socket's buffer holds while nobody reads; more are lost. */
+/** The number of datagrams that a stalled machine buffers, like a socket. Further datagrams are dropped. */
 export const INBOX_MAX = 512;
 
 /** A machine that runs one program, by a clock of its own; it may stall, crash and start again. */
 export class SimulatedMachine {
   readonly clock: SimulatedClock;
-  /** Datagrams that found the inbox full. */
+  /** The number of datagrams dropped because the inbox was full. */
   overflows = 0;
   #program: Program | undefined;
   #run = 0;
@@ -45,7 +44,7 @@ export class SimulatedMachine {
     return this.#program !== undefined;
   }
 
-  /** Counts starts and crashes: whoever comes back later sees whether it is still the same run. */
+  /** A counter of starts and crashes. A delayed callback compares it to detect a restart. */
   get run(): number {
     return this.#run;
   }
@@ -61,7 +60,7 @@ export class SimulatedMachine {
     this.arm();
   }
 
-  /** The power is gone: nothing is said to anybody, and what waited is lost. */
+  /** Simulates a power failure: no peer is notified, and queued messages are lost. */
   crash(): void {
     this.#run++;
     this.#program = undefined;
@@ -72,7 +71,7 @@ export class SimulatedMachine {
     this.#outbox = [];
   }
 
-  /** From now on for so long it does not get to what it should do. */
+  /** Pauses the machine, or only its messages, for `durationMs`. */
   stall(durationMs: number, kind: StallKind = "process"): void {
     if (!this.isUp) return;
     this.#stalledUntil = Math.max(this.#stalledUntil, this.timeline.now + durationMs);
@@ -80,13 +79,16 @@ export class SimulatedMachine {
     this.#later(this.#stalledUntil - this.timeline.now, () => this.#resume());
   }
 
-  /** Does what sends something, now or when the stall is over. */
+  /** Runs the send operation `act` now, or after the current stall. */
   send(act: () => void): void {
     if (this.isStalled) this.#outbox.push(act);
     else act();
   }
 
-  /** Runs `act` with the machine's time now, later when it is stalled, and never when it crashes before. */
+  /**
+   * Calls `act` with the program and the machine's time. A stall delays the call, and a crash during the stall cancels
+   * it.
+   */
   handle(act: (program: Program, nowMs: number) => void): void {
     const program = this.#program;
     if (program === undefined) return;
@@ -97,7 +99,7 @@ export class SimulatedMachine {
     this.#act(act);
   }
 
-  /** A datagram comes. */
+  /** Passes an incoming datagram to the program, or queues it during a stall. */
   deliver(from: string, packet: Uint8Array): void {
     if (!this.isUp) return;
     if (!this.isStalled) return this.#act((program, nowMs) => program.receive(from, packet, nowMs));
@@ -109,7 +111,7 @@ export class SimulatedMachine {
     this.#inbox.push(() => this.#act((program, nowMs) => program.receive(from, packet, nowMs)));
   }
 
-  /** Looks again when the program wants to run: after it was told something in another way than through the machine. */
+  /** Schedules the program's next tick. Call it after changing the program directly, and not through the machine. */
   arm(): void {
     const program = this.#program;
     if (program === undefined || this.#isTicking || program.nextAtMs === Infinity) return;
@@ -133,7 +135,7 @@ export class SimulatedMachine {
     this.arm();
   }
 
-  /** An event loop that gets its processor back: timers first, then what has come. */
+  /** Resumes after a stall in the order of an event loop: timers first, then the queued messages. */
   #resume(): void {
     if (this.isStalled) return;
     const outbox = this.#outbox;

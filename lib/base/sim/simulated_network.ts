@@ -3,15 +3,15 @@ import { SimulatedMachine } from "./simulated_machine.ts";
 import type { Skew } from "./simulated_clock.ts";
 import type { Timeline } from "./virtual_timeline.ts";
 
-/** What happens to what is sent from one machine to another. */
+/** The latency and faults of the link from one machine to another. */
 export interface LinkOptions {
   /** How long a packet travels. @default 0.2 to 1 ms */
   readonly latency: Latency;
-  /** How likely a datagram is lost. @default 0 */
+  /** The probability that a datagram is lost. @default 0 */
   readonly loss: number;
-  /** How likely a datagram comes a second time, later. @default 0 */
+  /** The probability that a datagram arrives a second time, later. @default 0 */
   readonly duplication: number;
-  /** How likely a datagram is held up so that others overtake it. @default 0 */
+  /** The probability that a datagram is delayed so that others overtake it. @default 0 */
   readonly reordering: number;
 }
 
@@ -23,7 +23,7 @@ export const PERFECT_LINK: LinkOptions = {
   reordering: 0,
 };
 
-/** What one machine has sent and been given, in datagrams and in requests over streams. */
+/** The traffic counters of one machine, for datagrams and stream requests together. */
 export interface Traffic {
   packetsSent: number;
   packetsReceived: number;
@@ -31,12 +31,12 @@ export interface Traffic {
   bytesReceived: number;
 }
 
-/** So long a packet is held up at most so that others overtake it. */
+/** The maximum extra delay of a reordered packet. */
 const REORDERED_MS_MAX = 100;
-/** A stream costs two packets each way before a request is there: its handshake. */
+/** A stream's handshake takes two packets in each direction before the request arrives. */
 const HANDSHAKE_TRIPS = 2;
 
-/** Machines and what is between them: datagrams that get lost, late, doubled and reordered, and streams that break. */
+/** A network of simulated machines. It can lose, delay, duplicate and reorder datagrams, and break streams. */
 export class SimulatedNetwork {
   readonly #link: LinkOptions;
   readonly #machines = new Map<string, SimulatedMachine>();
@@ -54,7 +54,7 @@ export class SimulatedNetwork {
     this.#link = { ...PERFECT_LINK, ...link };
   }
 
-  /** Adds a machine at an address that none has; it runs nothing yet. */
+  /** Adds a machine at an unused address. The machine runs no program yet. */
   add(address: string, skew: Skew = {}): SimulatedMachine {
     if (this.#machines.has(address)) throw new Error(`two machines at ${address}`);
     const machine = new SimulatedMachine(this.timeline, address, skew);
@@ -68,7 +68,7 @@ export class SimulatedNetwork {
     return this.#machines.get(address);
   }
 
-  /** What the machine at this address has sent and been given so far. */
+  /** Returns the traffic counters of the machine at this address. */
   traffic(address: string): Readonly<Traffic> {
     return this.#traffic.get(address)!;
   }
@@ -78,27 +78,27 @@ export class SimulatedNetwork {
     this.#links.set(`${from} ${to}`, { ...this.#link, ...link });
   }
 
-  /** Nothing goes this way any more; the other way is as it was. */
+  /** Blocks all traffic from `from` to `to`. The opposite direction is unaffected. */
   cut(from: string, to: string): void {
     this.#cuts.add(`${from} ${to}`);
   }
 
-  /** Takes a cut back. */
+  /** Undoes `cut`. */
   restoreLink(from: string, to: string): void {
     this.#cuts.delete(`${from} ${to}`);
   }
 
-  /** Nothing passes between groups; who is in none is in one with all others who are in none. */
+  /** Blocks all traffic between the groups. The machines that are not listed form one more group. */
   partition(groups: readonly (readonly string[])[]): void {
     this.#groups = new Map(groups.flatMap((group, index) => group.map((address) => [address, index + 1] as const)));
   }
 
-  /** Takes the partition back; cuts stay. */
+  /** Undoes `partition`. Links blocked by `cut` stay blocked. */
   heal(): void {
     this.#groups.clear();
   }
 
-  /** Sends a datagram: it comes once, never, twice or late. */
+  /** Sends a datagram, which may be lost, duplicated or delayed. */
   send(from: string, to: string, packet: Uint8Array): void {
     this.#machines.get(from)?.send(() => this.#send(from, to, packet));
   }

@@ -1,6 +1,6 @@
 import { MinHeap } from "../mod.ts";
 
-/** Virtual time: what is to happen, in the order in which it is to happen. */
+/** Virtual time, with a queue of scheduled actions. */
 export class Timeline {
   now = 0;
   #sequence = 0;
@@ -18,7 +18,7 @@ export class Timeline {
     this.#heap.add({ at: this.now + delayMs, sequence: this.#sequence++, action });
   }
 
-  /** Goes to the next action and does it. */
+  /** Advances the time to the next action and runs it. */
   step(): void {
     const first = this.#heap.first!;
     this.#heap.removeFirst();
@@ -26,7 +26,7 @@ export class Timeline {
     first.action();
   }
 
-  /** Does all that is due until then, and goes there. */
+  /** Runs all actions that are due by `ms`, and advances the time to `ms`. */
   runUntil(ms: number): void {
     while (this.nextAt <= ms) this.step();
     this.now = Math.max(this.now, ms);

@@ -6,36 +6,39 @@ import { ShardMap, shardOf } from "./shard_map.ts";
 /** A stored event in memory. */
 export interface OpenEvent extends StoredEvent {
   readonly jobs: Job[];
-  /** Its jobs that are not over. */
+  /** The number of the event's unfinished jobs. */
   open: number;
 }
 
-/** One event for one handler. */
+/** The delivery of one event to one handler. */
 export interface Job {
   readonly event: OpenEvent;
   readonly backlog: Backlog;
   readonly key: string | null;
   readonly keyRule: string;
-  /** "new": not let in yet. "behind": an earlier job of its key, or of another key rule, is not over. "resting": it waits for a retry. */
+  /**
+   * "new": not queued yet. "behind": waits for an earlier job with the same key or another key rule. "resting": waits
+   * for a retry.
+   */
   state: "new" | "behind" | "ready" | "sent" | "resting" | "over";
   attempts: number;
   failures: number;
   /** Attempts that ended with the death of the instance. */
   crashes: number;
-  /** By the steady clock, while it rests. */
+  /** The time of the retry, by the monotonic clock. Valid in the state "resting". */
   dueMs: number;
 }
 
 /** The unfinished jobs of one handler, in the order in which they may run. */
 export class Backlog {
-  /** Oldest first. */
+  /** All unfinished jobs, oldest first. */
   readonly jobs = new Set<Job>();
-  /** Jobs in the state "sent", by `Consumer.id`. */
+  /** The number of jobs in the state "sent", by `Consumer.id`. */
   readonly sent = new Map<string, number>();
   map = new ShardMap([], undefined);
   /** The revisions that `map` was made from. */
   mapStamp = "";
-  /** Undefined while no node declares the handler. */
+  /** The handler's options; undefined while no node declares the handler. */
   options: Handling | undefined;
   orphanedMs: number | undefined;
   /** Requests to wake the service since it last had an instance, and when the next is due. */
@@ -43,24 +46,24 @@ export class Backlog {
   wakeDueMs = 0;
   /** By key: its jobs in order. Only the first may run. */
   readonly #lanes = new Map<string, Job[]>();
-  /** The jobs that may run in the order of their keys. All have the key rule `#keyRule`. */
+  /** The jobs that wait at most for earlier jobs of their own key. All have the key rule `#keyRule`. */
   readonly #admitted = new Set<Job>();
   #keyRule = "";
   /** The jobs since a change of the key rule, in order. Keys of two rules cannot be compared, so these wait for all admitted ones. */
   readonly #held = new Set<Job>();
-  /** By target: the `Consumer.id` of the owner for a job with a key, else the `Side`. */
+  /** The ready jobs by target: the `Consumer.id` of the shard's owner for a job with a key, or else the `Side`. */
   #ready = new Map<string, MinHeap<Job>>();
 
   constructor(readonly handler: string) {}
 
-  /** Puts a job behind the others of its key, and behind all of another key rule. For an adopted job see `#insertAdopted`. */
+  /** Queues a job after the jobs with the same key or another key rule. For an adopted job see `#insertAdopted`. */
   enqueue(job: Job): void {
     job.state = "behind";
     if (this.#held.size === 0 && this.#fits(job)) this.#admit(job);
     else this.#held.add(job);
   }
 
-  /** Makes a job that rested, or came back, ready again. */
+  /** Makes a job ready again after its retry delay, or after an instance has returned it. */
   resume(job: Job): void {
     if (job.key !== null && this.#lanes.get(job.key)?.[0] !== job) this.enqueue(job);
     else this.#makeReady(job);
@@ -71,7 +74,7 @@ export class Backlog {
     return key !== null && (this.#lanes.get(key)?.length ?? 0) > 1;
   }
 
-  /** Takes a job out of the order, and lets the next ones run. */
+  /** Removes a job from the queue, and unblocks the jobs that waited for it. */
   leave(job: Job): void {
     if (this.#admitted.delete(job)) this.#leaveLane(job);
     else this.#held.delete(job);
@@ -82,7 +85,7 @@ export class Backlog {
     }
   }
 
-  /** Takes a new map, and sorts the ready jobs anew if owners have changed. */
+  /** Installs a new shard map, and reassigns the ready jobs if the owners have changed. */
   remap(map: ShardMap): void {
     const isSame = map.signature === this.map.signature;
     this.map = map;
@@ -100,7 +103,7 @@ export class Backlog {
     }
   }
 
-  /** Takes the job that `firsts` gave for a target. */
+  /** Removes the job that `firsts` yielded for a target from the ready queue. */
   take(target: string): void {
     this.#ready.get(target)!.removeFirst();
   }
@@ -118,7 +121,7 @@ export class Backlog {
     this.#makeReady(job);
   }
 
-  /** Puts a job behind the other adopted ones, and before this node's own that have not started. */
+  /** Queues a job adopted from another node: after other adopted jobs, and before this node's own unstarted jobs. */
   #insertAdopted(lane: Job[], job: Job): void {
     const first = lane[0]!;
     if (first.state === "ready" && first.attempts === 0 && first.event.sequence > 0) {

@@ -12,7 +12,7 @@ export interface ScoreParts {
   readonly affinity: number;
 }
 
-/** The event or shard that looks for an instance. */
+/** Describes an event or shard for which an instance must be chosen. */
 export interface PlacementRequest {
   readonly needs: Handling["needs"];
   readonly level: number;
@@ -20,7 +20,7 @@ export interface PlacementRequest {
   readonly node: string;
   /** The `Consumer.id` of the shard's owner. */
   readonly owner?: string;
-  /** The busy share of a consumer, where the request knows more than the consumer's last report. */
+  /** Returns a consumer's utilization from 0 to 1, if the requester has better data than the consumer's last report. */
   busyOf?(consumer: Consumer): number;
 }
 
@@ -39,7 +39,7 @@ export function isLargeEnough(resources: NodeResources, needs: Handling["needs"]
   return (needs?.cpu ?? 0) <= resources.cores && (needs?.memoryBytes ?? 0) <= resources.memoryBytes;
 }
 
-/** The weighted sum. */
+/** Returns the weighted sum of a score's parts. */
 export function totalScore({ load, resources, priority, affinity }: ScoreParts): number {
   return 0.3 * load + 0.25 * resources + 0.25 * priority + 0.2 * affinity;
 }
@@ -56,7 +56,10 @@ export function scoreParts(consumer: Consumer, request: PlacementRequest): Score
   };
 }
 
-/** The consumers that resources of 0 do not exclude. If that is none, all of them: a full cluster is slow, not stopped. */
+/**
+ * Returns the consumers whose resource score is above 0. If there are none, returns all consumers, so that a full
+ * cluster slows down but does not stop.
+ */
 export function fittingConsumers(consumers: readonly Consumer[], needs: Handling["needs"]): readonly Consumer[] {
   const fitting = consumers.filter(({ resources }) => fitOf(resources, needs) > 0);
   return fitting.length > 0 ? fitting : consumers;
@@ -75,7 +78,9 @@ export function betterOfTwo(
   return totalScore(scoreParts(other, request)) > totalScore(scoreParts(one, request)) ? other : one;
 }
 
-/** The share of the needed cores that is free. Memory cannot be had in part, so too little of it gives 0. */
+/**
+ * Returns the resource score: the fraction of the needed cores that is free, or 0 if the node lacks the needed memory.
+ */
 function fitOf(resources: NodeResources, needs: Handling["needs"]): number {
   if (!isLargeEnough(resources, needs) || (needs?.memoryBytes ?? 0) > resources.freeBytes) return 0;
   return needs?.cpu ? Math.min(1, resources.freeCores / needs.cpu) : 1;

@@ -1,6 +1,8 @@
 import type { Backlog } from "./backlog.ts";
 
-/** Events that wait only for a free place of an instance on one node. More instances would run them. */
+/**
+ * The number of events that wait only for a free slot in an instance on one node. More instances could run them now.
+ */
 export interface Demand {
   /** The node's id, or `LOCAL`. */
   readonly node: string;

@@ -11,7 +11,7 @@ import type { Consumer, OutboundPeerChannels } from "./outbound_peer_channels.ts
 import { betterOfTwo, fittingConsumers, levelOf, urgencyOf } from "./consumer_score.ts";
 import { ShardMap } from "./shard_map.ts";
 
-/** A service that was woken has this long to bring an instance. Then the next node that has it is asked. */
+/** The time that a woken service has to start an instance. After that, the dispatcher wakes it on the next node. */
 const WAKE_MS = 3 * SECOND;
 
 /** A ready job with the instance that has headroom for it. */
@@ -24,11 +24,11 @@ interface Match {
 
 /** Sends the ready jobs of this node to instances: the most urgent first, and no more than each has headroom for. */
 export class Dispatcher {
-  /** No job of these handlers is sent. */
+  /** The paused handlers, whose jobs are not sent. */
   paused: ReadonlySet<string> = new Set();
-  /** By ticket. */
+  /** The jobs in flight, by ticket. */
   readonly #sent = new Map<number, { job: Job; consumer: Consumer }>();
-  /** By `Consumer.id`, over all handlers. */
+  /** The number of jobs in flight by `Consumer.id`, over all handlers. */
   readonly #ahead = new Map<string, number>();
   #ticket = 0;
 
@@ -59,7 +59,7 @@ export class Dispatcher {
     }
   }
 
-  /** Forgets empty backlogs, and gives up the jobs of handlers that have been gone for long. */
+  /** Deletes empty backlogs, and dead-letters the jobs of handlers that no node has declared for `ORPHAN_MS`. */
   tick(): void {
     for (const { consumer } of this.#sent.values()) this.channels.keep(consumer.node);
     for (const [id, backlog] of this.tracker.backlogs) {
@@ -79,7 +79,7 @@ export class Dispatcher {
     }
   }
 
-  /** Brings a backlog's map up to date. False if its jobs have nowhere to go now. */
+  /** Updates a backlog's shard map. Returns false if no instance can receive its jobs now. */
   #prepare(backlog: Backlog): boolean {
     const handler = this.registry.handler(backlog.handler);
     if (handler !== undefined && backlog.options !== handler.options) this.#warnOfNewKeys(backlog, handler);
@@ -146,7 +146,7 @@ export class Dispatcher {
     return owner !== undefined && isFree(owner) ? owner : undefined;
   }
 
-  /** The handlers of an instance that have no event of this node there. */
+  /** Counts the instance's handlers for which this node has no job in flight to that instance. */
   #countIdleHandlers({ id, instance }: Consumer): number {
     return instance.handlers.filter(({ handler }) => !this.tracker.backlogs.get(handler)?.sent.has(id)).length;
   }

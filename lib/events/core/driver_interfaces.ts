@@ -3,29 +3,29 @@ import type { ChannelReply, ChannelRequest, Delivery, NodeResources, Outcome } f
 
 /** An event without its payload. */
 export interface StoredEvent {
-  /** Its place in the order of this node. It is negative for an event that another node has handed over. */
+  /** The event's sequence number on this node. It is negative for an event that another node has handed over. */
   readonly sequence: number;
   readonly id: string;
-  /** Its fraction orders the events of one millisecond. */
+  /** The time of publication. Its fractional part orders the events within one millisecond. */
   readonly publishedAtMs: number;
   readonly bytes: number;
 }
 
-/** How far one handler has come with one event. */
+/** The retry state of one event for one handler. */
 export interface JobProgress {
-  /** Deliveries that may have started. */
+  /** The number of deliveries that may have started. */
   readonly attempts: number;
   /** The attempts that count against `retries`. */
   readonly failures: number;
-  /** By the wall clock; 0 for at once. */
+  /** The wall-clock time of the next attempt; 0 means immediately. */
   readonly dueAtMs: number;
 }
 
-/** One event for one handler. */
+/** The stored state of the delivery of one event to one handler. */
 export interface StoredJob extends JobProgress {
   readonly handler: string;
   readonly key: string | null;
-  /** `keyRuleOf` the options that made the key. */
+  /** Identifies how `key` was derived: `keyRuleOf` of the handler's options at that time. */
   readonly keyRule: string;
 }
 
@@ -40,7 +40,7 @@ export type StoreChange =
     readonly kind: "add";
     readonly event: WaitingEvent;
     readonly payload: Uint8Array;
-    /** The jobs replace the dead letters of this event. */
+    /** Whether the jobs replace dead letters of this event. */
     readonly isRevived: boolean;
   }
   | { readonly kind: "done"; readonly sequence: number; readonly handler: string }
@@ -55,20 +55,20 @@ export type StoreChange =
     readonly message: string;
   };
 
-/** The database, as the core needs it. */
+/** The interface through which `EventCore` uses the event database. */
 export interface EventJournal {
   /**
    * Writes changes in their order, and calls `then` when this one is on disk. Only an "add" can fail: the others are written
    * again until they succeed. An "add" is written at once, and the others may wait some milliseconds to share a flush.
    */
   write(change: StoreChange, then?: (error?: CellError) => void): void;
-  /** Ends that wait. */
+  /** Flushes the pending changes without waiting for more. */
   flushSoon(): void;
-  /** Undefined if the disk does not give it now. */
+  /** Returns an event's payload; undefined if it cannot be read from disk now. */
   payloadOf(sequence: number): Uint8Array | undefined;
 }
 
-/** The world around the core. No function calls the core before it returns. */
+/** The dependencies of `EventCore`. No function may call back into the core synchronously. */
 export interface EventHost {
   readonly journal: EventJournal;
   /** This node's id; empty without a network. */
@@ -79,10 +79,10 @@ export interface EventHost {
   resources(): NodeResources;
   /** Opens a channel. `EventCore.onReply` gets its replies, and `onChannelLost` its end. */
   dial(node: string): void;
-  /** Ends the channel to a node. The core hears no more of it. */
+  /** Closes the channel to a node. The core gets no further callbacks for that channel. */
   hangUp(node: string): void;
   request(node: string, request: ChannelRequest): void;
-  /** On the channel that `node` has opened. */
+  /** Sends a reply on the channel that `node` has opened. */
   reply(node: string, reply: ChannelReply): void;
   /** Calls the handler on an instance of this node, and `then` exactly once. */
   run(delivery: Delivery, then: (outcome: Outcome) => void): void;

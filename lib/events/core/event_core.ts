@@ -35,7 +35,10 @@ function shortKey(key: string | undefined): string | null {
   return `${key.slice(0, KEY_LENGTH_MAX - 8).toWellFormed()}${hashText(key).toString(16)}`;
 }
 
-/** The events of one node. Its methods only take note; `advance` acts, and is to be called after them and at `nextDueMs`. */
+/**
+ * The state machine that delivers one node's events. Its methods only record input. `advance` does the work: call it
+ * after them and at `nextDueMs`.
+ */
 export class EventCore {
   readonly #channels: OutboundPeerChannels;
   readonly #locks: ShardLocks;
@@ -73,7 +76,7 @@ export class EventCore {
     this.#dispatcher = new Dispatcher(host, registry, this.#channels, this.#tracker);
   }
 
-  /** By the steady clock; Infinity for a node on which no event has moved lately. */
+  /** The monotonic time at which to call `advance` next; Infinity while the node is idle. */
   get nextDueMs(): number {
     const isQuiet = this.#channels.isEmpty && this.#tracker.backlogs.size === 0 &&
       this.#deliveryQueue.sources.length === 0;
@@ -117,7 +120,7 @@ export class EventCore {
     );
   }
 
-  /** Of the events that this node stores, and of those that are queued for its instances. */
+  /** Returns the demand for more instances, from the events stored on this node and those queued for its instances. */
   demand(): Demand[] {
     return [...this.#tracker.backlogs.values().flatMap(demandOf), ...this.#deliveryQueue.demand()];
   }
@@ -139,12 +142,15 @@ export class EventCore {
     });
   }
 
-  /** An instance of this node takes events, or has a new share or load. */
+  /** Adds a local instance that handles events, or updates its share or load. */
   putInstance(instance: LocalInstance): void {
     this.#deliveryQueue.put(instance);
   }
 
-  /** An instance drains or has died. To be called before the outcomes of the events that died with it. */
+  /**
+   * Removes an instance that is draining or has died. Call it before reporting the outcomes of the events that the
+   * instance was running when it died.
+   */
   removeInstance(name: string): void {
     this.#deliveryQueue.remove(name);
   }

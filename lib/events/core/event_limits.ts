@@ -3,7 +3,7 @@ import { CRON_EVENT } from "../../schema/mod.ts";
 
 /** The keys of a handler are hashed into this many shards. All nodes must agree on it. */
 export const SHARDS = 1024;
-/** Events that one instance has at once. One publishing node also sends it no more than these ahead. */
+/** The maximum number of events that one instance runs at once, and that one publishing node has in flight to it. */
 export const WINDOW = 64;
 
 /** Publishing fails while this many events, or this many bytes of them, wait on the node. */
@@ -11,28 +11,29 @@ export const WAITING_EVENTS_MAX = 100_000;
 export const WAITING_BYTES_MAX = 1024 * MIB;
 /** One service may fill this share of the capacity that the other publishers leave. */
 export const PUBLISHER_SHARE_MAX = 0.9;
-/** One event as MessagePack. */
+/** The maximum size of one event, encoded as MessagePack. */
 export const PAYLOAD_BYTES_MAX = 1 * MIB;
-/** Characters of a key. A longer one is cut, and ends in its hash. */
+/** The maximum number of characters in a key. A longer key is truncated and ends in its hash. */
 export const KEY_LENGTH_MAX = 256;
-/** Characters of an error's message in a dead letter. */
+/** The maximum number of characters of the error message in a dead letter. */
 export const ERROR_LENGTH_MAX = 2000;
 
-/** The wait before the first retry. It doubles up to the second value. */
+/** The delay before the first retry. It doubles with each retry, up to `RETRY_MS_MAX`. */
 export const RETRY_MS_FIRST = 1 * SECOND;
 export const RETRY_MS_MAX = 5 * MINUTE;
 /**
- * An instance's death may be any event's fault, or none's. An event is a suspect after the first number of deaths, and an
- * instance runs one suspect at a time. It is a dead letter after the second number, which is below that of a crash loop.
+ * When an instance crashes, any of its running events may be the cause. After `SUSPECT_CRASHES` crashes an event is a
+ * suspect, and an instance runs one suspect at a time. After `CRASHES_MAX`, which is below the threshold of a crash
+ * loop, the event becomes a dead letter.
  */
 export const SUSPECT_CRASHES = 2;
 export const CRASHES_MAX = 4;
-/** Waiting raises an event by one level of priority in this time. */
+/** An event gains one priority level each time that it has waited this long. */
 export const AGING_MS = 30 * SECOND;
 /** The events of a handler that no node declares become dead letters after this time. A service may be moving meanwhile. */
 export const ORPHAN_MS = 1 * MINUTE;
 
-/** The entries in one report of a node's demand: one for each handler and instance. */
+/** The maximum number of entries in a node's demand report. There is one for each handler and instance. */
 export const DEMANDS_MAX = 10_000;
 /** A node reports its instances this often on each channel. */
 export const REPORT_MS = 1 * SECOND;

@@ -2,42 +2,51 @@ import { backoffMs, MINUTE, SECOND } from "../../base/mod.ts";
 import type { Handling } from "../../schema/mod.ts";
 import { LOCAL } from "./peer_channel_messages.ts";
 
-/** The events of one release, or of one process of `cell run`. */
+/** The event declarations of one release, or of one `cell run` process. */
 export interface Party {
   readonly service: string;
-  /** When it was deployed or started. */
+  /** The time at which the release was deployed or the process started. */
   readonly sinceMs: number;
-  /** The release is on trial, and may be undone. */
+  /** Whether the release is a canary that may still be rolled back. */
   readonly isCandidate?: boolean;
   /** `ServiceEvents` as JSON. */
   readonly events: string;
 }
 
-/** The parties of one node. Only that node changes it, and the greater version wins. */
+/**
+ * The event declarations of all releases and processes on one node. Only that node changes the record; the greater
+ * version wins.
+ */
 export interface Declaration {
   readonly node: string;
   readonly version: number;
   readonly parties: readonly Party[];
 }
 
-/** Both halves of an exchange: the sender's versions of all nodes, and declarations that the receiver may lack. */
+/**
+ * The request or reply of a declaration sync: the version that the sender has of each node's declaration, and the
+ * declarations that the receiver may lack.
+ */
 export interface SyncMessage {
   readonly versions: readonly { readonly node: string; readonly version: number }[];
   readonly declarations: readonly Declaration[];
 }
 
-/** One handling method, on whatever nodes. */
+/** An event handler (one method of a service), merged from the declarations of all nodes. */
 export interface KnownHandler {
   readonly id: string;
   readonly service: string;
   readonly method: string;
-  /** Of the newest party that is no candidate, if there is one. They hold for all instances, except for `only`. */
+  /**
+   * The options of the newest release or process, preferring one that is not a canary. All but `only` apply to every
+   * instance.
+   */
   readonly options: Handling;
-  /** When that party was deployed or started. */
+  /** The time at which the release or process that supplies `options` was deployed or started. */
   readonly sinceMs: number;
-  /** The options in each party. An event is kept if any of them wants it. */
+  /** The handler's options in each release or process. An event is stored if it matches any of them. */
   readonly variants: readonly { readonly options: Handling; readonly isCandidate: boolean }[];
-  /** The nodes that declare it; `LOCAL` is first if it is among them. */
+  /** The nodes that declare the handler. `LOCAL` is first if it is among them. */
   readonly nodes: readonly string[];
 }
 
@@ -47,10 +56,13 @@ export interface LiveMember {
   readonly startedAtMs: number;
 }
 
-/** A failed exchange is repeated after this time, which doubles up to the second value. */
+/** The delay before a failed sync is retried. It doubles up to `AGAIN_MS_MAX`. */
 const AGAIN_MS_FIRST = SECOND / 4;
 const AGAIN_MS_MAX = MINUTE / 6;
-/** No clock reaches this version. A node accepts relayed versions only up to this one, so it can always count higher. */
+/**
+ * The highest version that a node accepts from a third party, so that the owner can always count higher. Versions
+ * derive from clocks, which never reach it.
+ */
 const RELAYED_VERSION_MAX = 2 ** 52;
 
 /** The name of a handler in messages and in the database. */
@@ -58,24 +70,27 @@ export function handlerId(event: string, service: string, method: string): strin
   return `${event} ${service}.${method}`;
 }
 
-/** The event of a `handlerId`, and its SERVICE.METHOD. */
+/** Splits a `handlerId` into the event name and SERVICE.METHOD. */
 export function handlerParts(id: string): { event: string; handler: string } {
   const space = id.indexOf(" ");
   return { event: id.slice(0, space), handler: id.slice(space + 1) };
 }
 
 /**
- * The handlers of the cluster. A node exchanges declarations with each live member after every change and every start of either.
+ * The event handlers of the whole cluster. A node syncs declarations with each live member whenever its own change or
+ * either node restarts.
  */
 export class HandlerRegistry {
-  /** Grows with every change of a declaration. */
+  /** A counter that increases whenever a declaration changes. */
   revision = 0;
   readonly #declarations = new Map<string, Declaration>();
   readonly #exchanges = new Map<string, { stamp: string; failures: number; dueMs: number; isOpen: boolean }>();
   #byId = new Map<string, KnownHandler>();
   #byEvent = new Map<string, KnownHandler[]>();
 
-  /** `handlesOf` reads a party's handlers, by method. This node's own declaration stands under `LOCAL` in `stored`. */
+  /**
+   * `handlesOf` returns a party's handlers by method. In `stored`, this node's own declaration has the node id `LOCAL`.
+   */
   constructor(
     stored: readonly Declaration[],
     private readonly handlesOf: (party: Party) => { readonly [method: string]: Handling },
@@ -104,13 +119,13 @@ export class HandlerRegistry {
     return [...this.#byId.values()];
   }
 
-  /** Sets this node's parties. */
+  /** Replaces this node's declaration, and raises its version if it has changed. */
   declare(parties: readonly Party[], wallMs: number): void {
     if (JSON.stringify(parties) === JSON.stringify(this.own.parties)) return;
     this.#put({ node: LOCAL, version: Math.max(this.own.version + 1, Math.floor(wallMs)), parties });
   }
 
-  /** Forgets the nodes that are no members any more. */
+  /** Deletes the declarations and sync state of nodes that are not in `members`. */
   keepOnly(members: ReadonlySet<string>): void {
     for (const node of this.#exchanges.keys()) if (!members.has(node)) this.#exchanges.delete(node);
     const gone = [...this.#declarations.keys()].filter((node) => node !== LOCAL && !members.has(node));
@@ -118,7 +133,7 @@ export class HandlerRegistry {
     if (gone.length > 0) this.#index();
   }
 
-  /** Begins the exchanges that are due, and returns their members. `onExchanged` ends each. */
+  /** Marks the due syncs as started, and returns the ids of their members. Call `onExchanged` when each ends. */
   beginExchanges(members: readonly LiveMember[], nowMs: number): string[] {
     return members.filter(({ id, startedAtMs }) => {
       const stamp = `${startedAtMs} ${this.own.version}`;
@@ -137,17 +152,17 @@ export class HandlerRegistry {
     else exchange.dueMs = nowMs + backoffMs(++exchange.failures, AGAIN_MS_FIRST, AGAIN_MS_MAX);
   }
 
-  /** Whether an exchange is open with a member that has answered the one before. */
+  /** Whether a sync is in progress with a member whose previous sync did not fail. */
   get isExchanging(): boolean {
     return this.#exchanges.values().some(({ isOpen, failures }) => isOpen && failures === 0);
   }
 
-  /** When an exchange with one of these members is to be repeated. */
+  /** Returns the time of the next retry of a sync with any of these members. */
   nextExchangeMs(members: readonly LiveMember[]): number {
     return Math.min(...members.map(({ id }) => this.#exchanges.get(id)?.dueMs ?? Infinity));
   }
 
-  /** The first half of an exchange or, with `asked`, the answer to it. */
+  /** Builds a sync request or, given the request `asked`, its reply. */
   syncMessage(selfId: string, asked?: SyncMessage): SyncMessage {
     const all = this.declarations.map((one) => (one.node === LOCAL ? { ...one, node: selfId } : one));
     const theirs = new Map(asked?.versions.map(({ node, version }) => [node, version]));
@@ -159,12 +174,15 @@ export class HandlerRegistry {
     };
   }
 
-  /** Takes the first half of an exchange, in which the requester may speak only for itself. */
+  /** Merges a sync request. Only the requester's own declaration is accepted from it. */
   learnFromRequester(selfId: string, requester: string, { versions, declarations }: SyncMessage): void {
     this.learn(selfId, requester, { versions, declarations: declarations.filter(({ node }) => node === requester) });
   }
 
-  /** Takes an answer. A declaration in it of a third node makes an exchange with that node due, which corrects a false one. */
+  /**
+   * Merges a sync reply. A relayed declaration of a third node triggers a sync with that node, which corrects a forged
+   * one.
+   */
   learn(selfId: string, sender: string, { versions, declarations }: SyncMessage): void {
     for (const one of declarations) {
       if (one.node === selfId || one.node === LOCAL || !this.#isNewer(one, sender)) continue;
@@ -172,7 +190,7 @@ export class HandlerRegistry {
       const exchange = this.#exchanges.get(one.node);
       if (one.node !== sender && exchange !== undefined) exchange.stamp = "";
     }
-    // After a restore, others remember a later declaration of this node than it does.
+    // After a restore from backup, peers have a higher version of this node's declaration than the node itself.
     const remembered = versions.find(({ node }) => node === selfId)?.version ?? 0;
     if (remembered > this.own.version && remembered <= RELAYED_VERSION_MAX) {
       this.#put({ ...this.own, version: remembered + 1 });

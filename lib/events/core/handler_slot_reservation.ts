@@ -4,8 +4,8 @@ import { WINDOW } from "./event_limits.ts";
 export const RESERVED_SLOTS_MAX = WINDOW / 4;
 
 /**
- * Whether a handler may have one more slot of an instance, of which all handlers have `taken` and it has `own`. One
- * slot is reserved for each handler without one, so that the backlog of a slow handler cannot shut the others out.
+ * Whether a handler may take another slot of an instance. All handlers together use `taken` slots, and this handler
+ * uses `own`. One slot is reserved for each idle handler, so that a slow handler's backlog cannot starve the others.
  */
 export function hasFreeSlot(taken: number, own: number, countIdleHandlers: () => number): boolean {
   if (own === 0 || taken < WINDOW - RESERVED_SLOTS_MAX) return taken < WINDOW;

@@ -11,14 +11,14 @@ import type { ShardLock, ShardLocks } from "./shard_locks.ts";
 import { shardOf } from "./shard_map.ts";
 import type { SlowConsumerRebalancer } from "./slow_consumer_rebalancer.ts";
 
-/** An instance of this node that takes events now. */
+/** A local instance that currently accepts events. */
 export interface LocalInstance {
   readonly name: string;
-  /** By `handlerId`: the calls of it that may run at once. */
+  /** The maximum number of concurrent calls of each handler, by `handlerId`. */
   readonly handlers: ReadonlyMap<string, number>;
   /** See `InstanceReport.share`. */
   readonly share: number | null;
-  /** Its use of one core, from 0 to 1. */
+  /** The instance's CPU use as a fraction of one core, from 0 to 1. */
   readonly cpuShare: number;
 }
 
@@ -36,16 +36,19 @@ interface QueuedDelivery {
 
 interface InstanceQueue {
   instance: LocalInstance;
-  /** In the order of arrival. */
+  /** The deliveries that have not started, in order of arrival. */
   waiting: QueuedDelivery[];
   running: number;
   readonly runningByHandler: Map<string, number>;
   hasSuspect: boolean;
 }
 
-/** Takes the events of all publishing nodes for this node's instances, and starts each when its instance and its key are free. */
+/**
+ * Queues the events from all publishing nodes for this node's instances. It starts an event when its instance has a
+ * free slot and no event with the same key is running.
+ */
 export class InboundDeliveryQueue {
-  /** The next report differs in more than load. */
+  /** Whether a report must be sent now, because more than the load has changed. */
   isReportStale = false;
   readonly #sources = new Map<string, Source>();
   readonly #queues = new Map<string, InstanceQueue>();
@@ -63,14 +66,14 @@ export class InboundDeliveryQueue {
     return [...this.#sources.keys()];
   }
 
-  /** The queued events whose key is free. */
+  /** Returns the demand from the queued events that are not blocked by a running event with the same key. */
   demand(): Demand[] {
     return [...this.#queues.values()].flatMap(({ waiting }) => waiting)
       .filter(({ lock, delivery }) => !lock?.keys.has(delivery.key!))
       .map(({ delivery: { handler } }) => ({ node: LOCAL, handler, events: 1 }));
   }
 
-  /** Adds an instance, or takes its new share and load. */
+  /** Adds an instance, or updates its share and load. */
   put(instance: LocalInstance): void {
     const queue = this.#queues.get(instance.name);
     this.isReportStale ||= queue?.instance.share !== instance.share;
@@ -86,25 +89,28 @@ export class InboundDeliveryQueue {
     }
   }
 
-  /** An instance drains or has died. Its running events still get their outcomes. */
+  /** Removes an instance that is draining or has died. The outcomes of its running events are still reported. */
   remove(name: string): void {
     const queue = this.#queues.get(name);
     if (queue === undefined) return;
     this.#queues.delete(name);
     this.slow.forget(name);
-    // The report goes first, or the publishers would send the returned events here again.
+    // Send the report first, or the publishers would send the returned events here again.
     this.report();
     for (const queued of this.#takeWaiting(queue, () => true)) this.#answer(queued, plainOutcome("returned"));
   }
 
-  /** A node has opened a channel, in the place of any earlier one. */
+  /** Registers a channel that a node has opened, replacing that node's earlier channel. */
   onOpened(node: string): void {
     this.onClosed(node);
     this.#sources.set(node, { node });
     this.report([node]);
   }
 
-  /** The node sends its unanswered events again, so the waiting ones must not run late. */
+  /**
+   * Drops the queued events of a node whose channel has closed. The node resends them, so the old copies must not run
+   * later.
+   */
   onClosed(node: string): void {
     const source = this.#sources.get(node);
     this.#sources.delete(node);
@@ -142,7 +148,7 @@ export class InboundDeliveryQueue {
     }
   }
 
-  /** Tells these nodes, or all that have a channel, the instances of this one. */
+  /** Sends a report of this node's instances to `nodes`, by default to all nodes that have a channel. */
   report(nodes?: readonly string[]): void {
     if (nodes === undefined) this.isReportStale = false;
     if (this.#sources.size === 0) return;
@@ -167,7 +173,9 @@ export class InboundDeliveryQueue {
     };
   }
 
-  /** Takes the key of an event that may start now. `contenders` keeps `#contendersOf` for one round. */
+  /**
+   * Returns whether an event may start now, and if so locks its key. `contenders` caches `#contendersOf` for one round.
+   */
   #admit(
     queue: InstanceQueue,
     { delivery, lock }: QueuedDelivery,

@@ -13,22 +13,25 @@ import {
 import { INTERRUPTED, type Outcome } from "./peer_channel_messages.ts";
 import { PublisherQuota } from "./publisher_quota.ts";
 
-/** An instance without headroom is left alone for this long. */
+/** The delay before a job is resent after an instance has refused it for lack of headroom. */
 const REFUSED_MS = 200;
-/** A wait before a retry is longer or shorter by up to this share. */
+/** The maximum random deviation of a retry delay, as a fraction. */
 const JITTER = 0.2;
 
-/** An event on its way into the tracker. */
+/** An event to add to the `JobTracker`. */
 export interface NewEvent {
   readonly id: string;
   readonly publishedAtMs: number;
   readonly payload: Uint8Array;
   readonly jobs: readonly (Pick<StoredJob, "handler" | "key" | "keyRule"> & Partial<Omit<JobProgress, "dueAtMs">>)[];
-  /** It was a dead letter of these handlers. */
+  /** Whether the event is a retried dead letter of the handlers in `jobs`. */
   readonly isRevived: boolean;
-  /** Another node has handed it over. It goes before this node's own events, since its publisher may have moved here. */
+  /**
+   * Whether another node has handed the event over. It then runs before this node's own events, since its publisher may
+   * have moved here.
+   */
   readonly isAdopted?: boolean;
-  /** The publishing service; undefined for a person. */
+  /** The publishing service; undefined if a user published the event directly. */
   readonly publisher?: string | undefined;
 }
 
@@ -40,19 +43,25 @@ export function retryDelayMs(failures: number, chance: number): number {
   return Math.min(RETRY_MS_MAX, plainMs * (1 + JITTER * (2 * chance - 1)));
 }
 
-/** The events that this node stores: their way from the publisher to the disk, through retries, to done or dead. */
+/**
+ * Tracks each event that this node stores: writes it to disk, schedules retries, and ends its jobs as done or as dead
+ * letters.
+ */
 export class JobTracker {
-  /** By handler; only handlers with jobs. */
+  /** The backlog of each handler that has jobs. */
   readonly backlogs = new Map<string, Backlog>();
   readonly #resting = new MinHeap<Job>((one, other) => one.dueMs < other.dueMs);
-  /** By id: the callers that wait for the disk, or null once the event is on it. */
+  /** The stored events by id. `waiting` holds the callbacks that wait for the disk write, and is null after it. */
   readonly #published = new Map<string, { event: OpenEvent; waiting: Then[] | null }>();
   readonly #shares = new PublisherQuota();
   #sequence = 0;
   #adoptedSequence = Number.MIN_SAFE_INTEGER;
   #events = 0;
   #bytes = 0;
-  /** While the disk works, an event runs beside its write. Otherwise it waits, so that a refused event does not run. */
+  /**
+   * While writes succeed, an event is delivered in parallel with its write. Otherwise delivery waits for the write, so
+   * that a refused event does not run.
+   */
   #isDiskSound = false;
   #heldEvents = 0;
 
@@ -60,7 +69,7 @@ export class JobTracker {
     this.restore(stored);
   }
 
-  /** Takes the events of the disk, in the order of `sequence`. To be called before the first `add`. */
+  /** Loads the stored events, which must be sorted by `sequence`. Call it before the first `add`. */
   restore(stored: Iterable<WaitingEvent>): void {
     for (const one of stored) {
       const event = this.#open(one);
@@ -77,7 +86,7 @@ export class JobTracker {
     return this.#resting.first?.dueMs ?? Infinity;
   }
 
-  /** Stores an event, and calls `then` when it is on disk or cannot be. Throws RESOURCE_EXHAUSTED. */
+  /** Stores an event, and calls `then` when the write has succeeded or failed. Throws RESOURCE_EXHAUSTED. */
   add({ id, publishedAtMs, payload, jobs, isRevived, isAdopted, publisher }: NewEvent, then: Then): void {
     const known = isRevived ? undefined : this.#published.get(id);
     if (known !== undefined) return known.waiting === null ? then() : void known.waiting.push(then);
@@ -113,7 +122,7 @@ export class JobTracker {
     return this.#published.has(id);
   }
 
-  /** Makes the jobs ready whose rest is over. */
+  /** Makes the jobs ready whose retry delay has passed. */
   resumeDue(): void {
     const nowMs = this.host.steadyMs();
     for (let job = this.#resting.first; job !== undefined && job.dueMs <= nowMs; job = this.#resting.first) {
@@ -122,7 +131,10 @@ export class JobTracker {
     }
   }
 
-  /** The channel of a sent job has ended, or the agent has ended its instance. It may have run, but it is not at fault. */
+  /**
+   * Requeues a sent job whose channel has closed or whose instance the agent has stopped. This counts as an attempt,
+   * but not as a failure.
+   */
   onLost(job: Job): void {
     if (job.state !== "sent") return;
     job.attempts++;
@@ -151,7 +163,7 @@ export class JobTracker {
     if (options?.order === "none") job.backlog.leave(job);
   }
 
-  /** Deletes the jobs of an event that wait, and returns their handlers. */
+  /** Deletes an event's waiting jobs, and returns their handlers. */
   drop(id: string): string[] {
     const jobs = [...this.backlogs.values()].flatMap(({ jobs }) =>
       [...jobs].filter(({ event, state }) => event.id === id && ["behind", "ready", "resting"].includes(state))
@@ -172,7 +184,10 @@ export class JobTracker {
     this.#end(job, { kind: "dead", sequence, handler, attempts, diedAtMs: this.host.wallMs(), code, message });
   }
 
-  /** The next job of the key waits until the disk has this end. Otherwise a crash would repeat this one after it. */
+  /**
+   * Ends a job. The next job of its key waits until the change is on disk, or a crash could repeat this job after the
+   * next one.
+   */
   #end(job: Job, change: StoreChange): void {
     job.state = "over";
     this.host.journal.write(change, () => this.#close(job));
@@ -201,7 +216,7 @@ export class JobTracker {
     return event;
   }
 
-  /** The disk has refused an event. */
+  /** Removes an event that could not be written to disk. */
   #withdraw(event: OpenEvent): void {
     if (this.#published.get(event.id)?.event === event) this.#published.delete(event.id);
     for (const job of event.jobs) {

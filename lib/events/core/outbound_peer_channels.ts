@@ -12,7 +12,7 @@ import {
 
 /** Events wait this long for the first report of a new channel, so that they go to the right instance at once. */
 const FIRST_REPORT_WAIT_MS = 2 * SECOND;
-/** A lost channel is opened again after this time, which doubles up to the second value. */
+/** The delay before a lost channel is reopened. It doubles up to `REDIAL_MS_MAX`. */
 const REDIAL_MS_FIRST = SECOND / 4;
 const REDIAL_MS_MAX = 4 * SECOND;
 /** A channel that nothing has needed for this long is closed. */
@@ -29,19 +29,19 @@ export interface Consumer extends HandlerReport {
 }
 
 interface Channel {
-  /** Undefined until the first report. */
+  /** The peer's latest report; undefined until the first arrives. */
   report: NodeReport | undefined;
   isDialed: boolean;
-  /** When it was dialed, or last heard of, or lost. */
+  /** The time of the channel's latest dial, report or loss. */
   sinceMs: number;
   neededMs: number;
-  /** Losses since the last report. */
+  /** The number of times that the channel was lost since its last report. */
   losses: number;
 }
 
 /** The channels that this node has opened, with the last report on each. A channel exists only while something needs it. */
 export class OutboundPeerChannels {
-  /** Grows with every report and every loss. */
+  /** A counter that increases with every report and every lost channel. */
   revision = 0;
   readonly #channels = new Map<string, Channel>();
 
@@ -54,7 +54,10 @@ export class OutboundPeerChannels {
     return this.#channels.size === 0;
   }
 
-  /** Keeps channels to these nodes. Returns false while a first report is worth waiting for. */
+  /**
+   * Opens or keeps channels to these nodes. Returns false while the caller should wait for a new channel's first
+   * report.
+   */
   need(nodes: readonly string[]): boolean {
     const nowMs = this.host.steadyMs();
     let isSettled = true;
@@ -79,7 +82,7 @@ export class OutboundPeerChannels {
     return isSettled;
   }
 
-  /** Keeps the channel to a node that has work of this one. */
+  /** Marks the channel to a node as in use, because jobs are in flight on it. */
   keep(node: string): void {
     const channel = this.#channels.get(node);
     if (channel !== undefined) channel.neededMs = this.host.steadyMs();
@@ -121,7 +124,10 @@ export class OutboundPeerChannels {
     this.onEnded(node);
   }
 
-  /** A node has shown that it lives: a lost channel to it is opened at the next need, and waited for. */
+  /**
+   * Resets the back-off for a node that has proved to be alive. The next `need` reopens its channel and waits for its
+   * report.
+   */
   onHeardOf(node: string): void {
     if (this.#channels.get(node)?.isDialed === false) this.#channels.delete(node);
   }

@@ -3,27 +3,29 @@
  * first. A channel delivers in order or ends. Handlers are named by `handlerId`.
  */
 
-/** One attempt of one event at one instance. */
+/** One attempt to deliver an event to an instance. */
 export interface Delivery {
   readonly kind: "deliver";
-  /** Comes back with the outcome. */
+  /** Identifies the delivery. The outcome carries the same number. */
   readonly ticket: number;
   readonly handler: string;
   /** The instance's name on its node. */
   readonly instance: string;
   readonly id: string;
   readonly key: string | null;
-  /** From 1. */
+  /** The number of this attempt, starting at 1. */
   readonly attempt: number;
   readonly publishedAtMs: number;
   /** See `urgencyOf`. */
   readonly urgency: number;
-  /** Instances have died with this event more than once. An instance runs one such event at a time. */
+  /**
+   * Whether instances have crashed more than once while running this event. An instance runs one such event at a time.
+   */
   readonly isSuspect: boolean;
   readonly payload: Uint8Array;
 }
 
-/** The end of an attempt. */
+/** The result of a delivery attempt. */
 export interface Outcome {
   /**
    * - "failed": the handler threw an error that is retryable; "rejected": one that is not.
@@ -32,7 +34,7 @@ export interface Outcome {
    *   in `INTERRUPTED`.
    */
   readonly result: "done" | "failed" | "rejected" | "crashed" | "returned" | "refused";
-  /** Of the error; both are empty without one. */
+  /** The error's code. `code` and `message` are empty if there was no error. */
   readonly code: string;
   readonly message: string;
 }
@@ -53,27 +55,27 @@ export interface NodeResources {
   readonly freeBytes: number;
 }
 
-/** One handler of one instance. */
+/** The reported state of one handler in one instance. */
 export interface HandlerReport {
   readonly handler: string;
   readonly isSlow: boolean;
-  /** Shards that the instance has given away because it was slow; `to` is a `Consumer.id`. */
+  /** The shards that were moved away from the instance because it was slow. `to` is the new owner's `Consumer.id`. */
   readonly moved: readonly { readonly shard: number; readonly to: string }[];
 }
 
-/** One instance that takes events. */
+/** The reported state of one instance that handles events. */
 export interface InstanceReport {
   readonly name: string;
-  /** The share of the shards of a release on trial; null for any other. */
+  /** The fraction of the shards that the instance's release gets as a canary; null if it is not a canary. */
   readonly share: number | null;
-  /** From 0 to 1. */
+  /** The instance's utilization, from 0 to 1. */
   readonly busy: number;
-  /** Events that wait for it on its node, by level. */
+  /** The number of events queued for the instance on its node, by priority level. */
   readonly waiting: readonly number[];
   readonly handlers: readonly HandlerReport[];
 }
 
-/** A node's instances. */
+/** A node's periodic report of its resources and instances. */
 export interface NodeReport {
   readonly kind: "report";
   readonly room: NodeResources;
@@ -88,14 +90,14 @@ export interface ShardMessage<Kind> {
   readonly shard: number;
 }
 
-/** From the node that opened the channel. */
+/** A message from the node that opened the channel. */
 export type ChannelRequest = Delivery | ShardMessage<"claim"> | { readonly kind: "wake"; readonly handler: string };
 
-/** To the node that opened the channel. */
+/** A message to the node that opened the channel. */
 export type ChannelReply =
   | NodeReport
   | ShardMessage<"grant">
   | ({ readonly kind: "outcome"; readonly ticket: number } & Outcome);
 
-/** In the place of a node's id: this node. A node without a network has no id. */
+/** The pseudo node id that means "this node". A node without a network has no real id. */
 export const LOCAL = "";

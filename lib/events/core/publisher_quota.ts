@@ -10,12 +10,18 @@ interface Amount {
 
 const NOTHING: Amount = { events: 0, bytes: 0 };
 
-/** The waiting events of each publishing service, since the agent's start. One service must not take the capacity of all. */
+/**
+ * Counts each publishing service's waiting events since the agent started, so that one service cannot use up the node's
+ * capacity.
+ */
 export class PublisherQuota {
   readonly #amounts = new Map<string, Amount>();
   readonly #publishers = new WeakMap<StoredEvent, string>();
 
-  /** Throws RESOURCE_EXHAUSTED unless the service may add an event of `bytes`. `all` waits on the node now. */
+  /**
+   * Throws RESOURCE_EXHAUSTED unless the service may add an event of `bytes`. `all` is the total of the node's waiting
+   * events.
+   */
   assertHeadroom(service: string, bytes: number, all: Amount): void {
     const own = this.#amounts.get(service) ?? NOTHING;
     const eventsMax = PUBLISHER_SHARE_MAX * (WAITING_EVENTS_MAX - all.events + own.events);
@@ -37,7 +43,7 @@ export class PublisherQuota {
     this.#publishers.set(event, service);
   }
 
-  /** An event waits no more. */
+  /** Stops counting an event against its publisher's quota. */
   remove(event: StoredEvent): void {
     const service = this.#publishers.get(event);
     if (service === undefined) return;

@@ -1,29 +1,30 @@
 import type { EventHost } from "./driver_interfaces.ts";
 import type { ShardMessage } from "./peer_channel_messages.ts";
 
-/** One shard of one handler on this node. */
+/** This node's lock state for one shard of one handler. */
 export interface ShardLock {
   readonly handler: string;
   readonly shard: number;
   /** The keys that run, and the instance that runs them. */
   readonly keys: Set<string>;
   instance: string;
-  /** Deliveries that wait on this node. */
+  /** The number of deliveries on this node that wait for the shard. */
   wanted: number;
-  /** An event has started since this node last gave the shard away. */
+  /** Whether an event has started since this node last granted the shard to another node. */
   hasRun: boolean;
   /** By node: the ticket of this node's claim, or true once that node has granted it. */
   readonly claims: Map<string, number | true>;
-  /** By node: the ticket of its claim that waits here. */
+  /** By node: the ticket of its claim that this node has not granted yet. */
   readonly claimants: Map<string, number>;
 }
 
 /**
- * Lets a shard run on one instance at a time, also while publishers disagree about its owner.
+ * A distributed lock that lets a shard run on one instance at a time, even while publishers disagree about its owner.
  *
- * A node needs a grant from every other reachable node of the handler, and keeps it until that node claims the shard (Carvalho and
- * Roucairol 1983). So a shard that stays costs no message. A node grants when its running events of the shard are done. Of two
- * nodes that both wait, the one with the smaller id goes first. A grant ends with the channel that brought it.
+ * A node needs a grant from every other reachable node that has the handler, and keeps the grant until that node claims
+ * the shard (Carvalho and Roucairol 1983). So a shard that does not move costs no messages. A node grants a claim when
+ * its running events of the shard are done. If two nodes both wait, the node with the smaller id goes first. A grant
+ * expires when its channel closes.
  */
 export class ShardLocks {
   readonly #locks = new Map<string, Map<number, ShardLock>>();
@@ -43,7 +44,10 @@ export class ShardLocks {
     return lock;
   }
 
-  /** Marks a key as running if it may. Otherwise claims the shard from the `contenders` that have not been asked. */
+  /**
+   * Marks a key as running and returns true if the lock allows it. Otherwise sends a claim to each of the `contenders`
+   * that has not been asked.
+   */
   enter(lock: ShardLock, key: string, instance: string, contenders: readonly string[]): boolean {
     let isGranted = true;
     for (const node of contenders) {
@@ -81,7 +85,7 @@ export class ShardLocks {
       for (const [node, ticket] of lock.claimants) {
         if (hasPrecedence && this.host.selfId() < node) continue;
         lock.claimants.delete(node);
-        // A grant of that node may be on its way. It is older than its claim, and must not count.
+        // A grant from that node may be in flight. It predates the node's claim, so it must be ignored.
         lock.claims.delete(node);
         lock.hasRun = false;
         isWanted ||= lock.wanted > 0;
@@ -92,12 +96,12 @@ export class ShardLocks {
     return isWanted;
   }
 
-  /** The channel to a node has ended. */
+  /** Drops the grants from a node after the channel to it has closed. */
   forgetGrants(node: string): void {
     for (const locks of this.#locks.values()) for (const lock of locks.values()) lock.claims.delete(node);
   }
 
-  /** The channel from a node has ended. */
+  /** Drops a node's pending claims after its channel has closed. */
   forgetClaimant(node: string): void {
     for (const lock of this.#asked) lock.claimants.delete(node);
   }

@@ -10,14 +10,17 @@ export function shardOf(key: string): number {
   return hashText(key) % SHARDS;
 }
 
-/** A release on trial has the first shards, as many as its share says; the other releases have the rest. */
+/**
+ * The two groups of instances. A canary release ("trial") gets the first shards, in proportion to its share; the other
+ * releases ("usual") get the rest.
+ */
 export type Side = "trial" | "usual";
 
 /** The owner of each shard of one handler. Nodes that have the same reports compute the same map. */
 export class ShardMap {
-  /** The consumers on nodes that are large enough. */
+  /** The consumers whose nodes have enough cores and memory for the handler. */
   readonly consumers: readonly Consumer[];
-  /** Equal for maps that give every shard to the same owner. */
+  /** A fingerprint that is equal for maps that assign every shard to the same owner. */
   readonly signature: string;
   readonly #sides: { readonly [side in Side]: readonly Consumer[] };
   readonly #trialShards: number;
@@ -57,7 +60,10 @@ export class ShardMap {
     return this.#sides[side];
   }
 
-  /** The owner of a key's shard. A key that `only` gives to one side of a trial stays on that side. */
+  /**
+   * Returns the owner of a key's shard. If the option `only` admits the key on just one `Side`, the owner is from that
+   * side.
+   */
   ownerOfKey(key: string): Consumer | undefined {
     const wanting = this.#variants.filter(({ options }) => options.only?.includes(key) ?? true);
     const sides = new Set(wanting.map(({ isCandidate }): Side => (isCandidate ? "trial" : "usual")));

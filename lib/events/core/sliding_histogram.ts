@@ -1,8 +1,8 @@
-/** Durations are counted in steps of 2 %, from a microsecond on. */
+/** The width of a bucket: 2 % on a logarithmic scale that starts at one microsecond. */
 const STEP = Math.log(1.02);
 const DURATION_MS_MIN = 0.001;
 
-/** The durations of a recent span, kept as one histogram for each slice of it. */
+/** A histogram of durations over a sliding time window, stored as one histogram for each slice of the window. */
 export class SlidingHistogram {
   #slices: { readonly index: number; readonly counts: Map<number, number> }[] = [];
 
@@ -16,7 +16,7 @@ export class SlidingHistogram {
     counts.set(step, (counts.get(step) ?? 0) + 1);
   }
 
-  /** The number of durations and their median, which is 0 without any. */
+  /** Returns the number of durations in the window and their median, which is 0 if the window is empty. */
   summary(nowMs: number): { count: number; medianMs: number } {
     const steps = this.#recent(nowMs).flatMap(({ counts }) => [...counts]).sort(([a], [b]) => a - b);
     const count = steps.reduce((sum, [, times]) => sum + times, 0);

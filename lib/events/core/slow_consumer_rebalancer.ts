@@ -8,21 +8,24 @@ import type { OutboundPeerChannels } from "./outbound_peer_channels.ts";
 import { betterOfTwo, fittingConsumers, urgencyOf } from "./consumer_score.ts";
 import { ShardMap } from "./shard_map.ts";
 
-/** Instances are judged this often, by the calls of the last minute. */
+/** The interval at which instances are checked for slowness, based on their calls of the last minute. */
 export const REVIEW_MS = 10 * SECOND;
-/** Fewer calls in a minute allow no verdict. */
+/** The minimum number of calls in a minute to decide whether an instance is slow. */
 const CALLS_MIN = 20;
-/** An instance becomes slow above this multiple of the expected time, and stays so until it is below the second. */
+/** An instance counts as slow above this multiple of the expected duration, until it falls below `SLOW_UNTIL`. */
 const SLOW_FROM = 1.5;
 const SLOW_UNTIL = 1.2;
 /** The share of an instance's shards that moves at one review. */
 const MOVED_SHARE = 0.1;
-/** Shards begin to return to an instance that has not been slow for this long. Without calls it could never prove itself. */
+/**
+ * Shards begin to return to an instance that has not been slow for this long. Without calls, its recovery could not be
+ * measured.
+ */
 export const RETURN_MS = 5 * MINUTE;
-/** A day's median below this counts as this: such short calls vary by half with the machine's load. */
+/** The lower bound for the day's median duration. Shorter calls vary by half with the machine's load. */
 const USUAL_MS_MIN = 10;
 
-/** One handler of one instance of this node. */
+/** The latency state of one handler in one local instance. */
 interface HandlerLatency {
   readonly minute: SlidingHistogram;
   isSlow: boolean;
@@ -35,9 +38,9 @@ interface HandlerLatency {
 export class SlowConsumerRebalancer {
   /** By instance, then by handler. */
   readonly #latencies = new Map<string, Map<string, HandlerLatency>>();
-  /** By handler, over this node's instances. */
+  /** The last day's call durations by handler, over all local instances. */
   readonly #days = new Map<string, SlidingHistogram>();
-  /** Handlers of which the log says that all instances are slow. */
+  /** The handlers for which the warning that all instances are slow has been logged. */
   readonly #allSlowHandlers = new Set<string>();
 
   constructor(
@@ -70,7 +73,7 @@ export class SlowConsumerRebalancer {
     this.#days.get(handler)!.add(tookMs, nowMs);
   }
 
-  /** An instance has ended. Its successor starts with all its shards. */
+  /** Drops the state of an instance that has ended, so that its replacement starts with all its shards. */
   forget(instance: string): void {
     this.#latencies.delete(instance);
   }
@@ -81,7 +84,7 @@ export class SlowConsumerRebalancer {
     return { handler, isSlow: latency?.isSlow ?? false, moved };
   }
 
-  /** Judges every instance. To be called every `REVIEW_MS`. */
+  /** Decides for each instance whether it is slow. Call it every `REVIEW_MS`. */
   judge(): void {
     for (const id of this.#days.keys()) if (this.registry.handler(id) === undefined) this.#days.delete(id);
     const nowMs = this.host.steadyMs();
@@ -103,7 +106,10 @@ export class SlowConsumerRebalancer {
     for (const id of this.#allSlowHandlers) if (!slow.has(id)) this.#allSlowHandlers.delete(id);
   }
 
-  /** Moves shards of the slow instances. To be called between two `judge`, when the other nodes' verdicts have arrived. */
+  /**
+   * Moves shards away from slow instances. Call it between two calls of `judge`, after the other nodes have reported
+   * their slow instances.
+   */
   moveShards(): void {
     for (const [instance, handler, latency] of this.#all()) {
       if (latency.isSlow) this.#moveShards(instance, handler, latency);

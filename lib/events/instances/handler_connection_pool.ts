@@ -8,13 +8,13 @@ import { type InstanceSupervisor, PoisonEventGuard } from "./poison_event_guard.
 /** An instance that could not be reached is tried again after this time. */
 const REDIAL_MS = SECOND / 2;
 
-/** A release of this node that has events, or a process of `cell run`. */
+/** A local release that declares events, or a `cell run` process. */
 export interface LocalParty {
   readonly party: Party;
   readonly events: ServiceEvents;
   /** See `InstanceReport.share`. */
   readonly share: number | null;
-  /** Its instances that answer calls. */
+  /** The party's instances that are ready for calls. */
   readonly instances: readonly { readonly name: string; readonly pid: number; readonly cpuShare: number }[];
 }
 
@@ -22,26 +22,29 @@ interface TrackedInstance {
   readonly name: string;
   readonly pid: number;
   readonly party: Party;
-  /** Undefined while it is being opened. */
+  /** The connection; undefined while it is being opened. */
   client: InstanceConnection | undefined;
-  /** The agent has told the process to end. */
+  /** Whether the agent has asked the process to stop. */
   isDismissed: boolean;
 }
 
-/** The dependencies of the connections. */
+/** The dependencies of `HandlerConnectionPool`. */
 export interface HandlerConnectionPoolOptions {
-  /** Tells the core something, and has it act. */
+  /** Runs `action` on the core, then lets the core advance. */
   tell(action: (core: EventCore) => void): void;
-  /** A connection has opened or ended: `follow` is to be called again. */
+  /** Called when a connection opens or closes. The owner must then call `follow` again. */
   onChange(): void;
   readonly supervisor: InstanceSupervisor;
 }
 
-/** Keeps a connection to each instance of this node that has handlers. An instance takes events exactly while it is connected. */
+/**
+ * Keeps a connection to each local instance that has handlers. An instance receives events exactly while it is
+ * connected.
+ */
 export class HandlerConnectionPool {
   /** By name and pid. */
   readonly #connections = new Map<string, TrackedInstance>();
-  /** By name: the connections that the core knows. */
+  /** The connections that are registered with the core, by instance name. */
   readonly #taking = new Map<string, TrackedInstance>();
   readonly #guard: PoisonEventGuard;
   #isClosed = false;
@@ -55,7 +58,10 @@ export class HandlerConnectionPool {
     return [...this.#connections.values()].flatMap(({ party, client }) => (client === undefined ? [] : [party]));
   }
 
-  /** `drainingPids` are the processes that the agent has told to end. */
+  /**
+   * Updates the connections to match the instances of `parties`. `drainingPids` are the processes that the agent has
+   * asked to stop.
+   */
   follow(parties: readonly LocalParty[], drainingPids: readonly number[]): void {
     for (const connection of this.#connections.values()) {
       connection.isDismissed ||= drainingPids.includes(connection.pid);
@@ -107,7 +113,7 @@ export class HandlerConnectionPool {
     return connection;
   }
 
-  /** Resolves when a new connection may be made. */
+  /** Runs one connection until it ends. Resolves when the pool may reconnect. */
   async #hold(connection: TrackedInstance, events: ServiceEvents): Promise<void> {
     const { name, party } = connection;
     try {
@@ -122,7 +128,7 @@ export class HandlerConnectionPool {
       await client.closed;
       this.#retire(connection);
     } catch (thrown) {
-      // The supervisor logs an instance that has ended.
+      // UNAVAILABLE means that the instance has ended, which the supervisor already logs.
       const { code, message } = toCellError(thrown);
       if (code !== "UNAVAILABLE") this.options.supervisor.log(`warn: connecting to ${name} for its events: ${message}`);
       await Bun.sleep(REDIAL_MS);
@@ -136,7 +142,10 @@ export class HandlerConnectionPool {
   }
 }
 
-/** An ending process closes its resources, so a handler's error may be a consequence, too. A timeout still counts against the event. */
+/**
+ * Whether stopping the process may have caused an outcome. That includes handler errors, because a stopping process
+ * closes its resources, but not timeouts.
+ */
 function mayFollowFromEnd({ result, code }: Outcome): boolean {
   return result === "crashed" || (result === "failed" && code !== "DEADLINE_EXCEEDED");
 }

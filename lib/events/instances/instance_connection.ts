@@ -9,7 +9,7 @@ import { type Delivery, ERROR_LENGTH_MAX, handlerId, type Outcome, plainOutcome,
 interface Route {
   readonly method: string;
   readonly options: EventHandler;
-  /** Undefined for a method without a parameter. */
+  /** Decodes the event's value; undefined for a method without a parameter. */
   readonly codec: Codec | undefined;
 }
 
@@ -28,7 +28,10 @@ export class InstanceConnection {
     }
   }
 
-  /** `onDraining` hears once that the instance takes no more calls. Throws UNAVAILABLE. */
+  /**
+   * Connects to a local instance. `onDraining` is called once, when the instance stops accepting calls. Throws
+   * UNAVAILABLE.
+   */
   static async open(
     name: string,
     service: string,
@@ -54,7 +57,7 @@ export class InstanceConnection {
     return this.client.closed;
   }
 
-  /** `stuckMs`: see `EventSequencer.stuckMs`. */
+  /** Calls the handler and returns the outcome. For `stuckMs` see `EventSequencer.stuckMs`. */
   async deliver(
     { handler, id, attempt, publishedAtMs, payload }: Delivery,
   ): Promise<{ outcome: Outcome; stuckMs?: number }> {
@@ -67,7 +70,8 @@ export class InstanceConnection {
         publishedAt: publishedAtMs,
         ...cron !== undefined && { scheduledAt: publishedAtMs },
       };
-      // The instance keeps the time: only it knows whether the handler has started. The supervisor ends a blocked one.
+      // The instance enforces the timeout, because only it knows when the handler starts. The supervisor kills a
+      // blocked instance.
       await this.client.call(method, args, { event, priority, timeoutMs: Infinity });
       return { outcome: plainOutcome("done") };
     } catch (thrown) {
@@ -84,7 +88,10 @@ export class InstanceConnection {
   }
 }
 
-/** The meaning of a failed call for its event. `isEnding`: the instance has said goodbye, or its connection is lost. */
+/**
+ * Maps the error of a handler call to a delivery result. `isEnding` means that the instance is draining or
+ * disconnected.
+ */
 export function resultOf({ code, retryable, data }: CellError, isEnding: boolean): Outcome["result"] {
   if (code === "INVALID_ARGUMENT") return "rejected";
   if ((data as { started?: unknown } | null | undefined)?.started === false) {

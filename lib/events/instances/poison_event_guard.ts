@@ -4,7 +4,8 @@ import { type Delivery, handlerParts, type Outcome } from "../core/mod.ts";
 /** An instance is replaced when a handler holds up other events for this long after its timeout. */
 export const STUCK_MS_MAX = 10 * SECOND;
 /**
- * A service's crashes are excused this often without a handled event between. Then its code is at fault, and not single events.
+ * The maximum number of crashes in a row that are blamed on events and not counted towards a crash loop. A handled
+ * event resets the count.
  */
 export const EXCUSED_CRASHES_MAX = 10;
 
@@ -17,7 +18,7 @@ export interface InstanceSupervisor {
   log(line: string): void;
 }
 
-/** One process that takes events. */
+/** A process that handles events. */
 export interface WatchedInstance {
   readonly name: string;
   readonly pid: number;
@@ -40,7 +41,10 @@ export class PoisonEventGuard {
     if (excusedCrashes <= EXCUSED_CRASHES_MAX) this.supervisor.excuseCrashes(name);
   }
 
-  /** An event could not start behind a handler that timed out `stuckMs` ago. */
+  /**
+   * Called when an event is blocked by a handler that timed out `stuckMs` ago. Replaces the process after
+   * `STUCK_MS_MAX`.
+   */
   onStuck(instance: WatchedInstance, { handler }: Pick<Delivery, "handler">, stuckMs: number): void {
     if (stuckMs < STUCK_MS_MAX) return;
     if (!this.#reported.has(instance)) {

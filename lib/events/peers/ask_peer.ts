@@ -2,7 +2,10 @@ import { answerWithin, CellError } from "../../base/mod.ts";
 import type { EventTransport } from "../../cluster/mod.ts";
 import { QUESTIONS, type Questions } from "./message_codecs.ts";
 
-/** Asks a node whose answer the caller can do without. Undefined if it is unreachable, late, too old, or refuses. */
+/**
+ * Sends a best-effort request to another node. Returns undefined if the node is unreachable, times out, runs too old a
+ * version, or refuses.
+ */
 export async function askPeer<Name extends keyof Questions>(
   link: EventTransport,
   node: string,
@@ -18,7 +21,10 @@ export async function askPeer<Name extends keyof Questions>(
   }
 }
 
-/** Asks the agent of another node. Throws its error, and UNIMPLEMENTED if it does not know the question. */
+/**
+ * Sends a request to another node's agent. Throws that agent's error, or UNIMPLEMENTED if it does not support the
+ * request.
+ */
 export async function requireAnswer<Name extends keyof Questions>(
   link: EventTransport | undefined,
   node: string,

@@ -7,25 +7,33 @@ import { replaceFile } from "../../host/sys/mod.ts";
 import { type Declaration, HandlerRegistry, type Party, type SyncMessage } from "../core/mod.ts";
 import { SYNC_MESSAGE } from "./message_codecs.ts";
 
-/** A deploy waits this long for the members to learn of its handlers. So does the first event, to learn of theirs. */
+/**
+ * The maximum time that a deploy, or a node's first event, waits for the sync of handler declarations with the members.
+ */
 const SPREAD_MS_MAX = 3 * SECOND;
-/** Lines in the log for one party that cannot be read whole. */
+/** The maximum number of log lines about one party's unreadable declarations. */
 const PROBLEMS_LOGGED_MAX = 10;
 
-/** The cluster of this node, as events need it. */
+/** The view of the cluster that the events module needs. */
 export interface EventCluster {
   /** The name of this node. */
   name(): string;
-  /** "away": the node is a member, but its network is not on now. "alone": it is no member of a cluster. */
+  /**
+   * Returns the transport to other nodes; "away" if the node is a member but its network is off; "alone" if it is in no
+   * cluster.
+   */
   link(): EventTransport | "away" | "alone";
   /** Notified when members or the network change. */
   readonly changed: Notifier;
 }
 
-/** Keeps the handler registry: on the disk, for a node that starts while others are down, and in step with the other nodes. */
+/**
+ * Syncs the handler registry with the other nodes. It also saves the registry to disk, in case this node starts while
+ * others are down.
+ */
 export class HandlerSyncer {
   readonly registry: HandlerRegistry;
-  /** False until this node has a use for the registry. Until then it only listens. */
+  /** Whether this node needs the registry. Until it does, it only answers syncs and starts none. */
   #isAsking = false;
   #isClosed = false;
   #saved: number;
@@ -88,7 +96,7 @@ export class HandlerSyncer {
     return this.registry.syncMessage(selfId, sync);
   }
 
-  /** The readable part of a party's events. The rest is logged once. */
+  /** Parses a party's event declarations. Invalid parts are skipped, and logged once. */
   eventsOf(party: Party): ServiceEvents {
     let events = this.#parsed.get(party);
     if (events !== undefined) return events;
@@ -112,7 +120,7 @@ export class HandlerSyncer {
       if (answer !== undefined) this.registry.learn(link.selfId, node, SYNC_MESSAGE.decode(answer));
     } catch (thrown) {
       isDone = false;
-      // The cluster logs members that do not answer.
+      // Log only invalid messages: the cluster module already logs unreachable members.
       const { code, message } = toCellError(thrown);
       if (code === "INVALID_ARGUMENT") this.log(`warn: exchanging handlers with ${link.nameOf(node)}: ${message}`);
     }

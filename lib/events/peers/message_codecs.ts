@@ -27,18 +27,18 @@ import {
   type Superseded,
 } from "../storage/mod.ts";
 
-/** Values of one type to bytes and back. Both directions throw INVALID_ARGUMENT. */
+/** Encodes and decodes the messages of one type. Both methods throw INVALID_ARGUMENT. */
 export interface MessageCodec<T> {
   encode(value: T): Uint8Array;
   decode(bytes: Uint8Array): T;
 }
 
-/** The events of one handler on one node. */
+/** The event counts of one handler on one node. */
 export interface NodeCounts extends BacklogCounts {
   readonly dead: number;
 }
 
-/** A waiting event on its way to the node that keeps it from now on. */
+/** A waiting event that is being handed over to another node. */
 export interface MovedEvent {
   readonly id: string;
   readonly publishedAtMs: number;
@@ -49,9 +49,9 @@ export interface MovedEvent {
 /** One version of a schedule's record. */
 export interface RecordCopy {
   readonly handler: string;
-  /** Counts the swaps. */
+  /** Increases with each compare-and-swap of the record. */
   readonly version: number;
-  /** The Raft store has the original, so no node may change it without the store. */
+  /** Whether the Raft store holds the original. If so, nodes may change the record only through the store. */
   readonly isInStore: boolean;
   readonly record: ScheduleRecord;
 }
@@ -59,12 +59,12 @@ export interface RecordCopy {
 /** An attempt of a scheduled run on this node whose end the agent has not seen. */
 export interface StartedAttempt {
   readonly handler: string;
-  /** Of its instance. */
+  /** The process id of the instance that runs the attempt. */
   readonly pid: number;
   readonly startedMs: number;
 }
 
-/** The questions that one agent asks another, each with the type of its argument and of its answer. */
+/** The requests that one agent sends to another, each with the types of its argument and its reply. */
 export interface Questions {
   news: [SyncMessage, SyncMessage];
   readSchedule: [handler: string, { copy: RecordCopy | null; wallMs: number }];
@@ -78,15 +78,21 @@ export interface Questions {
   drop: [id: string, handlers: string[]];
   purge: [{ services: string[]; delayed: string[] }, count: number];
   totals: [null, StoredTotals];
-  /** The sender's totals, and its events that wait for a place on the receiver. */
+  /** Reports the sender's totals, and how many of its events wait for a free slot on the receiver. */
   backlog: [{ totals: StoredTotals; demand: { handler: string; events: number }[] }, null];
   deadPage: [after: number, DeadPage];
-  /** `sinceMs` and `fromMs` are null and 0 at first, and then those of the answer. The answer names the handler of each retried letter. */
+  /**
+   * Retries one page of dead letters. Pass null and 0 as `sinceMs` and `fromMs` at first, then the values of the last
+   * reply. The reply names the handler of each retried letter.
+   */
   retryPage: [
     { handlers: string[]; sinceMs: number | null; fromMs: number },
     { retried: string[]; sinceMs: number; fromMs: number },
   ];
-  /** The receiver refuses unless it has room for `remaining` events, which include these. A repeated page has the same `id`. */
+  /**
+   * Hands over one page of waiting events. The receiver refuses unless it has capacity for `remaining` events,
+   * including this page. A resent page has the same `id`.
+   */
   adopt: [{ id: string | null; events: MovedEvent[]; remaining: number }, null];
   adoptDelayed: [DelayedRow[], null];
   adoptDead: [DeadRow[], null];
@@ -102,7 +108,7 @@ const message: Type = { kind: "string", maxLength: ERROR_LENGTH_MAX };
 const payload: Type = { kind: "bytes", maxLength: PAYLOAD_BYTES_MAX };
 const ofShard = { ticket: number, handler: name, shard };
 
-/** The requests of one turn on a channel. */
+/** The codec for a batch of requests on a channel. */
 export const REQUESTS: MessageCodec<ChannelRequest[]> = codecOf(listOf(oneOf({
   deliver: {
     ...{ ticket: number, handler: name, instance: name, id: name, key, attempt: number, publishedAtMs: number },
@@ -115,7 +121,7 @@ export const REQUESTS: MessageCodec<ChannelRequest[]> = codecOf(listOf(oneOf({
 const handlerReport = object({ handler: name, isSlow: flag, moved: listOf(object({ shard, to: name })) });
 const results = ["done", "failed", "rejected", "crashed", "returned", "refused"];
 
-/** The replies of one turn on a channel. */
+/** The codec for a batch of replies on a channel. */
 export const REPLIES: MessageCodec<ChannelReply[]> = codecOf(listOf(oneOf({
   report: {
     room: object({ cores: number, memoryBytes: number, freeCores: number, freeBytes: number }),
@@ -137,7 +143,7 @@ const party: Type = {
   },
 };
 
-/** Either half of an exchange, and the content of a node's file of handlers. */
+/** The codec for sync requests and replies, and for the file in which a node saves the handler registry. */
 export const SYNC_MESSAGE: MessageCodec<SyncMessage> = codecOf(object({
   versions: listOf(object({ node: name, version: number })),
   declarations: listOf(object({ node: name, version: number, parties: listOf(party) })),
@@ -169,9 +175,9 @@ const record = object({
 });
 const recordCopy = object({ handler: name, version: number, isInStore: flag, record });
 
-/** A schedule's record. The Raft store has the same as JSON. */
+/** The codec for a schedule's record. The Raft store holds the same structure as JSON. */
 export const RECORD_COPY: MessageCodec<RecordCopy> = codecOf(recordCopy);
-/** The content of a node's file of schedules. */
+/** The codec for the file in which a node saves its schedule state. */
 export const SCHEDULE_FILE: MessageCodec<
   { copies: RecordCopy[]; confirmed: string[]; results: readonly RunResult[]; attempts: readonly StartedAttempt[] }
 > = codecOf(

@@ -1,10 +1,10 @@
 /**
- * What agents send each other about events. `PeerChannels` carries deliveries and their outcomes, and `message_codecs.ts` encodes
- * and checks every message.
+ * The event protocol between agents. `PeerChannels` carries deliveries and their outcomes, and `message_codecs.ts`
+ * encodes and validates every message.
  *
- * **Handlers are known before they run.** Each node declares the handlers in the manifests of its releases, and in its processes
- * of `cell run`. `HandlerSyncer` exchanges declarations between agents and keeps them on disk (docs/internals/decisions/0102). So a service
- * that sleeps, or whose node is down, misses nothing.
+ * **Handlers are known before they run.** Each node declares the handlers that it finds in the manifests of its
+ * releases and in its `cell run` processes. `HandlerSyncer` exchanges declarations between agents and keeps them on
+ * disk (docs/internals/decisions/0102). So a service misses no events while it sleeps or its node is down.
  */
 export { type EventCluster, HandlerSyncer } from "./handler_syncer.ts";
 export {

@@ -4,7 +4,7 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import type { ChannelReply, ChannelRequest, EventCore } from "../core/mod.ts";
 import { type MessageCodec, REPLIES, REQUESTS } from "./message_codecs.ts";
 
-/** One piece of a channel ends after this many messages, or bytes of events. */
+/** The limits of one batch on a channel: the number of messages, and the bytes of event payloads. */
 const PIECE_MESSAGES_MAX = 256;
 const PIECE_BYTES_MAX = 1 * MIB;
 /** A channel ends when the other node leaves this many messages unread. */
@@ -38,17 +38,17 @@ class ChannelEnd<Message extends ChannelRequest | ChannelReply> {
   }
 }
 
-/** The dependencies of the channels. */
+/** The dependencies of `PeerChannels`. */
 export interface PeerChannelsOptions {
   link(): EventTransport | undefined;
-  /** Tells the core something, and has it act. */
+  /** Runs `action` on the core, then lets the core advance. */
   tell(action: (core: EventCore) => void): void;
   log(line: string): void;
 }
 
 /** Carries the core's channels as calls between agents, with a stream in each direction. */
 export class PeerChannels {
-  /** By node. */
+  /** The channels that this node has opened, by node. */
   readonly #dialed = new Map<string, ChannelEnd<ChannelRequest>>();
   readonly #accepted = new Map<string, ChannelEnd<ChannelReply>>();
 
@@ -73,7 +73,7 @@ export class PeerChannels {
     this.#accepted.get(node)?.send(reply);
   }
 
-  /** Answers the channel that another node opens. Its earlier one ends. */
+  /** Accepts a channel from another node, and closes that node's earlier channel. */
   async *accept(node: string, requests: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
     const end = new ChannelEnd(REPLIES);
     this.#accepted.get(node)?.ending.abort();
@@ -119,7 +119,7 @@ export class PeerChannels {
         this.options.tell((core) => messages.forEach((message) => hear(core, message)));
       }
     } catch (thrown) {
-      // The cluster logs lost nodes, and the core sends the channel's events again.
+      // A lost channel needs no warning: the cluster module logs lost nodes, and the core resends the events.
       const { code, message } = toCellError(thrown);
       if (code !== "UNAVAILABLE" && code !== "CANCELLED") this.options.log(`warn: a line of events ended: ${message}`);
     }

@@ -1,25 +1,28 @@
 import { MINUTE, SECOND } from "../../base/mod.ts";
 
-/** A stretch of time in which no occurrence may run again, with both ends. A list of them is sorted. */
+/**
+ * A time interval, including both ends, in which no occurrence of the schedule may run again. Lists of spans are
+ * sorted.
+ */
 export interface Span {
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** The first occurrence after a time. */
+/** Returns a schedule's first occurrence after a time. */
 export type Occurrences = (afterMs: number) => number;
 
-/** Beyond this number, the two spans that are closest become one. */
+/** The maximum number of spans. Beyond it, the two closest spans are merged. */
 export const SPANS_MAX = 8;
 /** A clock that is at most this far behind the start of a span counts as inside it. */
 export const SLOW_MS_MAX = 30 * SECOND;
 
-/** Whether a clock shows a time before all spans: they were made by one that was ahead. */
+/** Whether `wallMs` lies before all spans, which means that they were recorded by a clock that was ahead. */
 export function isBeforeAll(spans: readonly Span[], wallMs: number): boolean {
   return spans.every(({ fromMs }) => fromMs > wallMs + SLOW_MS_MAX);
 }
 
-/** The occurrence that follows the last run, as a clock at `wallMs` sees it. It lies in the past if it is due. */
+/** Returns the first occurrence after the last run, given that the time is `wallMs`. A result in the past is due. */
 export function nextUncoveredMs(spans: readonly Span[], next: Occurrences, wallMs: number): number {
   const index = spans.findLastIndex(({ fromMs }) => fromMs <= wallMs + SLOW_MS_MAX);
   const later = spans[index + 1];
@@ -30,7 +33,10 @@ export function nextUncoveredMs(spans: readonly Span[], next: Occurrences, wallM
   return atMs;
 }
 
-/** The latest occurrence that is due, and the spans with it. Earlier ones stay a gap, in case the clock comes back. */
+/**
+ * Returns the latest due occurrence, and the spans extended to cover it. Skipped occurrences stay uncovered, in case
+ * the clock jumps back.
+ */
 export function takeDue(
   spans: readonly Span[],
   next: Occurrences,
@@ -38,7 +44,7 @@ export function takeDue(
 ): { atMs: number; spans: Span[] } | undefined {
   const firstMs = nextUncoveredMs(spans, next, wallMs);
   if (firstMs > wallMs) return undefined;
-  // A doubling window, because years of minutes may have been missed.
+  // Search backwards with a doubling window, because years of occurrences may have been missed.
   let windowMs = MINUTE;
   while (wallMs - windowMs > firstMs && next(wallMs - windowMs) > wallMs) windowMs *= 2;
   let atMs = Math.max(firstMs, wallMs - windowMs);
@@ -47,7 +53,7 @@ export function takeDue(
   return { atMs, spans: withSpan(spans, { fromMs, toMs: atMs }) };
 }
 
-/** The spans with one more. */
+/** Returns the spans with `added` merged in. */
 export function withSpan(spans: readonly Span[], added: Span): Span[] {
   const all = [...spans, added].sort((a, b) => a.fromMs - b.fromMs);
   for (;;) {

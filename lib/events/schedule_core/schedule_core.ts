@@ -12,9 +12,15 @@ import {
 
 /** An attempt starts within this time after its node began to write the record, or not at all. */
 export const ADMIT_MS_MAX = 8 * SECOND;
-/** A run is lost this long after its timeout. The rest is for a program's end after its `stop_signal`. */
+/**
+ * A run counts as lost this long after its timeout. The margin over `ADMIT_MS_MAX` lets a program exit after its
+ * `stop_signal`.
+ */
 const LOST_MS = ADMIT_MS_MAX + 7 * SECOND;
-/** A run may have outlived the agent before this one. It stays with this node until its instance takes events again. */
+/**
+ * How long a restarted agent keeps the runs of its predecessor. They may still be running, and their instances need
+ * time to reconnect.
+ */
 const INHERITED_MS = 10 * SECOND;
 /** A clock before this time has not been set. */
 export const CLOCK_SET_MS: number = Date.UTC(2025, 0);
@@ -25,19 +31,20 @@ export interface ScheduleView {
   readonly steadyMs: number;
   /** The live nodes that have the service. */
   readonly hosts: readonly string[];
-  /** The live nodes, with this one. */
+  /** The live nodes, including this node. */
   readonly live: readonly string[];
-  /** A process of this node may still run an attempt whose call has ended. */
+  /** Whether a local process may still be running an attempt whose call has ended. */
   readonly hasSurvivor?: boolean;
   /** False for a node that has left or was removed. */
   isMember(node: string): boolean;
 }
 
 /**
- * The time that this node's clock and most of all clocks have reached. So one fast clock starts nothing early.
+ * Returns the latest time that both this node's clock and a majority of all clocks have reached, so that one fast clock
+ * cannot start a run early.
  *
- * A clock before the last run, or before the deploy at `sinceMs`, is wrong unless most clocks are there. It does not count, and
- * its own node gets 0.
+ * A clock that is before the last run, or before the deploy at `sinceMs`, is ignored unless most clocks are. If this
+ * node's own clock is ignored, the result is 0.
  */
 export function agreedWallMs(
   ownMs: number,
@@ -52,18 +59,21 @@ export function agreedWallMs(
   return counted.includes(ownMs) ? Math.min(ownMs, counted[(counted.length - 1) >> 1]!) : 0;
 }
 
-/** One schedule on one node. The driver reads the record, and swaps it for the one that `review` or `admit` returns. */
+/**
+ * The state machine of one schedule on one node. The driver reads the record, and writes the result of `review` or
+ * `admit` by compare-and-swap.
+ */
 export class ScheduleCore {
   /** The id of the run whose handler this node is calling. The driver sets it. */
   running: string | undefined;
-  /** Since when this node has seen the current attempt of another, by the steady clock. */
+  /** Another node's current attempt, and the monotonic time at which this node first saw it. */
   #watched = { attempt: "", sinceMs: 0 };
 
   constructor(private readonly self: string, private readonly startedMs: number) {}
 
   /**
-   * The record as it should be now; undefined while this node cannot begin one. `results` are the ends of runs on this node. They
-   * have to stay on its disk until a record with them is written.
+   * Returns the updated record; undefined while this node cannot create one. `results` are the results of this node's
+   * runs. The caller must keep them on disk until it has written a record that includes them.
    */
   review(
     before: ScheduleRecord | undefined,
@@ -80,7 +90,10 @@ export class ScheduleCore {
     return withRun({ ...record, covered: due.spans }, run);
   }
 
-  /** The record that lets this node start an attempt. "wait": another runs. "needless": the event is to be deleted. */
+  /**
+   * Returns the record to write before this node starts an attempt; "wait" if another attempt is running; "needless" if
+   * the event should be deleted.
+   */
   admit(record: ScheduleRecord, id: string, results: readonly RunResult[]): ScheduleRecord | "wait" | "needless" {
     const run = record.runs.find((one) => one.id === id);
     if (run === undefined || run.isLost || results.some((one) => one.id === id)) return "needless";
@@ -92,12 +105,15 @@ export class ScheduleCore {
     return { ...record, runs: record.runs.map((one) => one === run ? started : one) };
   }
 
-  /** The runs for which this node has to have an event. */
+  /** Returns the runs for which this node must publish an event. */
   toPublish({ runs }: ScheduleRecord): OpenRun[] {
     return runs.filter(({ publisher, runner }) => publisher === this.self && runner === null);
   }
 
-  /** When the record needs the next review, by the wall clock: 0 while a run is open. A change of it or of the members needs one too. */
+  /**
+   * Returns the wall-clock time of the next review; 0 while a run is open. Also review whenever the record or the
+   * members change.
+   */
   reviewAtMs(record: ScheduleRecord | undefined, schedule: Schedule, { hosts, wallMs }: ScheduleView): number {
     const isHost = hosts.includes(this.self);
     const isWatched = ({ runner, publisher, isLost }: OpenRun): boolean =>
@@ -146,7 +162,7 @@ export class ScheduleCore {
   }
 }
 
-/** Begins a record, or follows a changed rule. Times before the deploy have missed nothing. */
+/** Creates a record, or applies a changed rule. Occurrences before the deploy do not count as missed. */
 function withRule(record: ScheduleRecord | undefined, { rule, sinceMs }: Schedule, wallMs: number): ScheduleRecord {
   if (record?.rule === rule && !isBeforeAll(record.covered, wallMs)) return record;
   // A rollback brings a release with an old `sinceMs`.

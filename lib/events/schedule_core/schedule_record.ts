@@ -1,7 +1,7 @@
 import { CellError, hashText } from "../../base/mod.ts";
 import type { Occurrences, Span } from "./covered_spans.ts";
 
-/** A schedule has at most this many runs that are not over. Only commands and lost nodes make more than one. */
+/** The maximum number of unfinished runs of a schedule. Only manual runs and lost nodes lead to more than one. */
 export const OPEN_RUNS_MAX = 1000;
 
 /** The error of a run whose event or dead letter a user has dropped. */
@@ -11,10 +11,10 @@ export const DROPPED = "it was dropped";
 export interface Schedule {
   /** The id of its handler. */
   readonly handler: string;
-  /** The expression and the zone. */
+  /** The cron expression and the time zone. */
   readonly rule: string;
   readonly next: Occurrences;
-  /** When that release was deployed. */
+  /** The time at which the newest release was deployed. */
   readonly sinceMs: number;
   /** The longest time of one attempt. */
   readonly timeoutMs: number;
@@ -24,20 +24,20 @@ export interface Schedule {
 export interface OpenRun {
   readonly id: string;
   readonly atMs: number;
-  /** The node that keeps an event for it. */
+  /** The node that stores the run's event. */
   readonly publisher: string;
-  /** The node that may be running it. No other node starts it. */
+  /** The node that has claimed the run and may be running it. No other node starts the run. */
   readonly runner: string | null;
   readonly attempts: number;
-  /** The runner has been silent for longer than an attempt lasts. */
+  /** Whether the runner has reported nothing for longer than an attempt can last. */
   readonly isLost: boolean;
 }
 
-/** The end of a run. */
+/** The result of a finished run. */
 export interface RunResult {
   readonly id: string;
   readonly atMs: number;
-  /** Null after a success. */
+  /** The error message; null if the run succeeded. */
   readonly error: string | null;
 }
 
@@ -45,7 +45,7 @@ export interface RunResult {
 export interface ScheduleRecord {
   readonly rule: string;
   readonly covered: readonly Span[];
-  /** Oldest first. */
+  /** The unfinished runs, oldest first. */
   readonly runs: readonly OpenRun[];
   readonly last: RunResult | null;
 }

@@ -1,8 +1,9 @@
 /**
- * Runs schedules in the agent. `Scheduler` follows the scheduled methods of the handler registry, with a `ScheduleDriver` for
- * each, which connects `schedule_core/` to the clock and to the events of this node.
+ * Runs schedules in the agent. `Scheduler` creates a `ScheduleDriver` for each scheduled method in the handler
+ * registry. The driver connects `schedule_core/` to the clock and to this node's events.
  *
- * `SharedRecords` keeps the records in the Raft store, or without one on the nodes that answer. Every node also has copies in its
- * `ScheduleFile`, so that it sleeps until the next occurrence, and tells its health without a request.
+ * `SharedRecords` keeps the records in the Raft store or, in a cluster without a store, on the reachable nodes. Every
+ * node also caches them in its `ScheduleFile`, so that it can sleep until the next occurrence and report its health
+ * without a request.
  */
 export { Scheduler } from "./scheduler.ts";

@@ -15,16 +15,16 @@ import {
 import type { ScheduleFile } from "./schedule_file.ts";
 import type { SharedRecords } from "./shared_records.ts";
 
-/** The pause between reviews while a run is open or due, and the one after a change. */
+/** The interval between reviews while a run is open or due. `CHANGED_MS` is the delay of the review after a change. */
 const POLL_MS = 2 * SECOND;
 const CHANGED_MS = 100 * MS;
 /** An event that may not start yet goes back to its publisher after this time. */
 const REFUSED_MS = 500 * MS;
 /** The processes of an interrupted run have this long to end before the next attempt. */
 const ENDING_MS = 2 * SECOND;
-/** Full nodes pass a run back and forth no more often than this. */
+/** The minimum interval at which a node that cannot store a run's event passes the run to another node. */
 const PASS_MS_MIN = 1 * MINUTE;
-/** A command gives up after losing so many swaps. */
+/** A manual run fails after this many conflicts of its compare-and-swap. */
 const SWAPS_MAX = 10;
 
 /** The dependencies of `ScheduleDriver`. */
@@ -35,12 +35,12 @@ export interface DriverPorts {
   view(): ScheduleView;
   /** The option `retries` of the handler. */
   retries(): number;
-  /** Publishes the event of a run unless this node has it. Returns the error if it is a dead letter. */
+  /** Publishes a run's event unless this node already stores it. If the event is a dead letter, returns its error. */
   publish(run: OpenRun): Promise<string | undefined>;
   log(line: string): void;
 }
 
-/** An error as the record keeps it. */
+/** Formats an error for a schedule's record. */
 export function runError({ code, message }: Pick<Outcome, "code" | "message">): string {
   return `${code}: ${message}`.slice(0, ERROR_LENGTH_MAX).toWellFormed();
 }
@@ -52,7 +52,7 @@ export class ScheduleDriver {
   readonly #core: ScheduleCore;
   readonly #timer = new DeadlineTimer(() => performance.now(), () => void this.#onTimer());
   readonly #mutex = new KeyedMutex();
-  /** The failed attempts of this node's last run. An attempt that a deploy has ended is none. */
+  /** The number of failed attempts of this node's last run. An attempt interrupted by a deploy does not count. */
   #failures = { id: "", count: 0 };
   #passedAtMs = -Infinity;
   #isStale = true;
@@ -64,12 +64,12 @@ export class ScheduleDriver {
     this.#core = new ScheduleCore(ports.self, startedMs);
   }
 
-  /** This node's copy. */
+  /** This node's copy of the schedule's record. */
   get record(): ScheduleRecord | undefined {
     return this.ports.file.copyOf(this.schedule.handler)?.record;
   }
 
-  /** The record, the schedule or the members have changed. */
+  /** Schedules a review. Call it when the record, the schedule or the members have changed. */
   reviewSoon(): void {
     this.#isStale = true;
     this.#wakeAfter(CHANGED_MS);
@@ -93,7 +93,7 @@ export class ScheduleDriver {
     const hasSurvivor = this.#survivorPid() !== undefined;
     file.setAttempt(this.schedule.handler, pid);
     const outcome = await call();
-    // An ending agent closes its connections, which says nothing about the run.
+    // A stopping agent closes its connections, so this outcome does not mean that the run failed.
     if (this.#isClosed && outcome.result !== "done") return outcome;
     if (this.#failures.id !== id) this.#failures = { id, count: 0 };
     // The runner ends a failed run, because a second node may have an event for it, as after a hand-over.
@@ -111,7 +111,7 @@ export class ScheduleDriver {
     return isGivenUp ? { ...outcome, result: "rejected" } : outcome;
   }
 
-  /** Opens a run for a command, and then calls `publish`. Throws UNAVAILABLE and RESOURCE_EXHAUSTED. */
+  /** Adds a manually requested run to the record, then calls `publish`. Throws UNAVAILABLE and RESOURCE_EXHAUSTED. */
   open(id: string, atMs: number, publish: () => Promise<void>): Promise<void> {
     const { records, file, self } = this.ports;
     return this.#mutex.run("", async () => {
@@ -121,7 +121,7 @@ export class ScheduleDriver {
         const { record = { rule: "", covered: [], runs: [], last: null }, swap } = await records.read(
           this.schedule.handler,
         );
-        // The other node is about to write the end of this run, which would end the new event too.
+        // Wait, because another node is about to record this run's result, which would also end the new event.
         if (record.runs.some((run) => run.id === id && (run.runner ?? self) !== self)) await Bun.sleep(3 * CHANGED_MS);
         else if (await swap(withRun(record, { id, atMs, publisher: self }))) {
           return await publish().catch(async (error: unknown) => {

@@ -8,7 +8,10 @@ import { DROPPED, type RunResult } from "../schedule_core/mod.ts";
 /** Beyond this many schedules, a node forgets the copy that has not changed for the longest time. */
 const COPIES_MAX = 1024;
 
-/** This node's copies of the records, and the results that it has not written to them yet. The first of either makes the file. */
+/**
+ * Stores this node's copies of the schedule records, and the results not yet written to the records. The file is
+ * created on the first write.
+ */
 export class ScheduleFile {
   readonly #copies = new Map<string, RecordCopy>();
   #results: readonly RunResult[] = [];
@@ -45,7 +48,7 @@ export class ScheduleFile {
     return this.#copies.get(handler);
   }
 
-  /** The copy, unless this node has only another node's word for it. */
+  /** Returns the copy of a record, but only if this node has itself read it from or written it to the Raft store. */
   confirmedCopyOf(handler: string): RecordCopy | undefined {
     const copy = this.#copies.get(handler);
     return copy && this.#confirmed.has(copy) ? copy : undefined;
@@ -55,14 +58,14 @@ export class ScheduleFile {
     return this.#attempts.find((one) => one.handler === handler);
   }
 
-  /** Notes the process that runs a handler from now on, or that none does. */
+  /** Records the process that now runs a handler; an undefined `pid` clears the entry. */
   setAttempt(handler: string, pid: number | undefined): void {
     const started = pid === undefined ? [] : [{ handler, pid, startedMs: Date.now() }];
     this.#attempts = [...started, ...this.#attempts.filter((one) => one.handler !== handler)].slice(0, COPIES_MAX);
     this.#save();
   }
 
-  /** Takes a copy, unless this node has one that is as new. */
+  /** Stores a copy if it is newer than this node's, and returns whether it was. */
   offer(copy: RecordCopy): boolean {
     const isNewer = copy.version > (this.#copies.get(copy.handler)?.version ?? 0);
     if (isNewer) this.put(copy);

@@ -8,7 +8,7 @@ import type { ScheduleDriver } from "./schedule_driver.ts";
 const OVERDUE_MS = 2 * MINUTE;
 const ERROR_LENGTH_MAX = 200;
 
-/** A schedule for `cell events` and `cell health`. */
+/** Returns the status of a schedule, for `cell events` and `cell health`. */
 export function scheduleStatus(
   { service, method, options: { cron, timeZone = "UTC" } }: Pick<KnownHandler, "service" | "method" | "options">,
   { schedule, record, problem }: Pick<ScheduleDriver, "schedule" | "record" | "problem">,

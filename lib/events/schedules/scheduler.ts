@@ -19,27 +19,27 @@ const NO_VALUE = Uint8Array.of(0xc0);
 export interface SchedulerPorts {
   /** This node's id. */
   readonly self: string;
-  /** Of the `ScheduleFile`. */
+  /** The path of the `ScheduleFile`. */
   readonly path: string;
   readonly cluster: EventCluster;
   readonly syncer: HandlerSyncer;
   readonly store: EventStore;
   /** Whether this node still has to deliver an event. */
   has(id: string): boolean;
-  /** The process of a connected instance of this node. */
+  /** Returns the process id of a connected local instance. */
   pidOf(instance: string): number | undefined;
   add(event: NewEvent): Promise<void>;
   log(line: string): void;
 }
 
-/** The schedules of the cluster, on this node. It has no timer and makes no request while there is none. */
+/** Runs this node's part of the cluster's schedules. Without schedules it has no timer and makes no requests. */
 export class Scheduler {
   readonly #startedMs = performance.now();
   readonly #file: ScheduleFile;
   readonly #records: SharedRecords;
   /** By handler. */
   readonly #drivers = new Map<string, ScheduleDriver>();
-  /** The registry and the members that the drivers know. */
+  /** A fingerprint of the registry and the members at the last refresh of the drivers. */
   #stamp = "";
 
   constructor(private readonly ports: SchedulerPorts) {
@@ -47,7 +47,7 @@ export class Scheduler {
     this.#records = new SharedRecords(ports.self, ports.cluster, ports.syncer.registry, this.#file);
   }
 
-  /** The handlers or the members may have changed. */
+  /** Updates the drivers. Call it when the handlers or the members may have changed. */
   refresh(): void {
     const { registry, link } = this.ports.syncer;
     const handlers = registry.handlersOf(CRON_EVENT);
@@ -70,7 +70,10 @@ export class Scheduler {
     this.#records.close();
   }
 
-  /** Runs `call`: for the event of a schedule only if its record allows that. */
+  /**
+   * Runs `call` for a delivery. If the event belongs to a schedule, it does so only if the schedule's record allows the
+   * run.
+   */
   deliver(delivery: Delivery, call: () => Promise<Outcome>): Promise<Outcome> {
     return this.#drivers.get(delivery.handler)?.deliver(delivery, this.ports.pidOf(delivery.instance), call) ?? call();
   }
@@ -97,7 +100,10 @@ export class Scheduler {
     }
   }
 
-  /** Deletes the records of removed schedules, so that a later service of the same name has missed no run. */
+  /**
+   * Deletes the records of removed schedules, so that a later service of the same name does not catch up on missed
+   * runs.
+   */
   async forget(isMeant: (handler: string) => boolean): Promise<void> {
     for (const handler of this.#file.handlers().filter(isMeant)) {
       this.#drivers.get(handler)?.close();
@@ -124,7 +130,9 @@ export class Scheduler {
     return run.id;
   }
 
-  /** From fresh records, or from this node's copies where those cannot be read. */
+  /**
+   * Returns the status of each schedule from its current record, or from this node's copy if the record cannot be read.
+   */
   async statuses(): Promise<ScheduleStatus[]> {
     const errors = new Map<string, string>();
     await Promise.all(
@@ -147,12 +155,15 @@ export class Scheduler {
       .flatMap((handler) => this.#statusOf(handler).problems.map((problem) => `${handler.service}: ${problem}`));
   }
 
-  /** Answers another node. */
+  /** Returns this node's copy of a record and its wall-clock time, as the reply to another node. */
   read(handler: string): Questions["readSchedule"][1] {
     return { copy: this.#file.copyOf(handler) ?? null, wallMs: Date.now() };
   }
 
-  /** Takes a record that another node has written. False if this node has one that is as new. Throws INVALID_ARGUMENT. */
+  /**
+   * Stores a record that another node has written. Returns false unless it is newer than this node's. Throws
+   * INVALID_ARGUMENT.
+   */
   offer(copy: RecordCopy): boolean {
     if (!this.#drivers.has(copy.handler) || !hasValidVersion(copy)) {
       throw new CellError("INVALID_ARGUMENT", "this node knows no such schedule, or the version is out of range");
@@ -211,7 +222,7 @@ export class Scheduler {
   }
 }
 
-/** Undefined for a rule of a later version, which its own nodes follow. */
+/** Returns a handler's schedule. Undefined if the rule needs a newer version of Cell; the newer nodes then run it. */
 function scheduleOf(
   { id, sinceMs, variants, options: { cron = "", timeZone = "UTC" } }: KnownHandler,
 ): Schedule | undefined {

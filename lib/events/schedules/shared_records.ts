@@ -10,27 +10,31 @@ const REQUEST_MS_MAX = 4 * SECOND;
 const WITNESSES = 5;
 /** Without a store, an agent that starts waits this long for absent members, whose copies may be newer. */
 const ARRIVAL_MS = 20 * SECOND;
-/** A store counts as removed when all members have been there for this long, and none has it. */
+/** The Raft store counts as removed when all members have been alive for this long and none runs it. */
 const REMOVED_MS = 1 * MINUTE;
 
 /** No schedule reaches this version, and adding 1 to it is still exact. */
 const VERSION_MAX = 2 ** 48;
 
-/** Whether the version of another node's copy can be a count of swaps. */
+/** Whether the version in another node's copy is an integer within range. */
 export function hasValidVersion({ version }: RecordCopy): boolean {
   return Number.isInteger(version) && version <= VERSION_MAX;
 }
 
-/** A record as it was read. */
+/** A schedule's record as it was read, with a compare-and-swap to replace it. */
 export interface Reading {
   readonly record: ScheduleRecord | undefined;
-  /** False if another node has changed the record since. After an error it may have been written. */
+  /**
+   * Writes a new record. Returns false if another node has changed it since the read. If it throws, the write may still
+   * have happened.
+   */
   swap(record: ScheduleRecord): Promise<boolean>;
 }
 
 /**
- * Reads and swaps the records of schedules. With a Raft store they are its keys. Without one, the newest copy of the nodes that
- * answer counts, and the node with the lowest id decides between two writers. Each side of a partition then has its own record.
+ * Reads schedule records and updates them by compare-and-swap. If the cluster has a Raft store, the records are keys in
+ * it. Otherwise the newest copy on the reachable nodes wins, and the node with the lowest id arbitrates between
+ * writers. Each side of a partition then has its own record.
  */
 export class SharedRecords {
   readonly #startedMs = performance.now();
@@ -44,7 +48,7 @@ export class SharedRecords {
     private readonly file: ScheduleFile,
   ) {}
 
-  /** Throws while the cluster has a store that does not answer. */
+  /** Reads a schedule's record. Throws if the cluster has a store and that store is unavailable. */
   async read(handler: string): Promise<Reading> {
     try {
       const reading = await this.#readStore(handler);
@@ -75,7 +79,7 @@ export class SharedRecords {
   }
 
   close(): void {
-    // A failure to connect has gone to the reader.
+    // Ignore a connection error: `read` has already thrown it.
     void this.#connecting?.then(({ client }) => client.close(), () => {});
     this.#connecting = undefined;
   }
@@ -149,7 +153,7 @@ export class SharedRecords {
     for (const node of nodes) void this.#offer(node, copy);
   }
 
-  /** Undefined if the node does not answer. */
+  /** Offers a copy to a node. Returns whether the node accepted it; undefined if the node does not answer. */
   async #offer(node: string, copy: RecordCopy): Promise<boolean | undefined> {
     if (node === this.self) return this.file.offer(copy);
     const link = this.cluster.link();
@@ -168,7 +172,7 @@ async function connect(): Promise<{ client: StoreClient; prefix: string }> {
   return { client: await connectStore(), prefix: KEY_PREFIX };
 }
 
-/** Below the keys of the leases, so that one rule of the store admits both. */
+/** Returns a record's store key. It shares the prefix of the lease keys, so that one access rule covers both. */
 function keyOf(prefix: string, handler: string): string {
   return prefix + handlerParts(handler).handler.replace(".", "/schedules/");
 }

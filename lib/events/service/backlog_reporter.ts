@@ -4,11 +4,11 @@ import { type Questions, requireAnswer } from "../peers/mod.ts";
 import type { StoredTotals } from "../storage/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 
-/** The interval of reports while events move, which is that of the autoscaler. */
+/** The interval between reports while events are being processed. It equals the autoscaler's interval. */
 const REPORT_MS = 2 * SECOND;
-/** A reported demand counts for this long. */
+/** A reported demand expires after this time. */
 const DEMAND_MS_MAX = 3 * REPORT_MS;
-/** One round tells new totals to this many members, besides those that it has demand for. */
+/** The maximum number of members that get new totals in one round, besides those for which this node has demand. */
 const TOLD_MAX = 8;
 /** An ending agent waits this long for its last report. */
 const CLOSE_MS_MAX = 1 * SECOND;
@@ -16,20 +16,20 @@ const CLOSE_MS_MAX = 1 * SECOND;
 type Report = Questions["backlog"][0];
 
 /**
- * Tells the other nodes about this node's events, and keeps their reports. The autoscaler of a handler's node needs the demand.
- * The totals say what a node holds when it no longer answers.
+ * Reports this node's backlog to the other nodes, and keeps their reports. The autoscaler on a handler's node uses the
+ * demand. The totals show how many events an unreachable node holds.
  */
 export class BacklogReporter {
-  /** By node, or `LOCAL`. */
+  /** The latest report by node id, or `LOCAL`. */
   readonly #heard = new Map<string, Report & { readonly atMs: number }>();
-  /** By node: the totals that it was sent last, with the start of its agent. */
+  /** By node: the totals last sent to it, together with its agent's start time. */
   readonly #told = new Map<string, { readonly stamp: string; readonly atMs: number }>();
   #timer: Timer | undefined;
   #isClosed = false;
 
   constructor(private readonly hub: EventHub) {}
 
-  /** This node's events or the members may have changed. */
+  /** Schedules a report. Call it when this node's events or the members may have changed. */
   schedule(): void {
     if (this.#isClosed) return;
     this.#timer ??= setTimeout(() => {
@@ -47,7 +47,7 @@ export class BacklogReporter {
     return this.#heard.get(node)?.totals;
   }
 
-  /** The events of all nodes that wait for a place of this service on this node. */
+  /** Returns the number of events on all nodes that wait for a free slot of this service on this node. */
   demandFor(service: string): number {
     return this.#heard.values().filter(({ atMs }) => performance.now() - atMs < DEMAND_MS_MAX)
       .flatMap(({ demand }) => demand).filter(({ handler }) =>
@@ -56,7 +56,7 @@ export class BacklogReporter {
       .reduce((sum, { events }) => sum + events, 0);
   }
 
-  /** Tells all members now, before this node goes away. */
+  /** Reports to all members immediately, before this node stops or leaves. */
   async flush(): Promise<void> {
     await answerWithin(this.hub.store.flushed().then(() => this.#report(Infinity)), CLOSE_MS_MAX);
   }
@@ -76,7 +76,7 @@ export class BacklogReporter {
 
   async #report(toldMax: number): Promise<void> {
     if (this.#isClosed) return;
-    // The store logs a database that it cannot read.
+    // The store itself logs read errors.
     const totals = await this.hub.store.totals().catch(() => undefined);
     if (totals === undefined) return;
     const { link } = this.hub.syncer;

@@ -3,10 +3,10 @@ import { SECOND } from "../../base/mod.ts";
 import { machineMemory, memoryLimits, tightestMemory } from "../../host/sys/mod.ts";
 import type { NodeResources } from "../core/mod.ts";
 
-/** A measurement is good for this long. */
+/** How long a measurement is cached. */
 const FRESH_MS = 2 * SECOND;
 
-/** The cores and the memory of this machine, and how much of them was free lately. */
+/** Measures this machine's total and recently free cores and memory. */
 export class CpuMemoryMeter {
   #last:
     | { readonly atMs: number; readonly idle: number; readonly all: number; readonly resources: NodeResources }
