@@ -20,7 +20,7 @@ import type { MembershipApi } from "../authorities/mod.ts";
 import { issueCredentials, ProcessAttestor } from "../credentials/mod.ts";
 import { assertStageReaches } from "../../service/mod.ts";
 
-/** The agent's methods about the other machines; `AuthorityService` answers those of membership. */
+/** Implements the agent's cluster methods, except the membership methods, which are in `AuthorityService`. */
 export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "leave" | "lookup"> {
   constructor(private readonly clusterOfNode: Cluster) {}
 

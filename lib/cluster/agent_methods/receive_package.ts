@@ -1,15 +1,15 @@
 import { CellError } from "../../base/mod.ts";
 import { storeArchive } from "../../project/package/mod.ts";
 
-/** Each may take a package's disk space before it is known whether it is one. */
+/** The maximum number of concurrent uploads. Each can use a package's worth of disk space before it is verified. */
 const RECEIVING_MAX = 8;
 
 let receiving = 0;
 
 /**
- * Stores a package that another node has built. Throws INVALID_ARGUMENT when the content is not what the hash says,
- * RESOURCE_EXHAUSTED when it is too large, the disk is full or too many are being received, DEADLINE_EXCEEDED when
- * nothing comes any more; then nothing is left of it.
+ * Stores a package that another node has built. Throws INVALID_ARGUMENT if the content does not match the hash;
+ * RESOURCE_EXHAUSTED if the package is too large, the disk is full or too many uploads are running; DEADLINE_EXCEEDED
+ * if the upload stalls. A failed upload leaves no files behind.
  */
 export async function receivePackage(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
   if (receiving >= RECEIVING_MAX) {

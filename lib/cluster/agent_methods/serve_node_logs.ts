@@ -12,16 +12,18 @@ import {
 } from "../../host/logs/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 
-/** Each looks at the files of a service ten times a second. */
+/** The maximum number of streams that follow logs. Each stream polls a service's files ten times a second. */
 export const FOLLOWERS_OF_LOGS_MAX = 64;
 
 let following = 0;
 
 /**
- * The lines of this node's logs that are asked for, the oldest first; with `follow` until `signal` is aborted. Throws
- * NOT_FOUND, with near names, for a service that has no log here, INVALID_ARGUMENT for what cannot be asked, and
- * RESOURCE_EXHAUSTED when too many follow logs already. `signal` is that of the running call where none is given: nothing
- * else ends a stream whose service prints nothing. `service` may also be `ALL_SERVICES`, or an access log: "web.access".
+ * Yields this node's log lines that match `query`, oldest first. With `follow`, continues until `signal` is aborted.
+ * `signal` defaults to the current call's signal, because nothing else ends the stream of a silent service. `service`
+ * may also be `ALL_SERVICES`, or an access log: "web.access".
+ *
+ * Throws NOT_FOUND, suggesting similar names, if the service has no log here; INVALID_ARGUMENT for an invalid query;
+ * RESOURCE_EXHAUSTED if too many streams already follow logs.
  */
 export function logLines(
   query: LogQuery,
@@ -65,7 +67,7 @@ async function* followed(
   }
 }
 
-/** What is logged later can be waited for, where something is logged by that name. */
+/** Throws NOT_FOUND unless the service has a log. With `follow`, the instance need not have logged anything yet. */
 function assertLogged(service: string, number: number | undefined, follow: boolean): void {
   const services = loggedServices();
   if (!services.includes(service)) {

@@ -19,7 +19,7 @@ import { demoteRemoved, reissueRemovals } from "./removal_reissue.ts";
 import { ProcessVersions } from "./multi_root_support_check.ts";
 import { RootListSync } from "./root_list_sync.ts";
 
-/** The parts of a network that `AuthorityManager` works with. */
+/** The dependencies of `AuthorityManager`. */
 export interface AuthorityManagerOptions {
   readonly rootStore: RootStore;
   readonly tokens: Tokens;
@@ -28,18 +28,20 @@ export interface AuthorityManagerOptions {
   readonly known: KnownMembers;
   readonly handlers: PeerHandlers;
   stored(): StoredIdentity;
-  /** Undefined before the gossip has begun. */
+  /** Returns the gossip node, or undefined before gossip has started. */
   gossip(): GossipNode | undefined;
-  /** The certificate of another node counts no more: its connections have to end. */
+  /** Called when another node's certificate is no longer trusted, so that its connections can be closed. */
   onOusted(node: string): void;
-  /** The list has changed: processes have to be told, and this node may need another certificate. */
+  /** Called when the root list changes. Local processes need the new list, and this node may need a new certificate. */
   onChange(): void;
-  /** The set of removed nodes has changed outside of gossip. */
+  /** Called when the set of removed nodes changes other than through gossip. */
   onRevocations(): void;
   log(line: string): void;
 }
 
-/** The roots of the cluster while the network is on: keeps the list the same as elsewhere, and acts on its changes. */
+/**
+ * Keeps the cluster's list of root keys in sync with other nodes while the network is on, and reacts to its changes.
+ */
 export class AuthorityManager implements Disposable {
   readonly signedRoots: SignedRootList;
   readonly sync: RootListSync;
@@ -74,7 +76,10 @@ export class AuthorityManager implements Disposable {
     return this.rootStore.authorityOf(this.options.stored());
   }
 
-  /** Why the others refuse this node's certificate, and what to do; undefined while they take it. */
+  /**
+   * A message that explains why other nodes reject this node's certificate and how to fix it; undefined if they accept
+   * it.
+   */
   get trouble(): string | undefined {
     if (this.signedRoots.vouchesFor(this.#identity.certificate, Date.now())) return undefined;
     return "the holder that admitted this node was demoted by a node that did not know this one, so the others refuse it. " +
@@ -85,13 +90,15 @@ export class AuthorityManager implements Disposable {
     return this.options.stored().node;
   }
 
-  /** Whether a member's agent understood several roots when it was last heard of. */
+  /** Reports whether a member's agent supported multiple root keys when it was last seen. */
   knowsRoots(node: string): boolean {
     const record = this.options.gossip()?.member(node)?.record;
     return record === undefined ? this.options.known.knowsRoots(node) : record.knowsRoots === true;
   }
 
-  /** The member as the list has it. Its own record may be older than a demotion, or a lie. */
+  /**
+   * Returns `member` with its authority flags taken from the root list. The member's own record may be stale or false.
+   */
   marked(member: Member): Member {
     const { list } = this.signedRoots;
     if (list.isEmpty) return member;
@@ -100,18 +107,21 @@ export class AuthorityManager implements Disposable {
     return { ...member, isAuthority: roots.length > 0, ...(isPromoted && { isPromoted }) };
   }
 
-  /** The other authorities that may answer. */
+  /** Returns the other authorities that are alive or suspect. */
   others(): Member[] {
     return this.options.remoteNodes.members().map((member) => this.marked(member))
       .filter(({ isAuthority, state }) => isAuthority && (state === "alive" || state === "suspect"));
   }
 
-  /** The other nodes that may come back, also those that gossip has forgotten. */
+  /** Returns the other nodes that may rejoin, including nodes that gossip has forgotten. */
   remembered(): Pick<Member, "id" | "name">[] {
     return this.options.known.everybody();
   }
 
-  /** The tags of all nodes that may still have a valid certificate, for a demotion; but for the node `except`. */
+  /**
+   * Returns the tags of all nodes other than `except` that may still have a valid certificate. A demotion lists these
+   * tags.
+   */
   memberTags(except?: string): Set<string> {
     const { nodeId, name } = this.#identity;
     const { remoteNodes, known, revocations } = this.options;
@@ -120,7 +130,9 @@ export class AuthorityManager implements Disposable {
     return new Set(kept.map(({ id, name }) => memberTagOf(id, name)));
   }
 
-  /** Signs anew the removals of demoted authorities, and demotes removed nodes, as far as `signer` may. */
+  /**
+   * Re-signs the removals that demoted authorities signed, and demotes removed nodes, as far as `signer` is allowed to.
+   */
   tidy(signer: Authority): void {
     const { revocations, gossip } = this.options;
     demoteRemoved(this.signedRoots, revocations, signer, () => this.memberTags());
@@ -128,7 +140,10 @@ export class AuthorityManager implements Disposable {
     gossip()?.takeRevocations(reissueRemovals(revocations, signer, this.#identity.nodeId));
   }
 
-  /** Does what follows from the list and the removals, once after many changes and outside of the call that made them. */
+  /**
+   * Schedules a reaction to changes in the root list and the removals. It runs once for a burst of changes, after the
+   * current call.
+   */
   reviewSoon(): void {
     if (this.signedRoots.list.isEmpty) return;
     this.#timer ??= setTimeout(() => this.#review());
@@ -167,7 +182,10 @@ export class AuthorityManager implements Disposable {
     }
   }
 
-  /** Tokens end with the demotion. A promotion ends them as well, since a crash or a full disk may have kept some. */
+  /**
+   * Revokes this node's join tokens on a demotion. Also does so on a promotion, since old tokens may have survived a
+   * crash or a full disk.
+   */
   #endTokens(): void {
     const { own, options: { tokens, log } } = this;
     if (own !== undefined && this.#authorityIds.includes(own.id)) return;

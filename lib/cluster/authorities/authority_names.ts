@@ -3,17 +3,20 @@ import { CellError, didYouMean, toCellError } from "../../base/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import type { RootId, RootList } from "../../net/root_key_rules/mod.ts";
 
-/** Says what people call the roots of a list, and which ones they mean. */
+/** Translates between root key ids and the names that users see and type. */
 export class AuthorityNames {
-  /** `members` has this node, too. */
+  /** `members` includes this node. */
   constructor(private readonly list: RootList, private readonly members: readonly Member[]) {}
 
-  /** The node that has a root's key; undefined for a recovery key. Of the only root, the members say it. */
+  /**
+   * Returns the id of the node that owns a root key; undefined for a recovery key. With a single root, the member
+   * records identify the node.
+   */
   nodeOf(root: RootId): string | undefined {
     return this.list.isEmpty ? this.members.find(({ isAuthority }) => isAuthority)?.id : this.list.nodeOf(root);
   }
 
-  /** The name of its node; the node's short id if that is no member any more. */
+  /** Returns a root's display name: its node's name, or the node's short id if the node is no longer a member. */
   nameOf(root: RootId): string {
     const node = this.nodeOf(root);
     if (node === undefined) return root === this.list.founder ? "founder" : `recovery-${shortId(root)}`;
@@ -32,8 +35,8 @@ export class AuthorityNames {
   }
 
   /**
-   * The authorities that a person means by a name, a node's id or a key's id: all of one node. Throws NOT_FOUND with near names,
-   * FAILED_PRECONDITION for a node that is no authority.
+   * Resolves a name, node id or key id to authority keys, which all belong to one node. Throws NOT_FOUND, suggesting
+   * similar names, or FAILED_PRECONDITION if the node is not an authority.
    */
   find(nameOrId: string): RootId[] {
     const authorities = this.list.authorities();

@@ -32,20 +32,20 @@ import { promoteKey, promoteMember } from "./promotions.ts";
 /** The methods of `ClusterApi` that need an authority. */
 export type MembershipApi = Pick<ClusterApi, "createToken" | "tokens" | "revokeToken" | "removeMember">;
 
-/** The cluster at the beginning of a call that only an authority can answer. */
+/** The cluster's state at the start of a call that only an authority can answer. */
 interface CallContext {
   readonly what: string;
   readonly network: AuthorityNetwork;
   readonly members: readonly Member[];
   readonly names: AuthorityNames;
-  /** This node's key, then the recovery key that the caller gave. With none, the call is passed on. */
+  /** The available signing keys: this node's key, then the caller's recovery key. If empty, the call is forwarded. */
   readonly signers: readonly Authority[];
   readonly isForwarded: boolean;
 }
 
-/** Answers the calls that decide who is a member and who is an authority: here, or at an authority for this node. */
+/** Handles the calls that add or remove members and authorities, locally or by forwarding them to an authority. */
 export class AuthorityService implements AuthorityApi, MembershipApi {
-  /** Nodes that this one is promoting: a second key for one of them would replace the first. */
+  /** The nodes whose promotion is in progress. A concurrent promotion of the same node would replace its new key. */
   readonly #promoting = new Set<string>();
 
   constructor(private readonly clusterOfNode: AuthorityCluster) {}
@@ -57,7 +57,7 @@ export class AuthorityService implements AuthorityApi, MembershipApi {
     }
     return await this.#forwardCall(await this.#context("making a token"), async (agent, { name }) => {
       const issued = await agent.createToken(request);
-      // While the founder is the only root, a node's own record says that it is the authority.
+      // Verify the token: with a single root, only the answering node's own record claims that it is the authority.
       const own = fingerprintOf(network.identity.trust.caCertificate.publicKey);
       if (Buffer.compare(parseToken(issued.token).fingerprint, own) === 0) return { ...issued, holder: name };
       throw new CellError("FAILED_PRECONDITION", "it has answered with a token of another cluster. Look at that node");
@@ -131,7 +131,7 @@ export class AuthorityService implements AuthorityApi, MembershipApi {
         members: authorities.memberTags(),
       });
     } finally {
-      // A vote has to spread, too.
+      // Other nodes need the new list even if only a vote was added.
       await authorities.sync.tellAll();
     }
     return { holder: described, promoted: below.map((root) => names.nameOf(root)) };
@@ -146,7 +146,7 @@ export class AuthorityService implements AuthorityApi, MembershipApi {
     const { network, network: { authorities } } = context;
     const member = findRemovalTarget(node, context.members, authorities.remembered());
     const [signer] = context.signers;
-    // While the founder is the only root, it takes no other node for an authority.
+    // While the founder is the only root, it ignores other nodes' claims to be authorities.
     const isAuthority = member.isAuthority && (signer === undefined || !authorities.signedRoots.list.isEmpty);
     const targets = isAuthority ? context.names.find(member.id) : authorities.signedRoots.list.authoritiesAt(member.id);
     const remove: AuthorityCall<Member> = (agent) => agent.removeMember(member.id);
@@ -164,7 +164,9 @@ export class AuthorityService implements AuthorityApi, MembershipApi {
     return member;
   }
 
-  /** The authorities to which a node without a key passes a demotion on: those that need no votes for it. */
+  /**
+   * Returns the authorities to which a node without a key can forward a demotion: the ones that need no votes for it.
+   */
   #forwardTargets({ signers, network: { authorities } }: CallContext, targets: readonly RootId[]): Member[] {
     const { list } = authorities.signedRoots;
     const isAbove = (root: RootId) => targets.every((target) => list.isAbove(root, target));
@@ -197,7 +199,8 @@ export class AuthorityService implements AuthorityApi, MembershipApi {
     if (isForwarded) throw new CellError("FAILED_PRECONDITION", `${what}: this node is no holder`);
     return forwardCall(what, network, authorities, async (agent, authority) => {
       const answer = await call(agent, authority);
-      // The next command on this node is to see the change. If this fails, it reaches this node as it does all others.
+      // Fetch the new list, so that the next local command sees the change. If this fails, the list arrives by normal
+      // sync.
       await network.authorities.sync.compare(network.remoteNodes.agentOf(authority.id)).catch(() => {});
       return answer;
     });
@@ -209,7 +212,7 @@ export class AuthorityService implements AuthorityApi, MembershipApi {
     return await askAll(network, network.authorities.others(), call);
   }
 
-  /** The tokens of a demoted node admit nobody. */
+  /** Returns this node's open join tokens. Empty on a demoted node, whose tokens no longer work. */
   #ownTokens(): OpenToken[] {
     const { network, tokens } = this.clusterOfNode;
     return network !== undefined && network.authorities.own === undefined ? [] : tokens.open();
@@ -220,7 +223,7 @@ function isFromAnotherNode(): boolean {
   return currentCall()?.caller.node !== undefined;
 }
 
-/** Throws PERMISSION_DENIED for a key that is no authority of this cluster. */
+/** Returns the signer for a recovery key. Throws PERMISSION_DENIED if the key is not an authority of this cluster. */
 function recoverySigner(what: string, { authorities, identity }: AuthorityNetwork, seed: Uint8Array): Authority {
   if (seed.length !== RECOVERY_SEED_BYTES) {
     throw new CellError("INVALID_ARGUMENT", `${what}: a recovery key has ${RECOVERY_SEED_BYTES} bytes`);

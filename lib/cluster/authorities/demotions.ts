@@ -10,9 +10,9 @@ import {
 } from "../../net/root_key_rules/mod.ts";
 import type { AuthorityNames } from "./authority_names.ts";
 
-/** A demotion that was asked for. */
+/** A request to demote an authority. */
 export interface DemotionRequest {
-  /** For errors: "demoting bob". */
+  /** The operation's description in error messages, such as "demoting bob". */
   readonly what: string;
   /** The command that casts a vote. */
   readonly command: string;
@@ -21,13 +21,15 @@ export interface DemotionRequest {
   readonly signers: readonly Authority[];
   /** Tags of the members that stay. */
   readonly members: ReadonlySet<string>;
-  /** A call that another node has passed on is signed only by an authority above the target: it casts no vote. */
+  /**
+   * True if another node forwarded the call. Such a call casts no vote: only an authority above the target signs it.
+   */
   readonly isForwarded: boolean;
 }
 
 /**
- * Demotes an authority in `signedRoots`, and gives the key that signed. Where no signer may do so alone, each casts its
- * vote. Throws FAILED_PRECONDITION while votes are missing, and for the last authority.
+ * Demotes an authority in `signedRoots` and returns the key that signed. If no signer may demote it alone, each signer
+ * casts a vote. Throws FAILED_PRECONDITION if more votes are needed, or if the target is the last authority.
  */
 export function demoteIn(signedRoots: SignedRootList, names: AuthorityNames, request: DemotionRequest): Authority {
   const { what, target, members, isForwarded } = request;
@@ -47,7 +49,7 @@ export function demoteIn(signedRoots: SignedRootList, names: AuthorityNames, req
   throw new CellError("FAILED_PRECONDITION", `${what}: ${missingVotes(signedRoots, names, request)}`);
 }
 
-/** Throws unless the list has taken a statement that this node signed, or had it already. */
+/** Throws unless the root list accepted a statement that this node signed, or already contained it. */
 export function assertTaken(what: string, refusal: Refusal | undefined): void {
   if (refusal === undefined || refusal === "known") return;
   if (refusal === "full") {
@@ -60,7 +62,10 @@ export function assertTaken(what: string, refusal: Refusal | undefined): void {
   throw new CellError("FAILED_PRECONDITION", `${what}: ${why}.`);
 }
 
-/** Throws ABORTED unless a change of the list is on the disk. The change counts and spreads all the same. */
+/**
+ * Flushes the root list to disk, and throws ABORTED on failure. Even then the change takes effect and reaches other
+ * nodes.
+ */
 export function assertStored(what: string, rootStore: RootStore): void {
   try {
     rootStore.flush();

@@ -4,24 +4,24 @@ import type { Tokens } from "../joining/mod.ts";
 import type { RemoteNodes } from "../service_discovery/mod.ts";
 import type { AuthorityManager } from "./authority_manager.ts";
 
-/** What promotions, demotions and removals need of a running `Network`. */
+/** The parts of a running `Network` that promotions, demotions and removals use. */
 export interface AuthorityNetwork {
   readonly identity: NodeIdentity;
   readonly remoteNodes: RemoteNodes;
   readonly authorities: AuthorityManager;
-  /** Shuts a node out, by a revocation that was signed here. */
+  /** Removes a node from the cluster by applying a revocation that this node signed. */
   revoke(revocation: Uint8Array): void;
 }
 
-/** What `AuthorityService` needs of a `Cluster`. */
+/** The parts of `Cluster` that `AuthorityService` uses. */
 export interface AuthorityCluster {
-  /** Undefined while the network is off. */
+  /** The running network, or undefined while the network is off. */
   readonly network: AuthorityNetwork | undefined;
   readonly tokens: Tokens;
   readonly overview: { members(): Promise<Member[]> };
-  /** The network. Throws FAILED_PRECONDITION, beginning with `what`, while it is off. */
+  /** Returns the network. While it is off, throws FAILED_PRECONDITION with a message that starts with `what`. */
   networkFor(what: string): AuthorityNetwork;
-  /** The list of roots, also while the network is off. */
+  /** Returns the stored root list. Works while the network is off, too. */
   rootStore(): Promise<RootStore>;
   /** Makes a token on this node. */
   createToken(request: TokenRequest): Promise<IssuedToken>;

@@ -6,20 +6,22 @@ import { createClient } from "../../rpc/mod.ts";
 import type { AuthorityNetwork } from "./dependencies.ts";
 import { agentPeer } from "../peer_api/mod.ts";
 
-/** An authority has this long for one call. A promotion asks all members, each within seconds. */
+/**
+ * The timeout of one call to an authority. It allows for a promotion, which queries all members and can take seconds.
+ */
 const CALL_MS_MAX = 25 * SECOND;
-/** The reason why a tunnel has ended arrives within this. */
+/** How long to wait for the error that explains why a tunnel closed. */
 const END_MS_MAX = 1 * SECOND;
-/** After these, nothing has changed at the authority that was asked, and another one may do better. */
+/** The error codes after which the next authority is tried. They mean that the previous authority changed nothing. */
 const NEXT_AUTHORITY: ReadonlySet<Code> = new Set(["PERMISSION_DENIED", "FAILED_PRECONDITION"]);
 
 /** A call at an authority's agent. */
 export type AuthorityCall<T> = (agent: AgentMethods, authority: Member) => Promise<T>;
 
 /**
- * Makes a call at the first of `authorities` that answers and allows it. Authorities that are behind a router come
- * last: a machine with their token could not reach them. Throws FAILED_PRECONDITION with each authority's reason, or
- * what the call has thrown where no other authority would answer differently.
+ * Runs `call` on the first of `authorities` that answers and permits it. Authorities behind NAT are tried last, because
+ * a machine that joins with their token could not reach them. Throws FAILED_PRECONDITION with each authority's reason,
+ * or rethrows the call's error if any other authority would give the same error.
  */
 export async function forwardCall<T>(
   what: string,
@@ -33,7 +35,7 @@ export async function forwardCall<T>(
   const asked = authorities.filter((one) => !older.includes(one));
   const isHidden = ({ id }: Member) => network.remoteNodes.relaysOf(id).length > 0;
   for (const group of [asked.filter((one) => !isHidden(one)), asked.filter(isHidden)]) {
-    // An authority that has just died is still alive to gossip, and must not keep the others waiting.
+    // Probe in parallel: gossip still lists an authority that has just died, and waiting for it would delay the call.
     const probes = new Map(group.map((authority) => [authority, probe(network, authority)]));
     while (probes.size > 0) {
       const { authority, failure } = await Promise.race(probes.values());
@@ -56,7 +58,7 @@ export async function forwardCall<T>(
   );
 }
 
-/** The answers of all `authorities` that answer and allow the call, and the names of the others. */
+/** Runs `call` on all `authorities`. Returns their answers, and the names of the authorities that failed or refused. */
 export async function askAll<T>(
   network: AuthorityNetwork,
   authorities: readonly Member[],
@@ -87,7 +89,7 @@ async function callAt<T>(network: AuthorityNetwork, authority: Member, call: Aut
   const client = createClient(link, { schema: AGENT_SCHEMA, service: NUCLEUS, timeoutMs: CALL_MS_MAX });
   try {
     await client.hello().catch(async (error: unknown) => {
-      // The reason of the tunnel's end says more than that the connection has ended.
+      // Prefer the tunnel's error, which is more informative than "connection closed".
       const { code, message } = toCellError(await answerWithin(ended, END_MS_MAX) ?? error);
       throw new CellError(code, message, { data: { started: false } });
     });

@@ -3,17 +3,20 @@ import { abridged, CellError, SECOND, toCellError } from "../../base/mod.ts";
 import { nameOwners as runningInstances, NUCLEUS } from "../../host/home/mod.ts";
 import { OUTDATED_MAX, type PeerApi } from "../peer_api/mod.ts";
 
-/** A process asks for its certificate within 5 s after the network came on, and later on a busy machine. */
+/**
+ * The time allowed for processes to request their certificates after the network starts. They need 5 s, or more on a
+ * busy machine.
+ */
 const ASKED_MS_MAX = 15 * SECOND;
-/** More reasons than this do not help. */
+/** The maximum number of reasons listed in an error. */
 const REASONS_MAX = 8;
 
-/** The processes of this node that understand several roots. Each says so when it asks for certificates. */
+/** Tracks which local processes support multiple root keys. Each process reports this when it requests certificates. */
 export class ProcessVersions {
   readonly #startedAtMs = performance.now();
   readonly #processes = new Set<{ readonly instance: string; readonly knowsRoots: boolean }>();
 
-  /** A process gets certificates until the result is disposed. */
+  /** Registers a process that receives certificates. Disposing the result unregisters it. */
   add(instance: string, knowsRoots: boolean): Disposable {
     const process = { instance, knowsRoots };
     this.#processes.add(process);
@@ -31,11 +34,11 @@ export class ProcessVersions {
   }
 }
 
-/** The cluster, as `assertReady` asks it. */
+/** The view of the cluster that `assertReady` needs. */
 export interface Readiness {
-  /** This node included. */
+  /** All members, including this node. */
   readonly members: readonly Member[];
-  /** Whether a member's agent understood several roots when it was last heard of. */
+  /** Reports whether a member's agent supported multiple root keys when it was last seen. */
   knowsRoots(node: string): boolean;
   agentOf(member: Member): Pick<PeerApi, "outdated">;
 }

@@ -6,17 +6,20 @@ import type { AuthorityNetwork } from "./dependencies.ts";
 import { assertStored, assertTaken } from "./demotions.ts";
 import { assertReady } from "./multi_root_support_check.ts";
 
-/** A promotion that was asked for. */
+/** A request to make a node or a recovery key an authority. */
 export interface PromotionRequest {
-  /** For errors: "promoting bob". */
+  /** The operation's description in error messages, such as "promoting bob". */
   readonly what: string;
   readonly network: AuthorityNetwork;
-  /** This node included. */
+  /** All members, including this node. */
   readonly members: readonly Member[];
   readonly signer: Authority;
 }
 
-/** Makes a member an authority, and gives its key's id. Throws as `assertReady`, and UNAVAILABLE for a member that is off. */
+/**
+ * Makes a member an authority and returns its key's id. Throws the errors of `assertReady`, or UNAVAILABLE if the
+ * member is down.
+ */
 export async function promoteMember(request: PromotionRequest, member: Member): Promise<RootId> {
   const { what, network: { authorities, remoteNodes } } = request;
   if (member.state === "failed" || member.state === "left") {
@@ -32,18 +35,21 @@ export async function promoteMember(request: PromotionRequest, member: Member): 
     throw new CellError(code, `${what}: ${message}`, { cause: error });
   });
   const root = await grant(request, publicKey, member.id);
-  // This node may be switched off as soon as the command has ended.
+  // Send the list to the promoted node now: this node may be switched off as soon as the command ends.
   await authorities.sync.compare(agent);
   return root;
 }
 
-/** Makes a recovery key an authority, and gives its id. Throws as `assertReady`. */
+/** Makes a recovery key an authority and returns its id. Throws the errors of `assertReady`. */
 export async function promoteKey(request: PromotionRequest, publicKey: Uint8Array): Promise<RootId> {
   await assertUnderstood(request);
   return await grant(request, publicKey, undefined);
 }
 
-/** Only the first promotion waits. Later a stolen node could hold up its own demotion by calling itself outdated. */
+/**
+ * Checks that all members support multiple roots, on the first promotion only. Otherwise a stolen node could delay its
+ * own demotion by claiming to be outdated.
+ */
 async function assertUnderstood(
   { what, network: { authorities, remoteNodes }, members }: PromotionRequest,
 ): Promise<void> {

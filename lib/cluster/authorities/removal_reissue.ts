@@ -2,8 +2,8 @@ import type { Authority, RevocationSet, SignedRootList } from "../../net/identit
 import { draftDemotion } from "../../net/root_key_rules/mod.ts";
 
 /**
- * The removals that demoted authorities have signed, signed anew. A node that did not hear of one in time takes it from
- * an authority only. Each is a millisecond later, so it replaces the old one and ends when that would have.
+ * Re-signs the removals that demoted authorities signed, because a node that missed a removal accepts it only from a
+ * current authority. Each new removal is dated one millisecond later, so it replaces the old one and keeps its expiry.
  */
 export function reissueRemovals(revocations: RevocationSet, signer: Authority, self: string): Uint8Array {
   return Buffer.concat(

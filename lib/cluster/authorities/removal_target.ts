@@ -5,22 +5,25 @@ import { isNodeId, shortId } from "../../net/identity/mod.ts";
 type Remembered = Pick<Member, "id" | "name">;
 
 /**
- * The member that is to be removed, named as commands name nodes. A `remembered` node counts too: one that was shut down in order is
- * no longer among the `members` after a restart. Throws INVALID_ARGUMENT for this node, FAILED_PRECONDITION for a name
- * that a failed node shares with another one, and NOT_FOUND.
+ * Resolves a node name or id from the command line to the member to remove. Also searches `remembered`, because a node
+ * that shut down cleanly is missing from `members` after a restart. Throws INVALID_ARGUMENT for this node,
+ * FAILED_PRECONDITION if a failed node shares the name with another node, and NOT_FOUND.
  */
 export function findRemovalTarget(node: string, members: readonly Member[], remembered: readonly Remembered[]): Member {
   if (members.some(({ isSelf, name, id }) => isSelf && (node === name || isIdOf(node, id)))) {
     throw new CellError("INVALID_ARGUMENT", `removing ${node}: that is this node itself. To leave: cell leave`);
   }
   assertUnambiguous(node, members);
-  // A name means the listed node, if an earlier one had it too.
+  // If a current member and a former node share a name, the name refers to the current member.
   const listed = new Set(members.flatMap(({ id, name }) => [id, name]));
   const unlisted = remembered.filter(({ id, name }) => !listed.has(id) && !listed.has(name)).map(unheard);
   return find(node, [...members.filter(({ isSelf }) => !isSelf), ...unlisted]);
 }
 
-/** A machine with a new disk joins under its old name. Other commands mean the new node then, but a removal cannot be undone. */
+/**
+ * Throws if a failed node shares the name with another node, as when a machine rejoins with a new disk. Other commands
+ * pick the new node, but a removal cannot be undone.
+ */
 function assertUnambiguous(node: string, members: readonly Member[]): void {
   const named = members.filter(({ name }) => name === node);
   if (named.length < 2 || named.every(({ state }) => state !== "failed")) return;
@@ -29,7 +32,7 @@ function assertUnambiguous(node: string, members: readonly Member[]): void {
   throw new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
 }
 
-/** Also one that this node does not remember, if it is named by its whole id: a stolen node may keep quiet. */
+/** Finds a member by name or id. Accepts the full id of an unknown node too, since a stolen node may stay silent. */
 function find(node: string, members: readonly Member[]): Member {
   try {
     return findMember(members, node);
@@ -43,7 +46,7 @@ function find(node: string, members: readonly Member[]): Member {
   }
 }
 
-/** A member of which nothing is known but its id and its name. */
+/** Returns a placeholder `Member` for a node of which only the id and the name are known. */
 function unheard({ id, name }: Remembered): Member {
   return {
     name,

@@ -2,26 +2,26 @@ import { answerWithin, mapConcurrent, SECOND } from "../../base/mod.ts";
 import { shortId, type SignedRootList } from "../../net/identity/mod.ts";
 import type { PeerApi, PeerValue } from "../peer_api/mod.ts";
 
-/** Nodes that are told by a node that has heard of a change. The rest hear it with the next exchange of gossip at the latest. */
+/** The number of nodes to which a received change is forwarded. Other nodes get it by their next gossip exchange. */
 const FANOUT = 4;
-/** Nodes that are told at the same time by the node that has changed the list. */
+/** The number of nodes that the author of a change notifies concurrently. */
 const TOLD_AT_ONCE = 16;
-/** The command that changed the list waits no longer for nodes that do not answer. */
+/** The maximum time for which a command that changed the list waits for unresponsive nodes. */
 const TELL_ALL_MS_MAX = 3 * SECOND;
 const NOTHING = new Uint8Array(0);
 
-/** The parts of a `RootListSync`. */
+/** The dependencies of `RootListSync`. */
 export interface RootListSyncOptions {
   readonly signedRoots: SignedRootList;
-  /** Ids of the other members that live and understand several roots. */
+  /** Returns the ids of the other live members that support multiple roots. */
   listeners(): string[];
   agentOf(node: string): Pick<PeerApi, "roots">;
   log(line: string): void;
 }
 
-/** Makes this node's list of roots and those of the others the same. */
+/** Synchronizes this node's list of root keys with the other nodes. */
 export class RootListSync {
-  /** Each is logged once. */
+  /** The roots that `merge` has reported as defiant, kept so that each is logged only once. */
   readonly #defiant = new Set<string>();
   #lastFault = "";
 
@@ -45,13 +45,16 @@ export class RootListSync {
     }
   }
 
-  /** Tells a few members, chosen by chance. */
+  /** Syncs the list with a few random members. */
   tellSome(): void {
     const ranked = this.options.listeners().map((node) => ({ node, rank: Math.random() }));
     for (const { node } of ranked.sort((a, b) => a.rank - b.rank).slice(0, FANOUT)) void this.#tell(node);
   }
 
-  /** Tells all members. Resolves when they have answered, or after a few seconds; the telling goes on. */
+  /**
+   * Syncs the list with all members. Resolves when all have answered, or after a few seconds while the sync continues
+   * in the background.
+   */
   async tellAll(): Promise<void> {
     const telling = mapConcurrent(this.options.listeners().toReversed(), TOLD_AT_ONCE, (node) => this.#tell(node));
     await answerWithin(telling, TELL_ALL_MS_MAX);

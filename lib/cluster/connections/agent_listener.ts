@@ -11,28 +11,29 @@ import { listenAtOnePort, type NodePorts } from "./port_binding.ts";
 const DRAIN_MS_MAX = 1 * SECOND;
 
 /**
- * What is said to a machine that asks to join: no more than joining takes. There may be hundreds at once. What is read from it
- * has limits of its own, below (`lib/rpc/server/unauthenticated_peer.ts`, `lib/net/tls/inbound_handshake.ts`).
+ * The limits on calls from unauthenticated machines, just large enough for joining, since hundreds may connect at once.
+ * Lower layers limit the bytes read from them (`lib/rpc/server/unauthenticated_peer.ts`,
+ * `lib/net/tls/inbound_handshake.ts`).
  */
 const UNAUTHENTICATED_LIMITS = { messageBytesMax: 16 * KIB, connectionCallsMax: 4 };
 
-/** Who is answered at an agent's port, and with what. */
+/** The address, credentials and handlers of an `AgentListener`. */
 export interface AgentListenerOptions {
   readonly host: string;
-  /** The first that is free is taken; 0 is any. */
+  /** The ports to try, in order. The first free port is used; 0 means any port. */
   readonly ports: readonly number[];
   readonly credentials: CredentialsSource;
   readonly trust: Trust;
-  /** Answers members: see `PeerHandlers.guarded`. */
+  /** The handlers for calls from members. See `PeerHandlers.guarded`. */
   readonly handlers: Record<string, Handler>;
-  /** Answers a machine without a certificate, which calls from `address`: without port. */
+  /** Handles a join request from a machine without a certificate. `address` is the caller's host, without a port. */
   join(request: JoinRequest, address: string): Promise<JoinAnswer>;
   log(line: string): void;
 }
 
 /**
- * An agent's port. Members come with certificates, over QUIC or TLS, and are answered what agents ask; machines that want
- * to be members come over TLS without one and can ask to join, and nothing else.
+ * Listens on the agent's network port. Members connect with certificates, over QUIC or TLS, and may call the
+ * agent-to-agent methods. Machines without a certificate connect over TLS and may only ask to join.
  */
 export class AgentListener {
   /** The other ends of this node's reverse tunnels. */
@@ -56,12 +57,12 @@ export class AgentListener {
     return new AgentListener(await listenAtOnePort(ports, { ...common, onAnonymous }, common), members, joiners);
   }
 
-  /** UDP and TCP. */
+  /** The port number, which is the same for UDP and TCP. */
   get port(): number {
     return this.ports.port;
   }
 
-  /** Answers a member over a link that did not come through the port. */
+  /** Serves a member's calls over a link that this listener did not accept, such as a reverse tunnel. */
   accept(link: Link): void {
     this.#carriers.add(link.peer);
     this.members.accept(link);
@@ -100,7 +101,10 @@ function memberServer({ handlers, log }: AgentListenerOptions): RpcServer {
   });
 }
 
-/** One server for all of them: what reads a request is compiled once. The listener ends each connection in time. */
+/**
+ * Creates the one server that all joining machines share, so the request decoder is compiled once. The listener times
+ * out each connection.
+ */
 function joinServer({ join }: AgentListenerOptions): RpcServer {
   const handler = { fn: (request: JoinRequest) => join(request, callerHost()) } as Handler;
   return createServer({

@@ -1,4 +1,7 @@
-/** The host to listen at where the settings name one. "::" is all addresses, and those of IPv4 where there is no IPv6. */
+/**
+ * Returns the address to bind for the configured `host`. "::" means all addresses, and falls back to "0.0.0.0" without
+ * IPv6.
+ */
 export async function bindAddress(host: string): Promise<string> {
   if (host !== "::") return host;
   try {

@@ -10,22 +10,22 @@ import type { PeerApi } from "../peer_api/mod.ts";
 /** How long `isReachable` tries. The node that has asked waits 5 s for the answer. */
 const REACH_MS_MAX = 3 * SECOND;
 
-/** What connecting to an agent needs. */
+/** The dependencies of `dialAgent`. */
 export interface AgentDialer {
   readonly credentials: CredentialsSource;
   readonly trust: Trust;
-  /** Where links over TLS are listed while they live. */
+  /** The registry of open TLS links. */
   readonly registry: LinkRegistry;
-  /** The other members that carry connections to a node. */
+  /** Returns the other members that relay connections to `node`. */
   relaysOf(node: string): readonly NodeRecord[];
   agentOf(node: string): Pick<PeerApi, "pass">;
   isTlsFaster(node: string): boolean;
 }
 
 /**
- * Connects to the agent of a node: at each of its hosts over the faster transport, and over the other one where that leads nowhere.
- * A node behind a router is tried through its relays first. Throws UNAVAILABLE or UNAUTHENTICATED with what happened at each,
- * CANCELLED by `signal`.
+ * Connects to a node's agent. Tries each of its hosts over the faster transport, and falls back to the other transport.
+ * For a node behind NAT, tries its relays first. Throws UNAVAILABLE or UNAUTHENTICATED with the error of each attempt,
+ * or CANCELLED if `signal` is aborted.
  */
 export function dialAgent(
   { node, hosts, nodePort, tlsPort }: StreamTarget,

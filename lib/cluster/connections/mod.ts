@@ -1,13 +1,13 @@
 /**
- * How agents reach each other. The agent's port is one number for QUIC and for TLS (`agent_listener.ts`). A connection to
- * another agent is made when one is needed, and is shared by everything that the two say (`peer_pool.ts`, `dial_agent.ts`).
- * Gossip's pings decide between QUIC and TLS for each other node (`transport_selector.ts`).
+ * Connections between agents. An agent listens on the same port number for QUIC and TLS (`agent_listener.ts`). It
+ * connects to another agent on demand, and uses that connection for all its calls to that agent (`peer_pool.ts`,
+ * `dial_agent.ts`). The results of gossip pings decide between QUIC and TLS for each node (`transport_selector.ts`).
  *
- * **Behind a router** (`reverse_tunnels.ts`, `relay_ranking.ts`). A node asks two members whether it can be reached at its own
- * addresses. If it cannot, it says so in its record and keeps a connection to each of the two: a reverse tunnel. These
- * relays call the node's agent over the tunnel, and `pass` the connections of other nodes through it. Every node
- * derives the same two from the members. Turned down: punching holes, which fails at many routers and so needs a relay
- * anyway.
+ * **Behind a router** (`reverse_tunnels.ts`, `relay_ranking.ts`). A node asks two members whether they can reach it at
+ * its own addresses. If not, the node sets a flag in its record and keeps a connection open to each of the two: a
+ * reverse tunnel. These two members are its relays. They call the node's agent over the tunnel, and forward other
+ * nodes' connections through it with `pass`. Every node computes the same two relays from the member list. Hole
+ * punching was rejected: it fails with many routers, so it needs a relay anyway.
  */
 export { AgentListener } from "./agent_listener.ts";
 export { bindAddress } from "./bind_address.ts";

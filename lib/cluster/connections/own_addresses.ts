@@ -1,10 +1,10 @@
 import { networkInterfaces } from "node:os";
 import { ANY_HOSTS } from "../../base/mod.ts";
 
-/** More are not told to others: a record of a node has room for as many. */
+/** The maximum number of addresses that a node advertises. A node record holds no more. */
 export const ADDRESSES_MAX = 8;
 
-/** All of them together: with the rest of its record they fit into a datagram. */
+/** The maximum total length of the advertised addresses, so that the node record fits into a datagram. */
 const ADDRESSES_LENGTH_MAX = 256;
 
 const LOOPBACK = "127.0.0.1";
@@ -17,9 +17,9 @@ export interface InterfaceAddress {
 }
 
 /**
- * Hosts that other nodes may reach this one at, best first: what the settings say, else the address that is listened at,
- * else those of this machine's interfaces, IPv4 before IPv6. Addresses that mean something on one link only (fe80::, with
- * a zone) are left out. Of a machine without a network only loopback is left.
+ * Returns the hosts at which other nodes may reach this node, best first: the configured addresses, else the listen
+ * address, else the addresses of the network interfaces, IPv4 before IPv6. Omits link-local addresses (fe80::, with a
+ * zone). On a machine without a network, returns only loopback.
  */
 export function ownAddresses(
   settings: { readonly host: string; readonly addresses?: readonly string[] | undefined },
@@ -37,7 +37,7 @@ export function isLoopbackOnly(addresses: readonly string[]): boolean {
   return addresses.every((address) => address === LOOPBACK);
 }
 
-/** The first of them that there is room for. */
+/** Returns the longest prefix of `addresses` that fits into a node record. */
 function fitting(addresses: readonly string[]): string[] {
   let length = 0;
   const until = addresses.findIndex((address) => (length += address.length) > ADDRESSES_LENGTH_MAX);

@@ -5,11 +5,14 @@ import type { Link } from "../../net/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
 import { PEER_SCHEMA, type PeerApi, peerClient, type PeerMethod } from "../peer_api/mod.ts";
 
-/** Connections to other agents that are kept: beyond, of those without a call the one that was used longest ago is closed. */
+/**
+ * The maximum number of pooled connections to other agents. Beyond it, the least recently used idle connection is
+ * closed.
+ */
 export const PEER_CONNECTIONS_MAX = 64;
-/** QUIC ends a connection on which nothing was said for a minute. One that comes near that is not used for another call. */
+/** A connection that has been idle this long is not reused, because QUIC closes idle connections after a minute. */
 export const UNUSED_MS_MAX = 45 * SECOND;
-/** A connection that is probably dead is given so long to answer a ping. */
+/** The ping timeout for a connection that is suspected to be dead. */
 const DOUBT_MS = 2 * SECOND;
 
 /** Connects to the agent of a node. Throws UNAVAILABLE, UNAUTHENTICATED, CANCELLED by `signal`. */
@@ -19,31 +22,31 @@ export type DialAgent = (target: StreamTarget, signal: AbortSignal) => Promise<L
 interface Connection {
   readonly link: Promise<Link>;
   readonly client: Promise<RpcClient>;
-  /** Gives the calls that wait for the dial a client. */
+  /** Redirects the calls that are waiting for the dial to `client`. */
   divert(client: RpcClient): void;
-  /** `client`, or that of `divert` if it came first. */
+  /** Resolves to `client` or to the client passed to `divert`, whichever is ready first. */
   readonly first: Promise<RpcClient>;
   open: RpcClient | undefined;
   openLink?: Link;
-  /** Where the node was, and which of its agents it was, when this was begun; undefined while nobody knew. */
+  /** Identifies the node's address and agent run when the dial began; undefined if they were unknown. */
   whereabouts: string | undefined;
-  /** When it was last asked for. */
+  /** When the connection was last requested. */
   usedAtMs: number;
 }
 
-/** This agent's connections to the others': made when one is needed, used for everything that the two say. */
+/** A pool of connections to other agents. Each is opened on demand and shared by all calls to that agent. */
 export class PeerPool {
-  /** By node id, or by address where that is not known; those used last at the end. */
+  /** The connections by node id, or by address if the id is unknown; least recently used first. */
   readonly #connections = new Map<string, Connection>();
-  /** By node id: connections that the other agent has made, because it cannot be reached. */
+  /** The connections that unreachable agents have opened to this agent, by node id. */
   readonly #reverseTunnels = new Map<string, { readonly link: Link; readonly client: RpcClient }>();
   /** Connections that get no further calls, each with its node. */
   readonly #retired = new Map<Connection, string>();
   readonly #ending = new AbortController();
 
   /**
-   * `whereabouts` is another text whenever a node is somewhere else, or its agent has begun anew. `onRoundTrip` hears what
-   * calls show of the direct way to a node.
+   * `whereabouts` returns a string that changes whenever a node's address changes or its agent restarts. `onRoundTrip`
+   * receives the round-trip times that calls measure on direct connections.
    */
   constructor(
     private readonly dial: DialAgent,
@@ -55,17 +58,18 @@ export class PeerPool {
     return this.#reverseTunnels.size > 0;
   }
 
-  /** The other agent's methods. Its connection is made by the first call. */
+  /** Returns a client for another agent. The first call opens the connection. */
   of(target: StreamTarget): PeerApi {
     return peerClient(() => this.#client(target), (method, tookMs) => this.#onAnswer(target, method, tookMs));
   }
 
-  /** Calls a node's agent over `link` for as long as that lives. An earlier reverse tunnel of the node is ended. */
+  /** Routes calls to a node's agent over `link` until the link closes. Closes the node's previous reverse tunnel. */
   takeReverseTunnel(node: string, link: Link, onDraining?: () => void): void {
     this.#reverseTunnels.get(node)?.link.destroy(moved(node));
     const client = clientOver(link, node, onDraining);
     this.#reverseTunnels.set(node, { link, client });
-    // A dial to a node behind a router fails only after seconds, and writes may wait for that node's copy.
+    // Divert a pending dial: dialing a node behind NAT takes seconds to fail, and writes may be waiting for that node's
+    // copy.
     const dialing = this.#connections.get(node);
     if (dialing !== undefined && dialing.open === undefined) {
       dialing.divert(client);
@@ -76,13 +80,13 @@ export class PeerPool {
     });
   }
 
-  /** The methods of an agent that has a reverse tunnel to this one; undefined for any other. */
+  /** Returns a client that calls `node` over its reverse tunnel, or undefined if it has no tunnel to this agent. */
   overReverseTunnel(node: string): PeerApi | undefined {
     const tunnel = this.#reverseTunnels.get(node);
     return tunnel && peerClient(() => Promise.resolve(tunnel.client));
   }
 
-  /** Ends the connection to a node that is gone, with everything that is under way on it: nobody would answer. */
+  /** Closes the connections to a node that is gone, and fails their calls in flight with `why`. */
   drop(node: string, why: CellError): void {
     const connection = this.#connections.get(node);
     this.#connections.delete(node);
@@ -91,7 +95,7 @@ export class PeerPool {
     for (const [retired, to] of this.#retired) if (to === node) this.#dropRetired(retired, why);
   }
 
-  /** Ends the connection to a node that is not where it led to any more. */
+  /** Closes the connections to a node that has changed its address or restarted since they were opened. */
   dropMoved(node: string): void {
     const now = this.whereabouts(node);
     for (const [retired, to] of this.#retired) {
@@ -103,7 +107,7 @@ export class PeerPool {
     else connection.whereabouts = now;
   }
 
-  /** Pings the connections to a node, and ends those over which nothing comes. */
+  /** Pings the connections to a node, and closes the ones that do not answer. */
   doubt(node: string): void {
     const retired = this.#retired.entries().filter(([, to]) => to === node).map(([connection]) => connection);
     for (const connection of [this.#connections.get(node), ...retired]) connection?.open?.doubt(DOUBT_MS);
@@ -164,7 +168,9 @@ export class PeerPool {
     return connection.first;
   }
 
-  /** An instant answer is a sample. After any other, QUIC's own estimate is one. */
+  /**
+   * Reports a round-trip sample: the call's duration if the method answers instantly, otherwise QUIC's own estimate.
+   */
   #onAnswer({ node }: StreamTarget, method: PeerMethod, tookMs: number): void {
     if (node === undefined || this.#reverseTunnels.has(node)) return;
     const link = this.#connections.get(node)?.openLink;
@@ -196,7 +202,7 @@ export class PeerPool {
     return connection;
   }
 
-  /** Whoever holds a connection in the middle of something keeps it, even if there are more than the bound then. */
+  /** Closes the least recently used idle connection. Busy connections stay open, even if the pool exceeds its limit. */
   #evictIdle(except: Connection): void {
     for (const [key, connection] of this.#connections) {
       if (connection === except || connection.open?.inFlight !== 0) continue;

@@ -2,10 +2,10 @@ import { CellError } from "../../base/mod.ts";
 import { listenQuic, type ListenQuicOptions, type QuicListener } from "../../net/quic/mod.ts";
 import { listenTls, type ListenTlsOptions, type TlsListener } from "../../net/tls/mod.ts";
 
-/** How often any number is tried, to find one that is free for UDP and TCP alike. */
+/** The maximum number of ephemeral ports to try in search of one that is free for both UDP and TCP. */
 const ATTEMPTS_MAX = 16;
 
-/** Both ports of an agent, of the same number. */
+/** An agent's QUIC and TLS listeners, which share one port number. */
 export interface NodePorts {
   readonly quic: QuicListener;
   readonly tls: TlsListener;
@@ -36,8 +36,9 @@ export async function listenAtOnePort(
 }
 
 /**
- * The numbers to listen at, best first: the one of the settings alone; else, or where that is 0, the one that was listened at
- * last, because others remember it; then `usual`, then any. With `isPinned`, only the port that was listened at last.
+ * Returns the ports to try, best first. A configured non-zero port is the only candidate. Otherwise the order is the
+ * `last` port used, because other nodes remember it, then `usual` (unless 0 is configured), then any port. With
+ * `isPinned`, only `last` is tried.
  */
 export function portsToTry(configured: number | undefined, last: number, usual: number, isPinned = false): number[] {
   if (configured !== undefined && configured !== 0) return [configured];

@@ -22,11 +22,11 @@ export function rankRelays(members: readonly Pick<ClusterMember, "state" | "reco
 }
 
 /**
- * Whether a member whose connection comes from `host` is behind a router. A member that names itself by a DNS name is taken
- * to be reachable there. Throws UNAVAILABLE for a member that this agent has not heard of since its start.
+ * Reports whether a member that connects from `host` is behind NAT. A member that advertises a DNS name is assumed to
+ * be reachable. Throws UNAVAILABLE if this agent has not heard of the member since it started.
  *
- * A machine at home may also speak from its own address of IPv6, to which the router's firewall lets no connection in. So a member
- * with a private first address that calls over the internet has to pass `isReachable`.
+ * A home machine may also connect from its own IPv6 address while the router's firewall blocks inbound connections. So
+ * a member that calls over the internet and whose first address is private must also pass `isReachable`.
  */
 export async function isBehindRouter(
   member: Pick<ClusterMember, "record" | "isHeardDirectly"> | undefined,

@@ -5,12 +5,12 @@ import type { Link } from "../../net/mod.ts";
 /** A drain leaves these services alone: leases and copies of data need them, and their callers retry. */
 const EXEMPT_SERVICES: readonly string[] = [NUCLEUS, "consensus"];
 
-/** One connection that this agent carries. */
+/** A connection that this agent relays. */
 export interface Relay {
   /** The caller of `relay` or `pass`. */
   readonly peer: Link["peer"];
   readonly instance: string;
-  /** Of `pass`: the node behind the reverse tunnel. */
+  /** The node behind the reverse tunnel. Set only for connections relayed by `pass`. */
   readonly node?: string;
 }
 
@@ -35,7 +35,10 @@ export class RelayTable {
     return { [Symbol.dispose]: () => (this.#relays.delete(relay), this.#removed.notify()) };
   }
 
-  /** Dismisses the callers whose connections lead to `node`. While its agent only drains its relays, the exempt ones stay. */
+  /**
+   * Tells the callers that are relayed to `node` to start no more calls. With "drained", skips connections to
+   * `EXEMPT_SERVICES`.
+   */
   dismissCallersOf(node: string, which: "all" | "drained"): void {
     for (const relay of this.#relays) {
       if (relay.node !== node || (which === "drained" && !isDrained(relay))) continue;

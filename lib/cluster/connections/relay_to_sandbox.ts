@@ -4,7 +4,7 @@ import { storedSandboxes } from "../../host/sandbox/mod.ts";
 import { ownerOf, parseInstanceId, relaySocket } from "../../host/home/mod.ts";
 import { pipeToTcp } from "../../net/tls/mod.ts";
 
-/** Of open(2) on Linux: names a file of any kind without opening it. */
+/** The Linux open(2) flag that refers to a file of any kind without opening it. */
 const O_PATH = 0o10000000;
 
 /** The socket of an instance whose sandbox has no network; undefined for every other instance. */
@@ -15,7 +15,7 @@ export function sandboxSocketOf(instance: string): string | undefined {
   return found === undefined || found.plan.network === "all" ? undefined : relaySocket(found.plan.ownFolder);
 }
 
-/** Like `pipeToTcp`, to a socket that a worker has made. A link in its place is refused: it could lead to any socket. */
+/** Like `pipeToTcp`, but to a Unix socket that a worker created. Refuses a symlink, which could point to any socket. */
 export async function* relayToSandbox(bytes: AsyncIterable<Uint8Array>, path: string): AsyncGenerator<Uint8Array> {
   const fd = openSync(path, O_PATH | constants.O_NOFOLLOW);
   try {

@@ -6,21 +6,28 @@ import type { PeerApi } from "../peer_api/mod.ts";
 
 /** How often relays that have not answered are asked again. */
 const CHECK_MS = 15 * SECOND;
-/** How often gossip pings a relay. The relay then notices when this node's router has restarted, and says so. */
+/**
+ * The interval between gossip pings to a relay. They let the relay detect and report a restart of this node's router.
+ */
 const PING_MS = 4 * SECOND;
-/** Changes of members come in bursts: one check serves all of them. */
+/** The delay before a check, so that one check covers a burst of membership changes. */
 const SETTLE_MS = 100 * MS;
 /** The pause before a reverse tunnel that has ended is made again. */
 const RETRY_MS = 1 * SECOND;
-/** A relay that does not answer is asked so often with that pause. It may be starting. Later it is asked at each check. */
+/**
+ * The maximum number of quick retries to an unresponsive relay, which may be starting. After that, each periodic check
+ * tries once.
+ */
 const QUICK_RETRIES_MAX = 10;
-/** A reverse tunnel stays until its relay has fallen behind so many others: connections may still go through it. */
+/**
+ * A reverse tunnel stays open until this many members outrank its relay, because connections may still use the tunnel.
+ */
 const TUNNELS_KEPT_MAX = 2 * RELAYS_PER_NODE;
 
-/** What reverse tunnels are made from. */
+/** The dependencies of `ReverseTunnels`. */
 export interface ReverseTunnelsOptions {
   readonly self: string;
-  /** This node first. */
+  /** Returns all members, this node first. */
   members(): readonly Pick<ClusterMember, "state" | "record">[];
   agentOf(node: string): Pick<PeerApi, "isBehindRouter" | "tether">;
   peerOf(node: string): RemotePeer;
@@ -35,25 +42,25 @@ export interface ReverseTunnelsOptions {
   log(line: string): void;
 }
 
-/** What this node has with one relay. */
+/** The state of this node's reverse tunnel to one relay. */
 interface RelayState {
-  /** The addresses and the start of both agents. The relay is asked again when they change. */
+  /** The addresses and start times of both agents. The relay is asked again when they change. */
   readonly setting: string;
-  /** The relay's answer; undefined before there is one. */
+  /** Whether the relay sees this node behind NAT; undefined until it has answered. */
   isNeeded?: boolean;
   isAsking?: boolean;
-  /** Questions in a row that it has not answered. */
+  /** The number of consecutive queries that the relay has not answered. */
   failures: number;
   link?: Link | undefined;
 }
 
 /** Finds out whether this node is behind a router. If it is, keeps connections open over which its relays reach it. */
 export class ReverseTunnels implements Disposable {
-  /** By the relay's id. */
+  /** The state of each relay, by node id. */
   readonly #relays = new Map<string, RelayState>();
   /**
-   * The members that have seen this node behind a router, at its present addresses. That stays true while such a member is away,
-   * whatever the machines on this node's own LAN say.
+   * The members that have seen this node behind NAT at its current addresses. Their finding holds while they are
+   * offline, even if machines on this node's LAN can reach it directly.
    */
   readonly #witnesses = new Set<string>();
   #ownAddresses = "";
@@ -75,7 +82,7 @@ export class ReverseTunnels implements Disposable {
     return [...this.#relays].filter(([, { link }]) => link !== undefined).map(([node]) => node);
   }
 
-  /** Members have changed. */
+  /** Schedules a check of the relays. Call it when the membership changes. */
   checkSoon(afterMs: number = SETTLE_MS): void {
     if (!this.#isEnded) this.#soon ??= setTimeout(() => this.#check(), afterMs).unref();
   }
@@ -116,7 +123,7 @@ export class ReverseTunnels implements Disposable {
   async #ask(node: string, state: RelayState): Promise<void> {
     state.isAsking = true;
     try {
-      // An agent of fdf4ef19 says no while it has just started and does not know this node yet.
+      // An agent of version fdf4ef19 answers false if it has just started and does not know this node yet.
       state.isNeeded = await this.options.agentOf(node).isBehindRouter() || this.#witnesses.has(node);
       state.failures = 0;
       if (this.#relays.get(node) !== state) return;

@@ -1,15 +1,22 @@
 import { MS } from "../../base/mod.ts";
 
-/** A pair of nodes with a shorter round trip takes TLS. It stays with TLS below `FAR_MS`. */
+/** Two nodes switch to TLS if their round trip is below this. They keep TLS while it is below `FAR_MS`. */
 export const NEAR_MS = 5 * MS;
 export const FAR_MS = 10 * MS;
-/** The round trip is the least of so many: a busy machine delays some answers, and speeds up none. */
+/** The number of samples whose minimum is used as the round-trip time. Load can only inflate a sample. */
 export const TRIPS_KEPT = 8;
-/** A loss is remembered for so many answers. A path that loses 1 % each way has five losses among them. */
+/**
+ * A lost ping is remembered for this many answered pings. A path with 1 % loss each way has five losses in that window.
+ */
 export const LOSS_MEMORY_ANSWERS = 256;
-/** So many remembered losses end the use of TLS. A single one may be a restart of the other agent. */
+/**
+ * The number of remembered losses at which TLS is abandoned. A single loss may be just a restart of the other agent.
+ */
 export const LOSSES_MIN = 2;
-/** So slow an answer after a silence comes from a busy node: the ping was late, not lost. No preset gives up on a ping sooner. */
+/**
+ * If the answer after a missed ping takes this long, the node is busy and the missed ping counts as late, not lost. No
+ * preset has a shorter ping timeout.
+ */
 const LATE_MS = 100 * MS;
 
 /** The recent pings of one node, and the transport that follows from them. */
@@ -27,8 +34,9 @@ export interface PathRecord {
 export const UNKNOWN_PATH: PathRecord = { transport: "quic", tripsMs: [], lossAges: [], isSilent: false };
 
 /**
- * The record after one more ping; `rttMs` is undefined if it was not answered. Unanswered pings in a row are one loss, since an outage
- * says little of a path. `docs/internals/decisions/0113-near-nodes-call-over-tls.md` has the measurements behind the rule.
+ * Returns `path` updated with one ping; `rttMs` is undefined if the ping was not answered. Consecutive unanswered pings
+ * count as one loss, since an outage reveals little about a path's loss rate.
+ * `docs/internals/decisions/0113-near-nodes-call-over-tls.md` has the measurements behind the rule.
  */
 export function afterPing(path: PathRecord, rttMs: number | undefined): PathRecord {
   if (rttMs === undefined) return { ...path, isSilent: true };
@@ -37,18 +45,18 @@ export function afterPing(path: PathRecord, rttMs: number | undefined): PathReco
   const lossAges = [...path.lossAges, ...wasLost ? [0] : []]
     .map((age) => age + 1).filter((age) => age <= LOSS_MEMORY_ANSWERS).slice(-LOSSES_MIN);
   const tripMs = Math.min(...tripsMs);
-  // It takes more to get to TLS than to stay there, so a path at a limit does not flap.
+  // Hysteresis: switching to TLS needs a better path than keeping TLS does, so a borderline path does not flap.
   const isTlsFaster = path.transport === "tls"
     ? tripMs < FAR_MS && lossAges.length < LOSSES_MIN
     : tripMs < NEAR_MS && lossAges.length === 0;
   return { transport: isTlsFaster ? "tls" : "quic", tripsMs, lossAges, isSilent: false };
 }
 
-/** The faster transport to each other node. */
+/** Tracks whether QUIC or TLS is the faster transport to each other node. */
 export class TransportSelector {
   readonly #paths = new Map<string, PathRecord>();
 
-  /** `onChange` hears of a node whose transport is another one now. */
+  /** `onChange` is called when the preferred transport to a node changes. */
   constructor(private readonly onChange: (node: string) => void) {}
 
   isTlsFaster(node: string): boolean {
@@ -64,7 +72,7 @@ export class TransportSelector {
     if (path.transport !== before.transport) this.onChange(node);
   }
 
-  /** The node has failed or left. */
+  /** Drops the ping history of a node that has failed or left. */
   forget(node: string): void {
     this.#paths.delete(node);
   }

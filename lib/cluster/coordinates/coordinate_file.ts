@@ -4,16 +4,16 @@ import { type Coordinate, flawOf } from "../../vivaldi/mod.ts";
 
 const FORMAT = 1;
 
-/** A node's coordinate across restarts. Without the file a node only needs some seconds longer. */
+/** Persists this node's network coordinate across restarts. Without the file, the node relearns it in a few seconds. */
 export class CoordinateFile {
-  /** `node` is this node's id: the coordinate of another identity belongs to another cluster. */
+  /** `node` is this node's id. A coordinate saved under a different id belongs to another cluster. */
   constructor(
     private readonly path: string,
     private readonly node: string,
     private readonly log: (line: string) => void,
   ) {}
 
-  /** Undefined if there is none, or the file is damaged. Damage is logged. */
+  /** Returns the saved coordinate, or undefined if there is none or the file is damaged. Logs damage. */
   read(): Coordinate | undefined {
     const saved = readJson(this.path, checked, {
       onDamage: ({ message }, isUnreadable) =>
@@ -26,7 +26,7 @@ export class CoordinateFile {
     return saved?.node === this.node ? saved.coordinate : undefined;
   }
 
-  /** A failure is logged. */
+  /** Saves the coordinate. Logs a failure instead of throwing. */
   write(coordinate: Coordinate): void {
     try {
       writeJson(this.path, { format: FORMAT, node: this.node, coordinate }, { isIndented: true });

@@ -8,9 +8,12 @@ import { ExtraPings } from "./extra_pings.ts";
 import { RttEstimates, SHOWN_MS_MIN } from "./rtt_estimates.ts";
 import { decodeSample, encodeSample, signStatement } from "./signed_coordinate.ts";
 
-/** A node publishes nothing and estimates nothing with fewer samples, unless it has the coordinate of an earlier run. */
+/**
+ * The number of samples that a node needs before it publishes a coordinate or estimates, unless it restored a saved
+ * coordinate.
+ */
 export const SAMPLES_MIN = 8;
-/** A node waits so long for each live member between two broadcasts, and between two fetches. */
+/** The minimum pause between two broadcasts, or two fetches, is this time multiplied by the number of live members. */
 export const PAUSE_PER_MEMBER_MS = 250 * MS;
 /**
  * The pause between broadcasts also grows with the time since the first sample, so that a noisy network becomes quiet. It grows
@@ -36,13 +39,13 @@ export interface CoordinateManagerOptions {
     GossipNode,
     "id" | "live" | "member" | "members" | "ping" | "answerPingsWith" | "tellCoordinate" | "isSignedBy"
   >;
-  /** Where the coordinate is remembered. */
+  /** The file in which the coordinate is saved. */
   readonly path: string;
   /** Signs with the node's key. */
   sign(bytes: Uint8Array): Uint8Array;
-  /** Asks a node for all its statements. */
+  /** Fetches all the signed coordinates that `node` has. */
   fetch(node: string): Promise<Uint8Array[]>;
-  /** The estimate for a node has changed so much that callers should know. */
+  /** Called when the round-trip estimate for a node has changed enough to notify callers. */
   onEstimate(node: string): void;
   log(line: string): void;
 }
@@ -57,7 +60,7 @@ export class CoordinateManager {
   readonly #samplesMin: number;
   #firstSampleAtMs: number | undefined;
   #broadcasts = 0;
-  /** When it was last broadcast. */
+  /** When this node's coordinate was last broadcast. */
   #toldAtMs: number | undefined;
   #fetchAtMs = 0;
   #saveAtMs = performance.now() + SAVE.firstMs;
@@ -84,7 +87,7 @@ export class CoordinateManager {
     this.#answerPings();
   }
 
-  /** A node has answered a ping. An older version sends no sample. */
+  /** Records a node's answer to a ping. `bytes` is its coordinate sample, which older versions do not send. */
   onRoundTrip(node: string, rttMs: number, bytes: Uint8Array | undefined): void {
     if (this.#isStopped) return;
     const sample = bytes && decodeSample(bytes);
@@ -95,7 +98,7 @@ export class CoordinateManager {
     this.#pings.onSample(node);
   }
 
-  /** A call to a node's agent has shown a round trip. */
+  /** Records a round-trip time measured by a call to a node's agent. */
   onCallTrip(node: string, rttMs: number): void {
     if (this.#isStopped) return;
     const statement = this.#table.of(node);
@@ -103,12 +106,15 @@ export class CoordinateManager {
     else this.#observe(node, rttMs, statement.coordinate);
   }
 
-  /** A broadcast has arrived. One that comes much sooner than its node may send it is left to a later fetch. */
+  /**
+   * Handles a broadcast coordinate. Ignores a broadcast that far exceeds its sender's rate limit; a later fetch catches
+   * up.
+   */
   onCoordinate(bytes: Uint8Array): void {
     this.#spread(bytes, this.#intervalMs / 2);
   }
 
-  /** Another node has come, gone, or changed. */
+  /** Handles another node joining, leaving or changing. */
   onMember(member: ClusterMember): void {
     if (!isLive(member)) return this.forget(member.id);
     if (!this.#isStopped && this.#vivaldi.measuredMs(member.id) === undefined) this.#pings.hurry(1);
@@ -125,7 +131,7 @@ export class CoordinateManager {
     return this.#table.all().map(({ bytes }) => bytes);
   }
 
-  /** The instances with `CatalogInstance.rttMs`. `region` is this node's. */
+  /** Returns the instances with `CatalogInstance.rttMs` filled in. `region` is this node's region. */
   withEstimates(instances: readonly CatalogInstance[], region: string): CatalogInstance[] {
     for (const { nodeId } of instances) this.#estimate(nodeId);
     return this.#shown.addTo(instances, { id: this.options.gossip.id, region });

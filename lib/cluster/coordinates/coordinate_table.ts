@@ -9,7 +9,7 @@ export interface StatementChecks {
   isSignedBy(node: string, bytes: Uint8Array, signature: Uint8Array): boolean;
 }
 
-/** The newest valid statement of each live node. */
+/** Holds the newest valid signed coordinate of each live node. */
 export class CoordinateTable {
   readonly rejected = { malformed: 0, signature: 0 };
   readonly #statements = new Map<string, Statement>();
@@ -22,7 +22,7 @@ export class CoordinateTable {
     return this.#statements.get(node);
   }
 
-  /** 0 without a statement. */
+  /** Returns the version of a node's signed coordinate, or 0 if the table has none. */
   versionOf(node: string): number {
     return this.of(node)?.version ?? 0;
   }
@@ -32,8 +32,8 @@ export class CoordinateTable {
   }
 
   /**
-   * Takes a broadcast statement. Returns it if it is valid and new, and the last broadcast of its node was taken at least
-   * `pauseMs` ago.
+   * Stores and returns a broadcast statement if it is valid and new, and its node's previous broadcast was accepted at
+   * least `pauseMs` ago. Otherwise returns undefined.
    */
   takeBroadcast(bytes: Uint8Array, nowMs: number, pauseMs: number): Statement | undefined {
     const statement = this.#ifNewer(bytes);

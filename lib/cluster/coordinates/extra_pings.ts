@@ -2,13 +2,16 @@ import { MS } from "../../base/mod.ts";
 import type { GossipNode } from "../gossip/mod.ts";
 import { SAMPLES_PER_NEAR, SPRINGS_MAX } from "../../vivaldi/mod.ts";
 
-/** A hurried node sends a ping so often. */
+/** The interval between extra pings during fast sampling. */
 export const HURRY_MS = 200 * MS;
-/** A new member is worth so many hurried pings, and at most so many are owed. */
+/** The number of extra pings for each new member. At most `PINGS_OWED_MAX` are pending. */
 export const PINGS_PER_MEMBER = 12;
 export const PINGS_OWED_MAX = 48;
 
-/** Pings beside those of gossip. A cluster at rest sends none, unless it is too large for random probes to meet near peers. */
+/**
+ * Sends pings in addition to gossip's probes. A stable cluster needs none, unless it is so large that random probes
+ * rarely hit near peers.
+ */
 export class ExtraPings {
   #owed = 0;
   #sent = 0;
@@ -23,7 +26,9 @@ export class ExtraPings {
     private readonly nearPeer: () => string | undefined,
   ) {}
 
-  /** Members have come: for some seconds, samples are taken faster. In a large cluster only a new node hurries. */
+  /**
+   * Samples faster for a few seconds because `members` nodes have joined. In a large cluster, only a new node does so.
+   */
   hurry(members: number): void {
     if (members === 0 || (this.#isLarge && this.#sent >= PINGS_OWED_MAX)) return;
     this.#owed = Math.min(PINGS_OWED_MAX, this.#owed + members * PINGS_PER_MEMBER);
@@ -44,7 +49,7 @@ export class ExtraPings {
     this.#owed = 0;
   }
 
-  /** In a smaller cluster, every member has a spring. */
+  /** Whether the cluster has more peers than Vivaldi keeps springs for. */
   get #isLarge(): boolean {
     return this.gossip.live - 1 > SPRINGS_MAX;
   }

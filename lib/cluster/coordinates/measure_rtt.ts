@@ -1,6 +1,6 @@
 import type { PeerApi } from "../peer_api/mod.ts";
 
-/** The first call may have to connect, and any may wait in a queue. */
+/** The number of calls to time. The first call may include connecting, and any call may be queued. */
 const CALLS = 5;
 
 /** The round trip to another agent in milliseconds: the fastest of some calls. Throws what a call throws. */

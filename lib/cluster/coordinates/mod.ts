@@ -1,20 +1,23 @@
 /**
- * This node's coordinate among the others: the driver of `lib/vivaldi` in the agent.
+ * Maintains this node's network coordinate, from which round-trip times are estimated: the agent's driver of
+ * `lib/vivaldi`.
  *
- * **Samples** come from traffic that flows anyway. Each answer to a gossip ping carries the answering node's coordinate of
- * that moment. Calls between agents and QUIC's own estimate add round trips, which go with the published coordinate.
- * `extra_pings.ts` adds pings for the first seconds, and for near peers in a large cluster. A round trip without a
- * coordinate moves nothing, but callers are told it.
+ * **Samples** come from existing traffic. Each answer to a gossip ping carries the answering node's current coordinate.
+ * Calls between agents and QUIC's own estimate supply more round-trip times, which are paired with the peer's published
+ * coordinate. `extra_pings.ts` adds pings in the first seconds, and to near peers in a large cluster. A round trip to a
+ * node without a coordinate does not move this node's coordinate, but is still reported to callers.
  *
- * **Published coordinates** are signed statements (`signed_coordinate.ts`) that travel as broadcasts. A node passes on only a
- * valid one that is newer than its own copy (`coordinate_table.ts`). All nodes together broadcast at most four a second.
+ * **Published coordinates** are signed statements (`signed_coordinate.ts`) that gossip broadcasts. A node forwards a
+ * statement only if it is valid and newer than the node's own copy (`coordinate_table.ts`). The whole cluster
+ * broadcasts at most four statements a second.
  *
- * **Repair.** An answer to a ping also names the version of the node's statement. A node that has an older one asks that node
- * for all its statements. So a new node, a restarted one and the halves of a healed partition catch up, and a cluster at
- * rest sends nothing. Older versions send no sample, and so are never asked.
+ * **Repair.** An answer to a ping also carries the version of the answering node's statement. If the receiver's copy is
+ * older, it fetches all statements from that node. This lets a new node, a restarted node and the halves of a healed
+ * partition catch up, while a stable cluster sends nothing. Older releases send no sample, so no node fetches from
+ * them.
  *
- * **Clocks.** Round trips are timed by the steady clock. A version is the time of day, or one above the last version. A node
- * whose clock went back finds its higher version among the statements of others, and goes above it.
+ * **Clocks.** Round trips are timed by the monotonic clock. A version is the wall-clock time, or the last version plus
+ * one. A node whose clock went back learns its earlier, higher version from other nodes, and continues above it.
  *
  * `docs/internals/decisions/0050-coordinates-travel-beside-the-record.md` has the alternatives.
  */

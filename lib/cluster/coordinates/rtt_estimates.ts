@@ -1,18 +1,23 @@
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
 import { MS } from "../../base/mod.ts";
 
-/** A shorter round trip within a region is not told to callers: they measure such differences themselves. */
+/**
+ * The smallest round trip within a region that is reported to callers. Callers measure smaller differences themselves.
+ */
 export const SHOWN_MS_MIN = 5 * MS;
-/** An estimate is told anew when it has changed by this share, and by `SHOWN_MS_MIN / 2`. */
+/** An estimate is republished when it changes by at least this fraction and by at least `SHOWN_MS_MIN / 2`. */
 const CHANGE_SHARE = 0.2;
 
-/** The estimates that callers are told. Each change sends a list to every caller, so small changes are held back. */
+/**
+ * The round-trip estimates published to callers. Each change sends a list to every caller, so small changes are
+ * suppressed.
+ */
 export class RttEstimates {
   readonly #shownMs = new Map<string, number>();
 
   /**
-   * The instances with `CatalogInstance.rttMs`. Callers take an instance without one for near. So an instance whose node has
-   * no estimate gets the median of the others within this node's region, or of those outside.
+   * Returns the instances with `CatalogInstance.rttMs` filled in. Callers treat a missing estimate as near, so an
+   * instance without one gets the median of its group: the instances inside this node's region, or those outside.
    */
   addTo(instances: readonly CatalogInstance[], self: { id: string; region: string }): CatalogInstance[] {
     const isWithin = ({ region }: CatalogInstance): boolean => region === self.region;
@@ -30,7 +35,7 @@ export class RttEstimates {
     });
   }
 
-  /** Takes the estimate for a node. Returns whether callers should hear of it soon. */
+  /** Records the estimate for a node. Returns whether callers should be notified soon. */
   update(node: string, rttMs: number): boolean {
     const beforeMs = this.#shownMs.get(node);
     const isSame = beforeMs !== undefined &&

@@ -15,17 +15,17 @@ export interface Sample {
 /** A node's published coordinate. */
 export interface Statement extends Sample {
   readonly id: string;
-  /** As it travels: the id, a sample, and the node's signature. */
+  /** The wire encoding: the id, a sample, and the node's signature. */
   readonly bytes: Uint8Array;
 }
 
-/** The version (u48), then the coordinate. */
+/** Encodes a sample: the version (u48), then the coordinate. */
 export function encodeSample({ version, coordinate }: Sample): Uint8Array {
   const bytes = encodeCoordinate(coordinate);
   return new ByteWriter(VERSION_BYTES + bytes.length).uint48(version).raw(bytes).finish();
 }
 
-/** Undefined for malformed bytes. The coordinate's values are not checked. */
+/** Decodes a sample, or returns undefined if it is malformed. Does not check the coordinate's values. */
 export function decodeSample(bytes: Uint8Array): Sample | undefined {
   return ifWellFormed(() => {
     const reader = new ByteReader(bytes);
@@ -34,19 +34,22 @@ export function decodeSample(bytes: Uint8Array): Sample | undefined {
   });
 }
 
-/** The bytes of a statement of the node `id`. */
+/** Signs the coordinate sample of node `id`, and returns the encoded statement. */
 export function signStatement(id: string, sample: Sample, sign: (bytes: Uint8Array) => Uint8Array): Uint8Array {
   const signed = Buffer.concat([Buffer.from(id, "hex"), encodeSample(sample)]);
   return new Uint8Array(Buffer.concat([signed, sign(Buffer.concat([LABEL, signed]))]));
 }
 
-/** Undefined for malformed bytes. Neither the signature nor the coordinate's values are checked. */
+/**
+ * Decodes a statement, or returns undefined if it is malformed. Checks neither the signature nor the coordinate's
+ * values.
+ */
 export function decodeStatement(bytes: Uint8Array): Statement | undefined {
   const sample = decodeSample(bytes.subarray(ID_BYTES, -SIGNATURE_BYTES));
   return sample && { id: Buffer.from(bytes.subarray(0, ID_BYTES)).toString("hex"), ...sample, bytes };
 }
 
-/** The bytes that a statement's signature is of, and the signature. */
+/** Returns the bytes that a statement's signature covers, and the signature. */
 export function signedPartsOf({ bytes }: Statement): [signed: Uint8Array, signature: Uint8Array] {
   return [Buffer.concat([LABEL, bytes.subarray(0, -SIGNATURE_BYTES)]), bytes.subarray(-SIGNATURE_BYTES)];
 }

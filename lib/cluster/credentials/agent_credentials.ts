@@ -4,8 +4,8 @@ import { createCredentials, createInstanceKey, type Credentials, type NodeIdenti
 import { RENEW_AFTER_MS } from "./issue_process_credentials.ts";
 
 /**
- * Who the agent itself is to others: an instance of its node like any other, with a key of its own. The node's key signs
- * certificates and records only.
+ * The key and certificate that the agent presents to other nodes. Like any instance, the agent has its own key; the
+ * node's key signs only certificates and records.
  */
 export class AgentCredentials implements Disposable {
   #current: Credentials;
@@ -21,15 +21,18 @@ export class AgentCredentials implements Disposable {
     this.#timer.unref();
   }
 
-  /** `identity` is asked anew for every certificate: the node's own is renewed too. */
+  /**
+   * Creates the agent's credentials. Calls `identity` for every new certificate, because the node's certificate gets
+   * renewed too.
+   */
   static async make(identity: () => NodeIdentity, log: (line: string) => void): Promise<AgentCredentials> {
     return new AgentCredentials(await certify(identity()), identity, log);
   }
 
-  /** What connections that are made now show. */
+  /** Returns the credentials that new connections present. */
   readonly current = (): Credentials => this.#current;
 
-  /** Makes new ones. Where that fails the old ones stay, and the next attempt is made in time. */
+  /** Replaces the credentials. On failure the old credentials stay, and the next attempt comes before they expire. */
   async renew(): Promise<void> {
     try {
       this.#current = await certify(this.identity());

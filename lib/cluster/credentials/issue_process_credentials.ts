@@ -3,14 +3,20 @@ import { INSTANCE_LIFETIME_MS, type NodeIdentity } from "../../net/identity/mod.
 import type { CredentialsRequest, IssuedCredentials } from "../../service/agent_api/mod.ts";
 import type { ProcessAttestor } from "./process_attestor.ts";
 
-/** A certificate is made anew after this: the other half of its life is for an agent that is away, and for clocks. */
+/**
+ * The age at which a process certificate is renewed. The remaining half of its lifetime covers agent downtime and clock
+ * skew.
+ */
 export const RENEW_AFTER_MS = INSTANCE_LIFETIME_MS / 2;
-/** When the node's own certificate ends soon, those of its instances do too. They are made anew no more often than this. */
+/**
+ * The minimum interval between renewals. It matters when the node's certificate is about to expire, which shortens
+ * instance certificates too.
+ */
 const RENEW_AFTER_MS_MIN = 1 * MINUTE;
 
-/** What certificates are made from. */
+/** The node state from which process certificates are issued. */
 export interface CredentialsIssuer {
-  /** Changes when the node's own certificate is renewed. */
+  /** The node's key and certificate. Changes when the certificate is renewed. */
   readonly identity: NodeIdentity;
   /** Ids of the nodes that were removed. */
   revoked(): string[];
@@ -28,9 +34,9 @@ export interface CredentialsIssuer {
 }
 
 /**
- * Who a process is to others: at once, and anew before that expires and whenever `renewed` is notified. Ends with
- * `signal`. Throws PERMISSION_DENIED when the process is not, or is no longer, what it says, FAILED_PRECONDITION when
- * it could not read its chain.
+ * Yields credentials for a local process: immediately, again before they expire, and whenever `renewed` is notified.
+ * Ends when `signal` is aborted. Throws PERMISSION_DENIED if the process is not, or no longer, the instance that it
+ * claims to be, and FAILED_PRECONDITION if the process would be unable to read its certificate chain.
  */
 export async function* issueCredentials(
   { service, instance, publicKey, knowsRoots }: CredentialsRequest & { readonly knowsRoots?: boolean },

@@ -11,19 +11,19 @@ import type { PeerApi } from "../peer_api/mod.ts";
 
 /** How often the age of the certificate is looked at. */
 const CHECK_MS = 10 * MINUTE;
-/** A node whose root was demoted asks again after this, and twice as late each further time. */
+/** The first retry delay for a node whose issuer was demoted. The delay doubles with each attempt. */
 const RETRY_FIRST_MS = 2 * SECOND;
-/** How old it is before a new one is asked for; then there is a third of its life to get one. */
+/** The age at which a node certificate is renewed. This leaves a third of its lifetime to obtain a new one. */
 export const RENEW_NODE_AFTER_MS = NODE_LIFETIME_MS * 2 / 3;
 
-/** The parts of a `CertificateRenewer`. */
+/** The dependencies of `CertificateRenewer`. */
 export interface CertificateRenewerOptions {
-  /** `authority` is this node's key as an authority. */
+  /** Returns this node's identity. Its `authority` field is the node's authority key. */
   current(): StoredIdentity;
   isDemoted(root: string): boolean;
-  /** The agents of the other authorities that live, in any order. */
+  /** Returns clients for the other live authorities, in any order. */
   authorities(): PeerApi[];
-  /** Keeps the renewed identity. */
+  /** Stores the renewed identity. */
   adopt(identity: AdoptedIdentity): void;
   log(line: string): void;
 }
@@ -41,7 +41,7 @@ export class CertificateRenewer implements Disposable {
     this.#timer.unref();
   }
 
-  /** Asks for a new certificate if it is time; what goes wrong is told, and tried again at the next check. */
+  /** Requests a new certificate if renewal is due. A failure is logged and retried at the next check. */
   async check(): Promise<void> {
     const { current, log } = this.options;
     const leftMs = current().node.notAfterMs - Date.now();
@@ -59,7 +59,9 @@ export class CertificateRenewer implements Disposable {
     }
   }
 
-  /** A certificate that comes later is not adopted: this node may be of another cluster by then. */
+  /**
+   * Stops renewing. A certificate that arrives later is discarded, since this node may be in another cluster by then.
+   */
   [Symbol.dispose](): void {
     this.#isEnded = true;
     clearInterval(this.#timer);

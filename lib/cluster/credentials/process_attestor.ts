@@ -4,15 +4,18 @@ import { currentCall } from "../../rpc/mod.ts";
 import { isSandboxed } from "../../service/mod.ts";
 import { processEntry } from "../../host/sys/mod.ts";
 
-/** What a certificate says of a process. */
+/** The identity that a certificate gives a process. */
 export interface Certified {
   readonly service: string;
   readonly instance: string;
 }
 
-/** A process of this node that calls the agent, as the kernel told when it connected. */
+/**
+ * Verifies the identity of a local process that calls the agent, using the pid that the kernel reported for the
+ * connection.
+ */
 export class ProcessAttestor {
-  /** Another process may get the pid, while a child of this one holds the connection. */
+  /** The process's start time. It detects reuse of the pid while a child process keeps the connection open. */
   readonly #startTicks: number | undefined;
 
   /** `sandbox` is the service of a sandboxed process, which can be certified as nothing else. */
@@ -20,7 +23,10 @@ export class ProcessAttestor {
     this.#startTicks = processEntry(pid)?.startTicks;
   }
 
-  /** The one that makes the running call. Throws PERMISSION_DENIED for calls that come from another node. */
+  /**
+   * Returns an attestor for the process that makes the current call. Throws PERMISSION_DENIED for calls from another
+   * node.
+   */
   static calling(what: string): ProcessAttestor {
     const call = currentCall();
     const { pid, service } = call?.caller ?? {};
@@ -28,7 +34,9 @@ export class ProcessAttestor {
     return new ProcessAttestor(what, pid, isSandboxed(call!.peer) ? service : undefined);
   }
 
-  /** Throws PERMISSION_DENIED unless it is the instance that it says it is: now, for it may have given that up. */
+  /**
+   * Throws PERMISSION_DENIED unless the process serves `instance` right now. It may have stopped since the last check.
+   */
   assertInstance(service: string, instance: string): void {
     const mayBe = service !== NUCLEUS && service !== COMMAND_SERVICE && service === (this.sandbox ?? service);
     if (mayBe && this.#serves(service, instance)) return;
@@ -36,11 +44,12 @@ export class ProcessAttestor {
   }
 
   /**
-   * What the process is certified as that calls itself `instance` of `service`: that, if it is so. A command that a service has
-   * started is certified as the service, since access lists name it. The agent's own process is certified as the agent.
+   * Verifies the process's claim to be `instance` of `service`, and returns the identity to certify. A command that a
+   * service started is certified as that service, since access lists name the service. The agent's own process is
+   * certified as the agent.
    *
-   * Throws PERMISSION_DENIED for a process that is something else than it says, one that serves and calls itself a command, and
-   * one that has ended.
+   * Throws PERMISSION_DENIED if the claim is false, if a serving process claims to be a command, or if the process has
+   * exited.
    */
   identify(service: string, instance: string): Certified {
     if (service !== COMMAND_SERVICE) {
@@ -52,7 +61,7 @@ export class ProcessAttestor {
       throw denied(this.what, `the caller is process ${this.pid} and calls itself ${instance.slice(0, 16)}`);
     }
     const own = instanceOfProcess(this.pid);
-    // The agent is a client, too: of the store, for its leases.
+    // The agent is also a client: it calls the store for its leases.
     if (own?.service === NUCLEUS && this.sandbox === undefined) return { service: NUCLEUS, instance: NUCLEUS };
     if (own !== undefined) {
       throw denied(this.what, `process ${this.pid} is no command at a shell: it serves ${formatInstanceId(own)}`);
@@ -64,7 +73,10 @@ export class ProcessAttestor {
     return found === COMMAND_SERVICE ? { service, instance } : { service: found, instance: found };
   }
 
-  /** The agent's own process may serve several: roles live in it where memory is short. */
+  /**
+   * Reports whether the process serves `instance`. The agent's process may serve several, since it hosts roles when
+   * memory is short.
+   */
   #serves(service: string, instance: string): boolean {
     const found = instanceOfProcess(this.pid);
     if (found?.service === service && formatInstanceId(found) === instance) return true;

@@ -1,47 +1,50 @@
-/** The parts of the agent that the fleet uses and does not contain. */
+/** The interfaces through which the fleet uses the rest of the agent. */
 import type { KeepRequest } from "../../service/agent_api/mod.ts";
 import type { FleetLeases, ListedName, Release, SecretChange } from "./core/mod.ts";
 import type { RuleCheck } from "./deploy_scaling_rules.ts";
 
-/** A release, as far as its package and settings go. */
+/** Identifies the package and the sealed settings of a release. */
 export interface ReleaseArtifacts extends Pick<Release, "package" | "settings"> {
   readonly service: string;
-  /** The conditions of the service: settings are sealed for nodes that meet them. */
+  /** The service's placement conditions. Settings are encrypted for the nodes that meet them. */
   readonly where: readonly string[];
-  /** Whether this release comes back if the one on trial fails. */
+  /** Whether this release is restored if the release on trial fails. */
   readonly isFallback?: boolean;
 }
 
 /** The settings of a release that is ready to be published. */
 export interface PreparedSettings {
-  /** Their hash: the same one as before if nothing has changed. */
+  /** The hash of the settings. It stays the same if the settings are unchanged. */
   readonly settings: string | undefined;
-  /** For the user, such as that too few nodes hold the package. */
+  /** Warnings for the user, such as that too few nodes have the package. */
   readonly warnings: readonly string[];
 }
 
 /** Brings packages and sealed settings to the nodes that need them. */
 export interface ArtifactsPort {
   /**
-   * Runs on the writer before it publishes a release: stores the package on enough nodes, and seals the settings.
-   * `release.settings` are those that the release continues. `current` is the cluster's release: undefined for a first
-   * release, and with other settings in a rollback. `env` replaces the environment.
+   * Stores the package on enough nodes and seals the settings. The writing node calls this before it publishes a
+   * release. `release.settings` are the settings that the new release starts from. `current` is the cluster's current
+   * release: undefined for a first release, and with different settings in a rollback. `env` replaces the environment.
    */
   prepare(
     release: ReleaseArtifacts,
     change: { readonly env: Readonly<Record<string, string>> | undefined; readonly current: Release | undefined },
   ): Promise<PreparedSettings>;
-  /** The secrets of a release. Throws UNAVAILABLE if no node that answers has its settings. */
+  /** Lists the secrets of a release. Throws UNAVAILABLE if no reachable node has its settings. */
   listedSecrets(release: ReleaseArtifacts): Promise<readonly ListedName[]>;
-  /** As `prepare`, for the settings of a release with these changes of secrets. */
+  /** Like `prepare`, but applies `changes` to the release's secrets. */
   merge(release: ReleaseArtifacts, changes: readonly SecretChange[]): Promise<PreparedSettings>;
-  /** Whether a release has other secrets than the one before it. */
+  /** Reports whether the secrets of `release` differ from those of `before`. */
   changesSecrets(service: string, release: Release, before: Release | undefined): Promise<boolean>;
-  /** Ends the wait of the secrets for a new service: its first release has this id, or without one the service was removed. */
+  /**
+   * Ends the pending state of secrets that were set before a service's first deploy. `release` is the id of the first
+   * release, which has used them; undefined means that the service was removed.
+   */
   endWaiting(service: string, release?: string): void;
   /** Fetches the package and the settings before this node starts a release. An error skips the node, which tries again later. */
   obtain(release: ReleaseArtifacts): Promise<void>;
-  /** Tells all releases that the cluster remembers, whenever they or the nodes have changed. */
+  /** Sets the releases whose artifacts must be kept. Called whenever the releases or the nodes change. */
   retain(releases: readonly ReleaseArtifacts[]): void;
 }
 
@@ -51,22 +54,25 @@ export interface LeasePort extends FleetLeases {
   assertPossible(service: string): Promise<void>;
 }
 
-/** The checks of a deploy, and the services of this node. */
+/** Gives the fleet the agent's deploy checks, and information about locally deployed services. */
 export interface DeployPort {
   /** Checks a request as a deploy to one node does. Returns the species of its package. */
   inspect(request: KeepRequest): Promise<string>;
   /** The conditions that a node has to meet to run a release, with `env` in place of its variables. Fetches the package. */
   conditionsOf(release: Omit<ReleaseArtifacts, "where">, env?: KeepRequest["env"]): Promise<string[]>;
-  /** Throws ALREADY_EXISTS if a package claims a host and path of another service than those of `takesFrom`. */
+  /** Throws ALREADY_EXISTS if the package claims an HTTP host and path that belong to a service outside `takesFrom`. */
   assertHostsFree(service: string, sha256: string, takesFrom: readonly string[] | "siblings"): Promise<void>;
-  /** The check of scaling rules against the code of a package. */
+  /** Returns a function that checks scaling rules against the package's code. */
   ruleCheck(service: string, sha256: string): Promise<RuleCheck>;
   /**
-   * Throws FAILED_PRECONDITION if the package breaks the callers of one of the releases `running`, which come newest first. If
-   * that list is empty, it checks the callers of the deployment by hand that the package takes over.
+   * Throws FAILED_PRECONDITION if the package would break the callers of a release in `running` (newest first). If
+   * `running` is empty, checks against the single-node deployment that the package takes over.
    */
   assertCompatible(request: KeepRequest, running: readonly Release[]): Promise<void>;
-  /** The variables of a service that was deployed here by hand; undefined if it has none beside its sealed settings. */
+  /**
+   * Returns the variables of a service that was deployed to this node only; undefined if it has none outside its sealed
+   * settings.
+   */
   environmentOf(service: string): Readonly<Record<string, string>> | undefined;
   /** The sealed settings of the release that runs here, and whether the fleet has started it. */
   sealedOf(service: string): { readonly settings: string; readonly isMarked: boolean } | undefined;

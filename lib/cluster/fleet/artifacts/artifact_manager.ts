@@ -9,30 +9,33 @@ import { notSealedHere, SealedSettings } from "./sealed_settings.ts";
 import { asEnvelope, EnvelopeStore } from "./secret_envelope_store.ts";
 import type { ArtifactSet, ClusterPort, KeptArtifactSet, PackageStore } from "./cluster_interface.ts";
 
-/** The nodes that can share a key may hear of a record a little later than this one. So long they are asked again. */
+/**
+ * The delays between requests for an envelope's key. The nodes that have the key may receive the record slightly later
+ * than this node.
+ */
 const SHARE_PAUSES_MS = [100 * MS, 400 * MS, 1 * SECOND];
 
-/** A package arrives before its record, and is served for this long without one. */
+/** How long a package is served although no record refers to it. Packages arrive before their records. */
 const AWAITS_RECORD_MS_MAX = 60 * MINUTE;
 
 /** The dependencies of `ArtifactManager`. */
 export interface ArtifactManagerOptions {
   readonly cluster: ClusterPort;
   readonly packages: PackageStore;
-  /** For lists and envelopes. */
+  /** The folder that stores envelope lists and envelopes. */
   readonly folder: string;
   readonly key: SealKey;
 }
 
 /** Which nodes have an artifact set after `spread`. */
 export interface Spread {
-  /** By name, this node first. */
+  /** The names of the nodes that have the artifacts, this node first. */
   readonly sources: readonly string[];
-  /** Nodes that were asked and did not take it. */
+  /** The nodes that were asked to store the artifacts and did not, with the reasons. */
   readonly refusals: readonly { readonly node: string; readonly reason: string }[];
 }
 
-/** The packages and sealed settings of kept services, on this node and on their way between nodes. */
+/** Stores the packages and sealed settings of kept services, and transfers them between nodes. */
 export class ArtifactManager {
   readonly settings: SealedSettings;
   readonly #cluster: ClusterPort;
@@ -59,8 +62,8 @@ export class ArtifactManager {
   }
 
   /**
-   * Has three nodes hold an artifact set before its record is written, or all that are alive and take it. Throws only
-   * if this node cannot get it.
+   * Copies an artifact set to three nodes before its record is written, or to as many live nodes as accept it. Throws
+   * only if this node cannot get the artifacts itself.
    */
   async spread(artifacts: ArtifactSet): Promise<Spread> {
     await this.hold(artifacts);
@@ -81,7 +84,10 @@ export class ArtifactManager {
     return { sources, refusals };
   }
 
-  /** Fetches what this node lacks of an artifact set, from `first` if that has it. Throws UNAVAILABLE and RESOURCE_EXHAUSTED. */
+  /**
+   * Fetches the parts of an artifact set that this node lacks, asking node `first` first. Throws UNAVAILABLE or
+   * RESOURCE_EXHAUSTED.
+   */
   async hold(artifacts: ArtifactSet, first?: string): Promise<void> {
     this.#forgetHeld();
     this.#heldAtMs.delete(artifacts.package);
@@ -90,13 +96,16 @@ export class ArtifactManager {
     await Promise.all([this.#fetcher.package(artifacts.package, sources), this.#envelopesOf(artifacts, sources)]);
   }
 
-  /** Makes a release ready to start here. Throws as `hold`, and FAILED_PRECONDITION while its settings do not open. */
+  /**
+   * Fetches everything that a release needs to start here. Throws like `hold`, or FAILED_PRECONDITION if this node
+   * cannot decrypt the settings.
+   */
   async obtain(artifacts: ArtifactSet): Promise<void> {
     await this.hold(artifacts);
     await this.#assertReadable(artifacts, SHARE_PAUSES_MS);
   }
 
-  /** Says which releases the cluster keeps. To be called whenever they or the nodes change. */
+  /** Sets the releases whose artifacts must be kept. Call it whenever the releases or the nodes change. */
   retain(artifactSets: readonly KeptArtifactSet[]): void {
     this.#kept = artifactSets;
     this.#prefetcher.wake();
@@ -117,7 +126,7 @@ export class ArtifactManager {
     this.#prefetcher.stop();
   }
 
-  /** Answers `PeerApi.keptPackage`. A package that was deployed by hand stays on its node. */
+  /** Implements `PeerApi.keptPackage`. Does not serve packages that were deployed to this node only. */
   async *servePackage(sha256: string): AsyncGenerator<Uint8Array, void, void> {
     this.#forgetHeld();
     if (!(this.#heldAtMs.has(sha256) || this.#cluster.keeps(sha256)) || !this.#packages.has(sha256)) {
@@ -161,7 +170,7 @@ export class ArtifactManager {
     });
   }
 
-  /** As `hold`, without reading every byte of a package that is there. */
+  /** Like `hold`, but does not verify a package that is already stored. */
   async #prefetch(artifacts: ArtifactSet): Promise<void> {
     if (this.#packages.has(artifacts.package)) await this.#envelopesOf(artifacts, this.#fetcher.sourcesOf(artifacts));
     else await this.hold(artifacts);

@@ -1,7 +1,7 @@
 import type { PeerApi } from "../../peer_api/mod.ts";
 import type { Reader } from "./secret_envelope.ts";
 
-/** The part of a release that does not fit into its record. */
+/** References to a release's package and settings, which are too large for its record. */
 export interface ArtifactSet {
   readonly service: string;
   /** SHA-256 of the package. */
@@ -14,21 +14,24 @@ export interface ArtifactSet {
 export interface KeptArtifactSet extends ArtifactSet {
   /** Whether this is the release that runs, or is being rolled out. */
   readonly isCurrent: boolean;
-  /** Whether this release comes back if the one on trial fails. */
+  /** Whether this release is restored if the release on trial fails. */
   readonly isFallback?: boolean | undefined;
 }
 
-/** The cluster, as far as artifacts need it. */
+/** The view of the cluster that `ArtifactManager` needs. */
 export interface ClusterPort {
   /** This node. */
   self(): Reader;
-  /** The other nodes that are alive and know kept services. */
+  /** Returns the other live nodes whose version supports kept services. */
   others(): readonly Reader[];
   /** The nodes that may run a kept service by its current conditions, alive or not. */
   readersOf(service: string): readonly Reader[];
-  /** Whether a node obeys the records of a service. No other node holds its artifacts. */
+  /**
+   * Reports whether `node` accepts the authors of the service's records as managers. Only such nodes store its
+   * artifacts.
+   */
   isObeyedBy(service: string, node: string): boolean;
-  /** Whether a package belongs to a release that this node obeys. */
+  /** Reports whether a package belongs to a kept release whose authors this node accepts as managers. */
   keeps(sha256: string): boolean;
   /** The id of a service's first release, if that has failed and no other has come since. */
   failedFirstOf(service: string): string | undefined;
@@ -38,13 +41,13 @@ export interface ClusterPort {
   log(line: string): void;
 }
 
-/** Where packages lie. */
+/** Local storage for packages, addressed by SHA-256. */
 export interface PackageStore {
-  /** Whether it has a folder: a quick check. */
+  /** Reports whether the package's folder exists, without verifying its content. */
   has(sha256: string): boolean;
-  /** Whether every byte of it is right. */
+  /** Reports whether the package is stored and its whole content matches the hash. */
   isWhole(sha256: string): Promise<boolean>;
   read(sha256: string): AsyncGenerator<Uint8Array, void, void>;
-  /** Throws unless the archive is what the hash says, and RESOURCE_EXHAUSTED when the disk is full. */
+  /** Stores a package. Throws if the archive does not match the hash, and RESOURCE_EXHAUSTED if the disk is full. */
   store(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<unknown>;
 }

@@ -7,7 +7,7 @@ import type { SealKey } from "./node_seal_key.ts";
 import { asEnvelope, asList, type EnvelopeStore } from "./secret_envelope_store.ts";
 import type { ArtifactSet, ClusterPort, PackageStore } from "./cluster_interface.ts";
 
-/** An error names so many of the nodes that did not answer. */
+/** The maximum number of unresponsive nodes listed in an error. */
 const NAMED_MAX = 3;
 
 /** Gets packages, lists and envelopes by their hashes: from this node's disk, else from one node after the other. */
@@ -38,7 +38,10 @@ export class Fetcher {
     await arriving;
   }
 
-  /** Throws as `package`, and INVALID_ARGUMENT for a list of another service. */
+  /**
+   * Returns an envelope list, fetching it if needed. Throws like `package`, or INVALID_ARGUMENT if the list belongs to
+   * another service.
+   */
   async list(service: string, id: string, sources: readonly Reader[]): Promise<EnvelopeList> {
     let list = this.store.list(id);
     if (list !== undefined) this.store.touch(id);
@@ -54,7 +57,7 @@ export class Fetcher {
     throw new CellError("INVALID_ARGUMENT", `fetching the settings of ${service}: they are those of ${list.service}`);
   }
 
-  /** An envelope, whether or not this node can open it. Throws as `package`. */
+  /** Returns an envelope, fetching it if needed. This node may be unable to decrypt it. Throws like `package`. */
   async envelope(service: string, id: string, sources: readonly Reader[]): Promise<Envelope> {
     const envelope = this.store.envelope(id);
     if (envelope === undefined) {
@@ -64,7 +67,10 @@ export class Fetcher {
     return envelope;
   }
 
-  /** Asks the nodes until one has sealed an envelope for this one. Returns false if none did. */
+  /**
+   * Asks `sources` in turn to wrap the envelope's key for this node. Returns whether this node can now decrypt the
+   * envelope.
+   */
   async opensEnvelope(envelope: Envelope, sources: readonly Reader[]): Promise<boolean> {
     if (envelope.open(this.key) !== undefined) return true;
     const readers = new Set(envelope.readers.map(({ id }) => id));
@@ -75,7 +81,10 @@ export class Fetcher {
     return false;
   }
 
-  /** Adds the readers of another node's copy of an envelope to this node's, and returns that; undefined if the node has none. */
+  /**
+   * Fetches `node`'s copy of an envelope, merges its readers into the local copy and returns the result; undefined if
+   * `node` has no copy.
+   */
   async copyOf(node: string, id: string): Promise<Envelope | undefined> {
     const copy = asEnvelope(await this.#file(node, id), id);
     if (copy === undefined) return undefined;
@@ -117,7 +126,10 @@ export class Fetcher {
   }
 }
 
-/** Rethrows the one failure that the next node would not cure. A node that is only busy says that a retry may help. */
+/**
+ * Rethrows a disk-full error, which asking another node would not fix. A busy node uses the same code, but marks it
+ * retryable.
+ */
 function unlessDiskIsFull(thrown: unknown): undefined {
   const error = toCellError(thrown);
   if (error.code === "RESOURCE_EXHAUSTED" && !error.retryable) throw error;

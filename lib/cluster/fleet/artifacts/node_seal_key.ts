@@ -5,16 +5,19 @@ import { readKeyFile } from "../../../net/identity/mod.ts";
 import { createFile } from "../../../host/sys/mod.ts";
 import { decrypt, encrypt, KEY_BYTES, TAG_BYTES } from "./cipher.ts";
 
-/** A wrapped key: the public half of a key pair that was made for this one use, then the key, encrypted. */
+/** The size of a wrapped key: an ephemeral public key, followed by the encrypted key. */
 export const WRAPPED_BYTES = KEY_BYTES + KEY_BYTES + TAG_BYTES;
 
 const FILE = "seal.key";
 const PURPOSE = "cell sealed key 1";
-/** The DER that stands before the 32 bytes of an X25519 key (RFC 8410). */
+/** The DER prefix before the 32 bytes of an X25519 key (RFC 8410). */
 const PRIVATE_PREFIX = Uint8Array.fromHex("302e020100300506032b656e04220420");
 const PUBLIC_PREFIX = Uint8Array.fromHex("302a300506032b656e032100");
 
-/** A node's X25519 key. The key of its certificate only signs; this one only opens what was sealed for the node. */
+/**
+ * A node's X25519 key, used only to decrypt data sealed for the node. The key of the node's certificate is used only to
+ * sign.
+ */
 export class SealKey {
   /** The 32 bytes that the node publishes. */
   readonly publicKey: Uint8Array;
@@ -26,7 +29,10 @@ export class SealKey {
     this.publicKey = Uint8Array.from(der.subarray(PUBLIC_PREFIX.length));
   }
 
-  /** The key in a folder of keys, made at the first use. Throws DATA_LOSS for a damaged file, and as `readKeyFile`. */
+  /**
+   * Loads the key from `folder`, creating it on first use. Throws DATA_LOSS for a damaged file, and the errors of
+   * `readKeyFile`.
+   */
   static load(folder: string): SealKey {
     const path = join(folder, FILE);
     if (readKeyFile(path, KEY_BYTES) === undefined) createFile(path, randomBytes(KEY_BYTES));
@@ -48,7 +54,7 @@ export class SealKey {
     return shared && Buffer.concat([once.publicKey, encrypt(shared, key)]);
   }
 
-  /** The key inside; undefined if it was wrapped for another key, or changed. */
+  /** Decrypts a wrapped key. Returns undefined if it was wrapped for another key or was modified. */
   unwrap(wrapped: Uint8Array): Uint8Array | undefined {
     const sender = wrapped.subarray(0, KEY_BYTES);
     const shared = this.#agree(sender, sender, this.publicKey);
@@ -61,7 +67,7 @@ export class SealKey {
       const point = diffieHellman({ privateKey: this.#privateKey, publicKey });
       return new Uint8Array(hkdfSync("sha256", point, Buffer.concat([sender, reader]), PURPOSE, KEY_BYTES));
     } catch {
-      // A key of another length, or a point of small order, with which everybody would know the result.
+      // The key has the wrong length, or is a small-order point, which would make the shared secret public.
       return undefined;
     }
   }

@@ -3,12 +3,12 @@ import { outsideCalls } from "../../../rpc/mod.ts";
 import { rankSources, SOURCE_COUNT } from "./source_ranking.ts";
 import type { ClusterPort, KeptArtifactSet } from "./cluster_interface.ts";
 
-/** A round that has failed is repeated after this time, which doubles up to the second one. */
+/** The delay before a failed round is retried. It doubles up to `RETRY_MS_MAX`. */
 const RETRY_MS_MIN = 1 * SECOND;
 const RETRY_MS_MAX = 1 * MINUTE;
 const PRUNE_MS = 10 * MINUTE;
 
-/** The work of a round. */
+/** The operations that `Prefetcher` runs in each round. */
 export interface PrefetchTasks {
   kept(): readonly KeptArtifactSet[];
   hold(artifacts: KeptArtifactSet): Promise<void>;
@@ -17,9 +17,9 @@ export interface PrefetchTasks {
 }
 
 /**
- * Fetches ahead of need, one artifact set at a time. This node holds every artifact set for which it is among the first
- * three that are alive, so a lost source is replaced. And it gets the keys of every service that it may run while a
- * node that has them is alive.
+ * Fetches artifacts before they are needed, one set at a time. This node stores every set for which it ranks among the
+ * top three live nodes, so a lost source is replaced. It also fetches the keys of every service that it may run, while
+ * a node with those keys is still alive.
  */
 export class Prefetcher {
   /** The tasks of the last round that need no repetition. */
@@ -34,7 +34,7 @@ export class Prefetcher {
 
   constructor(private readonly cluster: ClusterPort, private readonly tasks: PrefetchTasks) {}
 
-  /** The releases or the nodes have changed. */
+  /** Starts a round. Call it when the releases or the nodes change. */
   wake(): void {
     this.#isDue = true;
     this.#running ??= outsideCalls(() => this.#run());
@@ -101,7 +101,7 @@ export class Prefetcher {
   }
 }
 
-/** Gives the agent's other work its turn. */
+/** Yields to the event loop. */
 function pause(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }

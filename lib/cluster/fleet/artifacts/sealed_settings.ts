@@ -13,37 +13,42 @@ import type { SealKey } from "./node_seal_key.ts";
 import type { EnvelopeStore } from "./secret_envelope_store.ts";
 import type { ArtifactSet, ClusterPort } from "./cluster_interface.ts";
 
-/** All secrets of a service together, as they are sealed. Every instance has them in its environment. */
+/** The maximum total size of a service's sealed secrets. Every instance has them in its environment. */
 export const SECRETS_BYTES_MAX = 256 * KIB;
 
 /** Variables by name. */
 export type Variables = { readonly [name: string]: string };
 
-/** Sets one secret, or removes it without a value. */
+/** Sets one secret, or removes it if `value` is undefined. */
 export interface SecretEdit {
   readonly name: string;
   readonly value: string | undefined;
-  /** The time that it is listed with. @default now */
+  /** The time at which the secret is listed as set. @default now */
   readonly atMs?: number;
 }
 
 /** How the settings of a new release differ from those of the release before. */
 export interface SettingsChange {
   readonly service: string;
-  /** The current release; undefined for a new service, which gets the secrets that wait for it. */
+  /** The current release. Undefined for a new service, which gets the secrets that were set before its first deploy. */
   readonly before: ArtifactSet | undefined;
-  /** Without `before`: the release that runs on this node and is taken over. Its variables and secrets go on. */
+  /**
+   * The local release that is being taken over, whose variables and secrets are inherited. Used only without `before`.
+   */
   readonly inheritFrom?: ArtifactSet | undefined;
   /** The nodes that new values are sealed for. */
   readonly readers: readonly Reader[];
-  /** Replaces all variables. @default they stay */
+  /** Replaces all variables. @default the variables are unchanged */
   readonly env?: Variables | undefined;
-  /** A rollback: the variables are those of this release again, and the secrets stay. */
+  /** For a rollback: the release whose variables are restored. The secrets are unchanged. */
   readonly envOf?: ArtifactSet | undefined;
   readonly secrets?: readonly SecretEdit[] | undefined;
-  /** Without `before`: the secrets of another node's deployment that is taken over. Secrets that wait here win. */
+  /**
+   * The secrets of a deployment that is taken over from another node. Pending local secrets override them. Used only
+   * without `before`.
+   */
   readonly takenOver?: Variables | undefined;
-  /** Takes each of these secrets from other settings, or removes it without any. */
+  /** Secrets to copy from the settings with the given hash. A secret whose `settings` is undefined is removed. */
   readonly merged?: readonly { readonly name: string; readonly settings: string | undefined }[] | undefined;
 }
 
@@ -52,7 +57,10 @@ export interface SecretReaders extends Omit<ListedSecret, "envelope"> {
   readonly readers: readonly Reader[];
 }
 
-/** Makes and opens the settings of releases. A writer need not be able to read the values that it leaves as they are. */
+/**
+ * Encrypts and decrypts the variables and secrets of releases. A writer need not be able to decrypt the values that it
+ * leaves unchanged.
+ */
 export class SealedSettings {
   constructor(
     private readonly cluster: ClusterPort,
@@ -101,13 +109,19 @@ export class SealedSettings {
     this.store.setWaiting(service, settings === undefined ? undefined : { settings });
   }
 
-  /** The waiting secrets have gone into a first release. They wait again only if that release fails. */
+  /**
+   * Marks a service's pending secrets as used by its first release. They become pending again only if that release
+   * fails.
+   */
   takeWaiting(service: string, release: string): void {
     const settings = this.store.waiting(service)?.settings;
     if (settings !== undefined) this.store.setWaiting(service, { settings, takenBy: release });
   }
 
-  /** Lets the secrets of a release, or without one those of a failed first release, wait for the next deploy. Throws as `seal`. */
+  /**
+   * Keeps the secrets of `release` pending for the next deploy. If it is undefined, keeps those of a failed first
+   * release. Throws like `seal`.
+   */
   async waitAgain(service: string, release: ArtifactSet | undefined): Promise<void> {
     const settings = await this.seal({ service, before: release, readers: [], env: {} });
     this.store.setWaiting(service, settings === undefined ? undefined : { settings });
@@ -145,7 +159,7 @@ export class SealedSettings {
     return text === undefined ? undefined : Object.fromEntries(parseEnvText(text));
   }
 
-  /** Whether a release has other secrets than the one before it, if any. Throws UNAVAILABLE. */
+  /** Reports whether the secrets of a release differ from those of `before`. Throws UNAVAILABLE. */
   async changesSecrets(artifacts: ArtifactSet, before: ArtifactSet | undefined): Promise<boolean> {
     const secretsOf = async (one: ArtifactSet | undefined) =>
       one &&
@@ -159,7 +173,7 @@ export class SealedSettings {
     return { ...env, ...secrets };
   }
 
-  /** As `open`, with variables and secrets apart. */
+  /** Like `open`, but returns variables and secrets separately. */
   openApart(service: string, settings: string): { env: Variables; secrets: Variables } {
     const list = this.store.list(settings);
     const opened = (id: string): string => {
@@ -174,7 +188,10 @@ export class SealedSettings {
     return { env: Object.fromEntries(env), secrets: Object.fromEntries(secrets) };
   }
 
-  /** The secrets of a release, or without one those that wait. All nodes that answer are asked, since each reader may have let others read. */
+  /**
+   * Lists a release's secrets with their readers, or the pending secrets if `artifacts` is undefined. Asks all
+   * reachable nodes, since any reader may have shared a key.
+   */
   async secretsOf(service: string, artifacts: ArtifactSet | undefined): Promise<SecretReaders[]> {
     const { secrets } = artifacts === undefined ? this.#waitingFor(service) : await this.#listOf(service, artifacts);
     const found: SecretReaders[] = [];
@@ -277,7 +294,7 @@ function assertSecretsFit(service: string, secrets: readonly Envelope[]): void {
   );
 }
 
-/** As the kernel holds an environment: no name has an equals sign, and no value a NUL. */
+/** Encodes variables as NUL-separated NAME=value pairs, like the kernel. No name contains "=", and no value a NUL. */
 function envText(env: Variables): string {
   return Object.entries(env).map(([name, value]) => `${name}=${value}`).sort().join("\0");
 }

@@ -5,16 +5,19 @@ import { decrypt, encrypt, KEY_BYTES } from "./cipher.ts";
 import { hashOf } from "./content_hash.ts";
 import { SealKey, WRAPPED_BYTES } from "./node_seal_key.ts";
 
-/** Readers of one envelope. With the longest names and the longest text they fit into `SEALED_FILE_BYTES_MAX`. */
+/**
+ * The maximum number of readers of an envelope. Even with the longest names and text, the envelope fits into
+ * `SEALED_FILE_BYTES_MAX`.
+ */
 export const READERS_MAX = 2048;
 
 const FORMAT = 1;
 const NAME_LENGTH_MAX = 128;
-/** Texts are filled up to a multiple of this, so that an envelope does not tell the length of a password. */
+/** Plaintexts are padded to a multiple of this size, to hide the length of a password. */
 const PADDING_BYTES = 64;
 const LENGTH_BYTES = 4;
 
-/** A node for which something can be sealed. */
+/** A node for which settings can be encrypted. */
 export interface Reader {
   readonly id: string;
   readonly name: string;
@@ -28,8 +31,9 @@ interface Grant extends Reader {
 }
 
 /**
- * One encrypted text of a service, and its key for each node that may read it. The id covers the service, the ciphertext and a
- * hash of the random key, and not the readers: they grow, and each reader can tell whether the key that it got is the right one.
+ * One encrypted text of a service, with its key wrapped for each node that may read it. The id covers the service, the
+ * ciphertext and a hash of the key, so a reader can verify the key that it receives. The id does not cover the readers,
+ * since more may be added.
  */
 export class Envelope {
   readonly id: string;
@@ -39,7 +43,7 @@ export class Envelope {
     this.id = hashOf(this.#head().finish());
   }
 
-  /** Encrypts a text under a fresh key. Other work gets its turn between two readers. */
+  /** Encrypts a text with a new key. Yields to the event loop between readers. */
   static async seal(service: string, text: string, readers: readonly Reader[]): Promise<Envelope> {
     const key = randomBytes(KEY_BYTES);
     const bytes = new TextEncoder().encode(text);
@@ -53,7 +57,7 @@ export class Envelope {
     return envelope;
   }
 
-  /** Throws `MalformedError`. */
+  /** Decodes an envelope. Throws `MalformedError`. */
   static decode(bytes: Uint8Array): Envelope {
     const reader = new ByteReader(bytes);
     const format = reader.uint8("the format");
@@ -88,7 +92,7 @@ export class Envelope {
     return writer.finish();
   }
 
-  /** The text; undefined unless it was sealed for this key. */
+  /** Decrypts the text. Returns undefined unless the envelope was sealed for `own`. */
   open(own: SealKey): string | undefined {
     const key = this.#keyFor(own);
     const padded = key && decrypt(key, this.ciphertext);
@@ -98,14 +102,15 @@ export class Envelope {
       );
   }
 
-  /** Lets another node read, if `own` can. Returns whether it did. */
+  /** Wraps the envelope's key for `reader`, if `own` can unwrap it. Returns whether it did. */
   shareWith(reader: Reader, own: SealKey): boolean {
     const key = this.#keyFor(own);
     return key !== undefined && this.#grant(key, reader);
   }
 
   /**
-   * Takes the readers of another copy of this envelope; returns whether that changed anything. A grant that opens for `own` wins.
+   * Adds the readers of another copy of this envelope, and returns whether anything changed. On a conflict, the grant
+   * that `own` can unwrap wins.
    */
   merge(other: Envelope, own: SealKey): boolean {
     const isOpenedByOther = this.#keyFor(own) === undefined && other.#keyFor(own) !== undefined;

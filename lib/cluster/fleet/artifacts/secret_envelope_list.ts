@@ -1,11 +1,11 @@
 import { ByteReader, ByteWriter, MalformedError } from "../../../base/mod.ts";
 
-/** Secrets of one service. */
+/** The maximum number of secrets of one service. */
 export const SECRETS_MAX = 128;
-/** Of a secret's name. */
+/** The maximum length of a secret's name. */
 export const SECRET_NAME_LENGTH_MAX = 128;
 
-/** An envelope begins with another byte. */
+/** The first byte of an encoded list. It differs from an envelope's first byte. */
 const FORMAT = 0x81;
 const HASH_BYTES = 32;
 const NAME_LENGTH_MAX = 128;
@@ -25,7 +25,7 @@ export interface EnvelopeList {
   readonly service: string;
   /** The id of the envelope with the variables of `--env` and `--env-file`; undefined if there are none. */
   readonly env: string | undefined;
-  /** By name. */
+  /** The secrets, sorted by name. */
   readonly secrets: readonly ListedSecret[];
 }
 
@@ -34,7 +34,7 @@ export function envelopesOf({ env, secrets }: EnvelopeList): string[] {
   return [...(env === undefined ? [] : [env]), ...secrets.map(({ envelope }) => envelope)];
 }
 
-/** The same list gives the same bytes. */
+/** Encodes a list deterministically: equal lists give equal bytes. */
 export function encodeEnvelopeList({ service, env, secrets }: EnvelopeList): Uint8Array {
   const writer = new ByteWriter().uint8(FORMAT).ascii(service);
   if (env === undefined) writer.uint8(0);
@@ -46,7 +46,7 @@ export function encodeEnvelopeList({ service, env, secrets }: EnvelopeList): Uin
   return writer.finish();
 }
 
-/** Throws `MalformedError`. */
+/** Decodes an envelope list. Throws `MalformedError`. */
 export function decodeEnvelopeList(bytes: Uint8Array): EnvelopeList {
   const reader = new ByteReader(bytes);
   const format = reader.uint8("the format");

@@ -6,9 +6,9 @@ import { Envelope } from "./secret_envelope.ts";
 import { decodeEnvelopeList, encodeEnvelopeList, type EnvelopeList, envelopesOf } from "./secret_envelope_list.ts";
 import { hashOf, isHash } from "./content_hash.ts";
 
-/** Files arrive before the record that names them. A younger file may still be wanted. */
+/** The age at which an unreferenced file may be pruned. Files arrive before the record that refers to them. */
 const FORGOTTEN_AGE_MS_MIN = 60 * MINUTE;
-/** The repair of a failed first deploy may take days. */
+/** How long pending settings are kept. Fixing a failed first deploy may take days. */
 const WAITING_AGE_MS_MAX = 7 * DAY;
 const WAITING_SUFFIX = ".waiting";
 const FOLDER_MODE = 0o700;
@@ -16,7 +16,7 @@ const FOLDER_MODE = 0o700;
 /** Settings that wait for the first release of a service. */
 export interface Waiting {
   readonly settings: string;
-  /** The id of the release that has taken them. */
+  /** The id of the release that has used these settings. */
   readonly takenBy?: string | undefined;
 }
 
@@ -52,7 +52,10 @@ export class EnvelopeStore {
     this.#write(envelope.id, envelope.encode());
   }
 
-  /** Undefined after a week, or an hour after a release has taken them. */
+  /**
+   * Returns the settings that are pending for a service's first release. They expire after a week, or an hour after a
+   * release has used them.
+   */
   waiting(service: string): Waiting | undefined {
     const path = join(this.folder, service + WAITING_SUFFIX);
     const found = statSync(path, { throwIfNoEntry: false });
@@ -67,7 +70,7 @@ export class EnvelopeStore {
     return names.filter((name) => name.endsWith(WAITING_SUFFIX)).map((name) => name.slice(0, -WAITING_SUFFIX.length));
   }
 
-  /** Throws as `replaceFile`. */
+  /** Stores a service's pending settings, or deletes them if `waiting` is undefined. Throws like `replaceFile`. */
   setWaiting(service: string, waiting: Waiting | undefined): void {
     if (waiting === undefined) rmSync(join(this.folder, service + WAITING_SUFFIX), { force: true });
     else this.#write(service + WAITING_SUFFIX, `${waiting.settings} ${waiting.takenBy ?? ""}`.trim());
@@ -109,12 +112,12 @@ function isOld({ mtimeMs }: Stats, ageMs: number = FORGOTTEN_AGE_MS_MIN): boolea
   return Date.now() - mtimeMs >= ageMs;
 }
 
-/** The list in these bytes, if it is the one with this id. */
+/** Decodes an envelope list. Returns undefined if the bytes are missing, malformed or do not match `id`. */
 export function asList(bytes: Uint8Array | undefined, id: string): EnvelopeList | undefined {
   return bytes === undefined || hashOf(bytes) !== id ? undefined : ifWellFormed(() => decodeEnvelopeList(bytes));
 }
 
-/** The envelope in these bytes, if it is the one with this id. */
+/** Decodes an envelope. Returns undefined if the bytes are missing, malformed or do not match `id`. */
 export function asEnvelope(bytes: Uint8Array | undefined, id: string): Envelope | undefined {
   const envelope = bytes && ifWellFormed(() => Envelope.decode(bytes));
   return envelope?.id === id ? envelope : undefined;

@@ -1,9 +1,9 @@
-/** So many nodes have the package and the settings of a release before it starts, and for as long as it is kept. */
+/** The number of nodes that store a release's package and settings, from before it starts for as long as it is kept. */
 export const SOURCE_COUNT = 3;
 
 /**
- * The nodes in the order in which they are asked to hold a package, and for it (rendezvous hashing). Every node computes the
- * same order, and a node that comes or goes changes the place of no other two.
+ * Ranks the nodes for storing and serving a package, by rendezvous hashing. Every node computes the same order, and
+ * adding or removing a node does not reorder the others.
  */
 export function rankSources<Node extends { readonly id: string }>(sha256: string, nodes: readonly Node[]): Node[] {
   const seed = Number.parseInt(sha256.slice(0, 8), 16);

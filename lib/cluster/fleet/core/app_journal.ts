@@ -1,10 +1,11 @@
 /**
- * The journal records the application of a service, and its state before the application last changed it. A service has two
- * records: one for a deploy that is pending, and one for the last finished deploy. So a deploy that fails leaves the target of a
- * rollback as it was.
+ * The journal records which application a service belongs to, and the service's state before that application last
+ * changed it. A service has two records: one for a pending deploy, and one for the last finished deploy. So a failed
+ * deploy does not change the target of a rollback.
  *
- * A deploy first closes an interrupted one, so its pending records have the state before its own run, and a failure takes back
- * nothing else. If it continues the interrupted deploy, their `deploy` names that one, and a rollback undoes both.
+ * A new deploy first closes any interrupted deploy. Its pending records then hold the state from just before its own
+ * run, so a failure undoes only its own changes. If it continues the interrupted deploy, the records' `deploy` field
+ * refers to the interrupted deploy, and a rollback undoes both.
  */
 import { CellError, compareText, DAY } from "../../../base/mod.ts";
 import type { AppMember } from "../../../service/agent_api/mod.ts";
@@ -17,7 +18,7 @@ import { DEFAULT_SIZING } from "./service_record_edits.ts";
 import { isSameBody } from "./signed_record.ts";
 import { askedOf } from "./size_trial.ts";
 
-/** A deploy continues an interrupted one only for so long after that one's releases. */
+/** A deploy continues an interrupted deploy only if the interrupted deploy's releases are at most this old. */
 const CONTINUE_MS_MAX = 1 * DAY;
 
 /** Reads the records of applications, and drafts the next ones. It changes nothing itself. */
@@ -36,7 +37,7 @@ export class AppJournal {
     });
   }
 
-  /** The pending record of a service, or else its finished one. Those from before a `cell rm` do not count. */
+  /** Returns a service's pending record, or else its finished record. Ignores records from before a `cell rm`. */
   latest(service: string): AppRecord | undefined {
     return this.#recordsOf(service)[0];
   }
@@ -96,7 +97,9 @@ export class AppJournal {
       .map(({ service }) => this.#withContinued(this.latest(service)!));
   }
 
-  /** A pending record that continues an interrupted deploy gets the state from before that one. */
+  /**
+   * If a pending record continues an interrupted deploy, returns it with the state from before the interrupted deploy.
+   */
   #withContinued(record: AppRecord): AppRecord {
     if (!record.isPending) return record;
     const closed = this.#record(record.service, false)?.body;
@@ -115,7 +118,10 @@ export class AppJournal {
     return !isSameBody(record, { ...record, release, sizing });
   }
 
-  /** False if the service has got other code since the interrupted deploy, or has run that deploy's code for long. */
+  /**
+   * Reports whether an interrupted deploy can be continued: not if the service has had other code since, or the deploy
+   * is too old.
+   */
   #mayContinue({ service, release }: AppRecord, nowMs: number): boolean {
     const since = Math.max(release, this.latest(service)!.release);
     const { releases } = this.core.plan(service)!;
@@ -162,7 +168,10 @@ export class AppJournal {
     };
   }
 
-  /** For a name that is not kept, this is the life that its first release will begin. */
+  /**
+   * Returns the service's `life` number. For a service that is not kept, returns the number that its first release will
+   * get.
+   */
   #lifeOf(service: string): number {
     const code = this.core.records.table.get("code", service)?.body;
     return code === undefined ? 0 : code.phase === "removed" ? code.generation : lifeOf(code);
@@ -172,7 +181,10 @@ export class AppJournal {
     return this.core.plan(service)?.releases[0] !== undefined;
   }
 
-  /** A restore signs the record's settings as this node's own, so only the records of its managers count. */
+  /**
+   * Returns a journal record, but only if a manager of this node wrote it: a restore signs the record's settings as
+   * this node's own.
+   */
   #record(service: string, isPending: boolean): Signed<AppRecord> | undefined {
     const { records, self } = this.core;
     const record = records.table.get("app", this.#subjectOf({ service, isPending }));

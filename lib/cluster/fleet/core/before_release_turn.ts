@@ -1,27 +1,33 @@
 /**
- * One node runs the `before_release` of a release for the cluster: the first one of the roll-out that is able to. The nodes tell
- * each other how far it is by the reasons of their attempts, so the records keep their format.
+ * Chooses the one node that runs a release's `before_release` hook for the cluster: the first node of the roll-out that
+ * can. Nodes report the hook's progress in `Attempt.reason`, so the record format is unchanged.
  */
 import { BEFORE_RELEASE_CONDITION } from "../../../base/mod.ts";
 import type { Attempt, Release } from "./record_types.ts";
 import { attemptOf, type Plan, type Report } from "./service_plan.ts";
 import type { LocalState, Order } from "./supervisor_interface.ts";
 
-/** The reason of a starting node, by its `Order.beforeRelease`. */
+/** The `Attempt.reason` that a starting node reports for each value of `Order.beforeRelease`. */
 export const BEFORE_RELEASE_REASONS = {
   due: "before_release runs",
   awaited: "it waits for before_release on another node",
   done: "before_release has succeeded",
 } as const;
 
-/** The attempt of a stopped node whose release still needs its run. No release has this id, so the roll-out passes. */
+/**
+ * The attempt that a node reports for a stopped service whose `before_release` has not run yet. No release has this id,
+ * so it does not block the roll-out.
+ */
 export const BEFORE_RELEASE_OWED: Attempt = {
   release: "ffffffffffffffff",
   state: "standby",
   reason: "before_release has not run",
 };
 
-/** The part of node `self` in the `before_release` of a release. `silent` are the nodes that the roll-out has passed over. */
+/**
+ * Returns whether a release's `before_release` is due on node `self`, awaited from another node, or done; undefined if
+ * it is not needed. `silent` are the nodes that the roll-out has skipped.
+ */
 export function beforeReleaseTurn(
   plan: Pick<Plan, "trial" | "releases" | "size" | "reports" | "live" | "stranded">,
   release: Release,
@@ -33,13 +39,14 @@ export function beforeReleaseTurn(
     const { state, reason = "" } = attemptOn(node) ?? {};
     return reason === BEFORE_RELEASE_REASONS.due || (state === "failed" && reason.startsWith("before_release"));
   });
-  // A change of secrets repeats code that has had its run, unless it takes the place of that code's trial.
+  // A release that only changes secrets does not run the hook again, unless it replaces the trial of the same code.
   const isNew = release === trial && size.where.includes(BEFORE_RELEASE_CONDITION) &&
     (release.again === 0 || release.package !== releases[1]?.package);
   const isPending = local?.awaitingBeforeRelease?.includes(release.id) === true;
   if (!isNew && !isPending && runners.length === 0 && !isOwed(plan, release)) return undefined;
   if (!isPending && [local?.active, local?.candidate].includes(release.id)) return "done";
-  // A node that is gone counts too. A stopped service passes without a run, which then comes before its first start.
+  // Success on a node that is now gone counts too. A stopped service rolls out without the hook, which runs before its
+  // first start.
   const showsSuccess = ({ node, status }: Report): boolean =>
     status.attempt?.release === release.id
       ? status.attempt.reason === BEFORE_RELEASE_REASONS.done
@@ -52,7 +59,10 @@ export function beforeReleaseTurn(
   return (plan.live.find(isAble) ?? plan.live[0]) === self ? "due" : "awaited";
 }
 
-/** Whether a node has this code stopped before its run, and no node has it past that. A move or a new secret inherits the run. */
+/**
+ * Reports whether the hook is still outstanding: a node has this package stopped before the hook, and no node has got
+ * past it. This carries over a move or a change of secrets.
+ */
 function isOwed({ releases, reports }: Pick<Plan, "releases" | "reports">, release: Release): boolean {
   const holders = [...reports.values()].map(({ status }) => status).filter((status) =>
     status.isHeld && releases.some((one) => one.id === status.release && one.package === release.package)

@@ -1,14 +1,17 @@
 /**
- * A canary is the first wave of a roll-out. Its node runs it beside the release before, and the callers of all nodes give it
- * its share. Once it has passed on a node, the other waves follow as in any roll-out. If its node is lost, the next node
- * becomes the first wave and begins the observation again.
+ * A canary is the first wave of a roll-out. One node runs it beside the previous release, and callers on all nodes send
+ * it its share of calls. Once it has passed on a node, the other waves follow as in any roll-out. If the canary's node
+ * is lost, the next node becomes the first wave and restarts the observation.
  */
 import { SECOND } from "../../../base/mod.ts";
 import type { Release } from "./record_types.ts";
 import type { Plan } from "./service_plan.ts";
 import type { LocalState } from "./supervisor_interface.ts";
 
-/** How long a node watches a new release beside the one before: without `--observe`, and in the waves after a canary. */
+/**
+ * How long a node observes a new release beside the previous release if `--observe` is not given, and in the waves
+ * after a canary.
+ */
 export const OBSERVE_MS_DEFAULT: number = 2 * SECOND;
 
 /** A release that gets only a share of the cluster's calls. */
@@ -25,20 +28,24 @@ export function canaryOf({ code, trial, releases: [, replaces], reports }: Plan)
   return hasPassed ? undefined : { share: code.canary, release: trial, replaces };
 }
 
-/** Whether `cell stop` has interrupted a canary. All nodes keep the release before, and the canary begins again at the start. */
+/**
+ * Reports whether `cell stop` has interrupted a canary. All nodes keep the previous release, and the canary restarts
+ * when the service starts.
+ */
 export function isCanaryStopped(plan: Plan): boolean {
   return plan.size.isStopped && canaryOf(plan) !== undefined;
 }
 
-/** How long a node that begins the release on trial now watches it. */
+/** Returns the observation time for a node that starts the trial release now. */
 export function observeMsOf(plan: Plan): number {
   const { canary, observeMs } = plan.code;
   return canary === undefined || canaryOf(plan) !== undefined ? observeMs : Math.min(observeMs, OBSERVE_MS_DEFAULT);
 }
 
 /**
- * Whether a node has to start the release before the canary first. Without it the canary would pass unobserved, and callers
- * would take it for a usual instance. A node on which that release fails does not wait for it.
+ * Reports whether a node must start the previous release before it starts the canary. Without that baseline the canary
+ * would pass unobserved, and callers would treat it as a normal instance. If the previous release fails on the node,
+ * the node does not wait for it.
  */
 export function lacksBaseline({ release, replaces }: Canary, local: LocalState | undefined): boolean {
   if (local?.active === release.id) return false;

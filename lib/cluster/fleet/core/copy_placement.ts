@@ -1,6 +1,7 @@
 /**
- * Placement of a service with `[cell.data]`, and of its copies. The store decides which copy may take over. The hints in the
- * nodes' statuses only choose the node that asks, so a stale hint costs time and never data.
+ * Placement of a service with `[cell.data]`, and of its data copies. The Raft store decides which copy may take over.
+ * The copy hints in the node statuses only choose which node asks the store, so a stale hint can cause delay but never
+ * data loss.
  */
 import { hasCopies, programsIn, unmetCondition } from "../../../base/mod.ts";
 import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
@@ -23,11 +24,13 @@ export function highestEpoch(reports: Iterable<Report>): number {
   return Math.max(...[...reports].flatMap(({ status }) => status.copy?.epoch ?? []));
 }
 
-/** Whether hints place a service with these conditions. Otherwise its files do. */
+/**
+ * Reports whether the service is placed by the nodes' copy hints. Otherwise it is placed by the location of its files.
+ */
 export function isPlacedByCopies(where: readonly string[], reports: Plan["reports"]): boolean {
   if (!hasCopies(where)) return false;
   const epoch = highestEpoch(reports.values());
-  // The hint of a first follower may come before that of the node which has just founded the data.
+  // The first follower's hint may arrive before the hint of the node that has just created the data.
   const isFounding = reports.values().every(({ status: { copy } }) => copy?.state !== "owner") &&
     reports.values().some(({ isFresh, status: { isHeld, share, copy } }) =>
       isFresh && isHeld && share > 0 && (copy === undefined || copy.state === "detached")
@@ -51,7 +54,7 @@ export function moveTargetOf({ moves }: SizeRecord): string | undefined {
   return moves.find(({ replicas }) => replicas > 0)?.node;
 }
 
-/** Undefined unless hints place the service. */
+/** Computes the placement of a service from its copy hints. Returns undefined unless `isPlacedByCopies`. */
 export function copyPlanOf(
   { service, size, authors }: DesiredState,
   reports: Plan["reports"],
@@ -67,7 +70,7 @@ export function copyPlanOf(
   );
   const candidates = bestFirst(usable, ({ node, status: { copy, hasLease }, isFresh }) => {
     const [isOwner, isCurrent] = [copy!.state === "owner", copy!.epoch >= ownersEpoch];
-    // A copy of an earlier epoch may not know yet that it is out, so it never displaces the owner.
+    // A copy from an earlier epoch may not know yet that it was dropped, so it never displaces the owner.
     return [
       isCurrent,
       node === target,
@@ -94,7 +97,7 @@ export function copyNodesOf(
   { membership, nowMs, sha256 }: PlanContext,
 ): string[] {
   const fits = (node: MemberNode): boolean => unfitness(node, size.where, authors) === undefined;
-  // A copy needs no program, and one may be missing for a moment.
+  // Ignore conditions on installed programs: a data copy needs none, and a program may be missing briefly.
   const where = size.where.filter((condition) => programsIn([condition]).length === 0);
   const mayStay = ({ id, isLive, goneSinceMs, labels }: MemberNode): boolean =>
     current.includes(id) && (isLive || nowMs < goneSinceMs + size.replaceAfterMs) &&
@@ -135,7 +138,7 @@ export function isCopyBeingReplaced(
   const others = copies?.candidates.filter((node) => node !== drained) ?? [];
   const owner = others.find(({ id }) => reports.get(id)!.status.hasLease);
   const hasDrainedCopy = hasUsableCopy(reports.get(drained.id));
-  // A node that the owner has begun to fill says "behind".
+  // A node to which the owner has begun copying reports the state "behind".
   const isNext = (node: MemberNode): boolean =>
     node.isLive && !others.includes(node) && (hasDrainedCopy || reports.get(node.id)?.status.copy !== undefined) &&
     unfitness(node, size.where, authors) === undefined && areMutualManagers(node, owner!);

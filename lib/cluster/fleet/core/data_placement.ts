@@ -1,6 +1,7 @@
 /**
- * Where a service's files are, and what that means for its placement. Without `[cell.data]` no file is copied. A service with one
- * replica that started on another node would acknowledge writes into a second set of files, so it stays with the first set.
+ * Places a service according to where its files are. Without `[cell.data]`, files are not copied between nodes. A
+ * single-replica service that started on another node would write to a second, diverging set of files, so it stays on
+ * the node with the first set.
  */
 import { unmetCondition } from "../../../base/mod.ts";
 import type { MemberNode } from "./fleet_membership.ts";
@@ -12,7 +13,10 @@ export function isSingle({ keep }: Pick<SizeRecord, "keep">): boolean {
   return keep === "exactly-one" || (typeof keep === "number" && keep <= 1);
 }
 
-/** Whether a user has chosen `replace_after`. A record of an earlier release has no flag, so its value tells. */
+/**
+ * Reports whether a user has set `replace_after`. Records from earlier versions of Cell lack the flag, so a non-default
+ * value counts too.
+ */
 export function isReplaceAfterChosen(size: Pick<SizeRecord, "isReplaceAfterSet" | "replaceAfterMs">): boolean {
   return size.isReplaceAfterSet || size.replaceAfterMs !== DEFAULT_REPLACE_AFTER_MS;
 }
@@ -33,8 +37,8 @@ export function isBackSinceMove(size: SizeRecord, status: NodeStatus): boolean {
 }
 
 /**
- * Whether a user has taken the service off a node, and so off the files there. A record with `movesId` names the nodes that
- * `--where` has left among its moves, so a label that changes later takes no service off its files.
+ * Reports whether a user has moved the service off a node, abandoning the files there. A record with `movesId` lists
+ * the nodes that `--where` excluded as moves, so a later label change does not separate a service from its files.
  */
 export function isTakenOff(size: SizeRecord, node: MemberNode, status: NodeStatus): boolean {
   if (isMoveSource(size, node.id) && !isBackSinceMove(size, status)) return true;
@@ -53,8 +57,8 @@ export function nodesWithWantedData(reports: ReadonlyMap<string, Report>): Membe
 }
 
 /**
- * The nodes with files that count, the best claim first: files of the kept service, the oldest first; then files of a
- * deployment by hand, the oldest first; then files that are not in use, the last used first.
+ * Returns the reports of the nodes whose files affect placement, in order of priority: files of the kept service,
+ * oldest first; then files of a single-node deployment, oldest first; then unused files, most recently used first.
  */
 export function dataReportsOf(size: SizeRecord, reports: Iterable<Report>): Report[] {
   const rankOf = ({ status }: Report): number => (status.isHeld ? 0 : status.isByHand ? 1 : 2);
@@ -74,7 +78,8 @@ export function dataNodeOf(size: SizeRecord, reports: Iterable<Report>, nowMs: n
   if (!isSingle(size)) return undefined;
   const all = dataReportsOf(size, reports);
   const waitMs = filesWaitMs(size);
-  // A node that restarts counts the absence of another one anew. A replacement that has files already does not wait again.
+  // A restarted node times other nodes' absence from zero. Prefer a replacement that already has files, so that it does
+  // not wait again.
   const replacement = waitMs === Infinity ? undefined : all.find(({ node, status }) => node.isLive && status.isHeld);
   return (replacement ?? all.find(({ node }) => node.isLive || nowMs < node.goneSinceMs + waitMs))?.node;
 }
@@ -84,7 +89,10 @@ export function isWaitingForFiles({ size, dataNode }: Pick<Plan, "size" | "dataN
   return dataNode?.isLive === false && filesWaitMs(size) === Infinity;
 }
 
-/** The nodes with a second set of files: the service has written there too, and no user has said to leave them. */
+/**
+ * Returns the nodes with a diverged set of files: the service has also written there, and no user has chosen to abandon
+ * those files.
+ */
 export function forkedNodesOf({ size, reports, dataNode }: Plan): MemberNode[] {
   if (dataNode === undefined) return [];
   return dataReportsOf(size, reports.values()).filter(({ node, status }) => node !== dataNode && !status.isHeld)

@@ -6,15 +6,16 @@ import type { Plan } from "./service_plan.ts";
 const PAUSE_MS = 30 * SECOND;
 
 /**
- * Remembers that an `exactly-one` service has failed on this node after the node has given the lease up. Another try would
- * interrupt the instance on another node, so it waits for a new release, a new size, or the end of that instance.
+ * Remembers that an `exactly-one` service failed on this node, even after the node releases the lease. A retry would
+ * interrupt the instance on another node, so this node waits for a new release, a new size record, or the end of that
+ * instance.
  */
 export class ExactlyOneFailureBackoff {
   #failure: ActionFailure | undefined;
   #goal = "";
   #untilMs = 0;
 
-  /** Notes how the service fares while this node may run it. */
+  /** Records the service's failure, or its absence, while this node may run the service. */
   note(plan: Plan, failure: ActionFailure | undefined, nowMs: number): void {
     this.#failure = failure?.state === "failed" ? failure : undefined;
     [this.#goal, this.#untilMs] = [goalOf(plan), nowMs + PAUSE_MS];

@@ -25,26 +25,31 @@ const PROGRAMS_POLL_MS = 10 * SECOND;
 export interface FleetCoreOptions extends Omit<ReconcilerOptions, "requestReconcile"> {
   readonly keys: FleetKeys;
   readonly wire: FleetWire;
-  /** The entries that `store` was given in earlier runs. */
+  /** The entries passed to `store` in earlier runs. */
   readonly stored: readonly StoredEntry[];
-  /** This node's spec. Whether it is drained stays as it was. */
+  /** This node's spec, except `isDrained`, which keeps its stored value. */
   readonly spec: Omit<NodeSpec, "kind" | "isDrained">;
   readonly members: readonly FleetMember[];
-  /** Whether this node has joined a cluster. It listens before it acts then, as does a founder that knows of other nodes. */
+  /**
+   * Whether this node joined an existing cluster. If so, it waits for other nodes' records before it acts. So does a
+   * founder that knows other nodes.
+   */
   readonly hasJoined: boolean;
-  /** Services that wait for the end of listening. */
+  /** The services whose start is delayed until this node has finished waiting for other nodes' records. */
   readonly heldBack: readonly string[];
   /** The labels for the machine's processor, and for those of `programs` that it lacks. The labels of `spec` win. */
   machineLabels(programs: readonly string[]): Labels;
   store(entry: StoredEntry): void;
-  /** A record has come or gone. */
+  /** Called when a record is added or removed. */
   onRecord(record: Signed): void;
-  /** `nextAtMs` may be earlier than it was. */
+  /** Called when `nextAtMs` may have become earlier, so that the driver reschedules `tick`. */
   wake(): void;
   random(): number;
 }
 
-/** One node's part of the fleet: it keeps the records, spreads them, and makes this node what they say. */
+/**
+ * One node's fleet state machine. It stores and replicates the records, and reconciles the local services with them.
+ */
 export class FleetCore {
   readonly records: RecordStore;
   readonly spreader: RecordSpreader;
@@ -83,14 +88,14 @@ export class FleetCore {
     this.setMembers(options.members);
   }
 
-  /** When `tick` wants to be called, by the steady clock. */
+  /** When `tick` should next be called, by the monotonic clock. */
   get nextAtMs(): number {
     const isDue = this.#isAllDue || this.#due.size > 0;
     const plansAtMs = this.spreader.isListening ? Infinity : isDue ? -Infinity : this.#reconcilersAtMs;
     return Math.min(this.spreader.nextAtMs, this.#sweepAtMs, this.#programsAtMs, this.#downgrades.nextAtMs, plansAtMs);
   }
 
-  /** All nodes, with this one. */
+  /** All nodes by id, including this node. */
   get membership(): ReadonlyMap<string, MemberNode> {
     return this.#membership ??= membershipOf(this.#members, this.records, this.#startedAtMs, this.#downgrades.nodes);
   }
@@ -109,12 +114,12 @@ export class FleetCore {
     };
   }
 
-  /** The names that have a code record, removed ones too. */
+  /** Returns the services that have a code record, including removed services. */
   names(): string[] {
     return [...this.records.table.subjects];
   }
 
-  /** Undefined for a name without records. */
+  /** Returns the placement plan of a service, or undefined if it has no records. */
   plan(service: string): Plan | undefined {
     const desired = desiredStateOf(service, this.records);
     const { context } = this;
@@ -122,7 +127,7 @@ export class FleetCore {
     return desired && planOf({ ...desired, extras: this.#extras.get(service), silent }, context);
   }
 
-  /** A plan in words. */
+  /** Returns the user-facing status report for a plan. */
   report(plan: Plan): ServiceStatusReport {
     const { tracker } = this.#reconcilerOf(plan.service);
     const { context } = this;
@@ -130,7 +135,7 @@ export class FleetCore {
     return reportOf(plan, tracker, context);
   }
 
-  /** Tells all members, this node too, whenever one has changed. */
+  /** Sets the member list, which includes this node. Call it whenever a member changes. */
   setMembers(members: readonly FleetMember[]): void {
     const before = new Map(this.#members.map((member) => [member.id, member]));
     const isChanged = ({ id, name, isLive, startedAtMs }: FleetMember): boolean => {
@@ -147,7 +152,7 @@ export class FleetCore {
     this.options.wake();
   }
 
-  /** The trust in these nodes may have ended: they were removed. */
+  /** Rechecks whether these nodes are still trusted as record writers, as after their removal. */
   distrust(nodes: Iterable<string>): void {
     for (const node of nodes) this.records.writers.review(node);
     this.records.sweep();
@@ -168,8 +173,8 @@ export class FleetCore {
   }
 
   /**
-   * Tells the other nodes of this node's files and deployments by hand, before it says goodbye. A service may have written its
-   * first file while it drained. Starts and ends nothing.
+   * Publishes this node's data files and single-node deployments before shutdown, since a service may have written its
+   * first file while it drained. Starts and stops no service.
    */
   handOver(done: () => void): void {
     const { host, keys } = this.options;
@@ -184,14 +189,14 @@ export class FleetCore {
     this.spreader.push(statuses.sort((one, other) => other.clock - one.clock), done);
   }
 
-  /** Sets the autoscaler's replicas of a service, by node. Every node has to come to the same ones. */
+  /** Sets the replicas that the autoscaler adds to a service, by node. All nodes must compute the same values. */
   setExtras(service: string, extras: ReadonlyMap<string, number>): void {
     if (extras.size === 0) this.#extras.delete(service);
     else this.#extras.set(service, extras);
     this.requestReconcile(service);
   }
 
-  /** Does what is due, or a slice of it. */
+  /** Runs the work that is due, up to the limit for one tick. */
   tick(): void {
     const nowMs = this.options.steadyMs();
     this.spreader.tick();
@@ -231,7 +236,7 @@ export class FleetCore {
     }
   }
 
-  /** The kept names, and those of which this node has something or has said so. */
+  /** Returns the kept services, the local services, and the services for which this node has published a status. */
   #namesToReconcile(): string[] {
     const { table } = this.records;
     const { host, keys } = this.options;
@@ -239,9 +244,12 @@ export class FleetCore {
     return [...table.subjects, ...host.names().filter(isRecordSubject), ...told.map(({ subject }) => subject)];
   }
 
-  /** Other nodes need to know of a name that is not kept: its callers while this node is away, and a deploy that keeps it. */
+  /**
+   * Publishes this node's status of a service that is not kept. Callers need it while this node is away, and so does a
+   * deploy that makes the service kept.
+   */
   #tellOfUnkept(service: string, local: LocalState | undefined): void {
-    // Half of a service's records have come: the node goes on saying what it has said.
+    // If only some of a service's records have arrived, leave the published status unchanged.
     if (this.records.table.subjects.has(service) || !isRecordSubject(service)) return;
     const before = this.records.table.get("holding", service, this.options.keys.self)?.body;
     const copy = this.options.leases.copyOf?.(service);
@@ -249,7 +257,10 @@ export class FleetCore {
     if (before !== undefined || status.hasData || status.isByHand || copy) this.#publishStatus(service, status);
   }
 
-  /** The first file is urgent: if this node fails before the others know of it, they start the service without it. So is a hint. */
+  /**
+   * Publishes this node's status of a service. A copy hint or a first data file is sent urgently: if this node failed
+   * before the others knew, they would start the service without the file.
+   */
   #publishStatus(service: string, status: NodeStatus): void {
     const said = () => this.records.table.get("holding", service, this.options.keys.self);
     const { hasData = false, isByHand = false, copy } = said()?.body ?? {};
@@ -263,21 +274,28 @@ export class FleetCore {
     if (isCopyChanged || (status.hasData && !hasData) || (status.isByHand && !isByHand)) this.spreader.push([said()!]);
   }
 
-  /** Other nodes may have brought back an old spec of this node, and may have stopped renewing their own. */
+  /**
+   * Republishes this node's spec, in case other nodes brought back an old version, and detects nodes that no longer
+   * renew their specs.
+   */
   #checkSpecs(nowMs: number): void {
     this.#publishSpec();
     const hasChanged = this.#downgrades.follow(this.#members, this.records.table, nowMs);
     if (hasChanged) [this.#membership, this.#isAllDue] = [undefined, true];
   }
 
-  /** Writes one of this node's own records, unless the others have it as it is. With `refreshMs` it also has to be recent. */
+  /**
+   * Writes one of this node's own records, unless an equal record is already published. With `refreshMs`, also rewrites
+   * a record older than that.
+   */
   #writeOwnRecord(subject: string, body: RecordBody, refreshMs: number | undefined): void {
     const { keys, wallMs } = this.options;
     const { startedAtMs } = this.#members.find(({ id }) => id === keys.self)!;
     const said = this.records.table.get(body.kind, subject, keys.self);
     const isStale = said === undefined ||
       (refreshMs !== undefined && said.clock < Math.max(startedAtMs, wallMs() - refreshMs));
-    // Node statuses from before the agent's start count for nothing, so a clock that was set back since then needs a restart.
+    // Statuses dated before the agent's start are ignored, so a clock that was set back past that time needs an agent
+    // restart.
     const isMisdated = !isStale && startedAtMs <= wallMs() && this.records.isMisdated(said);
     if (isStale || isMisdated || !isSameBody(said.body, body)) this.records.write(subject, body, startedAtMs);
   }
@@ -325,7 +343,7 @@ export class FleetCore {
     }
   }
 
-  /** A certificate's root may have been removed since it was checked, and nothing tells of that. */
+  /** Rechecks the record writers periodically, because no event reports that a certificate's root was removed. */
   #sweep(nowMs: number): void {
     this.#sweepAtMs = nowMs + SWEEP_MS;
     this.distrust(new Set(this.names().flatMap((name) => this.records.table.get("code", name)?.writer ?? [])));

@@ -6,13 +6,13 @@ import type { RecordStore } from "./record_store.ts";
 const EVERY_NODE = "*";
 const NODE_ID_PATTERN = /^[0-9a-f]{32}$/;
 
-/** A member of the cluster, this node too, as gossip sees it. */
+/** A cluster member, possibly this node, as gossip sees it. */
 export interface FleetMember {
   readonly id: string;
   readonly name: string;
   /** Alive or suspect. */
   readonly isLive: boolean;
-  /** Of one that is not live: since when, by the steady clock. */
+  /** When the member stopped being live, by the monotonic clock. Meaningful only if `isLive` is false. */
   readonly goneSinceMs: number;
   /** When its agent joined the gossip, by its own clock. Its statuses from before that time describe an earlier run. */
   readonly startedAtMs: number;
@@ -20,15 +20,15 @@ export interface FleetMember {
 
 /** A member together with its spec. */
 export interface MemberNode extends FleetMember, Candidate {
-  /** Undefined for a node whose binary is too old, or whose record has not come yet. */
+  /** The node's published spec. Undefined if its binary is too old or its record has not arrived yet. */
   readonly spec: NodeSpec | undefined;
-  /** With the built-in ones. */
+  /** The node's labels, including the built-in labels. */
   readonly labels: Labels;
 }
 
 /**
- * All nodes by id. One that has a spec and is unknown to gossip is gone since `startedAtMs`, when this node began. The
- * specs of `downgraded` nodes do not count.
+ * Returns all nodes by id. A node that has a spec but is unknown to gossip counts as gone since `startedAtMs`, this
+ * node's start time. The specs of `downgraded` nodes are ignored.
  */
 export function membershipOf(
   members: readonly FleetMember[],
@@ -49,7 +49,10 @@ export function membershipOf(
   }));
 }
 
-/** Whether a node carries out the records of an author. A name that is another node's id makes no manager. */
+/**
+ * Reports whether a node applies the records of `author`, who must be the node itself or one of its managers. An author
+ * name that looks like a node id never matches.
+ */
 export function obeys({ id, spec }: MemberNode, author: Author): boolean {
   if (spec === undefined) return false;
   const { managers } = spec;
@@ -62,12 +65,14 @@ export function obeysAll(node: MemberNode, authors: readonly Author[]): boolean 
   return authors.every((author) => obeys(node, author));
 }
 
-/** False for a node whose release of Cell knows neither old species nor canaries of kept services. */
+/** Reports whether the node's version of Cell supports old species and canaries of kept services. */
 export function knowsSpecies({ labels }: MemberNode): boolean {
   return unmetCondition([SPECIES_CONDITION], labels) === undefined;
 }
 
-/** Why a node gets no replica of a service, in words that follow its name; undefined if it fits. */
+/**
+ * Returns why a node cannot run a service, as a phrase to follow the node's name ("is drained"); undefined if it can.
+ */
 export function unfitness(node: MemberNode, where: readonly string[], authors: readonly Author[]): string | undefined {
   if (node.spec === undefined) return "runs a cell that is too old for kept services";
   const nonManager = authors.find((author) => !obeys(node, author));

@@ -1,14 +1,15 @@
 /**
- * The fleet without I/O: records, their spreading, placement, and this node's part of each plan. Clocks, keys, the network and
- * the supervisor come in as `FleetCoreOptions`, so the simulator runs the same code as the agent (testing/simulated_fleet.ts).
+ * The fleet's logic, without I/O: records, their replication, placement, and this node's part of each plan. Clocks,
+ * keys, the network and the supervisor are injected as `FleetCoreOptions`, so the simulator runs the same code as the
+ * agent (testing/simulated_fleet.ts).
  *
  *     records ──▶ plan ──▶ reconciler ──order──▶ supervisor
  *        ▲   (placement)        │
  *        └─────node status──────┘
  *
- * A plan is a pure function of the records and the members (service_plan.ts). A reconciler remembers timers only, so a node that
- * crashes at any step goes on from its records and from what runs. Settings that come with a release share its outcome
- * (size_trial.ts).
+ * A plan is a pure function of the records and the members (service_plan.ts). A reconciler's only state is its timers,
+ * so a node that crashes at any step resumes from its records and its running services. Settings that are deployed with
+ * a release are kept or rolled back with that release (size_trial.ts).
  */
 export { FleetCore, type FleetCoreOptions } from "./fleet_core.ts";
 export type { Ending, FleetLeases, LocalState, Order, SupervisorPort } from "./supervisor_interface.ts";

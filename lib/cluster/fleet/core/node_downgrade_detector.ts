@@ -2,18 +2,21 @@ import { SECOND } from "../../../base/mod.ts";
 import type { FleetMember } from "./fleet_membership.ts";
 import type { RecordTable } from "./record_table.ts";
 
-/** A starting agent writes its spec at once, and exchanges it with the first members that it meets. */
+/**
+ * How long to wait for a restarted node's new spec. An agent writes its spec at startup and sends it to the first
+ * members that it meets.
+ */
 export const SPEC_WAIT_MS = 20 * SECOND;
 
 /** Finds the live nodes whose spec is from an earlier run: their binary was replaced by one without kept services. */
 export class DowngradeDetector {
   nodes: ReadonlySet<string> = new Set();
-  /** When time alone changes the result of `follow`. */
+  /** The next time at which `follow` can change its result without new input. */
   nextAtMs = Infinity;
-  /** Since when each node's new spec is waited for. */
+  /** When the wait for each node's new spec began. */
   #awaited = new Map<string, number>();
 
-  /** Returns whether `nodes` has changed. */
+  /** Updates `nodes` from the current members and records. Returns whether it changed. */
   follow(members: readonly FleetMember[], table: RecordTable, nowMs: number): boolean {
     const outdated = members.filter(({ id, isLive, startedAtMs }) =>
       isLive && (table.get("node", "", id)?.clock ?? Infinity) < startedAtMs

@@ -1,12 +1,13 @@
 /**
- * Old species run beside the newest release, on its nodes and with as many replicas. Each release lists the releases that stay
- * beside it, so an undone release brings back the species of the release before. They count among the remembered releases,
- * which keeps their packages. An old species has its own variables, and always the secrets of the newest release.
+ * Old species (earlier, incompatible API versions of a service) run beside the newest release, on the same nodes and
+ * with as many replicas. Each release lists the releases that keep running beside it, so undoing a release restores the
+ * previous set of species. These releases stay in the release history, which retains their packages. An old species has
+ * its own variables, but always the secrets of the newest release.
  */
 import { RELEASES_KEPT } from "./record_body_codec.ts";
 import type { CodeRecord, Release } from "./record_types.ts";
 
-/** The record also has to hold the newest release and the one that it falls back on. */
+/** The maximum number of old species. The record also needs room for the newest release and its fallback. */
 export const OLD_SPECIES_MAX: number = RELEASES_KEPT - 2;
 
 /**
@@ -29,7 +30,10 @@ export function runningSpeciesOf(releases: readonly Release[]): Release[] {
   return [...releases.slice(0, 1), ...oldSpeciesOf(releases[0], releases)];
 }
 
-/** The releases that stay beside a new release of `species`. `proved` lacks `trial`, which the new release replaces. */
+/**
+ * Returns the releases that keep running beside a new release of `species`. `proved` excludes `trial`, which the new
+ * release replaces.
+ */
 export function survivorsOf(
   proved: readonly Release[],
   trial: Release | undefined,
@@ -57,7 +61,10 @@ export function hasOldSpecies({ releases }: CodeRecord): boolean {
   return releases.some(({ beside }) => beside !== undefined);
 }
 
-/** An outcome that an earlier release of Cell has signed, with the old species of the record that it has replaced. */
+/**
+ * Copies the old species of `replaced` into `outcome`, a roll-out result that an earlier version of Cell signed without
+ * them.
+ */
 export function withOldSpeciesOf(replaced: CodeRecord, outcome: CodeRecord): CodeRecord {
   const releases = outcome.releases.map((release) => (
     { ...release, beside: replaced.releases.find(({ id }) => id === release.id)?.beside }

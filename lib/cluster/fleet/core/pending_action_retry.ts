@@ -2,7 +2,10 @@ import { backoffMs, SECOND } from "../../../base/mod.ts";
 
 /** A node tries again after this time, which doubles with each failure. */
 const RETRY_MS_MIN = 5 * SECOND;
-/** An action may fail because another machine reboots. The node has to retry within 30 s of its return. */
+/**
+ * The maximum retry delay. An action may fail because another machine reboots, and must be retried within 30 s of its
+ * return.
+ */
 const RETRY_MS_MAX = 20 * SECOND;
 
 /** Why an action has not worked. */
@@ -14,7 +17,7 @@ export interface ActionFailure {
 /** The one action that a node is taking on a service: begun once, and tried again after a failure. */
 export class PendingAction {
   isRunning = false;
-  /** Stays while the action is tried again, so that others do not wait for it a second time. */
+  /** The last failure. It stays set during a retry, so that other nodes do not wait for this node again. */
   failure: ActionFailure | undefined;
   /** When to try again. */
   retryAtMs = Infinity;
@@ -30,15 +33,15 @@ export class PendingAction {
     return this.#isDone && key === this.#key;
   }
 
-  /** Names what actions are for from now on. A failure on the way to another goal counts no more, and holds nothing up. */
+  /** Sets the goal that later actions serve. A new goal clears an earlier failure and its retry delay. */
   setGoal(goal: string): void {
     if (goal !== this.#goal && this.failure !== undefined) this.reset();
     this.#goal = goal;
   }
 
   /**
-   * Begins `work` unless it has been done, or another action runs. The `key` names all its details. After a failure it waits
-   * for its retry, whatever the details.
+   * Starts `work` unless it is already done or another action is running. `key` must identify the action with all its
+   * parameters. After a failure, no action starts before the retry time, even with a different key.
    */
   run(key: string, work: (done: (trouble: string | undefined) => void) => void): void {
     if (this.isRunning || (this.retryAtMs === Infinity ? this.isDone(key) : this.steadyMs() < this.retryAtMs)) return;
@@ -59,12 +62,12 @@ export class PendingAction {
     this.retryAtMs = this.steadyMs() + backoffMs(++this.#failures, RETRY_MS_MIN, RETRY_MS_MAX);
   }
 
-  /** The goal is reached, or is one no more. */
+  /** Clears the failure and the backoff, because the goal was reached or dropped. */
   succeed(): void {
     [this.failure, this.retryAtMs, this.#failures] = [undefined, Infinity, 0];
   }
 
-  /** Nothing is to be done now. The next action is begun even if it is like the last one. */
+  /** Clears the failure and forgets the last action, so that the next action runs even if it has the same key. */
   reset(): void {
     this.succeed();
     this.#key = "";

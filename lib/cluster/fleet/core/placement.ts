@@ -6,14 +6,14 @@ export interface Candidate {
   readonly id: string;
   readonly region: string;
   readonly zone: string;
-  /** Above 0. */
+  /** The node's relative weight in placement. Greater than 0. */
   readonly capacity: number;
 }
 
 /** SHA-256 of a text in UTF-8. The result is read at once, so it may be the same array each time. */
 export type Sha256 = (text: string) => Uint8Array;
 
-/** The inputs of placement beside the nodes. */
+/** The inputs of placement other than the nodes. */
 export interface PlacementRules {
   readonly service: string;
   readonly spread: Spread;
@@ -65,8 +65,8 @@ export function place(rules: PlacementRules, nodes: readonly Candidate[], count:
 }
 
 /**
- * A node's claim to a service: weighted rendezvous hashing (Schindelhauer and Schomaker, 2005). The chance of having the
- * highest score is the node's share of all capacity.
+ * Returns a node's score for a service, by weighted rendezvous hashing (Schindelhauer and Schomaker, 2005). A node's
+ * chance of the highest score equals its share of the total capacity.
  */
 export function scoreOf(service: string, { id, capacity }: Candidate, sha256: Sha256): number {
   const hash = sha256(`${service}/${id}`);
@@ -91,7 +91,7 @@ export function naturalLog(x: number): number {
 }
 
 function scoreNodes(nodes: readonly Candidate[], score: (node: Candidate) => number): ScoredNode[] {
-  // Zones of one name in two regions are two zones.
+  // Zones with the same name in different regions are distinct.
   const regions = new Map<string, Counter & { readonly zones: Map<string, Counter> }>();
   return nodes.map((node) => {
     let region = regions.get(node.region);
@@ -108,7 +108,10 @@ function compareScoredNodes(one: ScoredNode, other: ScoredNode): number {
     other.score - one.score || (one.node.id < other.node.id ? -1 : 1);
 }
 
-/** Nodes without a replica are all alike here. Else the largest node would get the first replica of every service. */
+/**
+ * Returns a node's load after one more replica. Nodes without a replica all get 0, or the largest node would get every
+ * service's first replica.
+ */
 function loadOf({ count, node }: ScoredNode): number {
   return count === 0 ? 0 : (count + 1) / node.capacity;
 }
