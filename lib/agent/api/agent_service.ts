@@ -58,17 +58,19 @@ import { assertCount, assertTogether, scalingModeOf, unknownServiceError } from 
 import type { StoredService } from "../state/mod.ts";
 import { claimInstanceName } from "./claim_instance_name.ts";
 
-/** Every service has a row, a schema and at least a release: this many fit into any machine's memory. */
+/**
+ * The maximum number of services on a node. This many, with their schemas and releases, fit into any machine's memory.
+ */
 export const SERVICES_MAX = 1000;
 
-/** What followers of a service see that was removed. */
+/** The progress that is reported for a service that was removed. */
 const GONE: ServiceProgress = {
   progress: { phase: "settled", up: 0, wanted: 0 },
   isSettled: true,
   failure: undefined,
 };
 
-/** The agent's own process, as its callers may use it. */
+/** The operations on the agent's own process that the RPC handlers use. */
 export interface AgentProcess {
   readonly heartbeatMs: number;
   status(): NodeStatus;
@@ -76,13 +78,14 @@ export interface AgentProcess {
   warnings(): Promise<string[]>;
   /** Ends the agent and all workers; resolves when the workers have ended. */
   shutdown(): Promise<void>;
-  /** Executes the binary anew; resolves just before that. */
+  /** Re-executes the agent's binary. Resolves just before the `exec`. */
   upgrade(): Promise<void>;
 }
 
 /**
- * What the agent answers calls with. Everything that changes something checks what it is asked, stores it, and only then
- * tells the supervisor: what was acknowledged survives, and what could not be stored has changed nothing.
+ * The agent's RPC handlers for the services of this node. A handler that changes state validates the request, stores
+ * the change, and only then notifies the supervisor. So an acknowledged change survives a crash, and a change that
+ * could not be stored has no effect.
  */
 export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, ReadingsApi {
   readonly #gatewayProblems = new GatewayProblems();
@@ -132,7 +135,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     ]);
     const ofPrograms = exposed.map(({ service, warning }) => `${service}: ${warning}`);
     const ofGateway = gatewayLines.map((line) => `gateway: ${line}`);
-    // A restart of the machine, which a watchdog may order, helps with none of these.
+    // These problems are only notes, because a reboot by a watchdog would fix none of them.
     const notes = [
       ...losses,
       ...lostHosts,
@@ -185,7 +188,8 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
       const { store } = this.local;
       const candidate = releases.find(({ role }) => role === "candidate");
       store.atomically(() => {
-        // It is what the service runs when it is started again. One that stayed a candidate would be tried at once.
+        // Promote the candidate, so that the service runs it at its next start. A release that stayed a candidate would
+        // start its trial at once.
         if (candidate !== undefined) store.promote(service, candidate.number);
         store.configure(service, { stopped: true });
       });
@@ -204,7 +208,8 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
   async remove(service: string, species?: string): Promise<void> {
     await this.#change(`removing ${service}`, service, (stored) => {
       const { store } = this.local;
-      // What is needed until now stays for those who end: another service's deploy removes what is forgotten for long.
+      // Prune before the removal, so that draining instances keep their package. Otherwise a deploy of another service
+      // could delete it as long unused.
       this.local.prune();
       if (species === undefined) return store.remove(service);
       store.atomically(() => {
@@ -215,7 +220,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
       });
     });
     const { followers, core } = this.#supervisor;
-    // Somebody else may deploy it anew meanwhile.
+    // Another caller may deploy the service again during the wait.
     const isBack = () => this.#deployed.get(service) !== undefined;
     await followers.until(service, () => isBack() || core.service(service) === undefined);
   }
@@ -308,7 +313,10 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     return this.local.supervisor.deployed;
   }
 
-  /** Checks a request and its package. Two deploys of one service come after each other: the second sees what the first stored. */
+  /**
+   * Validates a request and its package, and runs `work` under the service's lock, so deploys of one service are
+   * serialized.
+   */
   async #withCode<T>(request: ReleaseRequest, work: (code: Code) => Promise<T>): Promise<T> {
     const { service, mode } = request;
     this.local.assertOpen(`deploying ${service}`);
@@ -322,7 +330,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     });
   }
 
-  /** Changes what is wanted of a service that exists: `store` makes it durable or throws. */
+  /** Changes the desired state of an existing service. `store` persists the change or throws. */
   async #change(what: string, service: string, store: (stored: StoredService) => void): Promise<void> {
     this.local.assertOpen(what);
     await this.local.withLock(service, () => {
@@ -332,7 +340,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     });
   }
 
-  /** A worker speaks of itself: it is looked after from now on if it was not before. */
+  /** Returns the id of a registering worker, and adopts the worker if the supervisor does not know it yet. */
   #identifyWorker({ service, number, release, species, pid }: Registration): InstanceId {
     assertOwnSandbox("registering as another service", service);
     if (!SPECIES_PATTERN.test(species)) throw new CellError("INVALID_ARGUMENT", `registering ${service}: no species`);
@@ -364,7 +372,8 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     const { arrived } = view;
     // The instances may have to be replaced once more.
     const phase = view.phase === "settled" && lostPorts.isUndecided(service) ? "draining" : view.phase;
-    // Rolled back is what has ended: whoever hears of it finds what was there before, and nothing else.
+    // Report a rollback only after the failed release has drained, so that the caller then finds only the previous
+    // release.
     const isSettled = phase === "settled";
     const failure = phase === "draining" ? undefined : this.#supervisor.failureOf(service, isSettled);
     return {
@@ -391,7 +400,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
   }
 }
 
-/** Whether a process holds the lock of an instance: then it is a worker, whatever it says of itself. */
+/** Whether process `pid` owns the lock of instance `id`, which proves that it is that instance's worker. */
 function holds(id: InstanceId, pid: number): boolean {
   return nameOwners().flatMap(workerOf).some((worker) =>
     worker.pid === pid && worker.id.service === id.service && worker.id.number === id.number

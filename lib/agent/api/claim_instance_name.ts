@@ -4,9 +4,9 @@ import { formatInstanceId } from "../../host/home/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
 
 /**
- * Makes the lock of a sandboxed instance, and returns `pid`. That is the pid that the kernel names for the connection: the
- * one in the registration is of the worker's namespace. Throws FAILED_PRECONDITION
- * for every process but the instance's worker, and ALREADY_EXISTS like `claimInstance`.
+ * Takes the instance lock on behalf of a sandboxed worker, and returns `pid`. The kernel reports `pid` for the
+ * connection; the pid in the registration is valid only in the worker's namespace. Throws FAILED_PRECONDITION unless
+ * the process is the instance's worker, and ALREADY_EXISTS like `claimInstance`.
  */
 export async function claimInstanceName(
   supervisor: Supervisor,

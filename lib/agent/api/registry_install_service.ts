@@ -107,7 +107,10 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
     return codes;
   }
 
-  /** Authors choose the names of their dependencies, so installed code takes no secret that waits for a name. */
+  /**
+   * Returns a warning for each secret that was set for `name` with `--new`. Installed code gets no such secret, because
+   * authors choose the names of their dependencies.
+   */
   async #waitingSecretWarnings(name: string): Promise<string[]> {
     const { sealed } = this.options.local;
     return (await sealed.secretNames(name, await sealed.waiting(name))).map((secret) =>
@@ -184,7 +187,10 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
   }
 }
 
-/** A package that names a role would be played by cell itself, outside of the sandbox. */
+/**
+ * Returns the code of a package to install. Rejects a package that names a built-in role, which would run outside the
+ * sandbox.
+ */
 async function installedCode({ name, package: sha256, origin, env = {} }: InstallRequest): Promise<Code> {
   checkEnvironment(env, "the environment");
   Object.values(origin.aliases).forEach(assertUserServiceName);
@@ -193,7 +199,7 @@ async function installedCode({ name, package: sha256, origin, env = {} }: Instal
   throw new CellError("INVALID_ARGUMENT", `installing ${name}: its package claims to be a role of cell`);
 }
 
-/** Records whose files `data/NAME` holds: `cell rm` leaves them. */
+/** Records which author's service owns `data/NAME`, because the folder survives `cell rm`. */
 function claimData({ name, origin }: InstallRequest): void {
   mkdirSync(dirname(ownerFile(name)), { recursive: true, mode: 0o700 });
   replaceFile(ownerFile(name), ownerOf(origin));

@@ -9,7 +9,7 @@ import { hasSingleRelease, type LocalServices, singleInstanceError } from "../se
 import { checkBounds, type Settings, settingsAfter, unknownServiceError } from "../deployed/mod.ts";
 import { assertNotNear, assertRulesFit } from "../autoscaler/mod.ts";
 
-/** The cluster as far as the methods need it. */
+/** The parts of the cluster that `ScalingService` uses. */
 export interface ScalingDependencies {
   ownName(): string;
   readonly fleet: Pick<Fleet, "isKept" | "plan">;
@@ -17,13 +17,13 @@ export interface ScalingDependencies {
   readonly deploys: { ruleCheck(service: string, sha256: string, species?: string): Promise<RuleCheck> };
 }
 
-/** The agent's methods about scaling by load. For a kept service they mean the cluster. */
+/** The agent's RPC handlers for autoscaling. For a kept service they apply to the whole cluster. */
 export class ScalingService implements ScalingApi {
   constructor(private readonly local: LocalServices, private readonly cluster: ScalingDependencies) {}
 
   async scaling(service: string): Promise<ScalingReport> {
     const { scaled, deployed } = this.local.supervisor;
-    // A starting node first hears the cluster's records.
+    // On a starting node, this waits until the cluster's records have arrived.
     await this.cluster.fleet.isKept(service);
     const report = scaled.report(service, this.cluster.ownName());
     if (report === undefined) throw unknownServiceError(`asking how ${service} scales: `, service, deployed);

@@ -23,15 +23,18 @@ const BLOCKED_MS = 1 * MINUTE;
 interface Own {
   extra: number;
   blockedUntil: number;
-  /** The extras of all nodes as the placement has them. */
+  /** The extra instances of all nodes as last passed to the placement, serialized for comparison. */
   told: string;
-  /** Of a service with `near`. */
+  /** Manages this node's near replica. Set only for a service with `near`. */
   near?: NearReplicas | undefined;
 }
 
-/** The scope of kept services. Demand travels as the fleet's notes, and each node's extras go on top of the fleet's placement. */
+/**
+ * Scales kept services across the cluster. Nodes gossip their demand as fleet notes, and each node runs its extra
+ * instances in addition to those of the fleet's placement.
+ */
 export class ClusterScope implements Scope {
-  /** Of the services whose load decides. */
+  /** This node's state for each autoscaled service. */
   readonly #own = new Map<string, Own>();
 
   constructor(
@@ -76,7 +79,7 @@ export class ClusterScope implements Scope {
     const plan = this.fleet.plan(service);
     if (plan === undefined || plan.size.isFixed) return this.#dropExtras(service);
     if (this.#own.has(service)) return;
-    // The instances of a copy that is being taken over are no demand.
+    // While the cluster takes over a local deployment, its instances do not count as demand.
     const isFirst = plan.trial !== undefined && plan.releases.length === 1;
     const found = isFirst ? 0 : this.deployed.get(service)?.replicas ?? 0;
     this.#own.set(service, { extra: this.#beyondBase(plan, found), blockedUntil: 0, told: "" });
@@ -97,7 +100,8 @@ export class ClusterScope implements Scope {
       members,
       near,
       staysAwake: own?.near?.staysAwake === true,
-      // A target for the load may replace them at once. `near` alone leaves them to `replace_after`.
+      // With a load target, the replicas of absent nodes may be replaced at once. With only `near`, `replace_after`
+      // applies.
       awaited: hasLoadRule(this.settingsOf(service)!.rules)
         ? 0
         : sum([...plan.ownShares].map(([node, share]) => plan.live.includes(node) ? 0 : share)),
@@ -182,7 +186,10 @@ export class ClusterScope implements Scope {
     );
   }
 
-  /** In the order of the placement's scores, so that ties fall to other nodes for each service. */
+  /**
+   * Returns the nodes that may run the service, ordered by placement score, so that each service breaks ties
+   * differently.
+   */
   #membersOf({ service, candidates, ownShares, size: { moves } }: Plan): Member[] {
     const demands = new Map(this.fleet.notes(service).map(({ node, bytes }) => [node, decodeDemand(bytes)]));
     const isLeft = (id: string) =>
@@ -198,7 +205,10 @@ export class ClusterScope implements Scope {
     return Math.max(0, replicas - (ownShares.get(this.self()) ?? 0));
   }
 
-  /** The other nodes' extras are those that they have published. */
+  /**
+   * Passes the extra instances of all nodes to the placement. The counts of other nodes come from their published
+   * records.
+   */
   #tellExtras(service: string): void {
     const own = this.#own.get(service)!;
     const heard = this.fleet.notes(service)

@@ -5,14 +5,14 @@ import { minimumAt, type ScalingRules } from "../../service/scaling_rules/mod.ts
 export interface ScalingSettings {
   readonly mode: "auto" | "fixed" | "manual";
   readonly rules: ScalingRules;
-  /** The number that was asked for. */
+  /** The requested instance count. */
   readonly replicas: number;
-  /** Undefined: `replicas` is the minimum, and no instance ends as idle. */
+  /** The minimum instance count. If undefined, `replicas` is the minimum and idle instances keep running. */
   readonly minReplicas: number | undefined;
   readonly maxReplicas: number | undefined;
 }
 
-/** The minimum outside the times of the timetable. */
+/** Returns the minimum instance count when no entry of `minReplicasAt` applies. */
 export function baseMinimum({ replicas, minReplicas = replicas }: ScalingSettings): number {
   return Math.min(minReplicas, replicas);
 }

@@ -9,10 +9,10 @@ import type { NodeDistances } from "./node_distances.ts";
 /** `weight` in `node.toml` is read again after this time. */
 const WEIGHT_MS = 20 * SECOND;
 
-/** The facts of a tick, beside the placement. */
+/** The inputs of `NearReplicas.tick` other than the placement. */
 export interface NearFacts {
   readonly nearMs: number;
-  /** `max_replicas`. */
+  /** The service's `max_replicas`. */
   readonly max: number;
   readonly members: readonly Member[];
   readonly distances: NodeDistances;
@@ -28,7 +28,10 @@ export interface NearFacts {
 export class NearReplicas {
   /** The result of the last tick. */
   record: NearRecord | undefined;
-  /** Whether callers count on this node's instance. They wake a sleeping one only if no instance runs anywhere. */
+  /**
+   * Whether this node's instance must not sleep because callers rely on it. Callers wake an instance only if none runs
+   * anywhere.
+   */
   staysAwake = false;
   #weight = { value: 1, readAtMs: -Infinity };
   readonly #planner = new NearPlanner();
@@ -38,7 +41,7 @@ export class NearReplicas {
     this.#controller = new NearController(shortId(self));
   }
 
-  /** A worker may report anything, so only the calls of members count. */
+  /** Records a worker's call counts. The report is untrusted, so only calls from cluster members count. */
   onCalls(callers: CallsByNode, isMember: (node: string) => boolean): void {
     for (const [id, calls] of callers) {
       const node = id === "" ? this.self : id;
@@ -79,7 +82,10 @@ export class NearReplicas {
     return this.record;
   }
 
-  /** The instances of a node with `weight = 0` stand by, so a near replica would get no calls there. */
+  /**
+   * Whether this node's weight is above 0. With `weight = 0` its instances stand by, and a near replica would get no
+   * calls.
+   */
   #takesCalls(nowMs: number): boolean {
     if (nowMs >= this.#weight.readAtMs + WEIGHT_MS) {
       this.#weight = { value: orElse(() => readNodeWeight(nodeFile()), this.#weight.value), readAtMs: nowMs };

@@ -1,13 +1,13 @@
 import { type Coordinate, distanceMs } from "../../vivaldi/mod.ts";
 import { type Distances, type NearCause, type ShortId, shortId } from "./core/mod.ts";
 
-/** A member of the cluster, as far as following callers needs it. */
+/** A cluster member and its location. */
 export interface LocatedNode {
   readonly id: string;
   readonly name: string;
   readonly region: string;
   readonly zone: string;
-  /** Undefined until the node has published one. */
+  /** The node's network coordinate; undefined until it has published one. */
   readonly coordinate: Coordinate | undefined;
 }
 
@@ -41,7 +41,7 @@ export class NodeDistances {
     return this.#nodes.get(node)?.name ?? node;
   }
 
-  /** For people: `tokyo: 40 calls/s went 180 ms to fsn; started on osaka, 4 ms`. */
+  /** Explains why a near replica started, such as `tokyo: 40 calls/s went 180 ms to fsn; started on osaka, 4 ms`. */
   describe(node: ShortId, { node: caller, rate, from, beforeMs, afterMs }: NearCause): string {
     const calls = rate < 10 ? Number(rate.toFixed(1)) : Math.round(rate);
     return `${this.nameOf(caller)}: ${calls} calls/s went ${Math.round(beforeMs)} ms to ${this.nameOf(from)}; ` +

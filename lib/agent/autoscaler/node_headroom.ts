@@ -4,7 +4,7 @@ import { headroomIn, tightestMemory } from "../../host/sys/mod.ts";
 
 /** Memory that is left to the agent, to commands, and to the growth of running instances. */
 const SPARE_BYTES = 64 * MIB;
-/** A new instance needs at least this much. */
+/** The minimum memory assumed for a new instance. */
 const INSTANCE_BYTES_MIN = 24 * MIB;
 /** The weight of the newest tick in the mean of the idle cores: the mean covers about half a minute. */
 const TICK_WEIGHT = 1 / 15;
@@ -15,7 +15,7 @@ export class NodeHeadroom {
   #idleShare: number | undefined;
   #freeBytes = 0;
 
-  /** To be called before each round of ticks. */
+  /** Samples the free CPU and memory. Call it before each round of ticks. */
   measure(): void {
     const [before, now] = [this.#times, cpuTimes()];
     this.#times = now;
@@ -26,7 +26,8 @@ export class NodeHeadroom {
   }
 
   /**
-   * The headroom for a service. Its own use counts as free in the weight, or a node would weigh less for each instance it took.
+   * Returns this node's weight and headroom for a service. The weight counts the service's own usage as free, so that
+   * it does not fall with each new instance.
    */
   headroomFor(
     own: { readonly cpu: number; readonly memory: number; readonly count: number },

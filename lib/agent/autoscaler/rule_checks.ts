@@ -3,13 +3,13 @@ import { ruleFlaw, RULES, type ScalingRules } from "../../service/scaling_rules/
 import { CellError, counted, didYouMean, MIB } from "../../base/mod.ts";
 import type { Schema, Type } from "../../schema/mod.ts";
 
-/** The service that rules are meant for. */
+/** The service against which scaling rules are validated. */
 export interface RuleSubject {
   readonly schema: Schema;
   readonly maxReplicas: number | undefined;
   /** The memory of a fresh instance, if one of this code has run here. */
   readonly idleMemoryBytes?: number | undefined;
-  /** @default this machine's */
+  /** The number of CPU cores. @default the cores of this machine */
   readonly cores?: number;
 }
 

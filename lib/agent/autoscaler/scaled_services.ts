@@ -19,7 +19,7 @@ import { WorkerSamples } from "./worker_samples.ts";
 import { reportOf } from "./scaling_report.ts";
 import { NodeScope, type Scope } from "./scaling_scope.ts";
 
-/** The supervisor as far as scaling needs it. */
+/** The parts of the supervisor that autoscaling uses. */
 export interface ScalingHost {
   readonly core: SupervisorCore;
   readonly deployed: DeployedServices;
@@ -28,7 +28,9 @@ export interface ScalingHost {
   now(): number;
 }
 
-/** A worker that has served for longer when it registers was started by the agent before this one. */
+/**
+ * A worker that is older than this when it registers was started by a previous agent, so it does not count as fresh.
+ */
 const FRESH_MS = 10 * SECOND;
 
 /** The view of a kept service that this node does not hold. */
@@ -36,7 +38,7 @@ const ABSENT: ScalingView = { target: 0, ceiling: Infinity, isChanging: false, i
 
 /** The autoscalers of this node, one for each service with a target, and their common timer. */
 export class ScaledServices {
-  /** The events that wait for a free place of a service on this node. */
+  /** Returns the number of events that are queued for a service on this node. */
   waitingEventsOf: (service: string) => number = () => 0;
   readonly #node: Scope;
   #cluster: Scope | undefined;
@@ -54,12 +56,15 @@ export class ScaledServices {
     this.#node = new NodeScope(host.deployed);
   }
 
-  /** Kept services are scaled in this scope from now on. */
+  /** Sets the scope in which kept services are scaled. */
   join(cluster: Scope): void {
     this.#cluster = cluster;
   }
 
-  /** To be called when the settings of a service may have changed, or of all: starts and ends autoscalers. */
+  /**
+   * Starts and stops autoscalers to match the settings of `service`, or of all services. Call it when settings may have
+   * changed.
+   */
   review(service?: string): void {
     const all = () => new Set([...this.#autoscalers.keys(), ...this.#node.names(), ...this.#cluster?.names() ?? []]);
     for (const name of service === undefined ? all() : [service]) this.#review(name);
@@ -78,7 +83,7 @@ export class ScaledServices {
     this.review();
   }
 
-  /** A worker has registered: returns the reports that are wanted of it. */
+  /** Records a worker's registration, and returns which load samples it should send. */
   onRegistered({ service, pid, release, startedAt }: Registration): Sampling | undefined {
     const sampling = this.#samplingOf(service);
     if (!this.#workers.has(service)) this.#workers.set(service, new WorkerSamples());
@@ -87,7 +92,7 @@ export class ScaledServices {
     return sampling;
   }
 
-  /** Says whether the worker has to register again, to learn that other reports are wanted. */
+  /** Records a heartbeat. Returns "outdated" if the worker must register again to get new sampling settings. */
   onHeartbeat(service: string, pid: number, load: InstanceLoad): "known" | "outdated" {
     const workers = this.#workers.get(service);
     const meter = this.#autoscalers.get(service)?.autoscaler.meter;
@@ -110,7 +115,7 @@ export class ScaledServices {
     if (this.#workers.get(service)?.isEmpty === true) this.#workers.delete(service);
   }
 
-  /** Callers wait for a service without instances: a burst starts several at once. */
+  /** Handles callers that wait for a service without instances. A burst of callers starts several instances at once. */
   onWaiting(service: string, waiting: number): void {
     const { scope, autoscaler } = this.#autoscalers.get(service) ?? {};
     const settings = scope?.settingsOf(service);
@@ -127,7 +132,7 @@ export class ScaledServices {
     this.host.apply(this.host.core.advise(service, { count, least: 0, latenciesMs: new Map() }, this.host.now()));
   }
 
-  /** Whether the cluster scales a service, so that its last instance here may end as one too many. */
+  /** Whether the service is scaled cluster-wide, so that scaling in may stop its last instance on this node. */
   isScaledByCluster(service: string): boolean {
     return this.#autoscalers.has(service) && this.#scopeOf(service) !== this.#node;
   }
@@ -142,13 +147,13 @@ export class ScaledServices {
     return this.#scopeOf(service).isOnTrial(service) ? this.#memoryRefusal(service) : undefined;
   }
 
-  /** A target that fresh instances exceed is ignored. */
+  /** Returns an error if fresh instances already exceed the memory target. The autoscaler ignores such a target. */
   #memoryRefusal(service: string): CellError | undefined {
     const rules = this.#scopeOf(service).settingsOf(service)?.rules;
     return rules === undefined ? undefined : memoryRefusal(rules, this.idleMemoryBytes(service));
   }
 
-  /** Undefined for an unknown service. */
+  /** Returns the scaling report of a service; undefined for an unknown service. */
   report(service: string, ownName: string): ScalingReport | undefined {
     const scope = this.#scopeOf(service);
     const settings = scope.settingsOf(service);
@@ -234,7 +239,9 @@ export class ScaledServices {
     this.host.apply(core.advise(service, advice, now));
   }
 
-  /** A fixed number is measured, too: `cell scale --why` shows its load. */
+  /**
+   * Returns the current policy. A service with a fixed count has one too, so that `cell scale --why` can show its load.
+   */
   #policyOf(service: string, settings: ScalingSettings): Policy {
     const policy = effectivePolicy(settings, new Date());
     if (settings.mode === "fixed") return { ...policy, isFixed: true, min: settings.replicas, max: settings.replicas };

@@ -3,17 +3,17 @@ import type { Explanation } from "./core/mod.ts";
 import type { ScalingView } from "../core/mod.ts";
 import { baseMinimum, effectivePolicy, type ScalingSettings } from "./effective_policy.ts";
 
-/** The knowledge of the agent about one service's number. */
+/** The inputs of a service's scaling report. */
 export interface ScalingFacts {
   readonly service: string;
   readonly settings: ScalingSettings;
   readonly isKept: boolean;
   readonly view: ScalingView;
-  /** Undefined for a service without rules, and for a stopped one. */
+  /** The autoscaler's state; undefined if the service has no rules or is stopped. */
   readonly explanation: Explanation | undefined;
   readonly notes: readonly string[];
   nameOf(node: string): string;
-  /** On the clock of the decisions. */
+  /** The current time, on the same clock as `Decision.at`. */
   readonly now: number;
 }
 

@@ -12,7 +12,7 @@ export interface NodePosition {
   readonly isBlocked: boolean;
   /** See `TickInput.isLive`. */
   isLive?(node: string): boolean;
-  /** Of a service with `near`. */
+  /** This node's callers and near replica. Set only for a service with `near`. */
   readonly near?: NearRecord | undefined;
   /** Whether this node's instance must not sleep. @default false */
   readonly staysAwake?: boolean;
@@ -22,41 +22,41 @@ export interface NodePosition {
 
 /** The state of a service on this node at a tick. */
 export interface LocalFacts {
-  /** The supervisor's number. */
+  /** The supervisor's target instance count. */
   readonly target: number;
   /** The further instances that this node has memory for. */
   readonly room: number;
 }
 
-/** The nodes that share a service's number: this one alone, or all that may hold a kept service. */
+/** The set of nodes across which a service scales: this node alone, or all nodes that may run a kept service. */
 export interface Scope {
   /** This node's key among the members. */
   self(): string;
   names(): readonly string[];
-  /** Undefined for a service of another scope. */
+  /** Returns the scaling settings of a service; undefined if it belongs to another scope. */
   settingsOf(service: string): ScalingSettings | undefined;
   /** Whether the service has rules, and may run. */
   isMeasured(service: string): boolean;
-  /** Whether a deploy that goes on may still fail for the service's rules. */
+  /** Whether a deploy is in progress that a violated scaling rule can still fail. */
   isOnTrial(service: string): boolean;
-  /** The settings of a measured service may have changed. */
+  /** Updates the scope's state for a measured service whose settings may have changed. */
   settle(service: string): void;
-  /** To be called once in each tick. */
+  /** Returns this node's position among the service's nodes. Call it once per tick. */
   positionOf(service: string, local: LocalFacts): NodePosition;
-  /** Takes a worker's count of calls by node. */
+  /** Records a worker's call counts, by calling node. */
   onCalls?(service: string, callers: CallsByNode): void;
   /** The scope's own lines for `cell scale --why`. */
   notesOf?(service: string): string[];
   nameOf(node: string): string;
   /** Makes the outcome of a tick known to the other nodes, and to the cluster's placement. */
   publish(service: string, outcome: Outcome): void;
-  /** The service is no longer scaled. */
+  /** Drops the state of a service that is no longer autoscaled. */
   withdraw(service: string): void;
 }
 
 const SELF = "self";
 
-/** The scope of services that were deployed on this node by hand. Nobody else has to hear of them. */
+/** The scope of services that were deployed to this node only. It publishes nothing to other nodes. */
 export class NodeScope implements Scope {
   constructor(private readonly deployed: DeployedServices) {}
 

@@ -2,7 +2,10 @@ import type { Outcome, Policy } from "./core/mod.ts";
 import type { ScalingAdvice } from "../core/mod.ts";
 import { baseMinimum, type ScalingSettings } from "./effective_policy.ts";
 
-/** The supervisor's part of an outcome: the instances to run, and the number that idleness may not go below. */
+/**
+ * Converts a tick's outcome into advice for the supervisor: how many instances to run, and how many to keep even when
+ * idle.
+ */
 export function adviceOf(
   { share, isBusy, isShort }: Outcome,
   settings: ScalingSettings,

@@ -2,17 +2,17 @@ import type { InstanceLoad, LoadSample, Sampling } from "../../service/agent_api
 import type { Sample } from "./core/mod.ts";
 
 interface Worker {
-  /** The request that it got at its last registration. */
+  /** The sampling settings that the worker received at its last registration. */
   sampling: Sampling | undefined;
   release: number;
   idleMemoryBytes: number | undefined;
   last: LoadSample | undefined;
-  /** Since its registration: whether it has sent a report, and its heartbeats until then. */
+  /** Whether the worker has sent a sample since it registered. `beats` counts its heartbeats until then. */
   isSampling: boolean;
   beats: number;
 }
 
-/** The workers of one service as far as scaling goes, by pid. */
+/** The latest load samples of one service's workers, by pid. */
 export class WorkerSamples {
   readonly #workers = new Map<number, Worker>();
 
@@ -29,12 +29,14 @@ export class WorkerSamples {
     return this.#workers.size === 0;
   }
 
-  /** Whether a worker has to register again to learn that other reports are wanted. */
+  /** Whether a worker must register again to get new sampling settings. */
   isOutdated(pid: number, sampling: Sampling | undefined): boolean {
     return this.#workers.get(pid)?.sampling?.metric !== sampling?.metric;
   }
 
-  /** The report for the autoscaler; undefined for an unknown worker, and for figures that cannot be. */
+  /**
+   * Records a worker's report and returns it as a sample. Returns undefined for an unknown worker or impossible values.
+   */
   take(pid: number, report: LoadSample): Sample | undefined {
     const worker = this.#workers.get(pid);
     const { spanMs, cpu, inFlight, rps, memory, custom, latencies } = report;
@@ -53,7 +55,10 @@ export class WorkerSamples {
     return { ...report, custom: typeof custom === "number" ? custom : undefined };
   }
 
-  /** A heartbeat stands in for the reports of a worker that sends none: one of an earlier version, or one not yet asked. */
+  /**
+   * Derives a sample from the heartbeat of a worker that sends none, because it is an older version or was not asked
+   * yet.
+   */
   standIn(pid: number, load: InstanceLoad, spanMs: number): Sample | undefined {
     const worker = this.#workers.get(pid);
     if (worker === undefined || worker.isSampling) return undefined;

@@ -11,7 +11,7 @@ const FILE_MODE = 0o600;
 const OWNER_BITS = 0o700;
 const NOTHING = new Uint8Array(0);
 
-/** Writes a new backup, a file that only its owner can read. Its errors are those of the system. */
+/** Writes a new backup file that only its owner can read. System errors are thrown unwrapped. */
 export class ArchiveWriter implements Disposable {
   readonly #fd: number;
   readonly #hash = new Bun.CryptoHasher("sha256");
@@ -29,7 +29,7 @@ export class ArchiveWriter implements Disposable {
     return this.#isEmpty;
   }
 
-  /** Saves a file, or a folder without what is in it, as it is now. */
+  /** Appends a file with its current content, or a folder without its entries. */
   add({ path, source, mayGo = false, within }: BackupEntry): void {
     const file = tolerating(mayGo ? GONE : [], () => openWithin(source, within));
     if (file === undefined) return;

@@ -2,7 +2,7 @@ import { CellError, isDiskFull, toCellError } from "../../base/mod.ts";
 
 const UNCHANGED = "Nothing was changed.";
 
-/** Any failure of `attempt`, which left everything as it was, as an error that says so. */
+/** Wraps the failure of `attempt` in an error whose message adds that nothing was changed. */
 export function failedAttempt(attempt: string, error: unknown): CellError {
   if (isDiskFull(error)) {
     return new CellError("RESOURCE_EXHAUSTED", `${attempt}: the disk is full. ${UNCHANGED} Make room and try again.`, {
@@ -15,7 +15,7 @@ export function failedAttempt(attempt: string, error: unknown): CellError {
   return new CellError(isOurs ? code : "FAILED_PRECONDITION", `${attempt}: ${sentences}`, { cause: error });
 }
 
-/** The error for a file that is no backup, or not the one that was written. */
+/** Returns the error for a file that is not a backup or is corrupt. */
 export function unusableBackup(why: string): CellError {
   return new CellError("DATA_LOSS", why);
 }

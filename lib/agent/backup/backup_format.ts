@@ -1,9 +1,13 @@
 import { KIB, MIB } from "../../base/mod.ts";
 
 /**
- * A backup is this line, then parts as archives of packages have them, each behind its length: a `BackupHead`; an
- * `EntryHead` for each file and folder, and behind that of a file its content in parts of at most `CONTENT_BYTES_MAX`, closed
- * by an empty one; an empty part where the next entry would begin. The last 32 bytes are the SHA-256 of all before them.
+ * The first line of a backup. Length-prefixed parts follow, as in a package archive:
+ * - a `BackupHead`;
+ * - an `EntryHead` for each file and folder. A file's content follows in parts of at most `CONTENT_BYTES_MAX`, ended by
+ *   an empty part;
+ * - an empty part that ends the entries.
+ *
+ * The last 32 bytes are the SHA-256 of everything before them.
  */
 export const FIRST_LINE = "cell backup 1\n";
 /** The first line of any version. */
@@ -12,23 +16,23 @@ export const DIGEST_BYTES = 32;
 export const HEAD_BYTES_MAX = 64 * KIB;
 export const CONTENT_BYTES_MAX = 1 * MIB;
 
-/** The first part: about the backup itself. */
+/** The header of a backup. */
 export interface BackupHead {
   /** The name of the node. */
   readonly node: string;
-  /** Milliseconds since 1970. */
+  /** When the backup was made, in milliseconds since 1970. */
   readonly createdAt: number;
 }
 
-/** The part before the content of a file, and all that there is of a folder. */
+/** The header of a file or folder in a backup. */
 export interface EntryHead {
-  /** Its place in the home, with "/" between names. */
+  /** The path relative to the home, with "/" as separator. */
   readonly path: string;
-  /** Of a path that is no UTF-8: each character stands for one byte. */
+  /** Set if the path is not valid UTF-8. Each character of `path` is then one byte. */
   readonly encoding?: "latin1";
   readonly kind: "file" | "folder";
-  /** The rights of its owner. */
+  /** The owner's permission bits. */
   readonly mode: number;
-  /** Milliseconds since 1970. */
+  /** The modification time, in milliseconds since 1970. */
   readonly modifiedAt: number;
 }

@@ -1,28 +1,29 @@
 /**
- * A home in one file, and back: what a machine needs to run its services again after its disk has died.
+ * Saves a node's home folder in one file and restores it, so that a machine can run its services again after a disk
+ * failure.
  *
- * **A list of stores** (`contents/store_list.ts`). Each store knows which names in the home are its own, how to copy
- * one moment of them while others write, and whether such a copy is whole. A new part of the home that is to survive
- * the machine gets a store of its own.
+ * **A backup is a list of stores** (`contents/store_list.ts`). Each store knows which names in the home it owns, how to
+ * take a consistent snapshot while other processes write, and how to validate a snapshot. A new part of the home that
+ * must be backed up gets its own store.
  *
- * **Some files stay on their machine.** A service may keep files whose names end in ".here": no backup has them, so
- * after a restore it can tell that its data is an old copy. The store's members need that (`lib/store`).
+ * **Some files stay on their machine.** Backups omit a service's files whose names end in ".here", so after a restore
+ * the service can detect that its data is an old copy. The members of the Raft store rely on that (`lib/store`).
  *
- * **One file that vouches for itself** (`backup_format.ts`). It has the parts of a package's archive, closed by a hash
- * of everything. Cell reads it again before it gets its name, and before a restore touches the home.
- * `docs/internals/decisions/0024-a-backup-vouches-for-itself.md` has the alternatives.
+ * **The file has a checksum** (`backup_format.ts`). It consists of length-prefixed parts like a package archive,
+ * followed by a hash of everything. Cell verifies the file before it renames it into place, and before a restore
+ * touches the home. `docs/internals/decisions/0024-a-backup-vouches-for-itself.md` has the alternatives.
  *
- * **One rename decides a restore** (`replace_home.ts`). The backup is laid out beside its place, and each store checks
- * its part. Then the home's content moves into `restoring/old`. If anything stops before `restoring/new` is renamed,
- * everything goes back; afterwards, everything goes on. Any process can continue a restore that was interrupted, and
- * the agent does so before it reads anything. The replaced files are kept, because the restore may have been the
- * mistake. On a new machine, going back would leave an empty home: the agent refuses to start there (`unfinished_restore.ts`).
+ * **One rename commits a restore** (`replace_home.ts`). The backup is unpacked into a staging folder, and each store
+ * validates its part. Then the home's content moves into `restoring/old`. A restore that is interrupted before
+ * `restoring/new` is renamed is rolled back; a later one is completed. Any process can do this recovery, and the agent
+ * does it before it reads anything. The replaced files are kept, in case the restore was a mistake. On a new machine a
+ * rollback leaves an empty home, so the agent refuses to start there (`unfinished_restore.ts`).
  *
- * **Nothing is left behind** (`temporary_folder.ts`). A small process removes the unfinished files of a backup or
- * restore that was killed. The next backup or restore removes the files that a loss of power left.
+ * **Temporary files are always removed** (`temporary_folder.ts`). A small process cleans up after a backup or restore
+ * that was killed. After a power loss, the next backup or restore cleans up.
  *
- * **Nothing runs during a restore.** An instance that went on would write into data that was replaced, and a release of
- * the same number may have other code in the backup. So a restore holds the agent's name, and refuses while instances
+ * **Nothing runs during a restore.** A running instance would write into replaced data, and a release with the same
+ * number may have different code in the backup. So a restore takes the agent's name lock, and refuses while instances
  * run. A backup can be made at any time.
  */
 export { restoreBackup } from "./restore_backup.ts";

@@ -1,24 +1,24 @@
 import { isUtf8 } from "node:buffer";
 import { errorCode } from "../../base/mod.ts";
 
-/** A path as text; as bytes where these are no UTF-8, which Linux allows in names. */
+/** A path: a string, or raw bytes if it is not valid UTF-8, which Linux allows. */
 export type FilePath = string | Buffer;
 
-/** The path of what `folder` has under a name. */
+/** Joins `folder` and `name`. */
 export function pathIn(folder: FilePath, name: FilePath): FilePath {
   if (typeof folder === "string" && typeof name === "string") return `${folder}/${name}`;
   return Buffer.concat([Buffer.from(folder as string), Buffer.from("/"), Buffer.from(name as string)]);
 }
 
-/** A name as the kernel gives it. */
+/** Converts a raw file name to a string if it is valid UTF-8. */
 export function fileName(bytes: Buffer): FilePath {
   return isUtf8(bytes) ? bytes.toString() : bytes;
 }
 
-/** The errors for a file that was removed or replaced meanwhile, or whose folder was. */
+/** The error codes that mean that a file or its folder was concurrently removed or replaced. */
 export const GONE = ["ENOENT", "ENOTDIR", "ELOOP", "ENXIO"];
 
-/** The warning for a file that its service has closed or nested too deep. Throws any other error again. */
+/** Returns the warning for a file without read permission or with too long a path. Rethrows any other error. */
 export function unreadable(path: FilePath, error: unknown): string {
   const code = String(errorCode(error));
   if (!["EACCES", "ENAMETOOLONG"].includes(code)) throw error;

@@ -61,7 +61,7 @@ function replaced(path: FilePath): Error {
   return Object.assign(new Error(`${path} was replaced by something else`), { code: "ENOENT" });
 }
 
-/** Whether an open file is `folder` or lies in it. True where the system does not tell. */
+/** Whether an open file is `folder` or is inside it. True on systems without /proc. */
 function liesWithin(fd: number, folder: string): boolean {
   let path: string;
   try {

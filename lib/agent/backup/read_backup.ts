@@ -16,10 +16,10 @@ import { STORES } from "./contents/store_list.ts";
 const OWNER_BITS = 0o700;
 const FILE_MODE = 0o600;
 const FOLDER_MODE = 0o700;
-/** More than this is no date. */
+/** The largest timestamp that a `Date` can hold. */
 const TIME_MAX = 8.64e15;
 
-/** Throws unless the file at `path` is a backup, of a version that is known, and as it was written. */
+/** Throws unless the file at `path` is a backup with a known version and a correct checksum. */
 export async function checkBackup(path: string): Promise<void> {
   const file = Bun.file(path);
   const beginning = await file.slice(0, 2 * FIRST_LINE.length).text();
@@ -38,7 +38,7 @@ export async function checkBackup(path: string): Promise<void> {
   if (Buffer.compare(hash.digest(), digest) !== 0) throw unusableBackup("it was cut off, or changed since");
 }
 
-/** Lays out in `folder`, which is empty, what a backup that was checked has. */
+/** Unpacks a verified backup into the empty `folder`, and returns its header. */
 export async function unpackBackup(path: string, folder: string): Promise<BackupHead> {
   const file = Bun.file(path);
   const content = file.slice(FIRST_LINE.length, file.size - DIGEST_BYTES).stream();
@@ -60,7 +60,7 @@ export async function unpackBackup(path: string, folder: string): Promise<Backup
   return head;
 }
 
-/** Nothing that is there is written over, and no link is followed: there are none. */
+/** Extracts one file. It never overwrites a file, and follows no symlink, because a backup contains none. */
 async function writeFile(reader: ArchiveReader, { path, mode, modifiedAt }: EntryHead, target: Buffer): Promise<void> {
   const fd = openSync(target, "wx", FILE_MODE);
   try {
@@ -89,7 +89,7 @@ function entryOf(bytes: Uint8Array): EntryHead {
   const head = parse(bytes);
   const { path: place, encoding, kind, mode, modifiedAt } = head;
   const isKnown = (kind === "file" || kind === "folder") && typeof mode === "number" && isTime(modifiedAt);
-  // A character that is no byte would be cut down to one, and may become a slash.
+  // A character above 0xff would be truncated to one byte, which could be a slash.
   const isEncoded = encoding === undefined || (encoding === "latin1" && /^[\0-\xff]*$/.test(String(place)));
   if (typeof place === "string" && isPlace(place) && isEncoded && isKnown) {
     return { path: place, ...(encoding && { encoding }), kind, mode: mode & OWNER_BITS, modifiedAt };
@@ -97,7 +97,7 @@ function entryOf(bytes: Uint8Array): EntryHead {
   throw unusableBackup(`it has what belongs into no home: ${JSON.stringify(head).slice(0, 200)}`);
 }
 
-/** Whether a path leads to something of a store, and nowhere else. */
+/** Whether a path belongs to one of the stores and cannot escape it. */
 function isPlace(path: string): boolean {
   const [first = "", ...others] = path.split("/");
   const isName = (name: string) => !["", ".", ".."].includes(name) && !name.includes("\0");
@@ -113,7 +113,7 @@ function parse(bytes: Uint8Array): { readonly [key: string]: unknown } {
     const value: unknown = JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
     if (typeof value === "object" && value !== null) return value as { [key: string]: unknown };
   } catch {
-    // As below.
+    // Fall through to the error below.
   }
   throw unusableBackup("a part of it is no JSON");
 }

@@ -5,9 +5,9 @@ import { home } from "../../host/home/mod.ts";
 import { syncPath } from "../../host/sys/mod.ts";
 import { storesIn } from "./contents/store_list.ts";
 
-/** In the home while a restore replaces what is there. */
+/** The folder that exists in the home while a restore replaces files. */
 const PENDING = "restoring";
-/** In that: the new files until the restore is decided, the same from then on, and the files from before. */
+/** The subfolders of `PENDING`: the new files before the commit, the same files after it, and the replaced files. */
 const [NEW, DECIDED, OLD] = ["new", "decided", "old"];
 
 /** How a restore that was interrupted ended. */
@@ -24,8 +24,8 @@ export function stageIn(folder: string): string {
 }
 
 /**
- * Puts the files that were laid out by `stageIn` in the place of those that the home has of the same stores. After an end between
- * two steps, `recoverRestore` goes on or back. The caller holds the name of the agent.
+ * Replaces the home's stores with the files staged by `stageIn`. After a crash between two steps, `recoverRestore`
+ * completes the restore or rolls it back. The caller must hold the agent's name lock.
  */
 export function* replaceHome(folder: string): Generator<void, RestoreOutcome, void> {
   const pending = join(home(), PENDING);
@@ -48,7 +48,10 @@ export function* replaceHome(folder: string): Generator<void, RestoreOutcome, vo
   return (yield* recoverySteps())!;
 }
 
-/** Ends a restore that was interrupted; undefined where there is none. The caller holds the name of the agent. */
+/**
+ * Completes or rolls back an interrupted restore; returns undefined if there is none. The caller must hold the agent's
+ * name lock.
+ */
 export function recoverRestore(): RestoreOutcome | undefined {
   const steps = recoverySteps();
   for (;;) {
@@ -83,7 +86,9 @@ function* recoverySteps(): Generator<void, RestoreOutcome | undefined, void> {
   return { outcome: isDecided ? "finished" : "undone", replaced };
 }
 
-/** Empty folders and files that a command has made in the home meanwhile are replaced. */
+/**
+ * Moves the entries of `folder` into the home, replacing files and empty folders that a command has created meanwhile.
+ */
 function* moveIn(folder: string): Generator<void, void, void> {
   for (const name of isThere(folder) ? readdirSync(folder) : []) {
     renameSync(join(folder, name), join(home(), name));

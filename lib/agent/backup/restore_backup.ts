@@ -15,16 +15,16 @@ import { forgetRestoreBegun, noteRestoreBegun } from "./unfinished_restore.ts";
 /** A home that was restored. */
 export interface RestoredBackup {
   readonly home: string;
-  /** The node that the backup is of. */
+  /** The name of the node that was backed up. */
   readonly node: string;
   readonly createdAt: Date;
   /** Names of the services that are deployed now. */
   readonly services: readonly string[];
-  /** The kept ones among them: other nodes of a cluster may have newer records. */
+  /** The restored services that the cluster keeps. Other nodes may have newer records of them. */
   readonly kept: readonly string[];
   /** Where the replaced files are; undefined where there were none. */
   readonly replaced: string | undefined;
-  /** So many waiting events and dead letters are only among the replaced files now. */
+  /** The number of queued events and dead letters that now exist only in the replaced files. */
   readonly eventsSetAside: number;
 }
 
@@ -32,9 +32,10 @@ const STAGE_PREFIX = ".restoring-";
 const STORE = "consensus";
 
 /**
- * Replaces this home by a backup, and keeps what it had in a folder of the home. Stores that the backup lacks stay. After an
- * interruption, the next start of the agent finds the old home or the new one. Throws FAILED_PRECONDITION while the agent or a
- * deployed service runs, DATA_LOSS for a file that is no whole backup; then nothing has changed.
+ * Restores a backup into this home, and moves the replaced files to a subfolder. Stores that the backup lacks are
+ * unchanged. After an interruption, the agent starts with either the old home or the new one. Throws, without changing
+ * anything, FAILED_PRECONDITION while the agent or a deployed service runs, and DATA_LOSS if the file is not an intact
+ * backup.
  */
 export async function restoreBackup(path: string): Promise<RestoredBackup> {
   const file = resolve(path);
@@ -67,13 +68,13 @@ async function restore(file: string): Promise<RestoredBackup> {
   for (const name of readdirSync(home()).filter((one) => one.startsWith(STAGE_PREFIX))) {
     rmSync(join(home(), name), { recursive: true, force: true });
   }
-  // Once it is needed for good it has another name.
+  // `replaceHome` renames this folder, so disposal removes it only after an earlier failure.
   await using folder = new TemporaryFolder(join(home(), STAGE_PREFIX));
   const stage = stageIn(folder.path);
   const { node, createdAt } = await unpackBackup(file, stage);
   for (const store of storesIn(readdirSync(stage))) store.check(stage);
   const [services, kept] = [servicesIn(stage), keptServicesIn(stage)];
-  // The store may have been founded after the backup was made. Its successor has to give greater fences.
+  // The Raft store may have been founded after the backup was made. A newly founded store must issue higher fences.
   noteRevision(STORE, 0);
   const steps = replaceHome(folder.path);
   for (;;) {
@@ -85,7 +86,7 @@ async function restore(file: string): Promise<RestoredBackup> {
   }
 }
 
-/** Takes the agent's name, so that none starts meanwhile. */
+/** Takes the agent's name lock, so that no agent can start. Throws if the agent or an instance is running. */
 async function claimIdleHome(): Promise<Claim> {
   const running = nameOwners().filter(({ service, number }) => service === NUCLEUS || number !== undefined);
   if (running.length === 0) return await claimName(NUCLEUS);

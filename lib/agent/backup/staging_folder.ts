@@ -5,21 +5,24 @@ import { openLocked } from "../../host/home/mod.ts";
 import { TemporaryFolder } from "./temporary_folder.ts";
 
 const LOCK = "lock";
-/** What a backup may have in its folder: nothing with another name in it is removed. */
+/** The names that a staging folder may contain. A folder with any other name in it is never removed. */
 const OURS = /^(?:lock|backup|state\.db|copy)(?:-wal|-shm|-journal)?$/;
-/** Behind the name of the file. Earlier versions had six letters there. */
+/** The suffix of a staging folder after the backup's file name. Earlier versions used six random characters. */
 const SUFFIX = /^\.new-(?:[A-Za-z0-9]{6}|[0-9a-f-]{36})$/;
-/** Another backup to the same file may take a new folder for one that was left, before it is locked. */
+/**
+ * The maximum attempts to create the folder. A concurrent backup may remove a new folder as abandoned before it is
+ * locked.
+ */
 const ATTEMPTS_MAX = 10;
 
 /**
- * The folder beside a backup's place in which the backup is made. It is removed when this process ends in any way. Where that
- * failed, as in a loss of power, the next backup to the same file removes it: its lock says whether it is still used.
+ * The folder next to the destination in which a backup is written. It is removed however this process ends. If that
+ * fails, as in a power loss, the next backup to the same file finds it unlocked and removes it.
  */
 export class StagingFolder implements AsyncDisposable {
   private constructor(private readonly folder: TemporaryFolder, private readonly lockFd: number | undefined) {}
 
-  /** Removes what interrupted backups to `file` have left, and makes a folder. */
+  /** Removes the folders of interrupted backups to `file`, and creates a new one. */
   static async beside(file: string): Promise<StagingFolder> {
     removeAbandoned(file);
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
@@ -58,7 +61,10 @@ function removeAbandoned(file: string): void {
   }
 }
 
-/** Its lock, open; "held" by a backup that goes on; "unknown" where the file system has no locks, or the folder is gone. */
+/**
+ * Locks a folder and returns the descriptor. Returns "held" if a backup uses it, and "unknown" if it is gone or locks
+ * are unsupported.
+ */
 function lockOf(folder: string): number | "held" | "unknown" {
   const lock = orElse(() => openLocked(join(folder, LOCK), "create"), undefined);
   return lock === undefined || lock === "missing" ? "unknown" : lock;
@@ -68,7 +74,7 @@ function isOurs(path: string): boolean {
   try {
     return lstatSync(path).isDirectory() && readdirSync(path).every((name) => OURS.test(name));
   } catch {
-    // Another user's, or gone.
+    // The folder belongs to another user or was removed.
     return false;
   }
 }

@@ -1,19 +1,22 @@
 import { mkdirSync, rmSync } from "node:fs";
 
-/** Waits until its input ends, as it does with the process that holds the other end. Signals are for that process. */
+/**
+ * Removes the folder when stdin closes, as it does when the parent exits. Ignores signals, which are meant for the
+ * parent.
+ */
 const SCRIPT = `trap "" HUP INT TERM; read -r line; exec rm -rf -- "$1"`;
 
 /**
- * A new folder, which is removed when it is disposed of, or when this process ends in any way. A process of its own does that: a
- * backup may copy one file for minutes, in which no handler of a signal is called, and nothing is called before SIGKILL.
+ * A new folder that is removed on disposal, or however this process ends. A separate process removes it, because no
+ * signal handler runs during a long synchronous copy or on SIGKILL.
  */
 export class TemporaryFolder implements AsyncDisposable {
   readonly path: string;
   readonly #remover: Bun.Subprocess<"pipe", "ignore", "ignore"> | undefined;
 
-  /** Its path begins with `prefix`. Throws the system's error where no folder can be made. */
+  /** Creates a folder whose path begins with `prefix`. Throws the system's error on failure. */
   constructor(prefix: string) {
-    // Nobody else has this name, so the remover can begin first: the folder is never without it.
+    // The name is unique, so the remover can safely start before the folder exists.
     this.path = prefix + crypto.randomUUID();
     this.#remover = startRemover(this.path);
     try {
@@ -31,7 +34,9 @@ export class TemporaryFolder implements AsyncDisposable {
   }
 }
 
-/** Undefined on a machine without a shell: there the next attempt removes what an interrupted one has left. */
+/**
+ * Starts the process that removes `path`. Returns undefined without a shell; the next backup or restore then cleans up.
+ */
 function startRemover(path: string): Bun.Subprocess<"pipe", "ignore", "ignore"> | undefined {
   try {
     // A signal to all processes of the terminal may come before the shell ignores it, so it gets a session of its own.

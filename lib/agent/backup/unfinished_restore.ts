@@ -4,22 +4,22 @@ import { CellError } from "../../base/mod.ts";
 import { home, stateFile } from "../../host/home/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 
-/** In a home that had no services when a restore began. Such a home has no old state to go back to. */
+/** The marker file of an unfinished restore into a home without services, which has no state to roll back to. */
 const MARK = "restore-unfinished";
 
-/** Notes that a restore begins, if the home would be empty without it. Returns whether the note is new. */
+/** Creates the marker of an unfinished restore if the home has no state yet. Returns whether it created the marker. */
 export function noteRestoreBegun(): boolean {
   if (existsSync(stateFile()) || existsSync(markPath())) return false;
   replaceFile(markPath(), "");
   return true;
 }
 
-/** Takes the note back. */
+/** Removes the marker of an unfinished restore. */
 export function forgetRestoreBegun(): void {
   rmSync(markPath(), { force: true });
 }
 
-/** Throws FAILED_PRECONDITION if the agent would begin an empty home in the place of a backup. Call it after `recoverRestore`. */
+/** Throws FAILED_PRECONDITION if an unfinished restore has left the home empty. Call it after `recoverRestore`. */
 export function assertRestoreFinished(): void {
   if (!existsSync(markPath())) return;
   if (existsSync(stateFile())) return forgetRestoreBegun();

@@ -16,22 +16,24 @@ import { checkBackup } from "./read_backup.ts";
 import { sealedServicesIn, servicesIn } from "./contents/deployed_services.ts";
 import { STORES } from "./contents/store_list.ts";
 
-/** The parts of a home that a backup has. */
+/** Selects the parts of the home to back up. */
 export interface BackupOptions {
-  /** Whether it has the node's keys: its reader can then take the node's place. @default false */
+  /**
+   * Whether to include the node's keys. Anyone who can read the backup can then impersonate the node. @default false
+   */
   readonly keys?: boolean;
-  /** Whether it has the folders that services write into, and the events that wait. @default true */
+  /** Whether to include the services' data folders and the queued events. @default true */
   readonly data?: boolean;
 }
 
 /** A backup that was written. */
 export interface WrittenBackup {
-  /** Absolute. */
+  /** The absolute path of the backup. */
   readonly file: string;
   readonly bytes: number;
-  /** Names of the services that it has. */
+  /** The names of the services in the backup. */
   readonly services: readonly string[];
-  /** One line for each file that it lacks, or has from more than one moment. */
+  /** One line for each file that was skipped or may be inconsistent. */
   readonly warnings: readonly string[];
 }
 
@@ -113,7 +115,7 @@ function nodeName(): string {
   return readNodeFile(nodeFile())?.id ?? "";
 }
 
-/** A typing error must not cost a file that is something else. */
+/** Throws unless a backup may be written to `file`, so that a typo cannot overwrite an unrelated file. */
 async function assertReplaceable(file: string): Promise<void> {
   if (file.startsWith(join(home(), "data/"))) {
     throw new CellError(

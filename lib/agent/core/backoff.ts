@@ -1,13 +1,13 @@
 import { backoffMs, MS, SECOND } from "../../base/mod.ts";
 
-/** The first wait: most that fails once does not fail twice, and callers wait for it. */
+/** The first restart delay. It is short, because most failures do not repeat and callers are waiting. */
 export const BACKOFF_MS_MIN = 100 * MS;
-/** The longest wait: what cannot be started is tried often enough to be back soon after its cause is gone. */
+/** The maximum restart delay. It bounds how long a service stays down after the cause of its failure is fixed. */
 export const BACKOFF_MS_MAX = 30 * SECOND;
 
 /**
- * How long to wait after so many failures in a row (1 or more): doubling from `BACKOFF_MS_MIN` to `BACKOFF_MS_MAX`, of
- * which a random half is left out, so that instances that failed together do not start together.
+ * Returns the restart delay after `failures` consecutive failures (at least 1). It doubles from `BACKOFF_MS_MIN` to
+ * `BACKOFF_MS_MAX`. Jitter takes off up to half, so that instances that failed together do not start together.
  *
  * @param random a number in [0, 1)
  */

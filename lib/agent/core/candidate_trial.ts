@@ -5,9 +5,12 @@ import type { ReleaseSpec } from "./service_spec.ts";
 import type { StepContext } from "./step_context.ts";
 import type { DesiredState } from "./desired_state.ts";
 
-/** A service's candidate among its other releases: who is compared, who is asked, and what is told to the driver. */
+/**
+ * Runs the trial of a service's candidate release against the releases that it replaces, and reports the result to the
+ * driver.
+ */
 export class CandidateTrial {
-  /** Of the candidate; stays until the driver has recorded how it ended. */
+  /** The candidate's rollout. It is kept until the driver has stored the result. */
   rollout: Rollout | undefined;
 
   constructor(
@@ -16,14 +19,14 @@ export class CandidateTrial {
     private readonly slots: SlotTable,
   ) {}
 
-  /** Begins with a candidate that is new, which it says, and forgets one that is none any more. */
+  /** Starts a rollout for a new candidate, or drops the rollout if there is none. Returns whether it started one. */
   setCandidate(candidate: ReleaseSpec | undefined): boolean {
     if (candidate?.number === this.rollout?.release.number) return false;
     this.rollout = candidate === undefined ? undefined : new Rollout(candidate);
     return candidate !== undefined;
   }
 
-  /** Whether the candidate has proved itself and takes the place of a release. */
+  /** Whether the candidate was promoted and replaces `release`. */
   hasSucceeded(release: number): boolean {
     return this.rollout?.phase === "promoted" && this.#replaces(release);
   }
@@ -32,18 +35,21 @@ export class CandidateTrial {
     return release === this.rollout?.release.number;
   }
 
-  /** Whether a slot's first failure ends more than its process. */
+  /** Whether a slot belongs to a candidate that is not promoted yet, so that its first failure aborts the trial. */
   isTrying(slot: Slot): boolean {
     return this.isOf(slot) && this.rollout?.phase !== "promoted";
   }
 
-  /** Whether one of two slots is of the candidate and takes the place of the other one. */
+  /** Whether one of the two slots belongs to the candidate and replaces the other. */
   isReplacementPair(one: Slot, other: Slot): boolean {
     if (this.rollout?.phase === "aborted" || this.isOf(one) === this.isOf(other)) return false;
     return this.#replaces(this.isOf(one) ? other.release : one.release);
   }
 
-  /** Releases that callers are to find: the candidate only where those that it replaces do not run. */
+  /**
+   * The releases that should answer calls. The candidate is included only while the releases that it replaces are not
+   * running.
+   */
   get answering(): readonly ReleaseSpec[] {
     const { candidate, active, isStopped } = this.desired;
     if (candidate === undefined) return active;
@@ -53,13 +59,16 @@ export class CandidateTrial {
       : active;
   }
 
-  /** Whether a release has proved itself by something that runs. */
+  /** Whether a release is the promoted candidate and has at least one slot. */
   hasProved({ number }: ReleaseSpec): boolean {
     const { rollout } = this;
     return rollout?.phase === "promoted" && rollout.release.number === number && this.slots.of(number).length > 0;
   }
 
-  /** How many instances of a release there shall be: none of a candidate that was given up, or of those that end for it. */
+  /**
+   * Returns the desired instance count of a release: 0 for an aborted candidate, and for a release that must stop for
+   * the candidate.
+   */
   wantedOf(release: ReleaseSpec): number {
     const isOver = release.role === "candidate"
       ? this.rollout?.phase === "aborted"
@@ -72,7 +81,7 @@ export class CandidateTrial {
     return release === undefined ? 0 : this.wantedOf(release);
   }
 
-  /** Goes on as far as what is known allows. */
+  /** Advances the trial as far as the current state allows. */
   step(context: StepContext): void {
     const { rollout, desired, slots } = this;
     if (rollout === undefined || rollout.isDecided || desired.isOver) return;
@@ -88,7 +97,7 @@ export class CandidateTrial {
     for (const { id, isUp } of [...fresh, ...before]) if (isUp) context.emit({ kind: "ping", id });
   }
 
-  /** A candidate is given up with the first of its instances that fails. Says whether it is. */
+  /** Aborts the trial if the failed slot belongs to the candidate. Returns whether it did. */
   fail(slot: Slot, reason: string, context: StepContext): boolean {
     const { rollout } = this;
     if (rollout === undefined || rollout.isDecided || slot.isLeaving || !this.isOf(slot)) return false;

@@ -6,7 +6,7 @@ export interface ReleaseTimeouts {
   readonly startTimeoutMs: number;
   /** How long a draining process gives its calls. */
   readonly drainTimeoutMs: number;
-  /** Whether `startTimeoutMs` also bounds all attempts together, for those who wait. @default false */
+  /** Whether `startTimeoutMs` also limits how long a client waits for all start attempts together. @default false */
   readonly boundsAllAttempts?: boolean;
 }
 
@@ -16,20 +16,20 @@ export interface ReleaseTimeouts {
  */
 export const DEFAULT_TIMEOUTS: ReleaseTimeouts = { startTimeoutMs: 30 * SECOND, drainTimeoutMs: 8 * SECOND };
 /**
- * How long an instance has to be up before others go for it. An error that its code causes a moment after its start,
- * such as a port that is taken, comes within this time; every restart takes longer by it.
+ * How long a new instance must be up before the instances that it replaces are stopped. Early errors, such as a port in
+ * use, occur within this time. It adds to every restart.
  */
 export const SETTLE_MS = 100 * MS;
-/**
- * How long a ping of a silent instance may take, when nobody says earlier that it failed. An event loop that is busy
- * for longer serves nobody.
- */
+/** The timeout for pinging a silent instance. An event loop that is blocked for longer serves no calls. */
 export const PING_TIMEOUT_MS = 5 * SECOND;
 /** A worker ends by itself after its `drainTimeoutMs`. One that runs for this much longer hangs, and is killed. */
 export const EXIT_MS_MAX = 4 * SECOND;
 /** An instance is degraded if two heartbeats in a row are later than this. */
 export const EVENT_LOOP_LAG_MS_MAX = 1 * SECOND;
-/** The limit for a single heartbeat. It is higher, because hosts pause their virtual machines for a second or two. */
+/**
+ * An instance is degraded if a single heartbeat is later than this. It allows for hosts that pause a VM for a second or
+ * two.
+ */
 export const SINGLE_LAG_MS_MAX = 4 * SECOND;
 
 /** The timing options of a supervisor. The defaults suit one machine, from a small board up. */
@@ -41,16 +41,19 @@ export interface CoreOptions {
    */
   readonly heartbeatMs: number;
   /**
-   * How many processes may be starting at once, over all services. Starting costs a core each: more at once come up no
-   * sooner in sum, and the first of them later.
+   * The maximum number of processes that start at once, over all services. Each start uses a core, so a higher limit
+   * delays the first process and does not speed up the last.
    * @default 8
    */
   readonly startingMax: number;
-  /** `cell dev` sets 0, so that old code stops answering as soon as the new code is up. @default SETTLE_MS */
+  /**
+   * Overrides `SETTLE_MS`. `cell dev` sets 0, so that old code stops answering as soon as the new code is up. @default
+   * SETTLE_MS
+   */
   readonly settleMs: number;
 }
 
-/** What holds unless told otherwise. */
+/** The default `CoreOptions`. */
 export const DEFAULTS: CoreOptions = {
   heartbeatMs: 5 * SECOND,
   startingMax: 8,

@@ -1,36 +1,36 @@
 import type { ReleaseSpec, ScalingAdvice, ServiceSpec } from "./service_spec.ts";
 
-/** What is wanted of one service now: what its spec asks for, less what had nothing to do. */
+/** The desired state of one service: its spec, minus the instances that were stopped as idle. */
 export class DesiredState {
   spec: ServiceSpec | undefined;
-  /** How many instances of each active release: fewer than `replicas` when they had nothing to do. */
+  /** The desired instance count of each active release. It is below `replicas` after idle instances were stopped. */
   target = 0;
-  /** More instances have proved unable to run beside each other. */
+  /** The maximum number of instances that can run together, learned from a resource conflict. */
   ceiling = Infinity;
-  /** The autoscaler's bound on idleness. */
+  /** The number of instances that the autoscaler keeps even if they are idle. */
   #least = 0;
   #isClosed = false;
-  /** The numbers of the old species that nobody has called for a while. */
+  /** The release numbers of old species that sleep because they had no recent calls. */
   readonly asleep = new Set<number>();
   /** The target from before a candidate that came with another number. The active releases keep it during the trial. */
   #targetBeforeTrial: number | undefined;
 
-  /** Nothing is wanted any more, whatever the spec says. */
+  /** Makes the desired state empty, regardless of the spec. */
   close(): void {
     this.#isClosed = true;
   }
 
-  /** Stopped, removed, or the agent ends: nothing shall run, and no call changes that. */
+  /** Whether nothing may run, even for a call: the service is stopped or removed, or the agent is shutting down. */
   get isNothing(): boolean {
     return this.isOver || (this.isStopped && this.candidate === undefined);
   }
 
-  /** Stopped on purpose: no release that is active runs before somebody says so. */
+  /** Whether the user has stopped the service. No active release runs until it is started again. */
   get isStopped(): boolean {
     return this.spec?.stopped === true;
   }
 
-  /** Removed, or the agent ends. */
+  /** Whether the service was removed or the agent is shutting down. */
   get isOver(): boolean {
     return this.#isClosed || this.spec === undefined;
   }
@@ -48,12 +48,15 @@ export class DesiredState {
     return this.spec?.releases.find(({ role }) => role === "candidate");
   }
 
-  /** How many stay however idle they are. */
+  /** The number of instances that keep running even if they are idle. */
   get minimum(): number {
     return this.spec === undefined ? 0 : Math.max(this.#least, Math.min(this.spec.minReplicas, this.spec.replicas));
   }
 
-  /** Takes the autoscaler's number. Where the spec has the number, the advice only wakes instances that had ended as idle. */
+  /**
+   * Applies the autoscaler's advice. If the spec sets the count, the advice only restarts instances that were stopped
+   * as idle.
+   */
   advise({ count, least }: ScalingAdvice): void {
     const { isScaled = false, replicas = 0 } = this.spec ?? {};
     this.target = isScaled ? Math.min(count, this.ceiling) : Math.max(this.target, Math.min(count, replicas));
@@ -65,9 +68,9 @@ export class DesiredState {
   }
 
   /**
-   * What calls and idleness have made of the number stays, unless another one is asked for.
+   * Applies a new spec. The current target stays, unless the spec asks for a different count.
    *
-   * @param least so many at least
+   * @param least returns the lower bound of the target
    */
   change(spec: ServiceSpec | undefined, least: (active: readonly ReleaseSpec[]) => number): void {
     const before = this.spec;
@@ -96,12 +99,12 @@ export class DesiredState {
     if (this.spec?.isScaled === true) this.target = Math.max(this.target, ...found);
   }
 
-  /** Instances have turned out to be unable to run beside each other. */
+  /** Switches to stop-first swaps, because old and new instances cannot run together. */
   replaceAfter(): void {
     if (this.spec !== undefined) this.spec = { ...this.spec, swap: "after" };
   }
 
-  /** No more instances of a release can run beside each other. */
+  /** Caps the instance count at `replicas`, because more cannot run together. */
   limit(replicas: number): void {
     if (this.spec === undefined) return;
     this.spec = { ...this.spec, replicas, minReplicas: Math.min(this.spec.minReplicas, replicas) };
@@ -110,17 +113,17 @@ export class DesiredState {
     this.ceiling = replicas;
   }
 
-  /** Forgets what calls and idleness have made of the number. */
+  /** Resets the target to the spec's count. An autoscaled service keeps a higher target. */
   reset(): void {
     this.target = Math.max(this.spec?.replicas ?? 0, this.spec?.isScaled === true ? this.target : 0);
   }
 
-  /** Somebody waits for an instance. */
+  /** Raises the target to at least 1, because a caller is waiting. */
   demand(): void {
     this.target = Math.max(this.target, 1);
   }
 
-  /** So many have nothing to do. Says whether fewer are wanted because of it. */
+  /** Lowers the target by `surplus` idle instances, down to the minimum. Returns whether it changed. */
   reduce(surplus: number): boolean {
     const target = Math.max(this.minimum, this.target - surplus);
     const isLess = target < this.target;
@@ -128,7 +131,7 @@ export class DesiredState {
     return isLess;
   }
 
-  /** How many instances of a release there shall be. A candidate is tried also where nothing runs. */
+  /** Returns the desired instance count of a release. A candidate gets one instance even if the target is 0. */
   of(release: ReleaseSpec): number {
     if (this.isNothing) return 0;
     if (release.role === "candidate") return Math.max(1, this.target);

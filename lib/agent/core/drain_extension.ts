@@ -2,12 +2,12 @@ import { MINUTE } from "../../base/mod.ts";
 import type { ServiceReconciler } from "./service_reconciler.ts";
 import type { Slot } from "./slot.ts";
 
-/** An instance that is one too many may take this long to finish its calls. */
+/** The maximum drain time of an instance that is stopped by scaling in. */
 export const EXTENDED_DRAIN_MS_MAX = 15 * MINUTE;
 
 /**
- * Whether a draining instance may go on with its calls: it is only one too many, and no stop, swap or restart waits for its
- * end. `isScaledAway`: the service runs on in the cluster, even if it is removed here.
+ * Whether a draining instance may get more time for its calls: it is only surplus, and no stop, swap or restart waits
+ * for its exit. `isScaledAway` means that the service keeps running in the cluster, even if it is removed here.
  */
 export function mayExtendDrain(
   { desired, slots }: ServiceReconciler,

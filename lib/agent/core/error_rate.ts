@@ -1,31 +1,31 @@
-/** What an instance, or several, have answered. */
+/** The call and error counts of one or more instances. */
 export interface CallCounts {
   readonly calls: number;
   readonly errors: number;
-  /** Only in the answer to a ping: the requests whose visitors have given up waiting. */
+  /** The number of requests whose clients gave up waiting. Set only in the answer to a ping. */
   readonly unanswered?: number | undefined;
-  /** Of `calls`, those that have no answer yet. @default as many as before */
+  /** How many of `calls` are still in flight. @default the previous value */
   readonly inFlight?: number;
 }
 
-/** Fewer errors than this tell nothing: one caller with a typing error makes as many. */
+/** The minimum number of errors that can fail a release. One caller with a typo can cause fewer. */
 export const ERRORS_MIN = 5;
-/** A rise by less than this share of all calls is not worth undoing a release for. */
+/** The minimum rise of the error rate, as a fraction of all calls, that rolls a release back. */
 export const RISE_MIN = 0.02;
 /**
- * How unlikely the errors have to be if the new release were as good as the old one: e^-6.9, one in a thousand. A swap is
- * undone for nothing once in a thousand times at most; a release whose first five calls all fail is found at once.
+ * The significance threshold, as -ln(p) for p = 1/1000. At most one good release in a thousand is rolled back by
+ * chance; a release whose first five calls all fail is detected at once.
  */
 export const SURPRISE_MIN = Math.log(1000);
 
 /**
  * Whether a new release fails so much more often than the old one that chance does not explain it.
  *
- * With k errors in n calls and the old error rate q, the probability of at least k errors by chance is at most
- * e^(-n D(k/n || q)), D being the relative entropy (Chernoff, Hoeffding 1963): one line that holds for 5 calls and for 5
- * million. q is Laplace's estimate (errors + 1) / (calls + 2): where the old one has answered nothing it is one half, and
- * ten failures out of ten are what it takes. A fixed threshold was turned down: it is too low for a service that fails
- * every tenth call as usual and too high for one that never does.
+ * With k errors in n calls and the old error rate q, the probability of at least k errors by chance is at most e^(-n
+ * D(k/n || q)), where D is the relative entropy (Chernoff, Hoeffding 1963). The bound holds for any n. q is Laplace's
+ * estimate (errors + 1) / (calls + 2). If the old release had no calls, q is 1/2, and ten failures out of ten are
+ * needed. A fixed threshold was rejected: it is too low for a service that normally fails every tenth call, and too
+ * high for one that never fails.
  */
 export function errorRateJumped(before: CallCounts, after: CallCounts): boolean {
   if (after.errors < ERRORS_MIN) return false;

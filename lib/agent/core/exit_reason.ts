@@ -11,7 +11,7 @@ export function exitReason({ code, signal, conflict, isOutOfMemory, overLimit }:
   return "ended, and nobody saw how";
 }
 
-/** Why the process of a slot has ended: that it was killed for something is more than how it ended. */
+/** Describes why a slot's process ended. If the agent killed it, the reason for the kill replaces the exit status. */
 export function endReason({ phase, reason }: Slot, status: ExitStatus): string {
   const how = exitReason(status);
   if (phase === "killing") return status.overLimit ?? reason ?? how;

@@ -1,9 +1,8 @@
 import type { Slot } from "./slot.ts";
 
 /**
- * How many instances of each release may stop because nobody needs them. Judged by what the instances themselves said
- * last, so nothing that has not reported is idle. Of releases that run side by side the busiest decides: they have one
- * number in common.
+ * Returns how many instances of each release may stop as idle, according to their last heartbeats. An instance that has
+ * not reported is not idle. Releases that run side by side share one count, so the busiest release decides.
  */
 export function idleSurplus(slotsByRelease: readonly (readonly Slot[])[], idleMs: number): number {
   const counts = slotsByRelease.map((slots) => slots.filter((slot) => isIdle(slot, idleMs)).length);

@@ -1,23 +1,23 @@
 import { type CoreOptions, PING_TIMEOUT_MS } from "./core_options.ts";
 
-/** Half of an interval on top: a beat that is a little late has not been missed. */
+/** The grace period, in heartbeat intervals, before a late heartbeat counts as missed. */
 const SLACK = 0.5;
-/** So many heartbeats missed, and the instance is asked whether it lives. */
+/** The number of missed heartbeats after which an instance is pinged. */
 export const MISSED_UNTIL_PING = 2;
-/** So many missed and no answer either: it hangs. */
+/** The number of missed heartbeats after which an instance that answers no ping counts as hung. */
 export const MISSED_UNTIL_HUNG = 3;
 
-/** What is to be done about an instance, as far as its signs of life tell. */
+/** The result of a liveness check: the instance is healthy, needs a ping, or hangs. */
 export type LivenessResult = "well" | "ping" | "hung";
 
 /**
- * The signs of life of one instance. A worker whose event loop is blocked sends no heartbeat and answers no ping; one that
- * lost its connection to the agent sends none either, but answers: it is not killed for that.
+ * Tracks the heartbeats and pings of one instance. A worker with a blocked event loop sends no heartbeat and answers no
+ * ping. A worker that only lost its connection to the agent still answers pings, and is not killed.
  */
 export class Liveness {
-  /** Of the last heartbeat or answer to a ping. */
+  /** The time of the last heartbeat or answered ping. */
   #heardAt: number;
-  /** Of the last heartbeat. */
+  /** The time of the last heartbeat. */
   heartbeatAt: number;
   #pingedAt: number | undefined;
   #hasPingFailed = false;
@@ -47,7 +47,7 @@ export class Liveness {
     this.#hasPingFailed = this.#pingedAt !== undefined;
   }
 
-  /** What follows from the time that has passed. "ping" is found once; the caller sends it. */
+  /** Checks the instance's liveness. Returns "ping" once per silence; the caller must then send the ping. */
   examine(now: number, options: CoreOptions): LivenessResult {
     if (now < this.nextAt(options)) return "well";
     if (this.#pingedAt !== undefined) return "hung";
@@ -55,14 +55,14 @@ export class Liveness {
     return "ping";
   }
 
-  /** When to examine it again. */
+  /** Returns when `examine` is next due. */
   nextAt({ heartbeatMs }: CoreOptions): number {
     if (this.#pingedAt === undefined) return this.#heardAt + (MISSED_UNTIL_PING + SLACK) * heartbeatMs;
     const missedAt = this.#heardAt + (MISSED_UNTIL_HUNG + SLACK) * heartbeatMs;
     return this.#hasPingFailed ? missedAt : Math.max(missedAt, this.#pingedAt + PING_TIMEOUT_MS);
   }
 
-  /** Leaves out a time in which nobody could listen. */
+  /** Shifts all times by `lostMs`, a period in which the agent was not running. */
   postpone(lostMs: number): void {
     this.#heardAt += lostMs;
     this.heartbeatAt += lostMs;

@@ -1,10 +1,13 @@
 import type { Slot } from "./slot.ts";
 import { firstToStop } from "./scale_down_order.ts";
 
-/** So large a share of the instances is replaced at once: few on a small board, not one by one where there are many. */
+/**
+ * The fraction of the instances that a rolling restart replaces at once: few on a small board, several in a large
+ * service.
+ */
 const SURGE_SHARE = 0.25;
 
-/** What brings the slots of one release nearer to what is wanted. */
+/** The next step that brings the slots of one release toward the desired count. */
 export interface ReplacementPlan {
   /** How many slots to add. */
   readonly create: number;
@@ -12,12 +15,13 @@ export interface ReplacementPlan {
 }
 
 /**
- * How many slots of a release to add and which to give up, so that `wanted` fresh ones remain.
+ * Plans how many slots of a release to add and which to stop, so that `wanted` fresh slots remain.
  *
- * Stale slots are replaced a few at a time: one may go when one more than is wanted is up, so the number that answers
- * calls never falls because of it. If the fresh ones do not come up, the stale ones stay.
+ * Stale slots are replaced a few at a time. One may stop when more than `wanted` are up, so the serving count never
+ * drops. If the fresh slots do not come up, the stale ones stay.
  *
- * A fresh one that is held comes up only when a stale one has gone: for those as many go as would be added otherwise.
+ * A held fresh slot can come up only after a stale one has exited. In that case, as many stale slots stop first as
+ * would otherwise be added.
  */
 export function planReplacement(slots: readonly Slot[], wanted: number): ReplacementPlan {
   if (wanted === 0) return { create: 0, leave: slots };
@@ -40,17 +44,20 @@ export function planReplacement(slots: readonly Slot[], wanted: number): Replace
 /** The release that has taken the place of others. */
 export interface Successor {
   readonly number: number;
-  /** Its slots that stay. */
+  /** The release's slots that are not leaving. */
   readonly slots: readonly Slot[];
-  /** How many there shall be. */
+  /** The release's desired instance count. */
   readonly target: number;
 }
 
-/** Which slots of releases that nobody wants any more may go: all but those that still stand in for the successor's. */
+/**
+ * Returns the slots of retired releases that may stop: all except those that cover for successor slots that are still
+ * starting.
+ */
 export function slotsToRetire(retired: readonly Slot[], { number, slots, target }: Successor): Slot[] {
   const areComing = slots.every((slot) => slot.isUp || slot.isPromising);
   const missing = target - slots.filter(({ isUp }) => isUp).length;
-  // What is newer than the successor is a candidate that was given up.
+  // A retired release that is newer than the successor is an aborted candidate.
   const older = retired.filter((slot) => slot.isUp && slot.release < number);
   const leaving = new Set(firstToStop(older, older.length - (areComing ? Math.max(0, missing) : 0)));
   return retired.filter((slot) => !older.includes(slot) || leaving.has(slot));

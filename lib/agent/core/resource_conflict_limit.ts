@@ -1,23 +1,31 @@
 import type { Slot } from "./slot.ts";
 import type { SlotTable } from "./slot_table.ts";
 
-/** How many instances of a release can run beside each other, where each needs something that there is only so much of. */
+/** Determines how many instances of a release can run together when they compete for a resource, such as a port. */
 export class ResourceConflictLimit {
-  /** They ran when something else was asked for. Where as many no longer can, the code is at fault and not the number. */
+  /**
+   * The slots that were up at the last change. If that many can no longer run together, the code is at fault and not
+   * the count.
+   */
   #proof: Slot[] = [];
 
-  /** Another number, other code or fresh processes are asked for. */
+  /** Remembers the slots that are up. Call it before scaling, a swap or a restart. */
   prove(slots: SlotTable): void {
     this.#proof = slots.all().filter(({ isUp, hasSettled }) => isUp && hasSettled);
   }
 
-  /** A slot could not have what `owner` has. If it was up before, it had not opened that yet. */
+  /**
+   * Records that `slot` failed on a resource of `owner`. That the slot was up earlier proves nothing: it had not opened
+   * the resource yet.
+   */
   disprove(slot: Slot, owner: Slot | undefined): void {
     if (owner !== undefined) owner.ownsResource = true;
     this.#proof = this.#proof.filter((other) => other !== slot);
   }
 
-  /** How many can run without such a slot. Infinity when no other one of its release can have what it needs. */
+  /**
+   * Returns how many instances can run, given that `slot` had a conflict. Infinity if its release has no other slot.
+   */
   without(slot: Slot, slots: SlotTable): number {
     const others = slots.of(slot.release).filter((other) => other !== slot);
     if (others.length === 0) return Infinity;

@@ -3,7 +3,7 @@ import { isRepeatedFailure } from "./crash_loop.ts";
 import type { Effect } from "./effect.ts";
 import type { Slot } from "./slot.ts";
 
-/** What people are told after the process of a slot has failed: when it is tried again. */
+/** Returns the log event that reports a slot's failure and when it will be restarted. */
 export function retryMessage({ id, phase, failures, reason, startAt, hasConflict }: Slot, now: number): Effect {
   const event = { kind: "event", ...id } as const;
   if (hasConflict) {

@@ -3,34 +3,37 @@ import { type CallCounts, errorRateJumped, ERRORS_MIN } from "./error_rate.ts";
 import type { Slot } from "./slot.ts";
 import type { ReleaseSpec } from "./service_spec.ts";
 
-/** What a candidate is judged by. */
+/** The state from which a rollout judges its candidate release. */
 export interface Evidence {
   /** Slots of the candidate. */
   readonly fresh: readonly Slot[];
-  /** Slots of the releases that it would replace. */
+  /** The slots of the releases that the candidate would replace. */
   readonly before: readonly Slot[];
-  /** How many instances it shall have. */
+  /** The candidate's desired instance count. */
   readonly wanted: number;
-  /** The others have to end before it begins. */
+  /** Whether the old instances must exit before the candidate starts. */
   readonly isAfter: boolean;
 }
 
 /**
- * While releases are compared, how often their instances are asked what they have answered. Heartbeats come too rarely: a
- * release that fails every call would go on doing so for seconds. A question costs both sides some 0.2 ms.
+ * How often instances are polled for their call counts while releases are compared. With heartbeats alone, a broken
+ * release would fail calls for seconds. A poll costs each side about 0.2 ms.
  */
 export const SAMPLE_MS = 250 * MS;
 
-/** A candidate that has had calls and served none is watched for so much longer: few callers take a while to show why. */
+/**
+ * The extra observation time for a candidate that has received calls and served none. With few callers, evidence comes
+ * slowly.
+ */
 export const DOUBT_MS_MAX = 15 * SECOND;
-/** After that time it is given up, if it has had so many calls. */
+/** A candidate that has served no call after `DOUBT_MS_MAX` is aborted if it has received at least this many. */
 const UNSERVED_CALLS_MIN = 3;
 
-/** What has become of a candidate: to be told to the driver, once. */
+/** The result of a rollout, which is reported to the driver once. */
 export type RolloutResult = { readonly kind: "promote" } | { readonly kind: "abort"; readonly reason: string };
 
 /**
- * One candidate's way to being active.
+ * The state machine that promotes or aborts one candidate release.
  *
  *     starting ──all up──▶ observing ──time is over──▶ promoted
  *      │ │  └──nothing that it replaces runs─────────────▲
@@ -39,22 +42,25 @@ export type RolloutResult = { readonly kind: "promote" } | { readonly kind: "abo
  *                         ▼ a start fails, a process ends, too many errors
  *                      aborted
  *
- * Where old and new cannot run beside each other, the candidate is "alone" from the moment in which its processes are
- * ready: the others end for it, and come back when it fails.
+ * If old and new cannot run together, the candidate is "alone" once its processes are ready: the old instances are
+ * stopped, and are restarted if it fails.
  *
- * Both ends are final: the driver records them, and a new spec follows. The time is not over before every instance of the
- * candidate has said at its end what it has answered, because an error rate that nobody has measured proves nothing.
+ * "promoted" and "aborted" are final: the driver stores the result and passes a new spec. The observation ends only
+ * when every instance of the candidate has reported its final call counts, so that no release is promoted unmeasured.
  */
 export class Rollout {
   phase: "starting" | "alone" | "observing" | "promoted" | "aborted" = "starting";
-  /** The releases of before have ended for it. */
+  /** Whether the old releases were stopped to make way for the candidate. */
   isAlone = false;
-  /** The calls of the release before on other nodes. Callers may prefer those, and leave nothing here to compare with. */
+  /**
+   * The previous release's call counts on other nodes. Callers may prefer those nodes, which leaves no local calls to
+   * compare with.
+   */
   elsewhere: CallCounts | undefined;
   #observeUntil = Infinity;
-  /** When everybody is asked next. */
+  /** When the instances are next polled for their call counts. */
   #sampleAt = Infinity;
-  /** The last question was at the end of the time or after it. */
+  /** Whether the last poll was at or after the end of the observation. */
   #isLastSample = false;
 
   constructor(readonly release: ReleaseSpec) {}
@@ -74,7 +80,7 @@ export class Rollout {
     return { kind: "abort", reason };
   }
 
-  /** Goes on as far as the evidence allows. "ask": all instances are to be asked what they have answered. */
+  /** Advances the rollout. Returns its result, or "ask" if all instances must be polled for their call counts. */
   step(evidence: Evidence, now: number): RolloutResult | { readonly kind: "ask" } | undefined {
     const { fresh, before, wanted, isAfter } = evidence;
     const areAll = fresh.length >= wanted;
@@ -108,12 +114,12 @@ export class Rollout {
     return this.abort(`it has served none of its ${unserved} calls, while the release before served its own`);
   }
 
-  /** When time alone changes something. */
+  /** Returns the time of the next poll; Infinity if none is scheduled. */
   nextAt(): number {
     return this.phase === "observing" ? this.#sampleAt : Infinity;
   }
 
-  /** Leaves out a time in which nobody could listen. */
+  /** Shifts the deadlines by `lostMs`, a period in which the agent was not running. */
   postpone(lostMs: number): void {
     this.#observeUntil += lostMs;
     this.#sampleAt += lostMs;
@@ -127,7 +133,10 @@ export class Rollout {
   }
 }
 
-/** Why the new release is worse, if it is: compared with the old one at the same time, or else with its past. */
+/**
+ * Returns a reason if the new release has a higher error rate than the old one has now or, without current calls, had
+ * earlier.
+ */
 function worsening(
   before: readonly Slot[],
   fresh: readonly Slot[],
@@ -141,7 +150,7 @@ function worsening(
   return `${after.errors} of its ${after.calls} calls failed; of the release before, ${usual.errors} of ${usual.calls}`;
 }
 
-/** Why the new release is worse, if more of its visitors give up waiting than those of the old one at the same time. */
+/** Returns a reason if more clients give up waiting for the new release than for the old one. */
 function hanging(before: readonly Slot[], fresh: readonly Slot[]): string | undefined {
   if ([...before, ...fresh].some((slot) => slot.unanswered() === undefined)) return undefined;
   const countsOf = (slots: readonly Slot[]): CallCounts =>

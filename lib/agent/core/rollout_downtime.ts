@@ -1,14 +1,14 @@
-/** How long nothing of a service answered because of its last change. What happens after the change is not because of it. */
+/** Measures how long a service had no instance up during its last swap or restart. Later outages do not count. */
 export class RolloutDowntime {
-  /** Of all times together; undefined while something has always answered. */
+  /** The total downtime; undefined if there was none. */
   lengthMs: number | undefined;
-  /** A change has begun and is not done yet. */
+  /** Whether a swap or restart is in progress. */
   isOpen = false;
   #wasUp = false;
-  /** When the last instance ended that answered. */
+  /** When the current outage began. */
   #since: number | undefined;
 
-  /** A change begins. A service that does not answer now has no downtime because of it. */
+  /** Starts measuring a change. An outage that has already begun does not count. */
   begin(isUp: boolean): void {
     this.isOpen = true;
     this.lengthMs = undefined;
@@ -16,7 +16,7 @@ export class RolloutDowntime {
     this.#wasUp = isUp;
   }
 
-  /** Whether something answers now. */
+  /** Records whether any instance is up now. */
   see(isUp: boolean, now: number): void {
     if (!this.isOpen) return;
     if (isUp && this.#since !== undefined) {
@@ -27,7 +27,7 @@ export class RolloutDowntime {
     this.#wasUp = isUp;
   }
 
-  /** The change is done. */
+  /** Stops measuring, because the change is complete. */
   end(): void {
     this.isOpen = false;
   }

@@ -1,8 +1,8 @@
 import type { Slot } from "./slot.ts";
 
 /**
- * The slots to give up first, when `count` of them have to go: those that are not up, those without a call in flight, then the
- * slowest, the least busy, the highest number.
+ * Returns the `count` slots to stop first: slots that are not up, then those without a call in flight, then the
+ * slowest, the least busy, and the highest number.
  */
 export function firstToStop(slots: readonly Slot[], count: number): Slot[] {
   if (count <= 0) return [];
@@ -21,7 +21,7 @@ function hasCalls({ load }: Slot): boolean {
 
 function rank(slot: Slot): number {
   if (!slot.hasProcess) return 0;
-  // The others may yet fail at the port that the owner has.
+  // Stop the owner of a contested port last, because the other slots may still fail on that port.
   if (slot.ownsResource) return 3;
   return slot.isUp ? 2 : 1;
 }

@@ -18,8 +18,8 @@ import type { LoadReport } from "./status_view_types.ts";
 import { DesiredState } from "./desired_state.ts";
 
 /**
- * One service: what is wanted of it, its slots, and how the one becomes the other. Slots say what happened to them; what
- * follows from it for the service is decided here, and `reconcile` is the only place that adds slots or gives them up.
+ * Reconciles the slots of one service with its desired state. A slot tracks only its own process; this class decides
+ * what that means for the service. `reconcile` is the only place that adds slots or gives them up.
  */
 export class ServiceReconciler {
   readonly desired = new DesiredState();
@@ -27,9 +27,9 @@ export class ServiceReconciler {
   readonly trial: CandidateTrial;
   readonly downtime = new RolloutDowntime();
   readonly #replicaLimit = new ResourceConflictLimit();
-  /** Somebody waits for an instance. */
+  /** Whether a caller is waiting for an instance. */
   isAwaited = false;
-  /** Why the last one that somebody waited for did not come up. */
+  /** Why the last instance that a caller waited for did not come up. */
   failure: string | undefined;
 
   constructor(readonly name: string) {
@@ -54,16 +54,16 @@ export class ServiceReconciler {
     });
   }
 
-  /** Nothing is left to look after. */
+  /** Whether the service has neither a spec nor slots, so that the core can drop it. */
   get isForgotten(): boolean {
     return this.desired.spec === undefined && this.slots.size === 0;
   }
 
   setSpec(spec: ServiceSpec | undefined): void {
     const { replicas } = this.desired.spec ?? {};
-    // An idle service that got a new release keeps what was started to try it, until that has been idle too.
+    // After a deploy to an idle service, keep the trial's instance until it becomes idle too.
     this.desired.change(spec, (active) => active.some((release) => this.trial.hasProved(release)) ? 1 : 0);
-    // The agent before this one has started them for a reason.
+    // On the first spec, keep the instances that the previous agent started.
     if (replicas === undefined) {
       this.desired.keep(this.desired.active.map(({ number }) => this.slots.of(number).length));
     }
@@ -74,7 +74,7 @@ export class ServiceReconciler {
     if (isTried || spec.replicas !== replicas) this.#replicaLimit.prove(this.slots);
   }
 
-  /** Takes over a process that somebody else started. Says whether its slot was free for it. */
+  /** Adopts a process that this agent did not start. Returns false if another process has its slot. */
   adopt(number: number, found: FoundInstance, context: StepContext): boolean {
     const slot = this.slots.adopt(number, found, context.now);
     if (typeof slot === "string") return slot === "known";
@@ -90,7 +90,7 @@ export class ServiceReconciler {
     this.reconcile(context);
   }
 
-  /** Somebody waits for an instance of one release. */
+  /** Wakes one release, because a caller is waiting for it. */
   demandRelease(release: number, context: StepContext): void {
     if (this.desired.isNothing) return;
     this.desired.asleep.delete(release);
@@ -98,7 +98,7 @@ export class ServiceReconciler {
     this.reconcile(context);
   }
 
-  /** Forgets what calls and idleness have made of the number of instances. */
+  /** Resets the instance count to the spec's, undoing wake-ups and idle stops. */
   rescale(context: StepContext): void {
     this.desired.reset();
     this.reconcile(context);
@@ -133,8 +133,8 @@ export class ServiceReconciler {
   }
 
   /**
-   * The instances have begun beside those before them and lack something because of that: replaces them once more, and from
-   * now on after the end of the old ones.
+   * Switches the service to stop-first swaps and restarts it. Used when new instances missed a resource because the old
+   * ones still had it.
    */
   restartStopFirst(reason: string, context: StepContext): void {
     context.tell("warn", this.name, reason);
@@ -148,7 +148,7 @@ export class ServiceReconciler {
     if (slot.isLeaving) this.#drain(slot, context);
   }
 
-  /** A process is ready to run the service's code, and asks whether it may. */
+  /** Handles a held process that is ready and asks for permission to run the service's code. */
   onHeld(slot: Slot, context: StepContext): void {
     if (slot.phase !== "starting" && slot.phase !== "held") return;
     slot.hold(context.now);
@@ -193,7 +193,7 @@ export class ServiceReconciler {
       else slot.fail(reason, context);
       this.#onFailed(slot, reason, context);
     }
-    // What others could not have may be free now.
+    // The exit may have freed a resource that other slots failed on.
     if (!hasConflict) { for (const other of this.slots.all()) if (other.hasConflict) other.retry(context.now); }
     this.reconcile(context);
   }
@@ -204,13 +204,13 @@ export class ServiceReconciler {
     if (this.trial.rollout !== undefined) this.reconcile(context);
   }
 
-  /** Does what time alone asks for. */
+  /** Handles expired deadlines, and reconciles. */
   tick(context: StepContext): void {
     for (const slot of this.slots.all()) this.#onTime(slot, context);
     this.reconcile(context);
   }
 
-  /** Slots that want a process now. Of releases whose successor has proved itself, nothing is started any more. */
+  /** Returns the slots that are due to be spawned, except those of releases that are blocked or already replaced. */
   ready(now: number): Slot[] {
     return this.slots.all().filter((slot) =>
       slot.phase === "waiting" && slot.startAt <= now && !this.trial.hasSucceeded(slot.release) &&
@@ -230,13 +230,16 @@ export class ServiceReconciler {
     return Math.min(stepAt > now ? stepAt : Infinity, nextDeadlineAt(this.slots.values(), now, options));
   }
 
-  /** Leaves out a time in which nobody could listen. */
+  /** Shifts the deadlines by `lostMs`, a period in which the agent was not running. */
   postpone(lostMs: number): void {
     for (const slot of this.slots.values()) slot.postpone(lostMs);
     this.trial.rollout?.postpone(lostMs);
   }
 
-  /** Makes the slots what is wanted: judges the candidate, adds slots, gives up others. */
+  /**
+   * Moves the slots toward the desired state: advances the candidate's trial, adds missing slots and stops surplus
+   * ones.
+   */
   reconcile(context: StepContext): void {
     for (const slot of this.slots.values()) slot.settle(context);
     this.trial.step(context);
@@ -255,8 +258,8 @@ export class ServiceReconciler {
   }
 
   /**
-   * Slots of releases that nobody wants any more, without those that still stand in for their successors. Successors that
-   * begin after their end need no stand-in, but their end.
+   * Returns the slots of releases that have left the spec, except those that cover for starting successors. In a
+   * stop-first swap it returns all of them.
    */
   #retired(): Slot[] {
     const { desired, slots } = this;
@@ -267,7 +270,7 @@ export class ServiceReconciler {
       : slotsToRetire(retired, { number: successor, slots: slots.of(successor), target: desired.target });
   }
 
-  /** Ends what has had nothing to do, except while the service is being changed. */
+  /** Stops idle instances, except while the service is being changed. */
   #stopIdle(context: StepContext): void {
     const { desired, slots } = this;
     const { spec, minimum } = desired;
@@ -281,7 +284,7 @@ export class ServiceReconciler {
     this.reconcile(context);
   }
 
-  /** Lets each old species sleep whose instances have all had nothing to do. */
+  /** Puts each old species to sleep whose instances are all idle. */
   #stopUncalled(idleMs: number, context: StepContext): void {
     for (const { number, maySleep } of this.desired.spec!.releases) {
       const slots = maySleep ? this.slots.of(number) : [];
@@ -319,7 +322,7 @@ export class ServiceReconciler {
     context.emit({ kind: "drain", id: slot.id });
   }
 
-  /** Gives a slot up. */
+  /** Drains a slot's process, or removes the slot if it has none. */
   #leave(slot: Slot, context: StepContext): void {
     if (slot.isLeaving) return;
     slot.isLeaving = true;
@@ -327,7 +330,7 @@ export class ServiceReconciler {
     else if (slot.phase === "starting" || slot.phase === "held" || slot.phase === "up") this.#drain(slot, context);
   }
 
-  /** After the end of a process: whether its slot ends with it. */
+  /** Removes the slot of an exited process if it is not to be restarted. Returns whether it did. */
   #isGivenUp(slot: Slot, reason: string, context: StepContext): boolean {
     if (!slot.isLeaving && !slot.isStale && !this.trial.isTrying(slot) && !this.#undoRestart(slot, reason, context)) {
       return false;
@@ -339,8 +342,8 @@ export class ServiceReconciler {
   }
 
   /**
-   * After a process that could not have what another one holds: whether it can have that after the end of the other one.
-   * Then the service is replaced in this order from now on.
+   * Returns whether a resource conflict will end when the slot's predecessor exits. If so, switches the service to
+   * stop-first swaps.
    */
   #canWait(slot: Slot, context: StepContext): boolean {
     const { spec } = this.desired;
@@ -357,8 +360,8 @@ export class ServiceReconciler {
   }
 
   /**
-   * After a process that could not have what another one holds: whether more instances are wanted than can run beside each
-   * other. Then no more are wanted from now on.
+   * Returns whether a resource conflict shows that more instances are desired than can run together. If so, lowers the
+   * desired count.
    */
   #isTooMany(slot: Slot, reason: string, context: StepContext): boolean {
     // A limit would not change the number that an old release keeps during a trial.
@@ -373,8 +376,8 @@ export class ServiceReconciler {
   }
 
   /**
-   * A restart fails with the first fresh process that does: the instances of before stay. Says whether they are enough
-   * without the slot.
+   * Undoes a restart at the first failure of a new process, and keeps the old instances. Returns whether they are
+   * enough without `slot`.
    */
   #undoRestart(slot: Slot, reason: string, context: StepContext): boolean {
     const before = this.slots.all().filter(({ isStale, isLeaving }) => isStale && !isLeaving);
@@ -395,7 +398,7 @@ export class ServiceReconciler {
     this.#failWaiters(slot, reason);
   }
 
-  /** Whoever waits for an instance learns why it does not come, unless another one has come. */
+  /** Fails the callers that wait for an instance with `reason`, unless another instance is up. */
   #failWaiters(slot: Slot, reason: string): void {
     if (!this.isAwaited || this.isUp) return;
     if (this.trial.isOf(slot) && this.desired.active.length > 0) return;

@@ -1,38 +1,38 @@
 import type { ReleaseTimeouts } from "./core_options.ts";
 
 /**
- * How new instances take the place of old ones: "beside" them, or "after" their end, for what only one process can have.
- * "auto" is beside them until that proves impossible.
+ * When new instances start: "beside" the old ones, or "after" those have exited, which an exclusive resource requires.
+ * "auto" means "beside" until a resource conflict occurs.
  */
 export type SwapMode = "auto" | "beside" | "after";
 
-/** What is wanted of one service: what `state.db` says. */
+/** The desired state of one service, as stored in `state.db`. */
 export interface ServiceSpec {
   readonly name: string;
   /** How many instances of each active release `cell scale` asked for. */
   readonly replicas: number;
-  /** The number that the active releases keep while a candidate that came with another number is on trial. */
+  /** The instance count that the active releases keep while a candidate with a different count is on trial. */
   readonly replicasBeforeTrial?: number | undefined;
   /** Idle instances above this many stop; never more than `replicas`. */
   readonly minReplicas: number;
-  /** How long an instance above the minimum may have nothing to do. */
+  /** How long an instance above the minimum may be idle before it is stopped. */
   readonly idleMs: number;
-  /** Nothing of it runs but a candidate, which was deployed after the stop. */
+  /** Whether the service is stopped. Only a candidate that was deployed after the stop may run. */
   readonly stopped: boolean;
   readonly swap: SwapMode;
-  /** The autoscaler sets the number; `replicas` is only its start. */
+  /** Whether the autoscaler sets the instance count. `replicas` is then only the initial count. */
   readonly isScaled?: boolean;
-  /** By number, ascending. */
+  /** The releases, in ascending order of their numbers. */
   readonly releases: readonly ReleaseSpec[];
 }
 
 /** The autoscaler's advice for a service. */
 export interface ScalingAdvice {
-  /** How many instances of each active release. */
+  /** The desired instance count of each active release. */
   readonly count: number;
-  /** Idleness may not take the number below this. */
+  /** The number of instances to keep even if they are idle. */
   readonly least: number;
-  /** By the number of the instance. The slowest one ends first. */
+  /** The latency of each instance, by instance number. The slowest is stopped first. */
   readonly latenciesMs: ReadonlyMap<number, number>;
 }
 
@@ -42,13 +42,20 @@ export interface ReleaseSpec {
   readonly role: "active" | "candidate";
   /** An old species of a kept service. It does not count among the service's instances. @default false */
   readonly isOld?: boolean;
-  /** All its instances end when it has had no calls for `idleMs`, whatever the minimum is. @default false */
+  /**
+   * Whether all instances of the release stop after `idleMs` without calls, regardless of the minimum. @default false
+   */
   readonly maySleep?: boolean;
-  /** Of a candidate: the numbers of the active releases that stay when it becomes active. It replaces the others. */
+  /**
+   * For a candidate, the numbers of the active releases that keep running after its promotion. It replaces the others.
+   */
   readonly beside: readonly number[];
-  /** Of a candidate that replaces others: how long both run side by side before the old ones go. */
+  /** How long a candidate runs side by side with the releases that it replaces before they are stopped. */
   readonly observeMs: number;
-  /** Present while none of its instances may start, because of a `before_release`. With a failure none will. */
+  /**
+   * Set while a `before_release` command keeps the release's instances from starting. With `failure`, they will never
+   * start.
+   */
   readonly blocked?: { readonly failure?: string } | undefined;
   /** @default DEFAULT_TIMEOUTS */
   readonly timeouts?: ReleaseTimeouts;

@@ -2,7 +2,7 @@ import type { ServiceReconciler } from "./service_reconciler.ts";
 import type { Slot } from "./slot.ts";
 import type { ServiceView } from "./status_view_types.ts";
 
-/** A service in a few words. */
+/** Returns the status summary of a service. */
 export function serviceView(service: ServiceReconciler): ServiceView {
   const { name, slots, trial, failure } = service;
   const { rollout } = trial;

@@ -15,69 +15,77 @@ import type { SlotPhase } from "./slot_phase.ts";
 import type { StepContext } from "./step_context.ts";
 import type { LoadReport } from "./status_view_types.ts";
 
-/** A process that SIGKILL has not ended waits in the kernel for a disk or a network; it is tried again this often. */
+/**
+ * How often SIGKILL is repeated for a process that has not exited, because the kernel waits for a disk or the network.
+ */
 export const KILL_RETRY_MS = 5 * SECOND;
 
 /**
- * After so many attempts to make a process, a second or so, whoever waits for it is told that it does not come: it is tried
- * on, but a command that waits for what may take for ever is of no use to a script.
+ * The number of failed spawns (about a second) after which waiting clients get an error, so that scripts do not hang.
+ * The retries continue.
  */
 export const SPAWN_FAILURES_TOLD = 4;
 /**
- * When the time for a start is over, what the process may have said by then is heard before it is judged: an agent that was
- * suspended until just before finds the time over first and the message after that.
+ * The grace period after a start timeout. An agent that was just suspended sees the expired deadline before it reads
+ * the pending registration.
  */
 export const FINAL_CHECK_MS = 1 * SECOND;
 
-/** An instance that another one is in the way of starts when that one ends, and this often in case it has let go earlier. */
+/**
+ * The retry interval after a resource conflict, in case the owner has released the resource. The owner's exit causes a
+ * retry at once.
+ */
 const CONFLICT_RETRY_MS = 5 * MINUTE;
 
 const NONE: CallCounts = { calls: 0, errors: 0 };
 
-/** One numbered place for one process of a service. It changes itself only; what the others do is its service's business. */
+/**
+ * A numbered place for one process of a service. A slot changes only its own state; `ServiceReconciler` coordinates the
+ * slots.
+ */
 export class Slot {
   phase: SlotPhase = "waiting";
   /** When this phase began. */
   since: number;
-  /** While waiting or crash-looping: not before this. */
+  /** The earliest time of the next start, while the slot is waiting or crash-looping. */
   startAt: number;
   pid: number | undefined;
   species = "";
   upSince: number | undefined;
   restarts = 0;
-  /** Why it is as it is. */
+  /** The reason for the current state, such as the last failure. */
   reason: string | undefined;
   load: LoadReport | undefined;
   /** Its recent mean latency, where the autoscaler measures it. */
   latencyMs = 0;
-  /** Its process goes for good. */
+  /** Whether the slot is removed when its process exits. */
   isLeaving = false;
   /** When its drain last got more time. */
   prolongedAt = -Infinity;
-  /** A rolling restart shall replace it. */
+  /** Whether a rolling restart will replace this slot. */
   isStale = false;
-  /** Its process was found, not started. */
+  /** Whether the process was adopted instead of spawned by this agent. */
   isAdopted = false;
-  /** Its process runs none of the service's code yet. */
+  /** Whether the process must still wait before it runs the service's code. */
   isHeld = false;
-  /** Its process was held: others have ended for it. */
+  /** Whether the process was held until its predecessors had exited. */
   wasHeld = false;
-  /** It was given up, because another instance has what it needs. */
+  /** Whether the process failed because another instance owns a resource that it needs. */
   hasConflict = false;
-  /** Its process has what another instance needed. */
+  /** Whether the process owns a resource that another instance failed to get. */
   ownsResource = false;
-  /** It has been up for long enough that others may go for it. */
+  /** Whether the process has been up for `settleMs`, so that its predecessors may be stopped. */
   hasSettled = false;
-  /** Nothing has been called since. */
+  /** The time since which the instance has had no calls. */
   idleSince: number;
-  /** It has said what it has answered since it was asked last. */
+  /** Whether the process has reported its call counts since the last poll. */
   hasReported = false;
-  /** Quick ones, in a row. */
+  /** The number of consecutive quick failures. */
   failures = 0;
   #spawnFailures = 0;
   #finalCheckAt: number | undefined;
   #startedAt: number;
-  /** When the first of its `failures` was started. */
+  /** When the first of the processes counted in `failures` was started. */
   #failingSince = 0;
   #hasStarted = false;
   #liveness: Liveness;
@@ -98,7 +106,7 @@ export class Slot {
     return this.phase !== "waiting" && this.phase !== "crash-looping";
   }
 
-  /** Whether it answers calls and shall go on to. */
+  /** Whether the instance answers calls and is not leaving. */
   get isUp(): boolean {
     return this.phase === "up" && !this.isLeaving;
   }
@@ -109,14 +117,14 @@ export class Slot {
   }
 
   /**
-   * Whether it takes a place at the start gate. What was found does not: it is no new process. What is held or was held
-   * does not either: all of a release wait until the last of them is ready.
+   * Whether the slot counts toward `startingMax`. An adopted process does not. Nor does one that is or was held,
+   * because all held processes of a release wait until the last is ready.
    */
   get isStarting(): boolean {
     return (this.phase === "spawning" || this.phase === "starting") && !this.isAdopted && !this.wasHeld;
   }
 
-  /** Whether it is on its way up and nothing has gone wrong so far. */
+  /** Whether the slot is starting and has had no failure. */
   get isPromising(): boolean {
     const isOnItsWay = this.phase !== "up" && this.phase !== "killing" && this.phase !== "crash-looping";
     return isOnItsWay && !this.isLeaving && this.failures === 0 && this.#spawnFailures === 0;
@@ -133,7 +141,7 @@ export class Slot {
     this.#enter("spawning", now);
   }
 
-  /** A process that somebody else started, which may be up or on its way. */
+  /** Adopts a process that this agent did not start. It may be up or still starting. */
   adopt(pid: number, species: string, now: number): void {
     this.#hasStarted = true;
     this.#startedAt = now;
@@ -142,27 +150,27 @@ export class Slot {
     this.begin(pid, now);
   }
 
-  /** There is a process. */
+  /** Records the pid of the process, and enters "starting". */
   begin(pid: number, now: number): void {
     this.pid = pid;
     this.#spawnFailures = 0;
     this.#enter("starting", now);
   }
 
-  /** It is ready to run the service's code, and waits until it may. */
+  /** Enters "held": the process is ready, and waits for permission to run the service's code. */
   hold(now: number): void {
     this.isHeld = true;
     this.#enter("held", now);
   }
 
-  /** It runs the service's code from now on. */
+  /** Lets a held process run the service's code, and returns to "starting". */
   proceed(now: number): void {
     this.isHeld = false;
     this.wasHeld = true;
     this.#enter("starting", now);
   }
 
-  /** It serves. */
+  /** Enters "up": the process answers calls. */
   serve(species: string | undefined, now: number): void {
     if (species !== undefined) this.species = species;
     this.isHeld = false;
@@ -173,7 +181,9 @@ export class Slot {
     this.#enter("up", now);
   }
 
-  /** The time for its start is over: false when it is to be checked once more. */
+  /**
+   * Handles an expired start timeout. The first call grants `FINAL_CHECK_MS` and returns false; the next returns true.
+   */
   hasMissedStart(now: number): boolean {
     if (this.#finalCheckAt !== undefined) return true;
     this.#finalCheckAt = now + FINAL_CHECK_MS;
@@ -190,7 +200,7 @@ export class Slot {
     this.#enter("killing", now);
   }
 
-  /** Its process is gone against its will: says when the next one may start. */
+  /** Records an unexpected exit, and schedules the restart. */
   fail(reason: string, { now, random }: StepContext): void {
     this.reason = reason;
     // A start that times out is a quick failure, however long the release allows it to take.
@@ -207,8 +217,8 @@ export class Slot {
   }
 
   /**
-   * There was no process. That is the machine's fault, not the code's (no memory, no pids, no disk), and passes without
-   * anybody's doing: it is tried again and again, ever less often.
+   * Records a failed spawn and schedules a retry with back-off. The machine is at fault (no memory, pids or disk), so
+   * it never counts as a crash loop.
    */
   failSpawn(reason: string, { now, random }: StepContext): void {
     this.reason = reason;
@@ -223,7 +233,7 @@ export class Slot {
     return this.phase === "waiting" && this.#spawnFailures >= SPAWN_FAILURES_TOLD ? this.reason : undefined;
   }
 
-  /** Another instance has what it needs: nothing is tried before that one ends. */
+  /** Records a resource conflict. The slot waits until the owner exits or `CONFLICT_RETRY_MS` has passed. */
   giveUp(reason: string, now: number): void {
     this.reason = reason;
     this.hasConflict = true;
@@ -231,12 +241,12 @@ export class Slot {
     this.#enter("crash-looping", now);
   }
 
-  /** Tries at once. Its failures still count. */
+  /** Schedules a start now, and keeps the failure count. */
   retry(now: number): void {
     this.#wait(0, now);
   }
 
-  /** Forgets failures and tries at once. */
+  /** Schedules a start now, and resets the failure counts. */
   revive(now: number): void {
     this.failures = 0;
     this.#spawnFailures = 0;
@@ -264,19 +274,19 @@ export class Slot {
     this.#liveness.onPingFailed();
   }
 
-  /** Sees whether it has been up for long enough. */
+  /** Sets `hasSettled` once the process has been up for `settleMs`. */
   settle({ now, options }: StepContext): void {
     this.hasSettled ||= this.phase === "up" && now >= this.since + options.settleMs;
   }
 
-  /** What the time that has passed means for an instance that is up. */
+  /** Checks the liveness of an instance that is up. */
   examine({ now, options }: StepContext): "well" | "ping" | "hung" {
     const finding = this.#liveness.examine(now, options);
     if (finding === "ping") this.reason = `no heartbeat for ${Math.round(this.#liveness.silentMs(now) / SECOND)} s`;
     return finding;
   }
 
-  /** How long it had had nothing to do when it last reported. */
+  /** Returns how long the instance had been idle at its last heartbeat. */
   idleMs(): number {
     return this.isUp && this.load !== undefined ? this.#liveness.heartbeatAt - this.idleSince : 0;
   }
@@ -298,7 +308,7 @@ export class Slot {
     return { calls: calls - this.#observedFrom.calls, errors: errors - this.#observedFrom.errors };
   }
 
-  /** When time alone changes something; Infinity when it does not. */
+  /** Returns the deadline of the current phase; Infinity if it has none. */
   deadlineAt(options: CoreOptions): number {
     switch (this.phase) {
       case "waiting":
@@ -318,7 +328,7 @@ export class Slot {
     }
   }
 
-  /** Leaves out a time in which nobody could listen. */
+  /** Shifts the deadlines by `lostMs`, a period in which the agent was not running. */
   postpone(lostMs: number): void {
     if (this.hasProcess) this.since += lostMs;
     if (this.#finalCheckAt !== undefined) this.#finalCheckAt += lostMs;

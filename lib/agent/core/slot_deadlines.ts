@@ -3,18 +3,18 @@ import { type CoreOptions, EXIT_MS_MAX } from "./core_options.ts";
 import type { Slot } from "./slot.ts";
 import type { StepContext } from "./step_context.ts";
 
-/** What the time that has passed asks for, for one slot. */
+/** The action that a slot's deadline requires. */
 export type Due =
   | { readonly kind: "nothing" }
   | { readonly kind: "kill"; readonly reason: string }
-  /** It is to be asked whether it lives. */
+  /** Ping the process to check that it is alive. */
   | { readonly kind: "ping" }
-  /** The wait of its crash loop is over. */
+  /** Restart a crash-looping slot whose back-off has ended. */
   | { readonly kind: "retry" };
 
 const NOTHING: Due = { kind: "nothing" };
 
-/** Judges a slot by the time. */
+/** Returns the action that is due for a slot now. */
 export function dueOf(slot: Slot, context: StepContext): Due {
   const { now, options } = context;
   if (now < slot.deadlineAt(options)) return NOTHING;
@@ -39,7 +39,7 @@ export function dueOf(slot: Slot, context: StepContext): Due {
   }
 }
 
-/** When time alone changes something next. Slots whose time to start has come wait for the start gate, not for a time. */
+/** Returns the earliest deadline of the slots. Ignores slots that are due to start and only wait for admission. */
 export function nextDeadlineAt(slots: Iterable<Slot>, now: number, options: CoreOptions): number {
   let nextAt = Infinity;
   for (const slot of slots) {

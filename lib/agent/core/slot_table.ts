@@ -4,7 +4,7 @@ import { Slot } from "./slot.ts";
 /** A live process that was found. */
 export interface FoundInstance {
   readonly release: number;
-  /** Undefined until it has said it. */
+  /** The species; undefined until the process has reported it. */
   readonly species: string | undefined;
   readonly pid: number;
   /** @default DEFAULT_TIMEOUTS */
@@ -14,7 +14,7 @@ export interface FoundInstance {
 /** The numbered slots of one service. Numbers are the smallest that are free. */
 export class SlotTable {
   readonly #slots = new Map<number, Slot>();
-  /** Counted before this core began to, of slots that are not there yet. */
+  /** The restart counts from the previous agent, for slots that do not exist yet. */
   readonly #restartsBefore = new Map<number, number>();
 
   constructor(private readonly service: string) {}
@@ -31,12 +31,12 @@ export class SlotTable {
     return this.#slots.values();
   }
 
-  /** A copy: whoever goes through it may add and remove. */
+  /** Returns a copy of the list, so the caller may add and remove slots while iterating. */
   all(): Slot[] {
     return [...this.#slots.values()];
   }
 
-  /** Those of a release that stay. */
+  /** Returns the slots of a release that are not leaving. */
   of(release: number): Slot[] {
     return this.all().filter((slot) => slot.release === release && !slot.isLeaving);
   }
@@ -51,7 +51,7 @@ export class SlotTable {
   }
 
   /**
-   * Puts a process that somebody else started into its slot. "known": it is there already; "taken": another process is.
+   * Puts an adopted process into its slot. Returns "known" if it is there already, and "taken" if another process is.
    */
   adopt(number: number, { release, species, pid, timeouts }: FoundInstance, now: number): Slot | "known" | "taken" {
     const present = this.#slots.get(number);

@@ -2,7 +2,7 @@ import { isCrashLoop } from "./crash_loop.ts";
 import type { Slot } from "./slot.ts";
 import type { InstanceView } from "./status_view_types.ts";
 
-/** An instance, for whoever asks. */
+/** Returns the status of a slot's instance. */
 export function slotView(slot: Slot): InstanceView {
   const { id, release, species, pid, reason, restarts, upSince, load } = slot;
   return { id, release, species, pid, state: stateOf(slot), reason, restarts, upSince, load };

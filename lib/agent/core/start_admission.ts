@@ -1,20 +1,20 @@
 import type { Slot } from "./slot.ts";
 
-/** A slot that wants a process, and how badly. */
+/** A slot that is due to start, and its priority. */
 export interface Candidate {
   readonly slot: Slot;
-  /** Somebody waits for its service, of which nothing is up. */
+  /** Whether a caller waits for the slot's service, which has no instance up. */
   readonly isAwaited: boolean;
-  /** And nothing of that service is starting either. */
+  /** Whether `isAwaited` holds and no instance of the service is starting either. */
   readonly isUrgent: boolean;
 }
 
 /**
- * Who may start now: those that somebody waits for first, then whoever could have started earliest. Nobody is passed
- * over for ever: a start ends after its `startTimeoutMs`, and what came later waits behind what came before.
+ * Returns the slots that may start now: first those that a caller waits for, then those that have been due longest. No
+ * slot starves, because each start ends after its `startTimeoutMs` and the queue is in order of arrival.
  *
- * One of every service that is urgent starts in any case: whoever waits for it may be the very ones that hold the places,
- * services that call another one while they start.
+ * One slot of every urgent service starts even beyond `startingMax`. Otherwise services that call it while they start
+ * could fill all places and deadlock.
  */
 export function admit(candidates: Candidate[], starting: number, startingMax: number): Slot[] {
   if (candidates.length === 0) return [];

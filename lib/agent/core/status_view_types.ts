@@ -1,56 +1,59 @@
 import type { InstanceId } from "./effect.ts";
 
-/** What an instance reports with every heartbeat, as far as it matters here. */
+/** The fields of a heartbeat that the core uses. */
 export interface LoadReport {
   /** Calls being answered. */
   readonly inFlight: number;
-  /** Since the process started. */
+  /** The number of calls since the process started. */
   readonly calls: number;
   readonly errors: number;
   readonly eventLoopLagMs: number;
 }
 
-/** One instance, for whoever asks. */
+/** The status of one instance. */
 export interface InstanceView {
   readonly id: InstanceId;
   readonly release: number;
-  /** Empty until the process has said it. */
+  /** The species; empty until the process has reported it. */
   readonly species: string;
   readonly pid: number | undefined;
   readonly state: "starting" | "up" | "degraded" | "draining" | "down" | "crash-looping";
-  /** Why, where the state alone does not say. */
+  /** The reason for the state, such as the last failure. */
   readonly reason: string | undefined;
-  /** How often it was started again. */
+  /** The number of restarts. */
   readonly restarts: number;
   readonly upSince: number | undefined;
-  /** Of the last heartbeat. */
+  /** The load from the last heartbeat. */
   readonly load: LoadReport | undefined;
 }
 
-/** One service, for whoever asks. */
+/** The status of one service. */
 export interface ServiceView {
   readonly state: "up" | "degraded" | "starting" | "idle" | "stopped" | "down";
   /** Instances of the active releases that answer calls. */
   readonly up: number;
-  /** How many there shall be, over all active releases. */
+  /** The desired instance count, over all active releases. */
   readonly wanted: number;
-  /** Of what the last change brings: the candidate while there is one, fresh processes while a restart goes on. */
+  /**
+   * The counts of the new instances of the last change: the candidate's during a swap, the fresh processes during a
+   * restart.
+   */
   readonly arrived: { readonly up: number; readonly wanted: number };
-  /** How far the last change has come. */
+  /** The phase of the last swap or restart. */
   readonly phase: "starting" | "observing" | "draining" | "settled";
-  /** Why waiting for an instance, or for a change to be done, leads nowhere. */
+  /** The error for clients that wait for an instance or for the end of a change. */
   readonly failure: string | undefined;
-  /** Whether a restart or a new release goes on. */
+  /** Whether a restart or a swap is in progress. */
   readonly isChanging: boolean;
-  /** How long nothing answered because of the last change; undefined when something always did. */
+  /** The downtime that the last change caused; undefined if there was none. */
   readonly downtimeMs: number | undefined;
 }
 
-/** One service, for the autoscaler. */
+/** The state of one service that the autoscaler reads. */
 export interface ScalingView {
   /** How many instances of each active release are wanted. */
   readonly target: number;
-  /** More instances have proved unable to run beside each other; Infinity otherwise. */
+  /** The maximum number of instances that can run together; Infinity unless a resource conflict has occurred. */
   readonly ceiling: number;
   readonly isChanging: boolean;
   readonly isCrashLooping: boolean;

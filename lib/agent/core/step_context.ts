@@ -11,7 +11,7 @@ export class StepContext {
     this.effects.push(effect);
   }
 
-  /** Tells people. */
+  /** Emits a log event about an instance or a service. */
   tell(level: "info" | "warn" | "error", about: InstanceId | string, message: string): void {
     const { service, number } = typeof about === "string" ? { service: about, number: undefined } : about;
     this.effects.push({ kind: "event", service, number, level, message });

@@ -3,8 +3,8 @@ import type { SlotTable } from "./slot_table.ts";
 import type { CandidateTrial } from "./candidate_trial.ts";
 
 /**
- * Whether what a slot needs may be held by a process that ends for it: one that is ending, that a restart replaces, or of
- * the release that the slot's is to replace. What any other instance holds, it cannot have at all.
+ * Whether a running process will exit to make way for `slot`: one that is leaving, is stale, or belongs to a release
+ * that the slot's release replaces. The resources of any other instance never become free.
  */
 export function hasPredecessor(slot: Slot, slots: SlotTable, trial: CandidateTrial): boolean {
   return slots.all().some((other) =>

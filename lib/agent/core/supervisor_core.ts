@@ -14,28 +14,29 @@ import { admit } from "./start_admission.ts";
 import { StepContext } from "./step_context.ts";
 import type { InstanceView, LoadReport, ScalingView, ServiceView } from "./status_view_types.ts";
 
-/** An input that comes this much later than the time that was asked for: the agent was suspended, or its loop blocked. */
+/** If an input arrives this long after the requested tick, the agent was suspended or its event loop was blocked. */
 export const SUSPENDED_MS = 1000;
-/** What others have said meanwhile has to be heard before anybody is judged by a deadline. */
+/** The extra time after a suspension in which pending messages are read before any deadline expires. */
 const RESUME_GRACE_MS = 1000;
 
 /**
- * Decides what runs. Every input says what has happened and when (`now`, monotonic milliseconds), and returns what is to
- * be done about it; `nextTickAt` says when to come back without an input. Nothing else goes in or out.
+ * Decides which processes run. Each input method takes an event and its time (`now`, monotonic milliseconds), and
+ * returns the effects to perform. `nextTickAt` returns when to call `tick`. There is no other input or output.
  *
- * At the agent's start: `adopt` for every process that was found, then `setSpec` for every service, then the first `tick`.
+ * At the agent's start, call `adopt` for every process that was found, then `setSpec` for every service, then the first
+ * `tick`.
  */
 export class SupervisorCore {
   readonly #options: CoreOptions;
   readonly #services = new Map<string, ServiceReconciler>();
   #isClosed = false;
-  /** Of the last input. */
+  /** The time of the last input. */
   #now = -Infinity;
   #nextTickAt = Infinity;
 
   /**
-   * `random` returns numbers in [0, 1). `startHeadroom` says how
-   * many processes have headroom to start beside each other, and is asked when some want to. One may try in any case.
+   * `random` returns numbers in [0, 1). `startHeadroom` returns how many processes the machine can start at once, and
+   * is called when starts are due. One process may always start.
    */
   constructor(
     options: Partial<CoreOptions>,
@@ -45,7 +46,7 @@ export class SupervisorCore {
     this.#options = { ...DEFAULTS, ...options };
   }
 
-  /** What is wanted of a service from now on. */
+  /** Sets the desired state of a service. */
   setSpec(spec: ServiceSpec, now: number): Effect[] {
     return this.#step(now, (step) => {
       const service = this.#create(spec.name);
@@ -54,7 +55,7 @@ export class SupervisorCore {
     });
   }
 
-  /** Nothing of a service is wanted any more. */
+  /** Removes a service and drains its instances. */
   removeService(name: string, now: number): Effect[] {
     return this.#step(now, (step) => {
       const service = this.#services.get(name);
@@ -63,14 +64,14 @@ export class SupervisorCore {
     });
   }
 
-  /** How often the slots of a service were started again before this core began to count. */
+  /** Restores the restart counts of a service's slots from the previous agent. */
   setRestarts(name: string, counts: ReadonlyMap<number, number>): void {
     this.#create(name).slots.setRestarts(counts);
   }
 
   /**
-   * A live process was found that nobody here has started. It is asked whether it serves; until it answers, registers or
-   * reports it is starting. One whose service has no spec by the next `tick` is drained.
+   * Adopts a running process that this agent did not start, and pings it. It counts as starting until it answers,
+   * registers or sends a heartbeat. It is drained if its service has no spec by the next `tick`.
    */
   adopt({ id, ...found }: FoundInstance & { readonly id: InstanceId }, now: number): Effect[] {
     return this.#step(now, (step) => {
@@ -79,17 +80,17 @@ export class SupervisorCore {
     });
   }
 
-  /** A `spawn` has led to a process. */
+  /** Reports that a `spawn` created process `pid`. */
   onSpawned(id: InstanceId, pid: number, now: number): Effect[] {
     return this.#at(id, undefined, now, (service, slot, step) => service.onSpawned(slot, pid, step));
   }
 
-  /** The process that `spawn` has led to is only a launcher: `pid` is the worker. */
+  /** Reports that the spawned process is only a launcher, and that `pid` is the worker. */
   onWorkerKnown(id: InstanceId, launcherPid: number, pid: number, now: number): Effect[] {
     return this.#at(id, launcherPid, now, (_service, slot) => void (slot.pid = pid));
   }
 
-  /** A `spawn` has led to nothing. */
+  /** Reports that a `spawn` failed. */
   onSpawnFailed(id: InstanceId, reason: string, now: number): Effect[] {
     return this.#at(id, undefined, now, (service, slot, step) => {
       service.onSpawnFailed(slot, reason, step);
@@ -97,12 +98,12 @@ export class SupervisorCore {
     });
   }
 
-  /** A process that is held is ready to run the service's code: `proceed` says when it may. */
+  /** Reports that a held process is ready. A `proceed` effect later lets it run the service's code. */
   onHeld(id: InstanceId, pid: number, now: number): Effect[] {
     return this.#at(id, pid, now, (service, slot, step) => service.onHeld(slot, step));
   }
 
-  /** A process says that it serves. One that is not known here has to be adopted first. */
+  /** Reports that a process has registered and serves. An unknown process must be adopted first. */
   onRegistered(id: InstanceId, pid: number, species: string, now: number): Effect[] {
     return this.#at(id, pid, now, (service, slot, step) => {
       slot.species = species;
@@ -110,7 +111,7 @@ export class SupervisorCore {
     });
   }
 
-  /** A process has said `ageMs` ago how it is. "unknown": it shall register again. */
+  /** Reports a heartbeat that is `ageMs` old. Returns "unknown" if the process must register again. */
   onHeartbeat(id: InstanceId, pid: number, load: LoadReport, now: number, ageMs = 0): Effect[] | "unknown" {
     const service = this.#services.get(id.service);
     const slot = service?.slots.get(id.number);
@@ -124,7 +125,7 @@ export class SupervisorCore {
     return step.effects;
   }
 
-  /** A `ping` was answered, with what the process has answered since it started. */
+  /** Reports the answer to a `ping`: the call counts since the process started. */
   onPingAnswered(id: InstanceId, counts: CallCounts, now: number): Effect[] {
     return this.#at(id, undefined, now, (service, slot, step) => service.onPingAnswered(slot, counts, step));
   }
@@ -139,28 +140,28 @@ export class SupervisorCore {
     return this.#at(id, pid, now, (service, slot, step) => service.onExit(slot, status, step));
   }
 
-  /** Somebody waits for an instance of a service: `isUp`, or `failure` of its view, says how that ended. */
+  /** Wakes a service for a waiting caller. `isUp`, or `failure` in the service's view, later shows the result. */
   demand(name: string, now: number): Effect[] {
     return this.#step(now, (step) => this.#services.get(name)?.demand(step));
   }
 
-  /** Somebody calls one release of a service, which may sleep while the others run. */
+  /** Wakes one release of a service for a caller. A release may sleep while the others run. */
   demandRelease(name: string, release: number, now: number): Effect[] {
     return this.#step(now, (step) => this.#services.get(name)?.demandRelease(release, step));
   }
 
-  /** Tells what the release before a canary has answered on other nodes since the canary began. */
+  /** Sets the previous release's call counts on other nodes since the canary began. */
   setCallsElsewhere(name: string, counts: CallCounts): void {
     const rollout = this.#services.get(name)?.trial.rollout;
     if (rollout !== undefined) rollout.elsewhere = counts;
   }
 
-  /** As many instances shall run as the spec says, whatever calls and idleness have made of that. */
+  /** Resets the instance count to the spec's, undoing wake-ups and idle stops. */
   rescale(name: string, now: number): Effect[] {
     return this.#step(now, (step) => this.#services.get(name)?.rescale(step));
   }
 
-  /** The autoscaler has evaluated a service. It may exceed `replicas` only while the spec says `isScaled`. */
+  /** Applies the autoscaler's advice. The count may exceed `replicas` only if the spec has `isScaled`. */
   advise(name: string, advice: ScalingAdvice, now: number): Effect[] {
     return this.#step(now, (step) => this.#services.get(name)?.advise(advice, step));
   }
@@ -173,17 +174,19 @@ export class SupervisorCore {
     return this.#step(now, () => slot.prolongedAt = now);
   }
 
-  /** Every process of a service shall be a fresh one. Also ends a crash loop. */
+  /** Replaces every process of a service. Also ends a crash loop. */
   restart(name: string, now: number): Effect[] {
     return this.#step(now, (step) => this.#services.get(name)?.restart(step));
   }
 
-  /** One process shall make way for a fresh one. */
+  /** Replaces one process with a fresh one. */
   renew(id: InstanceId, pid: number, now: number): Effect[] {
     return this.#at(id, pid, now, (service, slot, step) => service.renew(slot, step));
   }
 
-  /** An instance's recent failures were the fault of an event, and do not count towards a crash loop. */
+  /**
+   * Resets an instance's failure count. Used when an event caused the failures, which then must not make a crash loop.
+   */
   resetFailures(id: InstanceId, now: number): Effect[] {
     return this.#at(id, undefined, now, (_, slot) => {
       if (slot.phase === "crash-looping" && !slot.hasConflict) slot.revive(now);
@@ -191,15 +194,12 @@ export class SupervisorCore {
     });
   }
 
-  /**
-   * The instances of a service lack something because they began beside those before them: see
-   * `ServiceReconciler.restartStopFirst`.
-   */
+  /** Switches a service to stop-first swaps and restarts it. See `ServiceReconciler.restartStopFirst`. */
   restartStopFirst(name: string, reason: string, now: number): Effect[] {
     return this.#step(now, (step) => this.#services.get(name)?.restartStopFirst(reason, step));
   }
 
-  /** Everything goes, and nothing starts any more. */
+  /** Drains all instances, and starts no more. */
   drainAll(now: number): Effect[] {
     return this.#step(now, (step) => {
       this.#isClosed = true;
@@ -210,7 +210,7 @@ export class SupervisorCore {
     });
   }
 
-  /** Time has passed. */
+  /** Handles the expired deadlines of all services. */
   tick(now: number): Effect[] {
     return this.#step(now, (step) => {
       for (const service of this.#services.values()) service.tick(step);
@@ -230,7 +230,7 @@ export class SupervisorCore {
       .map(slotView);
   }
 
-  /** How a service is; undefined when there is no such service. */
+  /** Returns the status of a service; undefined if there is no such service. */
   service(name: string): ServiceView | undefined {
     const service = this.#services.get(name);
     return service === undefined ? undefined : serviceView(service);
@@ -252,7 +252,7 @@ export class SupervisorCore {
     return this.#services.get(name)?.isCallable === true;
   }
 
-  /** The course of an input: time first, then the event, then the instances that may start because of it. */
+  /** Processes one input: advances the time, runs `body`, then starts the instances that have become due. */
   #step(now: number, body: (step: StepContext) => void): Effect[] {
     const step = this.#begin(now);
     body(step);
@@ -276,7 +276,7 @@ export class SupervisorCore {
     return step.effects;
   }
 
-  /** An input about one slot; without effect when that is gone, or has another process by now. */
+  /** Processes an input about one slot. Ignores it if the slot is gone or has another process. */
   #at(
     id: InstanceId,
     pid: number | undefined,
@@ -291,7 +291,10 @@ export class SupervisorCore {
     });
   }
 
-  /** Whoever was not listening cannot say that others were silent: the time since the last input is given to everybody. */
+  /**
+   * After a suspension of the agent, extends all deadlines by the time since the last input, so that no worker counts
+   * as silent.
+   */
   #postponeLost(now: number): void {
     if (now - this.#nextTickAt < SUSPENDED_MS) return;
     const lostMs = now - this.#now + RESUME_GRACE_MS;

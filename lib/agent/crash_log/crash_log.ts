@@ -2,17 +2,20 @@ import { orElse } from "../../base/mod.ts";
 import { lastLines } from "../../host/logs/mod.ts";
 import { failedStart } from "../../service/mod.ts";
 
-/** So many lines say what went wrong; the rest is for `cell logs`. */
+/** The maximum number of log lines shown with a failure. `cell logs` shows the rest. */
 export const LINES_SHOWN_MAX = 10;
-/** The last lines in which the reason of an end is looked for: an error with its causes and their places. */
+/**
+ * The number of final log lines that are searched for the cause of an exit: enough for an error with its causes and
+ * stack traces.
+ */
 export const LINES_SEARCHED_MAX = 100;
 
-/** The first line of an error as programs print it; places and properties of the error follow, indented. */
+/** Matches the first line of a printed error. Its stack trace and properties follow, indented. */
 const COMPLAINS = /^(?![\s}]).*(?:error|exception|fail|refused|in use|\bE(?:ACCES|ADDR|CONN|TIMED))/i;
-/** How the core's line about the end of a process begins or ends. */
+/** Matches the line that the core logs when a process has ended. */
 const ENDS =
   /; it is started again |: it is started again, after |^ended: |^crash-looping, given up after |\. Instances wanted from now on: /;
-/** How the core's reason ends for a process that has ended itself, and not well. */
+/** Matches the core's reason for a process that exited with a non-zero code. */
 const EXITED = /exited with code [1-9]\d*$/;
 
 /** Whether the core's reason says that no process was started. The log then has only the lines of earlier ones. */
@@ -20,14 +23,14 @@ export function isSpawnFailure(reason: string): boolean {
   return reason.includes("could not be started: ");
 }
 
-/** What the last process of an instance said at its end. Nothing where the log cannot be read. */
+/** Returns the final log lines of an instance's last process; empty if the log cannot be read. */
 export function readCrashLog(instance: string, linesMax: number): string[] {
   return orElse(() => sinceLastAttempt(lastLines(instance, linesMax)), []);
 }
 
 /**
- * The error because of which an instance has ended itself, its headline first. Empty if its log has none, or if the `reason`
- * of its state is another one: a signal, or a port that another instance has.
+ * Returns the lines of the error that made an instance exit, headline first. Empty if the log has none, or if `reason`
+ * names another cause, such as a signal or a port conflict.
  */
 export function lastError(instance: string, reason: string): string[] {
   if (!EXITED.test(reason)) return [];
@@ -35,7 +38,7 @@ export function lastError(instance: string, reason: string): string[] {
   return errorIn(instance, ENDS.test(lines.at(-1) ?? "") ? lines.slice(0, -1) : lines);
 }
 
-/** How the reasons begin for which a worker gives up the start of its program. */
+/** Matches the messages with which a worker gives up starting its program. */
 const PROGRAM_FAILURE = /^(?:the program |not ready within |a process that it has not started )/;
 
 /** The core's reason, with the worker's exit code replaced by why its program did not start; undefined for other failures. */
@@ -51,8 +54,8 @@ export function headlineOf(instance: string, reason: string): string | undefined
 }
 
 /**
- * The error that ended a process, among the lines that it printed: the stated reason of a failed start, else the last error.
- * The process went on after any earlier error, so that was not the reason. Neither was an error before many other lines.
+ * Finds the fatal error in a process's output: the stated reason of a failed start, or else the last error. An error
+ * that many other lines follow does not count, because the process survived it.
  */
 export function errorIn(instance: string, lines: readonly string[]): string[] {
   const stated = lines.findLastIndex((line) => line.startsWith(failedStart(instance)));
@@ -62,7 +65,7 @@ export function errorIn(instance: string, lines: readonly string[]): string[] {
   return error.filter((line) => /^\S/.test(line)).length > LINES_SHOWN_MAX ? [] : error;
 }
 
-/** What the last process said: those before it have said the same. */
+/** Returns only the log lines of the last process. Earlier attempts usually printed the same. */
 export function sinceLastAttempt(lines: readonly string[]): string[] {
   const before = lines.slice(0, -1).findLastIndex((line) => ENDS.test(line));
   return lines.slice(before + 1);

@@ -1,10 +1,10 @@
 /**
- * Finds in the log of an instance why it ended. The exit code of a process says nothing about the reason, so the agent
- * and `cell ps` look for the error that the process printed last.
+ * Finds the cause of an instance's exit in its log. An exit code does not give the cause, so the agent and `cell ps`
+ * look for the last error that the process printed.
  *
- * An error that kept the service from starting stands behind a fixed beginning (`failedStart`), and is certain. Code that
- * ends its process itself prints its reason in its own words; for that the last line that reads like an error is taken.
- * `errorIn` is the one place that decides this.
+ * An error that kept the service from starting has a fixed prefix (`failedStart`), so it is found reliably. Code that
+ * exits by itself prints its reason in any form; in that case the last line that looks like an error is used. `errorIn`
+ * is the only place that decides this.
  */
 export {
   errorIn,

@@ -28,9 +28,12 @@ import { ExecService } from "../tasks/mod.ts";
 import { StateStore } from "../state/mod.ts";
 import { assertAtHome, checkBinary, executeAgain, isResumed } from "./binary_upgrade.ts";
 
-/** Container runtimes and service managers lose patience at some time; the default drain of 12 s fits in. */
+/**
+ * The time limit of a shutdown, since container runtimes and service managers do not wait forever. It covers the
+ * default drain of 12 s.
+ */
 const SHUTDOWN_MS_MAX = 15 * SECOND;
-/** The answer to whoever asked for it leaves before the program that sends it is replaced. */
+/** The delay before `exec`, so that the reply to the upgrade request is sent first. */
 const EXECUTE_DELAY_MS = 50;
 
 /** The node's agent: keeps what was deployed running. */
@@ -66,7 +69,7 @@ export class Agent implements Role {
     return this.#home!.heartbeatMs;
   }
 
-  /** What this agent looks after; there from its start on. */
+  /** The services of this node. Available once the agent has started. */
   get services(): LocalServices {
     return this.#services!;
   }
@@ -111,7 +114,7 @@ export class Agent implements Role {
     return parts;
   }
 
-  /** What answers calls: about this node, and about the others. */
+  /** Creates the objects that handle the agent's RPC methods. */
   #parts(heldBack: Set<string>): readonly object[] {
     const { log, version } = this.options;
     this.#service = new AgentService(this.services, this);
@@ -171,7 +174,7 @@ export class Agent implements Role {
     });
   }
 
-  /** Workers can register from now on, so what is missing is started. */
+  /** Called once workers can register. Starts the missing instances. */
   serving(): void {
     this.#isServing = true;
     const { supervisor, roles } = this.services;
@@ -198,7 +201,7 @@ export class Agent implements Role {
   async stop(lost?: CellError): Promise<void> {
     const { store, supervisor } = this.services;
     this.services.close();
-    // An agent that cannot serve ends as if it had never been: the workers go on.
+    // If the agent never began to serve, leave the workers running.
     if (!this.#isServing) return store.close();
     if (lost?.code === "ALREADY_EXISTS") return await this.#giveWay(lost);
     this.options.log(`${lost === undefined ? "" : `error: ${lost.message}. `}nucleus is going down: services drain`);
@@ -223,7 +226,7 @@ export class Agent implements Role {
     this.options.log("nucleus is down");
   }
 
-  /** The agent that has this one's place looks after the workers, as after a crash. */
+  /** Exits because another agent has taken over. That agent adopts the workers, as after a crash. */
   async #giveWay({ message }: CellError): Promise<void> {
     this.options.log(`error: ${message}. This agent ends and leaves the services to that one`);
     this.#kept!.leases.close();
@@ -242,12 +245,12 @@ export class Agent implements Role {
     await this.#stopped.promise;
   }
 
-  /** Executes the binary anew when it runs. Resolves before it does, so that whoever asked hears of it. */
+  /** Checks the binary and re-executes it. Resolves before the `exec`, so that the caller gets a reply. */
   async upgrade(): Promise<void> {
     const what = "executing the binary anew";
     this.services.assertOpen(what);
     assertAtHome(what, this.#host!.claim);
-    // The next program reads it, too, and could not say so to anybody.
+    // Validate the home's settings now. The new binary could not report an error to the caller.
     initHome();
     const version = await checkBinary(this.options);
     this.services.assertOpen(what);

@@ -1,21 +1,21 @@
 import type { RolesOptions } from "../services/mod.ts";
 
-/** What the agent's process gives the agent. */
+/** The options that the agent gets from its process. */
 export interface AgentOptions extends RolesOptions {
-  /** Of this binary, for `status`. */
+  /** The version of this binary, for `status`. */
   readonly version: string;
-  /** Takes the agent's own lines: stderr in the foreground, `logs/nucleus.log` when detached. */
+  /** Writes a line of the agent's own log: to stderr in the foreground, to `logs/nucleus.log` when detached. */
   readonly log: (line: string) => void;
   /** Runs a worker; SERVICE, NUMBER, RELEASE and the package's SHA-256 are appended. */
   readonly workerCommand: readonly string[];
-  /** Runs `launchConfined`. A program that has no such command runs its workers bare. */
+  /** The command that runs `launchConfined`. Without it, workers run without a sandbox. */
   readonly confineCommand?: readonly string[];
   /** Runs a bridge to other nodes (`lib/agent/socket_bridge`); its arguments are appended. */
   readonly bridgeCommand: readonly string[];
-  /** Signs the weekly line of an author of the registry. */
+  /** The command that signs a registry author's weekly `alive` record. */
   readonly aliveCommand?: readonly string[];
-  /** What this process was started as: it is executed again when the binary was replaced. */
+  /** The command line of this process. An upgrade executes it again. */
   readonly command: readonly string[];
-  /** Prints the version of the binary at `command` and ends: asked before that is executed. */
+  /** The command that prints the version of the binary at `command`. An upgrade runs it first, as a check. */
   readonly versionCommand: readonly string[];
 }

@@ -4,17 +4,17 @@ import { type Claim, home, NUCLEUS, resumeClaim } from "../../host/home/mod.ts";
 import { execute, inheritable, runChild, withLowPorts } from "../../host/sys/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 
-/** Whoever wants the agent to end while its program is replaced is heard by the next one. */
+/** The signals that stop the agent. They are blocked during `exec`, so that the new binary receives them. */
 export const ENDING_SIGNALS = ["SIGTERM", "SIGINT"] as const;
-/** A binary that does not say its version within this time is not executed. */
+/** The timeout of the version check. A binary that exceeds it is not executed. */
 const VERSION_MS_MAX = 5 * SECOND;
-/** This much of what a broken binary says is shown. */
+/** The maximum length of a broken binary's output in an error message. */
 const COMPLAINT_LENGTH_MAX = 500;
 
 let resumedLockFd: number | undefined;
 
 /**
- * Makes sure that the binary at the agent's path runs; returns its version. Throws FAILED_PRECONDITION with what it said.
+ * Checks that the binary at the agent's path runs, and returns its version. Throws FAILED_PRECONDITION with its output.
  */
 export async function checkBinary({ versionCommand }: AgentOptions): Promise<string> {
   const [path = ""] = versionCommand;
@@ -30,8 +30,8 @@ export async function checkBinary({ versionCommand }: AgentOptions): Promise<str
 }
 
 /**
- * Throws FAILED_PRECONDITION when the home is not the one of the agent that holds `claim` any more: the next program would find
- * none of its services. Where another agent has its place, the next program notices that and ends.
+ * Throws FAILED_PRECONDITION if the home of the agent that holds `claim` was removed or moved, since the new binary
+ * would find no services. If another agent has taken over, the new binary notices that and exits.
  */
 export function assertAtHome(what: string, claim: Claim): void {
   const standing = claim.state();
@@ -41,12 +41,12 @@ export function assertAtHome(what: string, claim: Claim): void {
 }
 
 /**
- * Puts the binary at the agent's path in the place of this program. The pid stays, and with it whoever supervises the
- * agent; the lock of its name stays held throughout; workers are adopted as after a crash. Returns only by throwing, and
- * then this program goes on.
+ * Replaces this process with the binary at the agent's path. The pid stays, so the service manager notices nothing. The
+ * name lock stays held, and workers are adopted as after a crash. If the `exec` fails, it throws and this program
+ * continues.
  */
 export function executeAgain({ command }: AgentOptions, { lockFd }: Claim): never {
-  // The runtime closes even a lock that the program before this one has left open.
+  // Make an inheritable copy, because the runtime closes the lock on `exec` even if it was itself inherited.
   const copy = inheritable(lockFd);
   try {
     const env = { ...process.env, [LOCK_VARIABLE]: String(copy.fd) };
@@ -58,10 +58,10 @@ export function executeAgain({ command }: AgentOptions, { lockFd }: Claim): neve
   }
 }
 
-/** The claim that the program before this one left open; undefined when there was none. */
+/** Returns the name lock that was inherited across `exec`; undefined if there is none. */
 export function takeClaim(): Claim | undefined {
   const text = process.env[LOCK_VARIABLE];
-  // Nothing that this process starts shall take the lock for its own.
+  // Child processes must not mistake the lock for their own.
   delete process.env[LOCK_VARIABLE];
   if (text === undefined || !/^\d+$/.test(text)) return undefined;
   const claim = resumeClaim(NUCLEUS, Number(text));
@@ -69,7 +69,7 @@ export function takeClaim(): Claim | undefined {
   return claim;
 }
 
-/** Whether a claim was taken up from the program before, whose children are this program's now. */
+/** Whether the name lock was inherited across `exec`, in which case the child processes were inherited too. */
 export function isResumed({ lockFd }: Claim): boolean {
   return lockFd === resumedLockFd;
 }

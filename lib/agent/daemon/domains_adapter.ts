@@ -15,7 +15,7 @@ import type {
 import type { LocalServices } from "../services/mod.ts";
 
 const GATEWAY = "gateway";
-/** For so long after its start, an agent that expects a public gateway waits for it before it says that there is none. */
+/** How long after its start an agent waits for an expected public gateway before it reports that there is none. */
 const FIRST_POLL_MS_MAX = 8 * SECOND;
 
 /** The parts of the agent that certificates need. */

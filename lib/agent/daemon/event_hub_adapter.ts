@@ -31,7 +31,7 @@ interface EventRelease extends Omit<LocalParty, "instances"> {
   readonly number: number;
 }
 
-/** Puts `lib/events` together with this agent's supervisor and network. It is loaded at the first need. */
+/** Connects `lib/events` with this agent's supervisor and network, and loads it on first use. */
 export class EventHubAdapter {
   /** Answers `EventsApi`. */
   readonly methods = lazyPart("EventsApi", async () => (await this.#open()).service);
@@ -40,7 +40,7 @@ export class EventHubAdapter {
   #opening: Promise<Opened> | undefined;
   #opened: Opened | undefined;
   #releases: { readonly revision: number; readonly all: readonly EventRelease[] } = { revision: -1, all: [] };
-  /** By package. */
+  /** The events that each package declares, by package hash. */
   #events = new Map<string, ServiceEvents | undefined>();
   #isRefreshing = false;
 
@@ -62,13 +62,13 @@ export class EventHubAdapter {
     });
   }
 
-  /** Goes on with the events of the agent before, and with their hand-over if this node is drained. */
+  /** Resumes the stored events of the previous agent, and their hand-over if this node is drained. */
   begin(): void {
     if (existsSync(eventsFolder())) void this.#open().then(({ stored }) => stored.handOverAfterDrain());
     this.scheduleRefresh();
   }
 
-  /** The supervisor has done something. */
+  /** Schedules a refresh of the event hub. Call it after each change in the supervisor. */
   scheduleRefresh(): void {
     if (this.#isRefreshing || (this.#opened === undefined && this.#eventReleases().length === 0)) return;
     this.#isRefreshing = true;
@@ -78,7 +78,7 @@ export class EventHubAdapter {
     });
   }
 
-  /** Resolves when the nodes that answer know the handlers that are deployed here. */
+  /** Resolves when all reachable nodes know the event handlers that are deployed here. */
   async announce(): Promise<void> {
     if (this.#eventReleases().length === 0) return;
     const { hub } = await this.#open();
@@ -86,7 +86,7 @@ export class EventHubAdapter {
     await hub.syncer.spread();
   }
 
-  /** Resolves when the outcomes so far are on disk, so that the next program does not deliver them again. */
+  /** Resolves when all delivery results are on disk, so that the events are not delivered again after an upgrade. */
   async flushed(): Promise<void> {
     await this.#opened?.hub.store.flushed();
   }
@@ -102,7 +102,7 @@ export class EventHubAdapter {
     await (await this.#opening)?.hub.close();
   }
 
-  /** See `ClusterApi.leave`. The other nodes first hear that they need not keep events for this one. */
+  /** See `ClusterApi.leave`. First notifies the other nodes that they need not keep events for this node. */
   async leave(): Promise<void> {
     const leave = () => this.cluster.leave();
     await (this.#opening === undefined ? leave() : (await this.#opening).hub.leaving(leave));
@@ -170,7 +170,9 @@ export class EventHubAdapter {
     supervisor.apply(supervisor.core.demand(service, supervisor.now()));
   }
 
-  /** Does nothing for a process of `cell run`, which has no supervisor. */
+  /**
+   * Applies `act` to an instance in the supervisor. Does nothing for a process of `cell run`, which is not supervised.
+   */
   #supervise(instance: string, act: (core: SupervisorCore, id: InstanceId, now: number) => Effect[]): void {
     const { supervisor, isEnding } = this.local;
     const { service, number } = parseInstanceId(instance)!;

@@ -3,8 +3,8 @@ import { AGENT_SCHEMA, METHOD_LISTS } from "../../service/agent_api/mod.ts";
 type Methods<Result> = Record<string, (...args: unknown[]) => Result>;
 
 /**
- * A part of the agent that answers one interface of `AgentMethods` with the object that `load` gives, so that its code is
- * loaded by the first call. Every call awaits `load`, so a later call cannot pass one that waits for the start.
+ * Returns handlers for one interface of `AgentMethods` that delegate to the result of `load`, so that the first call
+ * loads the code. Every call awaits `load`, so calls keep their order.
  */
 export function lazyPart(api: keyof typeof METHOD_LISTS.interfaces, load: () => Promise<object>): object {
   return Object.fromEntries(METHOD_LISTS.interfaces[api].map((name) => {

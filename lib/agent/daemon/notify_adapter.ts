@@ -24,7 +24,7 @@ export class NotifyAdapter {
     });
   }
 
-  /** Starts the rounds if a URL is set. */
+  /** Starts the periodic checks if a notification URL is set. */
   begin(): void {
     if (!existsSync(notifyFile())) return;
     this.#load().catch((error: unknown) => this.log(`error: notify: ${toCellError(error).message}`));

@@ -12,7 +12,7 @@ import type { LocalServices } from "../services/mod.ts";
 
 const HEALTHS: { readonly [state: string]: Health } = { up: "up", degraded: "degraded" };
 
-/** The agent as the other machines' agents need it. */
+/** The interface of this agent to the agents of other nodes. */
 export class PeerAgentAdapter implements LocalNode {
   /** Set before the network is turned on. */
   fleet: LocalNode["fleet"];

@@ -3,7 +3,7 @@ import { MINUTE } from "../../base/mod.ts";
 import { ownAuthorFile } from "../../host/home/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 
-/** Also the pause before a failed push is tried again. */
+/** How often to check whether `alive` is due. It is also the retry delay after a failed push. */
 const CHECK_EVERY_MS = 60 * MINUTE;
 
 /** Checks now and hourly whether the registry's `alive` is due. A machine that never published loads nothing for it. */

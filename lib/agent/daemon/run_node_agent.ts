@@ -13,9 +13,9 @@ import { ENDING_SIGNALS, takeClaim } from "./binary_upgrade.ts";
 const SIGNAL_EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
 
 /**
- * Runs the agent of this home in this process; resolves when it has ended. SIGTERM and SIGINT end it (a second one at
- * once, and then the workers go on), SIGHUP executes its binary anew. Throws ALREADY_EXISTS, which says who it is, when
- * the home has an agent.
+ * Runs the agent of this home in this process, and resolves when it has ended. SIGTERM and SIGINT shut it down; a
+ * second signal exits at once and leaves the workers running. SIGHUP re-executes the binary. Throws ALREADY_EXISTS,
+ * naming the other agent, if the home already has one.
  */
 export async function runNodeAgent(options: AgentOptions): Promise<void> {
   withholdLowPorts(false);

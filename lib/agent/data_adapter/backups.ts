@@ -5,7 +5,10 @@ import type { BackupStatus } from "../../service/agent_api/mod.ts";
 import type { OwnedData } from "./data_node.ts";
 
 const BEHIND_MS_MAX = 10 * SECOND;
-/** Callers wait while an owner ends, so a longer upload goes on without it. */
+/**
+ * How long a stopping owner waits for its last upload. Callers are blocked meanwhile, so a longer upload finishes in
+ * the background.
+ */
 const END_MS_MAX = 200 * MS;
 const FLUSH_MS_MAX = 5 * SECOND;
 
@@ -25,7 +28,7 @@ export class OwnedBackup {
     private readonly log: (line: string) => void,
   ) {}
 
-  /** Null without `[cell.data] backup`. */
+  /** The state of the backup; null without `[cell.data] backup`. */
   get status(): BackupStatus | null {
     const place = this.owned.settings().backup;
     if (place === undefined) return null;
@@ -58,7 +61,7 @@ export class OwnedBackup {
     await this.#backup?.flush();
   }
 
-  /** To be awaited before the `OwnedData` ends. */
+  /** Uploads the last writes and stops the backup. Await it before the `OwnedData` ends. */
   async end(): Promise<void> {
     clearInterval(this.#timer);
     this.lastUpload = this.flushed().then(() => this.#close(), () => this.#close());

@@ -4,7 +4,7 @@ import type { Cluster } from "../../cluster/mod.ts";
 import { countGarbage, FileTable } from "../../data/changes/mod.ts";
 import type { CopyMessage, CopyPeer, SessionHeader } from "../../data/replication/mod.ts";
 
-/** Compressing a few pages would take longer than sending them. */
+/** The minimum size of a message that is compressed. Compressing a few pages would take longer than sending them. */
 const COMPRESSED_BYTES_MIN = 32 * KIB;
 const CHANGES_BYTES_MAX = 2 * MIB;
 /** Reading, encoding and compressing each leave a copy of a piece. */
@@ -46,7 +46,10 @@ export class CopyPeers {
   }
 }
 
-/** Only a large batch has pieces without a checksum. An ordinary write never waits for a forced collection of its own. */
+/**
+ * Counts a piece of a large batch, which has no checksum, toward a forced garbage collection. Ordinary writes never
+ * trigger one.
+ */
 function countPiece({ changes, checksum }: CopyMessage): void {
   if (checksum === "") countGarbage(changes, PIECE_COPIES);
 }

@@ -5,15 +5,18 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import type { DataOptions } from "./data_leases.ts";
 import type { Transfers } from "./transfers.ts";
 
-/** The lease of a lost owner may have to end first. The time for verifying the copy does not count. */
+/**
+ * How long a command waits for ownership, since a lost owner's lease may have to expire first. Verifying the copy does
+ * not count.
+ */
 const OWN_MS_MAX = 25 * SECOND;
-/** A command that waits at its question keeps a failing service from moving for no longer than this. */
+/** The maximum time for which a command that waits at a prompt keeps a failing service from moving. */
 const PINNED_MS_MAX = 5 * MINUTE;
 const POLL_MS = 20 * MS;
 
 /**
- * The commands that need this node to own a service's data. The data of a stopped service has an owner only for them. A hold only
- * makes the node ask: the store and the lease decide, as for a start.
+ * Tracks the commands that need this node to own a service's data. The data of a stopped service has an owner only
+ * during such a hold. A hold only makes the node request ownership: the store and the lease decide, as for a start.
  */
 export class DataHolds {
   readonly #holds = new Set<{ readonly service: string; wasFailing: boolean }>();

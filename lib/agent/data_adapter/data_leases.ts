@@ -25,9 +25,9 @@ export interface DataOptions {
  */
 export class DataLeases {
   readonly manager: LeaseManager;
-  /** Undefined until a service needs it. */
+  /** The node's data replication; undefined until a service needs it. */
   node: DataNode | undefined;
-  /** The latest instruction from placement. */
+  /** Whether the placement has chosen this node, by service. */
   readonly #chosen = new Map<string, boolean>();
   #isEnding = false;
 
@@ -76,7 +76,7 @@ export class DataLeases {
     this.#apply(service);
   }
 
-  /** The records of a service have changed; without a name, those of any service may have. */
+  /** Re-evaluates the lease of a service whose records have changed, or of all services. */
   review(service?: string): void {
     for (const name of service === undefined ? this.#chosen.keys() : [service]) this.#apply(name);
   }
@@ -131,7 +131,10 @@ export class DataLeases {
     return this.node?.replica(service);
   }
 
-  /** While this node has no records of its own, a replica goes on as it was. */
+  /**
+   * Whether a service has copies of its data. While this node has no fleet session, the replica's current state
+   * decides.
+   */
   #hasCopies(service: string): boolean {
     const fleet = this.options.fleet();
     if (fleet.session === undefined) return this.#replica(service)?.wantsLease === true;
@@ -146,7 +149,7 @@ export class DataLeases {
       return void this.load().then((node) => (node.add(service), this.#apply(service)));
     }
     if (!this.#isEnding && this.options.fleet().session !== undefined && (isChosen !== undefined || !isCopied)) {
-      // The copies stay while a release without the table is on trial.
+      // The copies stay while a release without `[cell.data]` is on trial.
       const isOnTrial = replica !== undefined && this.options.fleet().desiredState(service)?.code.phase === "rolling";
       replica?.place(isCopied && isChosen ? "chosen" : isCopied || isOnTrial ? "elsewhere" : "unused");
     }

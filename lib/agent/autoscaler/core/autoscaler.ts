@@ -9,7 +9,7 @@ import { DemandResendSchedule } from "./demand_resend_schedule.ts";
 import { type Policy, sumOf } from "./scaling_policy.ts";
 import { type Member, runningOn, sharesOf } from "./node_shares.ts";
 
-/** So many decisions are remembered. */
+/** The maximum length of the decision history. */
 export const DECISIONS_MAX = 10;
 
 /** A node asks for a missing record for this long. An older node sends none for a service whose only rule is `near`. */
@@ -17,7 +17,7 @@ const ASKING_MS_MAX = 2 * MINUTE;
 
 const STARVED = "calls wait, and the machine has no CPU left to measure them by: add an in_flight_target";
 
-/** The facts of one service that a tick needs. */
+/** The state of one service, as input to an autoscaler tick. */
 export interface TickInput
   extends Pick<Demand, "extra" | "weight" | "room" | "isChanging" | "isCrashLooping" | "near"> {
   readonly policy: Policy;
@@ -25,7 +25,7 @@ export interface TickInput
   readonly instances: readonly MeteredInstance[];
   /** The live nodes that may run the service. This node's own `demand` is not read. */
   readonly members: readonly Member[];
-  /** Whether a node that is no member any more still lives, as a drained one does. @default none does */
+  /** Whether a node that has left `members`, such as a drained one, is still alive. @default false for every node */
   isLive?(node: string): boolean;
   /** The reason if instances have ended since the last tick. @default they were idle */
   readonly whyEnded?: string | undefined;
@@ -33,7 +33,7 @@ export interface TickInput
 
 /** The result of a tick. */
 export interface Outcome {
-  /** The instances that this node shall run, and how many of them are beyond its base. */
+  /** The number of instances that this node should run. `extra` is the part beyond its base. */
   readonly share: number;
   readonly extra: number;
   /** The service has work, so instances without calls must not end as idle. */
@@ -42,7 +42,7 @@ export interface Outcome {
   readonly isShort: boolean;
   /** The record to send now, if any. */
   readonly record: Demand | undefined;
-  /** The change of the cluster's number, if there is one. */
+  /** The change of the cluster-wide instance count, if any. */
   readonly decision: Decision | undefined;
 }
 
@@ -50,7 +50,7 @@ export interface Outcome {
 export class Autoscaler {
   readonly meter = new DemandMeter();
   readonly #controller: ReplicaController;
-  /** The cluster's number. */
+  /** The desired instance count of the whole cluster. */
   #wanted = 0;
   /** This node's instances beyond its base after the last tick. */
   #extra: number | undefined;
@@ -64,14 +64,14 @@ export class Autoscaler {
   #nearNodes: readonly string[] = [];
   #decisions: Decision[] = [];
   #last: Omit<Explanation, "wanted" | "decisions"> = { gauges: [], shares: [], notes: [] };
-  /** The instances that the last tick left although this node's own number is lower. */
+  /** The surplus instances that the last tick left running although this node wants fewer. */
   #tolerated = 0;
 
   constructor(private readonly node: string, private readonly startedAt: number) {
     this.#controller = new ReplicaController(startedAt);
   }
 
-  /** To be called every `LOOK_MS`. */
+  /** Measures the demand and decides this node's instance count. Call it every `TICK_MS`. */
   tick(input: TickInput, now: number): Outcome {
     const { policy } = input;
     const own = this.#measure(input, now);
@@ -87,7 +87,7 @@ export class Autoscaler {
     const min = Math.min(policy.max, Math.max(policy.min, sumOf(members, ({ base }) => base)));
     const { count, reason } = this.#controller.decide(this.#wanted, clusterDemand, { ...policy, min }, now);
     const decision = this.#decide(count, reason ?? "", now);
-    // Without the others' records every node would take the whole gap for its own.
+    // Wait for the other nodes' records. Without them, every node would start all missing instances itself.
     const awaitsRecords = own.isAsking && now < this.startedAt + LISTEN_MS;
     const total = awaitsRecords ? sumOf(members, runningOn) : this.#total(members, clusterDemand, policy, now);
     const shares = sharesOf(members, total, policy.max);
@@ -124,7 +124,10 @@ export class Autoscaler {
     };
   }
 
-  /** Callers wait for a sleeping service that this node scales alone: the number to start, at least `extra`. */
+  /**
+   * Returns how many instances to start, at least `extra`, for `waiting` callers of a sleeping service that this node
+   * scales alone.
+   */
   wake(waiting: number, { policy, extra, room }: Pick<TickInput, "policy" | "extra" | "room">, now: number): number {
     const count = this.#extra = Math.max(extra, Math.min(burstOf(waiting, policy), extra + room));
     this.#controller.follow(this.#wanted, count, now);
@@ -140,7 +143,7 @@ export class Autoscaler {
     return { ...this.#last, notes, wanted: this.#wanted + this.#tolerated, decisions: this.#decisions };
   }
 
-  /** This node's demand as the others will read it. */
+  /** Returns this node's demand record, as the other nodes will read it. */
   #measure({ policy, instances, members, isLive: _, whyEnded: _why, ...facts }: TickInput, now: number): Demand {
     if (facts.extra < (this.#extra ?? 0)) this.meter.forget();
     const unheard = members.filter(({ node, demand }) => node !== this.node && demand === undefined);
@@ -150,7 +153,7 @@ export class Autoscaler {
     return nextRecord(this.#record, fresh, policy);
   }
 
-  /** Changes the cluster's number with the near replicas. `all` is the number of instances that run. */
+  /** Adjusts the desired count when near replicas start or end. `all` is the number of running instances. */
   #followNearReplicas(placed: readonly Member[], all: number, { isLive }: TickInput, now: number): void {
     // Near replicas of lost nodes are left out here, because `#follow` subtracts them.
     const before = this.#nearNodes.filter((node) => isLive?.(node) || placed.some((one) => one.node === node)).length;
@@ -163,7 +166,7 @@ export class Autoscaler {
     this.#decide(count, "a replica near callers has ended", now);
   }
 
-  /** Takes in the changes that this autoscaler has not made: lost and found nodes, calls, idleness, commands. */
+  /** Adjusts the desired count to external changes: lost and joined nodes, wake-ups, idle exits and commands. */
   #follow(members: readonly Member[], { policy, extra, isLive, whyEnded }: TickInput, now: number): void {
     const before = this.#heard;
     const heard = this.#heard = new Map(
@@ -174,7 +177,7 @@ export class Autoscaler {
     if (policy.isFixed === true) return;
     const lost = sumOf([...before], ([node, count]) => heard.has(node) || isLive?.(node) ? 0 : count);
     if (lost > 0) {
-      // Their callers may be lost with them. If they come here instead, the demand shows it.
+      // The callers of the lost nodes may be lost too. If they call this node instead, the demand will rise.
       this.#controller.forgetCounts();
       this.#decide(Math.max(this.#wanted - lost, Math.min(this.#wanted, all)), "nodes were lost", now);
     }
@@ -191,8 +194,9 @@ export class Autoscaler {
   }
 
   /**
-   * The number to share out: what runs, but at least this node's number and at most the greatest of all nodes'. Two nodes may
-   * both take one step while they disagree about a weight. Undoing that at once would make the number shake.
+   * Returns the instance count to divide among the nodes: the running count, clamped between this node's desired count
+   * and the highest of any node. Two nodes that disagree about a weight may both add an instance, and undoing that at
+   * once would make the count oscillate.
    */
   #total(members: readonly Member[], { load }: ClusterDemand, { min, max }: Policy, now: number): number {
     const all = sumOf(members, runningOn);
@@ -218,7 +222,7 @@ function hasNearReplica({ base, demand }: Member): boolean {
   return base === 0 && demand?.near?.replica !== undefined;
 }
 
-/** Calls queue at instances that stay below their CPU target, and the node has less than that target to give each. */
+/** Whether calls queue at instances that cannot reach their CPU target, because the node has too little free CPU. */
 function isStarved({ alarm, serving, weight }: Demand, { targets: { cpu, inFlight } }: Policy): boolean {
   if (cpu === undefined || inFlight !== undefined || serving === 0) return false;
   return alarm.inFlight > 2 * serving && Math.max(alarm.cpu, weight) < cpu * serving;

@@ -2,8 +2,8 @@ import { type CallerRate, CALLERS_MAX, type ShortId } from "./near_record.ts";
 import { sumOf } from "./scaling_policy.ts";
 
 /**
- * The callers as they fit into a record. Beyond `CALLERS_MAX`, callers that are near each other form a group, and the group's
- * most central node stands for all of its calls.
+ * Reduces the callers to at most `CALLERS_MAX`, so that they fit into a record. Callers that are near each other form a
+ * group, and all its calls are attributed to its most central node.
  */
 export function groupedCallers(
   callers: readonly CallerRate[],

@@ -5,11 +5,17 @@ import { TICK_MS } from "./timing_constants.ts";
 
 /** A caller's rate is its mean over this time. */
 const WINDOW_MS = 30 * SECOND;
-/** A steady caller has called in so many ticks of the window, besides its first one. A single burst is not steady. */
+/**
+ * A caller is steady if it has called in at least this many ticks of the window after its first. This excludes single
+ * bursts.
+ */
 const BUSY_TICKS_MIN = 3;
-/** A steady caller makes so many calls a second. A monitor that polls every 5 s stays below this rate. */
+/** The minimum calls per second of a steady caller. A monitor that polls every 5 s stays below this rate. */
 const RATE_MIN = 0.3;
-/** A steady caller has stopped after a pause of so many of its mean gaps between calls, and of at least `PAUSE_MS_MIN`. */
+/**
+ * A steady caller counts as stopped after a pause of this many times its mean gap between calls, and at least
+ * `PAUSE_MS_MIN`.
+ */
 const PAUSE_GAPS = 8;
 const PAUSE_MS_MIN = 1.5 * TICK_MS;
 
@@ -33,12 +39,12 @@ export class CallerMeter {
   #sinceTick = new Map<ShortId, number>();
   #tickAtMs = 0;
 
-  /** Takes an instance's count. It is 0 for a node whose calls are all still in flight. */
+  /** Adds the calls from `node` that an instance reported. `calls` is 0 if they are all still in flight. */
   add(node: ShortId, calls: number): void {
     this.#sinceTick.set(node, (this.#sinceTick.get(node) ?? 0) + calls);
   }
 
-  /** To be called every `TICK_MS`. */
+  /** Closes the current interval and returns its callers. Call it every `TICK_MS`. */
   tick(nowMs: number): MeteredCallers {
     const counts = this.#sinceTick;
     const steady: CallerRate[] = [];

@@ -5,20 +5,23 @@ import { type Metric, METRICS, type Policy, sumOf } from "./scaling_policy.ts";
 
 /** The CPU target that the latency rule assumes where the service names none. */
 export const CPU_TARGET_ASSUMED = 0.7;
-/** Fewer slow calls in the alarm window are chance, however few calls there were. */
+/** The minimum number of slow calls in the alarm window that counts as high latency. Fewer may be chance. */
 const SLOW_CALLS_MIN = 3;
-/** A smaller demand for CPU, in instances, is the noise of an idle process. */
+/** CPU demand below this value, measured in instances, is the noise of an idle process. */
 const IDLE_LOAD = 0.1;
 
 /** One metric beside its target. */
 export interface Gauge {
   readonly metric: Metric | "p99";
-  /** The mean of the serving instances in the higher window. Of "p99": the slowest node's, in milliseconds. */
+  /**
+   * The mean per serving instance, from the window with the higher value. For "p99", the slowest node's value in
+   * milliseconds.
+   */
   readonly measured: number;
   readonly target: number;
-  /** The sum divided by the target, not rounded; 0 for "p99". */
+  /** The instances that this metric needs: its sum divided by the target, not rounded. 0 for "p99". */
   readonly instances: number;
-  /** For people: `cpu 83% of 50%`. */
+  /** The display text, such as `cpu 83% of 50%`. */
   readonly text: string;
 }
 
@@ -27,16 +30,16 @@ export interface ClusterDemand {
   readonly gauges: readonly Gauge[];
   /** The greatest demand of any metric but memory, in either window. */
   readonly load: number;
-  /** The same in the alarm window alone. */
+  /** Like `load`, but only from the alarm window. */
   readonly alarm: number;
-  /** The gauge behind `load`, for people. */
+  /** The display text of the gauge that determines `load`. */
   readonly cause: string;
   /** The instances that answer calls, at least 1, and their calls a second in the higher window. */
   readonly serving: number;
   readonly rps: number;
   /** "slow": the latency is over its target while the instances are busy. "waiting": over it while they are not. */
   readonly latency: "well" | "slow" | "waiting";
-  /** CPU or the custom metric show work, which needs no calls. */
+  /** Whether the CPU or the custom metric shows work, which can happen without calls. */
   readonly isBusy: boolean;
   readonly isUnknown: boolean;
   readonly isChanging: boolean;
@@ -50,7 +53,7 @@ export function clusterDemandOf(demands: readonly Demand[], policy: Policy): Clu
   const isUnknown = demands.some((demand) => demand.isUnknown);
   const total = (window: "calm" | "alarm", metric: Metric) => sumOf(demands, (demand) => demand[window][metric]);
   const { p99Ms, targets: given } = policy;
-  // Latency only grows the number: alone it would need nothing to shrink by.
+  // A latency target only scales out. If it is the only target, assume a CPU target for scaling in.
   const targets = p99Ms !== undefined && Object.keys(given).length === 0 ? { cpu: CPU_TARGET_ASSUMED } : given;
   const gauge = (metric: Gauge["metric"], measured: number, target: number, instances: number): Gauge => {
     const figures = `${show(metric, measured)} of ${show(metric, target)}`;
@@ -86,7 +89,7 @@ export function clusterDemandOf(demands: readonly Demand[], policy: Policy): Clu
   };
 }
 
-/** The words in place of a figure that nobody has measured. */
+/** Returns the text to display for a metric that could not be measured; undefined if it has a value. */
 function whyNoFigure(metric: Gauge["metric"], measured: number, up: number, isUnknown: boolean): string | undefined {
   if (metric === "memory" && measured === 0) return "does not count without calls";
   if (metric !== "custom") return undefined;

@@ -9,14 +9,14 @@ type Bucket = readonly [micros: number, calls: number];
 /** One report of an instance: means over the time since its last report. */
 export interface Sample extends Omit<Amounts, "custom"> {
   readonly spanMs: number;
-  /** Undefined if the service has no such method, or the method has failed. */
+  /** The value of the custom metric. Undefined if the service has no metric method, or the method failed. */
   readonly custom: number | undefined;
   readonly latencies: readonly Bucket[];
 }
 
 /** An instance that answers calls. */
 export interface MeteredInstance {
-  /** Another process has another key. */
+  /** Identifies the process. A restarted instance has a new key. */
   readonly key: string;
   /** Instances of one release have one group, except during a restart: then the old ones have their own. */
   readonly group: string;
@@ -24,10 +24,10 @@ export interface MeteredInstance {
 }
 
 interface Reports {
-  /** Since the last tick. */
+  /** The samples received since the last tick. */
   fresh: Sample[];
   last: Sample;
-  /** No tick has seen a report of it yet. */
+  /** Whether no tick has processed a report of this instance yet. */
   isNew: boolean;
   /** Moving sums of durations and calls, which fade within the calm window. */
   busyMicros: number;
@@ -41,17 +41,17 @@ interface Tick {
 
 const CALM_TICKS = CALM_MS / TICK_MS;
 const ALARM_TICKS = ALARM_MS / TICK_MS;
-/** More reports between two ticks come from an agent that was suspended; the oldest are dropped. */
+/** The maximum number of reports kept between two ticks; the oldest are dropped. Only a suspended agent reaches it. */
 const FRESH_MAX = 8;
-/** A greater custom metric counts as this much, so that sums stay finite as 32-bit floats. */
+/** The cap on a custom metric, so that sums stay finite as 32-bit floats. */
 const CUSTOM_MAX = 1e30;
 
 /** Turns the reports of one service's instances on one node into that node's sums over both windows. */
 export class DemandMeter {
-  /** Events wait in the agents, where no instance sees them. They count as calls in flight. */
+  /** The number of events queued in the agents, which no instance can measure. They count as calls in flight. */
   waitingEvents = 0;
   readonly #reports = new Map<string, Reports>();
-  /** The newest last. A window counts the ticks from before the meter's start as 0. */
+  /** The recent ticks, newest last. Ticks from before the meter's start count as 0. */
   readonly #ticks: Tick[] = [];
 
   report(key: string, reported: Sample): void {
@@ -67,7 +67,7 @@ export class DemandMeter {
     });
   }
 
-  /** Empties the windows: the service has been idle, whatever they still hold. */
+  /** Clears both windows. Called when the service has been idle. */
   forget(): void {
     this.#ticks.length = 0;
   }
@@ -111,7 +111,7 @@ export class DemandMeter {
     };
   }
 
-  /** An instance without a new report is idle or blocked: its last report holds. */
+  /** Returns an instance's value of a metric. An idle or blocked instance sends no report, so its last one is used. */
   #value({ key, upMs }: MeteredInstance, metric: Metric): number {
     const reports = this.#reports.get(key);
     if (reports === undefined || (metric === "cpu" && upMs < WARM_UP_MS)) return 0;

@@ -21,18 +21,18 @@ export interface Measured {
 export interface Demand extends Measured {
   /** Instances of one release that the node runs or starts beyond its `Member.base`. */
   readonly extra: number;
-  /** The cluster's number as this node has decided it; 0 from a node without instances. */
+  /** The cluster-wide instance count that this node wants; 0 if the node has no instances. */
   readonly wanted: number;
   /** The node's weight for new instances: its free cores, or its free GiB if they are fewer. */
   readonly weight: number;
   /** The node's headroom: further instances that it has memory for. */
   readonly room: number;
-  /** A swap or a restart goes on. */
+  /** Whether a swap or a restart is in progress. */
   readonly isChanging: boolean;
   readonly isCrashLooping: boolean;
   /** The node lacks the record of another one, and asks all to send theirs again. */
   readonly isAsking: boolean;
-  /** Of a service with `near`. */
+  /** The node's callers and near replica. Set only for a service with `near`. */
   readonly near?: NearRecord | undefined;
 }
 
@@ -41,13 +41,13 @@ const COUNTS = ["serving", "extra", "wanted", "room"] as const;
 const FLAGS = ["isUnknown", "isChanging", "isCrashLooping", "isAsking"] as const;
 const FORMAT = 1;
 const FLOAT32_MAX = 3e38;
-/** No node runs more instances of a service. */
+/** The maximum instance count of one service on one node. */
 const COUNT_MAX = 1000;
 
 /** The length of a record without `near`: the format, the flags, the counts as 16 bits, all other figures as 32-bit floats. */
 export const DEMAND_BYTES = 2 + 2 * COUNTS.length + 4 * (FIGURES.length + 2 * METRICS.length);
 
-/** A node's instances beyond the placement's: those for the load, and its near replica. */
+/** Counts a node's instances in addition to the placement: those started for load, and its near replica. */
 export function beyondPlacement({ extra, near }: Pick<Demand, "extra" | "near">): number {
   return extra + Number(near?.replica?.state === "running");
 }
@@ -70,7 +70,10 @@ export function encodeDemand(record: Demand): Uint8Array {
   return bytes;
 }
 
-/** Undefined for bytes that are no record, or hold a negative or infinite figure. Later versions may append fields. */
+/**
+ * Decodes a demand record. Returns undefined if it is malformed or has a negative or infinite value. Later versions may
+ * append fields.
+ */
 export function decodeDemand(bytes: Uint8Array): Demand | undefined {
   if (bytes.length < DEMAND_BYTES || bytes[0] !== FORMAT) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset, DEMAND_BYTES);
@@ -106,7 +109,7 @@ const ORDER_FACTOR = 1.5;
  * nothing. The figures that order the nodes keep their old value while they are near it, so that all nodes see one order.
  */
 export function nextRecord(before: Demand | undefined, measured: Demand, { targets, p99Ms }: Policy): Demand {
-  // The writer must break ties as its readers do, who have 32 bits.
+  // Round to 32 bits as the encoding does, so that this node breaks ties like the nodes that read the record.
   const fresh = { ...measured, weight: Math.fround(measured.weight), latencyMs: Math.fround(measured.latencyMs) };
   if (before === undefined) return fresh;
   const steady = (figure: "weight" | "latencyMs" | "room"): number =>

@@ -12,7 +12,7 @@ export class DemandResendSchedule {
   #sentAt = -Infinity;
   #left = 0;
 
-  /** Whether to send now; the caller then does. */
+  /** Whether the record is due. A true result counts it as sent, so the caller must send it. */
   isDue(hasChanged: boolean, isAskedFor: boolean, now: number): boolean {
     const waitMs = hasChanged ? 0 : this.#left > 0 || isAskedFor ? SOON_MS : LATE_MS;
     if (now - this.#sentAt < waitMs) return false;

@@ -4,13 +4,13 @@ import type { CallerRate, ShortId } from "./near_record.ts";
 
 /** The replicas settle for this long after one has started or ended. */
 const SETTLING_MS = 3 * MINUTE;
-/** A check takes a step for each pair of a caller and a node, so it is not made at every tick. */
+/** The interval between checks. A check costs callers × nodes steps, which is too much for every tick. */
 const CHECK_MS = 10 * SECOND;
 
 /** The share of all callers' waiting that the best move would save. */
 interface Saving {
   readonly share: number;
-  /** The part of `share` that changes of the demand have brought since the replicas settled. The rest is the coordinates'. */
+  /** The part of `share` caused by changes in demand since the replicas settled. Changed coordinates cause the rest. */
   readonly shareOfDemand: number;
   readonly isSettling: boolean;
 }
@@ -31,7 +31,7 @@ export interface FullSites {
   readonly candidates: readonly ShortId[];
 }
 
-/** Decides when a near replica moves to a better place. It serves for one set of near replicas. */
+/** Decides when a near replica moves to a better node. A trigger is valid for one set of near replicas. */
 export class ExchangeTrigger {
   #checkAtMs = 0;
   /** Since when each of `RULES` holds. */

@@ -1,31 +1,31 @@
 import type { Gauge } from "./cluster_demand.ts";
 
-/** One change of the number. */
+/** A change of the desired instance count. */
 export interface Decision {
-  /** On the clock of `tick`. */
+  /** The time of the decision, on the clock passed to `tick`. */
   readonly at: number;
   readonly from: number;
   readonly to: number;
   readonly reason: string;
 }
 
-/** One node's part of the number. */
+/** One node's share of the desired instance count. */
 export interface NodeShare {
   readonly node: string;
   readonly share: number;
   readonly serving: number;
-  /** Both undefined before the node's first record. */
+  /** The node's `Demand.weight`. Like `room`, undefined until the node's first record arrives. */
   readonly weight: number | undefined;
   readonly room: number | undefined;
 }
 
-/** The state of the last tick, for people. */
+/** The autoscaler's state at the last tick, for display. */
 export interface Explanation {
   readonly wanted: number;
   readonly gauges: readonly Gauge[];
   readonly shares: readonly NodeShare[];
-  /** The reasons why the number differs from what the gauges ask for. */
+  /** The reasons why the desired count differs from the count that the gauges need. */
   readonly notes: readonly string[];
-  /** The oldest first. */
+  /** The recent decisions, oldest first. */
   readonly decisions: readonly Decision[];
 }

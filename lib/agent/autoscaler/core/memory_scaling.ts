@@ -6,23 +6,24 @@ import { STEP_MS } from "./timing_constants.ts";
 const TRIAL_MS = 2 * STEP_MS;
 /** A step has helped if the mean fell by this share of the fall that an even split gives. */
 const HELP_SHARE = 1 / 3;
-/** After a step that has helped, memory holds the number for this long. */
+/** After a scale-out that lowered the mean memory, the instance count is held for this long. */
 const HOLD_MS = 30 * MINUTE;
 /** After a step that has not helped, the next one is tried when the mean has risen by this factor. */
 const RETRY_FACTOR = 1.25;
 
 interface Step {
   readonly at: number;
-  /** The mean and the serving instances before it. */
+  /** The mean memory per instance before the step. */
   readonly mean: number;
   readonly serving: number;
-  /** Undefined until it is judged. */
+  /** Whether the step lowered the mean memory. Undefined until `TRIAL_MS` has passed. */
   hasHelped?: boolean;
 }
 
 /**
- * Decides how far memory counts as demand. Each instance brings memory of its own, such as a cache, so the sum rises with the
- * number and would ask for more without end. Memory therefore gets one step, and another only if that one lowered the mean.
+ * Decides how far memory use counts as demand. Each instance has memory of its own, such as a cache, so the sum grows
+ * with the instance count and would cause endless scale-out. So memory causes one scale-out step, and another only if
+ * that step lowered the mean.
  */
 export class MemoryScaling {
   #step: Step | undefined;
@@ -32,12 +33,15 @@ export class MemoryScaling {
     return this.#step?.hasHelped === false;
   }
 
-  /** Memory has grown the number. */
+  /** Records that memory use caused a scale-out. */
   onGrown({ measured }: Gauge, serving: number, now: number): void {
     this.#step = { at: now, mean: measured, serving };
   }
 
-  /** The instances that memory asks for. `isOver`: the sum exceeds what the present number may hold. */
+  /**
+   * Returns the number of instances that the memory use needs. `isOver` is true if the sum exceeds the target for the
+   * current count.
+   */
   loadOf({ measured, target, instances }: Gauge, facts: MemoryFacts, now: number): number {
     const { count, serving, isOver } = facts;
     const step = this.#step;

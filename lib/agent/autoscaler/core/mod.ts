@@ -1,40 +1,40 @@
 /**
- * Decides how many instances of a service run, and on which nodes. No I/O, no clock, no randomness: the agent gives it the
- * reports of its instances and the records of other nodes, and applies the number that comes out.
+ * Decides how many instances of a service run, and on which nodes. It has no I/O, clock or randomness: the agent passes
+ * in the reports of its instances and the records of other nodes, and applies the resulting count.
  *
- * **Every node decides, and no node leads.** Each runs one `Autoscaler` per service, which ticks every 2 seconds:
+ * **Every node decides; there is no leader.** Each node runs one `Autoscaler` per service, which ticks every 2 seconds:
  *
  *     reports of instances ──▶ DemandMeter ──▶ Demand ◀──gossip──▶ the other nodes' Demand
  *                                                 │
  *                         clusterDemandOf: the sums, in instances
  *                                                 │
- *                         ReplicaController: the cluster's number
+ *                         ReplicaController: the cluster-wide count
  *                                                 │
  *                         sharesOf: this node's part of it
  *
- * **The size follows total demand** (`cluster_demand.ts`): the sum of a metric, divided by its target. A ratio times a
- * count would multiply an old measurement by a new count. Each node publishes its own means over both windows, so a
- * late or lost record changes the sum only a little, and the demand of a lost node leaves the sum at once.
+ * **The count follows total demand** (`cluster_demand.ts`): the sum of a metric, divided by its target. Multiplying the
+ * count by a utilization ratio would combine an old measurement with a new count. Each node publishes its own means
+ * over a short (alarm) and a long (calm) window. So a late or lost record changes the sum only a little, and the demand
+ * of a lost node leaves the sum at once.
  *
- * **The number moves by rules** (`replica_controller.ts`): a tolerance, two windows, limits on speed, a cooldown. They follow the
- * published rules of Kubernetes' horizontal pod autoscaler and of Knative's pod autoscaler;
+ * **Rules damp changes of the count** (`replica_controller.ts`): a tolerance, the two windows, rate limits and a
+ * cooldown. They follow the published rules of Kubernetes' horizontal pod autoscaler and of Knative's pod autoscaler;
  * `testing/reference_autoscalers.ts` has both as models.
  *
- * **Shares are a function, not a race** (`node_shares.ts`). All nodes hand out the missing instances in one order, and each takes
- * only its own. A node that has not yet heard of another node's start still assigns that start to the other node. So a
- * late record starts nothing twice. Nodes may disagree about the number for a while: a node grows by its own number,
- * and shrinks only to the greatest number that any node with instances wants.
+ * **Shares are deterministic** (`node_shares.ts`). All nodes assign the missing instances in the same order, and each
+ * starts only its own. A node that does not know of another node's new instance yet still assigns that instance to the
+ * other node, so a late record starts nothing twice. Nodes may disagree about the count for a while: a node scales out
+ * to its own desired count, and scales in only to the highest count that any node with instances wants.
  *
- * **Replicas follow callers** if the service has `near`. Each node measures which nodes keep calling its
- * instances (`caller_meter.ts`), and appends them to its record. From these records and the network coordinates, every node
- * computes where a further replica saves the most waiting (`near_planner.ts`), and starts one if that place is its own
- * (`near_controller.ts`).
- * The scaling by load counts such a *near replica* like one of the placement.
+ * **Replicas follow callers** if the service has `near`. Each node measures which nodes keep calling its instances
+ * (`caller_meter.ts`), and appends them to its record. From these records and the network coordinates, every node
+ * computes where another replica saves the most latency (`near_planner.ts`), and the chosen node starts it
+ * (`near_controller.ts`). Scaling by load treats such a *near replica* like a replica of the placement.
  *
  * **Invariants**, checked at every step of the simulation (`testing/cluster_simulation.ts`):
  * - nodes that see each other never run more than the maximum together;
  * - a service that crash-loops gets no further instance because of its load;
- * - the autoscaler never takes the last instance, and never wakes a sleeping service but for its minimum.
+ * - the autoscaler never stops the last instance, and wakes a sleeping service only to meet its minimum.
  *
  * `docs/internals/decisions/0072-every-node-computes-the-shares.md` has the alternatives.
  */

@@ -4,18 +4,23 @@ import type { Distances, NearPlan } from "./near_planner.ts";
 import { type CallerRate, type NearRecord, type NearReplica, roundAsRecorded, type ShortId } from "./near_record.ts";
 import { TICK_MS } from "./timing_constants.ts";
 
-/** A claim stands for this long before the replica starts. Claims that other nodes made at the same time have arrived by then. */
+/**
+ * The delay between claiming a near replica and starting it. Concurrent claims of other nodes arrive within this time.
+ */
 const CLAIM_MS = 1.5 * TICK_MS;
 /** A caller's rate is published again when it has changed by this factor. */
 const RATE_FACTOR = 1.2;
 
 /** The facts of one service that only this node knows. */
 export interface OwnFacts {
-  /** Whether this node may run a near replica. One that the placement has chosen may not. */
+  /** Whether this node may run a near replica. False if the placement already gives it a replica. */
   readonly isAllowed: boolean;
-  /** Whether it has the memory for a further instance. */
+  /** Whether this node has the memory for another instance. */
   readonly hasRoom: boolean;
-  /** Whether it runs an instance for the load, or one that is about to end. That instance can become its near replica. */
+  /**
+   * Whether this node runs an instance that was started for load or is about to end. That instance can become its near
+   * replica.
+   */
   readonly hasInstance: boolean;
   /** Whether the maximum is reached by replicas that have yet to end. A claim waits for them. */
   readonly isFull: boolean;

@@ -1,7 +1,8 @@
 /**
- * Where replicas save their callers the most, in calls times milliseconds. This is the k-median problem. Replicas are added
- * greedily, and improved by exchanging one for another (Teitz and Bart, 1968). The functions are pure and break ties by the
- * order of their input, so nodes with the same records and coordinates get the same results.
+ * Finds the nodes where replicas save their callers the most latency, in calls times milliseconds. This is the k-median
+ * problem. Replicas are added greedily, and improved by exchanging one for another (Teitz and Bart, 1968). The
+ * functions are pure and break ties by the order of their input, so nodes with the same records and coordinates get the
+ * same results.
  */
 import type { CallerRate, NearCause, ShortId } from "./near_record.ts";
 import { sumOf } from "./scaling_policy.ts";
@@ -22,7 +23,7 @@ export interface CallerMap {
 export interface Route extends CallerRate {
   readonly to: ShortId;
   readonly rttMs: number;
-  /** The round trip if that instance ended. */
+  /** The round trip to the second nearest instance. */
   readonly secondMs: number;
 }
 
@@ -69,7 +70,10 @@ export function bestAdditions(
   return additions;
 }
 
-/** The replica that saves the most in place of one of the `movable` sites. Its saving is net of that site's end. */
+/**
+ * Returns the best replica to start in place of one of the `movable` sites. Its saving includes the cost of ending that
+ * site.
+ */
 export function bestExchange(
   map: CallerMap,
   routes: readonly Route[],
@@ -79,7 +83,7 @@ export function bestExchange(
   return movable.length === 0 ? undefined : bestOf(map, routes, candidates, movable, 1);
 }
 
-/** The `count` of the `movable` sites that stay when the least useful ones end, one after the other. */
+/** Removes the least useful of the `movable` sites one by one, and returns the `count` that remain. */
 export function mostUseful(
   map: CallerMap,
   fixed: readonly ShortId[],

@@ -10,9 +10,9 @@ const NEEDLESS_SHARE = 0.5;
 /** A live node that may run the service. All nodes list the members in one order. */
 export interface NearMember {
   readonly node: ShortId;
-  /** Whether the placement gives it a replica. */
+  /** Whether the placement gives this node a replica. */
   readonly isPlaced: boolean;
-  /** Its last record. */
+  /** The node's latest record. */
   readonly record: NearRecord | undefined;
 }
 
@@ -34,7 +34,7 @@ export interface NearInput {
 
 /** The near replicas that the cluster should have. */
 export interface NearPlan {
-  /** The nodes that should claim one. A claim beyond the maximum ends the least useful replica, and then takes its place. */
+  /** The nodes that should claim a near replica. A claim beyond the maximum replaces the least useful replica. */
   readonly additions: readonly Addition[];
   /** The nodes whose replica or claim has to end, because there are more than the maximum. */
   readonly surplus: readonly ShortId[];
@@ -51,7 +51,7 @@ export class NearPlanner {
   /** The nodes with a near replica at the last tick, and the trigger that moves one of them. */
   #current: { readonly near: string; readonly trigger: ExchangeTrigger } | undefined;
 
-  /** To be called every `TICK_MS`. */
+  /** Computes the current plan. Call it every `TICK_MS`. */
   tick(input: NearInput, nowMs: number): NearPlan {
     const { members, replicasMax, distances: { hasCoordinate } } = input;
     const nodesWith = (test: (member: NearMember) => boolean) => members.filter(test).map(({ node }) => node);

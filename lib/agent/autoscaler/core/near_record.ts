@@ -19,14 +19,14 @@ export interface NearCause extends CallerRate {
   readonly afterMs: number;
 }
 
-/** A replica that a node runs beside the placement's, because it is near callers. */
+/** A replica that a node runs in addition to the placement, because the node is near callers. */
 export interface NearReplica {
   /** A node announces a claim before it starts the replica, so that two nodes do not take one free place. */
   readonly state: "claimed" | "running";
   readonly cause: NearCause;
 }
 
-/** The end of the demand record of a service with `near`. */
+/** The section that is appended to the demand record of a service with `near`. */
 export interface NearRecord {
   /** Whether the node would start a near replica. */
   readonly isEligible: boolean;
@@ -41,17 +41,20 @@ const ID_BYTES = 4;
 const FLOAT16_MAX = 65_504;
 const STATES = [undefined, "claimed", "running"] as const;
 
-/** The name of a node in a record. */
+/** Returns the prefix of a node id that identifies the node in a record. */
 export function shortId(node: string): ShortId {
   return node.slice(0, 2 * ID_BYTES);
 }
 
-/** Rounds a figure as a record does. The writer has to decide by the same figures as its readers. */
+/**
+ * Rounds a value to the precision of a record, so that the publishing node decides on the same values as the other
+ * nodes.
+ */
 export function roundAsRecorded(figure: number): number {
   return Math.f16round(Math.min(figure, FLOAT16_MAX));
 }
 
-/** The bytes of a record. */
+/** Encodes a `NearRecord`. */
 export function encodeNear({ isEligible, replica, callers }: NearRecord): Uint8Array {
   const writer = new ByteWriter().uint8(Number(isEligible)).uint8(STATES.indexOf(replica?.state));
   const write = (node: ShortId, ...figures: number[]): void => {
@@ -66,7 +69,10 @@ export function encodeNear({ isEligible, replica, callers }: NearRecord): Uint8A
   return writer.finish();
 }
 
-/** Undefined for bytes that are no record, or hold a negative or infinite figure. Later versions may append fields. */
+/**
+ * Decodes a `NearRecord`. Returns undefined if it is malformed or has a negative or infinite value. Later versions may
+ * append fields.
+ */
 export function decodeNear(bytes: Uint8Array): NearRecord | undefined {
   return ifWellFormed(() => read(new ByteReader(bytes)));
 }

@@ -12,27 +12,28 @@ export interface Member {
   readonly demand: Demand | undefined;
 }
 
-/** Stands for the latency of instances that nobody calls: they end before all others. */
+/** The latency assumed for instances without calls, so that they are stopped first. */
 const UNCALLED_MS = 1e9;
-/** A node without free cores still gets instances when all others have none either. */
+/** The minimum weight of a node, so that instances are still placed when no node has free cores. */
 const WEIGHT_MIN = 0.01;
 
-/** The instances of a member as far as is known. */
+/** Returns a member's instance count according to its latest record. */
 export function runningOn({ base, demand }: Member): number {
   return base + (demand?.extra ?? 0);
 }
 
 /**
- * Each member's share of `total`, reached from what runs now: no instance moves. The sum is less than `total` if nodes lack
- * headroom, and more if the bases are.
+ * Returns each member's share of `total`, starting from the running instances: no instance moves. The sum is less than
+ * `total` if nodes lack headroom, and more if the bases exceed it.
  *
- * Instances are added and removed one by one, by the highest-averages method. A node's place in that order depends on its
- * own count only. So every state on the way leads to the same end, and it does not matter which starts a node has heard of.
+ * Instances are added and removed one by one, by the highest-averages method. A node's rank depends only on its own
+ * count. So every intermediate state leads to the same result, whichever starts a node already knows of.
  *
- * A new instance goes to the node with the fewest per free core. The node with the most per capacity loses one, and a node
- * whose calls take twice as long counts twice.
+ * A new instance goes to the node with the fewest per free core. The node with the most per capacity loses one, and a
+ * node whose calls take twice as long counts twice.
  *
- * Nodes may briefly disagree about weights. So each node also stays within its part of `max`, which is shared out by capacity.
+ * Nodes may briefly disagree about weights. So each node also stays within its part of `max`, which is divided by
+ * capacity.
  */
 export function sharesOf(members: readonly Member[], total: number, max: number): number[] {
   const running = members.map(runningOn);
@@ -59,7 +60,7 @@ export function sharesOf(members: readonly Member[], total: number, max: number)
   );
 }
 
-/** Adds `change` instances, or removes them, each at the node of the lowest rank. A rank of Infinity refuses. */
+/** Adds or removes `change` instances, each at the node with the lowest rank. Nodes with rank Infinity are skipped. */
 function handOut(from: readonly number[], change: number, rank: (index: number, count: number) => number): number[] {
   const counts = [...from];
   const ranks = counts.map((count, index) => rank(index, count));

@@ -5,29 +5,29 @@ import type { ClusterDemand } from "./cluster_demand.ts";
 import { SlidingWindow } from "./sliding_window.ts";
 import type { Policy } from "./scaling_policy.ts";
 
-/** The number stays while the demand is within this share of it. */
+/** The instance count stays unchanged while the demand differs from it by at most this fraction. */
 export const TOLERANCE = 0.1;
-/** The alarm begins when its window wants this many times the instances that run. */
+/** Alarm mode begins when the demand in the short window is this many times the running instances. */
 const ALARM_FACTOR = 2;
-/** A step doubles the number, or adds this many if that is more. */
+/** One scale-out step may double the instance count, or add this many instances if that is more. */
 const STEP_INSTANCES = 4;
 /** Latency adds this share of the instances per step, and at least one. */
 const LATENCY_STEP_SHARE = 0.25;
-/** A number that has proved too small is avoided for this long, unless the demand falls. */
+/** An instance count that proved too small is avoided for this long, unless the demand falls. */
 const TOO_FEW_MEMORY_MS = 30 * MINUTE;
-/** A number that latency has proved too small is tried again when the calls have fallen to this share. */
+/** An instance count that caused high latency is tried again when the call rate has fallen to this fraction. */
 const TOO_FEW_RPS_SHARE = 0.5;
-/** Sums of floats end a little above a whole number. */
+/** The tolerance for floating-point sums that end slightly above a whole number. */
 const ROUNDING = 1e-6;
 
-/** The number that a tick arrives at. */
+/** The instance count that a tick decides on. */
 export interface CountDecision {
   readonly count: number;
   /** The reason for the change, or for leaving the number although the demand differs from it. */
   readonly reason: string | undefined;
 }
 
-/** Moves the number of instances after the demand: fast upwards, slowly downwards. */
+/** Adjusts the instance count to the demand. It scales out fast and scales in slowly. */
 export class ReplicaController {
   readonly #loads = new SlidingWindow();
   readonly #stepCounts = new SlidingWindow();
@@ -36,25 +36,31 @@ export class ReplicaController {
   #hold: { readonly until: number; readonly why: string };
   #grownAt = -Infinity;
   #shrunkTo: number | undefined;
-  /** This count was too small for this load. Without it a load at the tolerance's edge would flap once per cooldown. */
+  /**
+   * The last count that proved too small, and its load. Prevents flapping once per cooldown at the edge of the
+   * tolerance.
+   */
   #tooFew: { readonly count: number; readonly load: number; readonly rps: number; readonly until: number } | undefined;
 
   constructor(now: number) {
     this.#hold = { until: now + CALM_MS, why: "measuring has just begun" };
   }
 
-  /** The windows no longer describe the service: nothing shrinks until they have filled again. */
+  /**
+   * Blocks scaling in until the windows have refilled. Call it when the past measurements no longer describe the
+   * service.
+   */
   hold(why: string, now: number): void {
     this.#hold = { until: now + CALM_MS, why };
   }
 
-  /** Nodes were lost with their instances: the counts of before are no measure for the rest. */
+  /** Clears the count history of the rate limits. Call it when nodes were lost with their instances. */
   forgetCounts(): void {
     this.#stepCounts.clear();
     this.#minuteCounts.clear();
   }
 
-  /** The number after `count`, within the policy's bounds. */
+  /** Returns the next instance count, within the policy's bounds. `count` is the current one. */
   decide(count: number, measured: ClusterDemand, policy: Policy, now: number): CountDecision {
     const { serving } = measured;
     const memory = measured.gauges.find(({ metric }) => metric === "memory");
@@ -74,7 +80,7 @@ export class ReplicaController {
     return { count, reason: `${memory!.text}, but more instances have not lowered that: each needs it for itself` };
   }
 
-  /** Notes a change of the number: growth starts the cooldown, and both kinds count against the limits on speed. */
+  /** Records a change of the count for the rate limits. An increase also starts the cooldown. */
   follow(from: number, to: number, now: number): void {
     if (to > from) this.#grownAt = now;
     if (to !== from) this.#shrunkTo = to < from ? to : undefined;
@@ -88,7 +94,7 @@ export class ReplicaController {
     return count === 0 ? { count, reason: undefined } : undefined;
   }
 
-  /** Undefined if nothing asks for more instances. */
+  /** Returns the scale-out decision; undefined if no metric needs more instances. */
   #grown(count: number, clusterDemand: ClusterDemand, { max }: Policy, now: number): CountDecision | undefined {
     const isShort = isAbove(clusterDemand.load, count);
     if (!isShort && clusterDemand.latency !== "slow") return undefined;

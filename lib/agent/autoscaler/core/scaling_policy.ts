@@ -2,25 +2,28 @@ import { MINUTE } from "../../../base/mod.ts";
 
 /** The metrics that add up over instances. Latency does not. */
 export const METRICS = ["cpu", "inFlight", "rps", "memory", "custom"] as const;
-/** Units: cores, calls, calls a second, bytes, and the unit of the service's own method. */
+/**
+ * The name of a metric. The units, in the order of `METRICS`: cores, calls, calls per second, bytes, and the service's
+ * own.
+ */
 export type Metric = typeof METRICS[number];
 
 /** One number for each metric. */
 export type Amounts = Readonly<Record<Metric, number>>;
 
-/** The maximum of a service that names none, unless its minimum is greater. */
+/** The default maximum instance count. A greater minimum raises it. */
 export const MAX_DEFAULT = 10;
-/** The cooldown of a service that names none. */
+/** The default of `Policy.cooldownMs`. */
 export const COOLDOWN_MS_DEFAULT = 1 * MINUTE;
 
 /** The bounds and targets of a service at this moment. */
 export interface Policy {
   readonly min: number;
-  /** At least `min`. */
+  /** The maximum instance count; at least `min`. */
   readonly max: number;
-  /** `cell scale` has set the number: `min` and `max` are that number. */
+  /** Whether `cell scale` has fixed the instance count. `min` and `max` then equal that count. */
   readonly isFixed?: boolean;
-  /** Per instance; each above 0. */
+  /** The target per instance for each metric; each is above 0. */
   readonly targets: Partial<Amounts>;
   readonly p99Ms?: number | undefined;
   /** The name of the method behind the metric "custom". */
@@ -29,7 +32,7 @@ export interface Policy {
   readonly cooldownMs: number;
 }
 
-/** The amounts that `amountOf` gives. */
+/** Builds `Amounts` by calling `amountOf` for each metric. */
 export function amounts(amountOf: (metric: Metric) => number): Amounts {
   return {
     cpu: amountOf("cpu"),

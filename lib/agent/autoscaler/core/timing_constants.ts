@@ -1,14 +1,14 @@
 import { MINUTE, SECOND } from "../../../base/mod.ts";
 
-/** A node decides this often, and publishes its demand no more often. */
+/** The interval between autoscaler decisions. A node publishes its demand at most once per interval. */
 export const TICK_MS = 2 * SECOND;
 /** The long window. Its mean ignores bursts. */
 export const CALM_MS = 1 * MINUTE;
 /** The short window. Its mean shows a burst after three ticks. */
 export const ALARM_MS = 6 * SECOND;
-/** A new process loads and compiles code: its CPU time is no demand yet. */
+/** The CPU time of a new process is ignored for this long, while it loads and compiles code. */
 export const WARM_UP_MS = 5 * SECOND;
-/** Growth is limited per step of this length. */
+/** The period of the rate limit on scaling out. */
 export const STEP_MS = 15 * SECOND;
 /** At most half of the instances end within this time. */
 export const HALVING_MS = 1 * MINUTE;

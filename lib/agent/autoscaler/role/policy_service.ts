@@ -28,7 +28,7 @@ export class PolicyService implements Pick<typeof Api, keyof typeof Api> {
 
   async registerPolicy(policy: Api.ScalingPolicy): Promise<Api.ScalingPolicy> {
     const { cell_name, min_instances: minReplicas, max_instances: maxReplicas, metric } = policy;
-    // The agent takes this role for its owner, so the role must not pass that right on to a sandboxed worker.
+    // The agent grants this role the owner's rights, so the role must not pass them on to a sandboxed worker.
     assertOwnSandbox(`setting how ${cell_name} scales`, cell_name);
     if (minReplicas !== undefined && maxReplicas !== undefined && minReplicas > maxReplicas) {
       throw optionError("min_instances", `at most max_instances, which is ${maxReplicas}`, minReplicas);
@@ -67,7 +67,7 @@ export class PolicyService implements Pick<typeof Api, keyof typeof Api> {
   }
 }
 
-/** The agent's errors name the keys of cell.toml. The role's callers know fields. */
+/** Replaces the cell.toml keys in an agent's error message with the field names that the role's callers use. */
 function withFieldNames(error: CellError): CellError {
   const message = error.message
     .replace(
@@ -79,7 +79,7 @@ function withFieldNames(error: CellError): CellError {
   return new CellError(error.code, message, { data: error.data, cause: error });
 }
 
-/** 70 times 0.01 is 0.7000000000000001. */
+/** Removes floating-point noise: 70 times 0.01 is 0.7000000000000001. */
 function rounded(value: number): number {
   return Number(value.toPrecision(12));
 }

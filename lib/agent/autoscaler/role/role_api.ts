@@ -2,30 +2,30 @@
 
 /** The bounds and targets of a service. Each target is per instance. */
 export interface ScalingPolicy {
-  /** The service. */
+  /** The name of the service. */
   cell_name: string;
-  /** 0 lets it sleep. */
+  /** The minimum instance count. With 0, an idle service sleeps. */
   min_instances?: number;
-  /** The whole cluster's for a kept service, else the node's. */
+  /** The maximum instance count: in the whole cluster for a kept service, otherwise on this node. */
   max_instances?: number;
-  /** Percent of one core: 70.0 is 70 %. */
+  /** The CPU target in percent of one core: 70.0 is 70 %. */
   target_cpu?: number;
-  /** MiB of private memory. */
+  /** The memory target in MiB of private memory. */
   target_memory_mb?: number;
-  /** Of the 99th percentile. */
+  /** The target for the 99th percentile of the latency. */
   target_latency_ms?: number;
-  /** Calls at once. */
+  /** The target for concurrent calls. */
   target_in_flight?: number;
-  /** Calls a second. */
+  /** The target for calls per second. */
   target_rps?: number;
-  /** An exported method `() => number`, and its target. */
+  /** The name of an exported method `() => number` that returns a custom metric. `target_metric` is its target. */
   metric?: string;
   target_metric?: number;
   /** Demand has to stay low for this long before instances end. */
   cooldown_secs?: number;
 }
 
-/** One change of the number. */
+/** A change of the desired instance count. */
 export interface Decision {
   at: Date;
   from: number;
@@ -39,18 +39,18 @@ export interface Status {
   /** "auto": the load decides. "fixed": `cell scale` has set the number. "manual": the service has no target. */
   mode: "auto" | "fixed" | "manual";
   wanted: number;
-  /** Such as "cpu 83% of 50%". */
+  /** Each metric with its target, such as "cpu 83% of 50%". */
   measured: string[];
   /** Instances by the name of their node. */
   shares: { [node: string]: number };
   notes: string[];
-  /** The last ten, the oldest first. */
+  /** The last ten decisions, oldest first. */
   decisions: Decision[];
 }
 
 /**
- * Lets the load decide the number of a deployed service, and returns its whole policy. The targets that are given replace all
- * targets; other missing fields stay as they are. Throws NOT_FOUND, and INVALID_ARGUMENT with the field.
+ * Turns on autoscaling for a deployed service, and returns its whole policy. The given targets replace all previous
+ * targets; other missing fields stay unchanged. Throws NOT_FOUND, or INVALID_ARGUMENT with the name of the field.
  */
 export declare function registerPolicy(policy: ScalingPolicy): Promise<ScalingPolicy>;
 

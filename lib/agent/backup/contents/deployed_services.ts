@@ -20,7 +20,7 @@ export const SERVICES: BackupStore = {
     StateStore.copy(stateFile(), copy);
     const needed = packagesIn(scratch);
     yield { path: STATE, source: copy };
-    // They exist while the agent is of an earlier release.
+    // These files exist only while an older version of the agent runs.
     for (const name of SIDE_FILES) yield { path: name, source: join(home(), name), mayGo: true };
     if (existsSync(recordsFile())) yield { path: RECORDS, source: recordsFile() };
     if (existsSync(join(home(), PACKAGES))) yield { path: PACKAGES, source: join(home(), PACKAGES) };
@@ -44,7 +44,7 @@ export const SERVICES: BackupStore = {
   },
 };
 
-/** The names of the services that a copy of the state has; none where there is no copy. */
+/** Returns the names of the services in the `state.db` of `folder`; empty if it has none. */
 export function servicesIn(folder: string): string[] {
   return stateIn(folder).map(({ name }) => name);
 }
@@ -64,7 +64,7 @@ function servicesWith(folder: string, mark: keyof ReleaseMarks): string[] {
     .map(({ name }) => name);
 }
 
-/** The whole packages that a rollback may need. On a node that keeps services for its cluster, that is any package. */
+/** Returns the intact packages that a rollback may need. On a node with kept services, that includes every package. */
 function heldPackages(scratch: string): Set<string> {
   const folder = join(home(), PACKAGES);
   if (!existsSync(folder)) return new Set();

@@ -36,7 +36,7 @@ export function eventsOnlyIn(replaced: string): number {
   return before.size === 0 ? 0 : before.difference(idsIn(eventsFolder())).size;
 }
 
-/** A database that is missing or damaged has no events that an agent would deliver. */
+/** Returns the ids of the events and dead letters in `folder`; empty if the database is missing or damaged. */
 function idsIn(folder: string): Set<unknown> {
   try {
     using database = new Database(join(folder, DATABASE), { readwrite: true });
@@ -47,9 +47,12 @@ function idsIn(folder: string): Set<unknown> {
   }
 }
 
-/** Copies one moment while the agent writes. Returns the reason if `source` cannot be read. Throws RESOURCE_EXHAUSTED. */
+/**
+ * Takes a consistent snapshot while the agent writes. Returns the reason if `source` cannot be read. Throws
+ * RESOURCE_EXHAUSTED.
+ */
 function copyDatabase(source: string, copy: string): string | undefined {
-  // SQLite would make it for everybody to read.
+  // Create the file first, because SQLite would make it world-readable.
   closeSync(openSync(copy, "wx", 0o600));
   try {
     using database = new Database(source, { readwrite: true });

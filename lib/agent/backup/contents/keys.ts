@@ -7,10 +7,10 @@ import { loadIdentity } from "../../../net/identity/mod.ts";
 import type { BackupStore } from "./store_interface.ts";
 
 const FOLDER = "keys";
-/** Processes of one machine know each other by it; each machine makes its own. */
+/** The secret that authenticates local processes to each other. Each machine creates its own, so backups omit it. */
 const LOCAL_SECRET = "local.key";
 
-/** Who the node is to others, its cluster's authority where it holds that, and a public node's certificates. */
+/** The node's identity, the cluster's authority key if the node has it, and a public node's certificates. */
 export const KEYS: BackupStore = {
   names: [FOLDER],
 
@@ -30,7 +30,10 @@ export const KEYS: BackupStore = {
   },
 };
 
-/** One warning for each author that this node signs as. No token brings such a key back. */
+/**
+ * Returns a warning for each signing key that a backup without `--keys` lacks. Joining again does not recover such a
+ * key.
+ */
 export function signingKeysAtStake(): string[] {
   return [{ file: dhtKeyFile(), what: "its values in the DHT" }, {
     file: ownAuthorFile(),

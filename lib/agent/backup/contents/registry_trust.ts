@@ -5,7 +5,10 @@ import type { BackupStore } from "./store_interface.ts";
 
 const FOLDER = "registry";
 
-/** The trusted authors, and the histories that guard against rollbacks. Each file is replaced whole, so a copy is whole. */
+/**
+ * The trusted authors, and the histories that guard against rollbacks. Each file is replaced atomically, so a copy is
+ * consistent.
+ */
 export const REGISTRY: BackupStore = {
   names: [FOLDER],
 

@@ -5,7 +5,7 @@ import type { BackupStore } from "./store_interface.ts";
 
 const FOLDER = "sealed";
 
-/** Secrets, and the variables of kept services, encrypted as they are. Only a backup with the node's keys opens them. */
+/** Secrets and the variables of kept services, saved in encrypted form. Decrypting them needs the node's keys. */
 export const SEALED: BackupStore = {
   names: [FOLDER],
 

@@ -11,17 +11,20 @@ import { fileName, type FilePath, GONE, pathIn, unreadable } from "../non_utf8_p
 import { copyBetweenWrites, isDatabase } from "../sqlite/copy_between_writes.ts";
 
 const FOLDER = "data";
-/** SQLite's, of a database that is written in WAL mode and otherwise. */
+/** The suffixes of SQLite's write-ahead log and rollback journal. */
 const LOGS = ["-wal", "-journal"];
 
-/** Linux takes 4096 bytes. A restore needs the rest for its home and its temporary folder, or fails as a whole. */
+/**
+ * The maximum length of a saved path. Linux allows 4096 bytes; a restore needs the rest for the home and its temporary
+ * folder.
+ */
 const PATH_BYTES_MAX = 3072;
 
 const WHOLE: CheckedCopy = { hasChanged: false, damage: undefined };
 
 type Warn = (problem: string) => void;
 
-/** The folders that services write into, and remove files from, while they are saved. */
+/** The services' data folders. Services may write and remove files during the backup. */
 export const DATA: BackupStore = {
   names: [FOLDER],
 
@@ -30,7 +33,7 @@ export const DATA: BackupStore = {
   },
 
   check(folder): void {
-    // More about it is known to its service only.
+    // Only a service could validate its own files.
     if (!statSync(join(folder, FOLDER)).isDirectory()) throw unusableBackup(`its ${FOLDER} is no folder`);
   },
 };
@@ -46,11 +49,11 @@ function* folderEntries(path: FilePath, copy: string, warn: Warn): Generator<Bac
     }
     try {
       const found = statsOf(inner);
-      // An instance makes its links into its package anew.
+      // Skip symlinks into the package, which an instance recreates.
       if (found === undefined || (found.isSymbolicLink() && isLinkIntoPackage(original(inner).source))) continue;
       if (found.isDirectory()) yield* folderEntries(inner, copy, warn);
       else if (!found.isFile()) warn(`${inner} is no file and no folder: left out`);
-      // SQLite takes no path that is no text.
+      // SQLite accepts only UTF-8 paths.
       else if (typeof inner !== "string" || hasLinkAsLog(inner)) yield* unsteadyEntries([inner], found, warn);
       else if (!isPartOfDatabase(String(name), names)) yield* fileEntries(inner, found, copy, warn);
     } catch (error) {
@@ -59,18 +62,20 @@ function* folderEntries(path: FilePath, copy: string, warn: Warn): Generator<Bac
   }
 }
 
-/** SQLite would open such a log by its name, and wait for ever if it is a pipe. */
+/**
+ * Whether a database's log exists and is not a regular file. SQLite would open it by name, and block forever on a pipe.
+ */
 function hasLinkAsLog(path: string): boolean {
   return LOGS.some((suffix) => existsSync(join(home(), path + suffix)) && statsOf(path + suffix)?.isFile() === false);
 }
 
-/** SQLite's logs go with their database, and the index of a log is made anew. */
+/** Whether `name` is a SQLite side file. Logs are saved with their database, and SQLite rebuilds the `-shm` index. */
 function isPartOfDatabase(name: string, names: readonly FilePath[]): boolean {
   const [, database] = /^(.+)-(?:wal|shm|journal)$/.exec(name) ?? [];
   return database !== undefined && names.includes(database);
 }
 
-/** `copy` is where a copy may be made for as long as it is read. */
+/** Yields the entries of one file, with its logs if it is a database. `copy` is a scratch path for a snapshot. */
 function* fileEntries(path: string, found: Stats, copy: string, warn: Warn): Generator<BackupEntry, void, void> {
   const source = join(home(), path);
   const within = serviceFolderOf(path);
@@ -109,12 +114,12 @@ function changed(path: FilePath): string {
   return `${path} changed while it was read: for a copy of one moment stop its service before`;
 }
 
-/** Of a file and the logs that it may have, if it is a database, those that are there. */
+/** Returns "" for the file itself, and the suffix of each SQLite log that exists beside it. */
 function endings(source: string): string[] {
   return ["", ...LOGS.filter((suffix) => existsSync(source + suffix))];
 }
 
-/** Files as they are; tells when the first one is not what was `found` any more. */
+/** Yields files without taking a snapshot. Warns if the first file has changed since the stat `found`. */
 function* unsteadyEntries(paths: readonly FilePath[], found: Stats, warn: Warn): Generator<BackupEntry, void, void> {
   yield* paths.map(original);
   const [path] = paths as [FilePath];
@@ -127,13 +132,16 @@ function original(path: FilePath): BackupEntry {
   return { path, source: pathIn(home(), path), mayGo: true, within: serviceFolderOf(path) };
 }
 
-/** The data folder that `path` belongs to, without links. A file from elsewhere would be the service's own after a restore. */
+/**
+ * Returns the real path of the data folder that contains `path`. Only files inside it are saved, since a restore gives
+ * them to the service.
+ */
 function serviceFolderOf(path: FilePath): string {
   const [, service = ""] = String(path).split("/");
   return join(realpathSync(join(home(), FOLDER)), service);
 }
 
-/** Undefined for what its service has removed meanwhile. */
+/** Returns the `lstat` of a path in the home; undefined if the service has removed it. */
 function statsOf(path: FilePath): Stats | undefined {
   return tolerating(GONE, () => lstatSync(pathIn(home(), path)));
 }

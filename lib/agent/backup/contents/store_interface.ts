@@ -2,25 +2,28 @@ import type { FilePath } from "../non_utf8_paths.ts";
 
 /** A file or folder that goes into a backup. */
 export interface BackupEntry {
-  /** Its place in the home: "data/hello/notes.txt". */
+  /** The path relative to the home, such as "data/hello/notes.txt". */
   readonly path: FilePath;
-  /** Where it is read from. */
+  /** The path to read the content from. */
   readonly source: FilePath;
-  /** Whether a service may remove or close it before it is read: then the backup does without. @default false */
+  /** Whether the backup skips the entry if it has become missing or unreadable. @default false */
   readonly mayGo?: boolean;
-  /** A folder without links in its path. A source that a link leads out of it is left out. @default anywhere */
+  /**
+   * The real path of a folder that must contain the source. A source that resolves outside it is skipped. @default
+   * anywhere
+   */
   readonly within?: string;
 }
 
 /** A part of the home that is saved, and restored, as a whole. */
 export interface BackupStore {
-  /** Its files and folders directly in the home. A restore replaces all of them. */
+  /** The store's top-level files and folders in the home. A restore replaces all of them. */
   readonly names: readonly string[];
   /**
-   * Its files and folders as they are to be saved. Each entry is read before the next one is asked for. `scratch` is a
-   * folder for copies of what others may change meanwhile; `warn` is told what is not saved as it is.
+   * Yields the files and folders to save. Each entry is read before the next is requested. `scratch` is a folder for
+   * snapshots. `warn` is called for each file that is skipped or may be inconsistent.
    */
   entries(scratch: string, warn: (problem: string) => void): Iterable<BackupEntry>;
-  /** Throws unless what belongs to it in `folder`, laid out like a home, is whole. */
+  /** Throws unless this store's files in `folder`, which is laid out like a home, are intact. */
   check(folder: string): void;
 }

@@ -13,7 +13,7 @@ import { SERVICES } from "./deployed_services.ts";
  */
 export const STORES: readonly BackupStore[] = [NODE, SERVICES, SEALED, REGISTRY, EVENTS, DATA, KEYS];
 
-/** Those of which `folder`, laid out like a home, has something. */
+/** Returns the stores that own at least one of the top-level `names`. */
 export function storesIn(names: readonly string[]): BackupStore[] {
   return STORES.filter((store) => store.names.some((name) => names.includes(name)));
 }

@@ -7,15 +7,15 @@ import { copyWithin, openWithin } from "../open_within_folder.ts";
 const COUNTER_OFFSET = 24;
 const COUNTER_BYTES = 4;
 const MAGIC = "SQLite format 3\0";
-/** A journal in use begins with these many bytes that are not zero. */
+/** The length of a rollback journal's magic number, which is non-zero while the journal is in use. */
 const JOURNAL_MAGIC_BYTES = 8;
 const ATTEMPTS_MAX = 100;
 const PAUSE_MS = 5;
 
 /**
- * Copies a SQLite database with a rollback journal between two changes. A lock would make the changes of its service fail, so the
- * file is copied until no change came in between: a journal is there during each, and each raises the counter. False when changes
- * came too fast, or the file is something else or gone.
+ * Copies a SQLite database in rollback-journal mode between two transactions. A lock would make the service's writes
+ * fail, so the copy is repeated until no write overlaps it: each write creates a journal and increments the change
+ * counter. Returns false if writes are too frequent, or the file is missing or not a database.
  */
 export function copyBetweenWrites(source: string, target: string, within: string): boolean {
   if (!isDatabase(source)) return false;
@@ -33,7 +33,7 @@ export function isDatabase(path: string): boolean {
   return textAt(path, 0, MAGIC.length) === MAGIC;
 }
 
-/** Copies the file once; whether it stayed as it was meanwhile. */
+/** Copies the file once. Returns whether it stayed unchanged during the copy. */
 function copiedSteadily(source: string, target: string, within: string): boolean {
   const before = stampOf(source);
   if (isChanging(source)) return false;
@@ -41,7 +41,10 @@ function copiedSteadily(source: string, target: string, within: string): boolean
   return !isChanging(source) && stampOf(source) === before;
 }
 
-/** Another one after each change. A process that locks the file for itself leaves the counter as it is. */
+/**
+ * Returns a stamp that changes with each write. It includes mtime and size, because exclusive locking mode does not
+ * update the counter.
+ */
 export function stampOf(path: string): string {
   const { mtimeMs, size } = statSync(path);
   return [textAt(path, COUNTER_OFFSET, COUNTER_BYTES), mtimeMs, size].join();
@@ -52,7 +55,7 @@ function isChanging(path: string): boolean {
   return /[^\0]/.test(textAt(`${path}-journal`, 0, JOURNAL_MAGIC_BYTES));
 }
 
-/** Bytes of a file, one a character. Empty where there is no file; shorter where it ends before. */
+/** Reads a range of a file as Latin-1. The result is empty for a missing file, and shorter at the end of the file. */
 export function textAt(path: string, at: number, length: number): string {
   return tolerating(GONE, () => {
     using file = openWithin(path, undefined);

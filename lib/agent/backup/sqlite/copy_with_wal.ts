@@ -3,8 +3,9 @@ import { existsSync, rmSync } from "node:fs";
 import { copyOpenFile, openWithin } from "../open_within_folder.ts";
 
 /**
- * Copies a SQLite database that others have open in WAL mode, with its log: as long as somebody reads, nothing that the log has is
- * thrown away, and writers go on. False when nobody has it open so, or it cannot be read.
+ * Copies a SQLite database that another process has open in WAL mode, with its log. A read transaction keeps the log
+ * from being reset, and does not block writers. Returns false if the database is not open in WAL mode or cannot be
+ * read.
  */
 export function copyWithWal(source: string, target: string, within: string): boolean {
   if (!existsSync(`${source}-shm`)) return false;

@@ -5,23 +5,26 @@ import { GONE } from "../non_utf8_paths.ts";
 import { copyWithin } from "../open_within_folder.ts";
 import { stampOf, textAt } from "./copy_between_writes.ts";
 
-/** A log begins anew after a thousand pages or so: of so many copies one is whole, unless the service writes without a pause. */
+/**
+ * The maximum number of copy attempts. A log is reset about every thousand pages, so one succeeds unless the service
+ * writes nonstop.
+ */
 const COPIES_MAX = 5;
 const LOG_HEADER_BYTES = 32;
-/** SQLite's, beside a database. */
+/** The suffixes of SQLite's write-ahead log and rollback journal. */
 const LOGS = ["-wal", "-journal"];
 
 /** How the copy of a database turned out. */
 export interface CheckedCopy {
-  /** Whether the database changed meanwhile, however often it was copied. */
+  /** Whether the database changed during every copy attempt. */
   readonly hasChanged: boolean;
-  /** What SQLite's check finds wrong with the copy. */
+  /** The problem that SQLite's integrity check found in the copy, if any. */
   readonly damage: string | undefined;
 }
 
 /**
- * Copies a SQLite database that nobody else can read, because its service has locked it for good, or that changes too fast. The
- * copy is checked: it may be of several moments. Throws like `openWithin`.
+ * Copies a SQLite database that its service has locked exclusively, or that changes too fast for the other methods. The
+ * copy may be inconsistent, so its integrity is checked. Throws like `openWithin`.
  */
 export function checkedCopy(source: string, target: string, within: string): CheckedCopy {
   for (let copies = 1;; copies++) {
@@ -37,8 +40,8 @@ export function checkedCopy(source: string, target: string, within: string): Che
 }
 
 /**
- * The same for as long as a log, which is copied after its database, has every page that is written into the database: a log
- * that begins anew has another header (https://sqlite.org/fileformat.html#the_write_ahead_log).
+ * Returns a value that changes when the write-ahead log is reset. Until then, a log that is copied after its database
+ * contains every page written to the database (https://sqlite.org/fileformat.html#the_write_ahead_log).
  */
 function generationOf(path: string): string {
   return textAt(`${path}-wal`, 0, LOG_HEADER_BYTES) || stampOf(path);
@@ -49,7 +52,10 @@ function copyIfThere(source: string, target: string, within: string): void {
   tolerating(GONE, () => copyWithin(source, target, within));
 }
 
-/** Opening the copy replays its log, as its service would after a restore. */
+/**
+ * Returns the integrity error of a copy, if any. Opening the copy replays its log, as the service would after a
+ * restore.
+ */
 function damageOf(path: string): string | undefined {
   let database: Database | undefined;
   try {
