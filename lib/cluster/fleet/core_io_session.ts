@@ -28,17 +28,20 @@ export interface SessionOptions extends Pick<FleetCoreOptions, "host" | "leases"
   readonly identity: StoredIdentity;
   /** This node's name. */
   readonly name: string;
-  /** Undefined while the network is off. */
+  /** The transport to other nodes; undefined while the network is off. */
   readonly link: FleetTransport | undefined;
   readonly spec: Omit<NodeSpec, "kind" | "isDrained">;
-  /** The records of another cluster are about to be dropped. */
+  /** Called before the stored records of a previous cluster are dropped. */
   onDropped(): void;
-  /** The core has made a step. */
+  /** Called after each tick of the core. */
   onTick(): void;
   log(line: string): void;
 }
 
-/** Connects a core with the clock, the file and the network, for as long as the node's identity and network stay the same. */
+/**
+ * Connects a `FleetCore` to the clock, the record file and the network. A session lasts until the node's identity or
+ * network changes.
+ */
 export class FleetSession {
   readonly core: FleetCore;
   readonly changes: ServiceChanges;
@@ -80,17 +83,17 @@ export class FleetSession {
     return this.options.link;
   }
 
-  /** Members may have changed. */
+  /** Passes the current member list to the core. Call it when members may have changed. */
   refreshMembers(): void {
     this.core.setMembers(this.#members());
   }
 
-  /** Signs records, makes them durable, and only then lets them count. Throws as `RecordFile.commit`. */
+  /** Signs records, writes them to disk, and only then publishes them. Throws like `RecordFile.commit`. */
   commit(subject: string, bodies: readonly RecordBody[]): Promise<void> {
     return this.commitDrafts(bodies.map((body) => this.core.records.draft(subject, body)));
   }
 
-  /** As `commit`, for records that are signed. */
+  /** Like `commit`, for records that are already signed. */
   async commitDrafts(drafts: readonly Signed[]): Promise<void> {
     const { records } = this.core;
     await this.file.commit(drafts.map(({ bytes }) => ({ kind: "record", bytes })), () => {
@@ -98,7 +101,7 @@ export class FleetSession {
     });
   }
 
-  /** Does nothing more. Resolves when the file is written. */
+  /** Stops the session. Resolves when the record file is flushed. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#timer.stop();
@@ -106,8 +109,9 @@ export class FleetSession {
   }
 
   /**
-   * A node that founds a new cluster takes its services along. One that joins another cluster must not change that one's.
-   * `former` are the records that the nodes of the cluster before wrote about themselves, if this one was just founded.
+   * Reads the stored records. A node that founds a new cluster keeps its services' records; a node that joins another
+   * cluster drops them, so that they cannot change that cluster's services. After a founding, `former` has the records
+   * that the previous cluster's nodes wrote about themselves.
    */
   #stored(): { stored: readonly StoredEntry[]; former: readonly Signed[] } {
     const { path, identity: { node, authority }, log } = this.options;
@@ -122,14 +126,17 @@ export class FleetSession {
     const former: Signed[] = [];
     for (const entry of file.entries) {
       const record = entry.kind === "record" ? ifWellFormed(() => readRecord(entry.bytes)) : undefined;
-      // The nodes of the cluster before would count as missing, and be waited for.
+      // Set aside the records of the previous cluster's nodes, or those nodes would count as missing and be waited for.
       if (record !== undefined && isPersonal(record.body.kind) && record.writer !== node.nodeId) former.push(record);
       else stored.push(entry);
     }
     return { stored, former };
   }
 
-  /** A new cluster cannot wait for a node of the one before. So it stops the services that would start without their files. */
+  /**
+   * Stops the services whose files are on a node of the previous cluster. The new cluster cannot wait for that node,
+   * and would start them without their files.
+   */
   #stopWithoutFiles(former: readonly Signed[]): void {
     const { host, log } = this.options;
     for (const { subject: service, body } of former) {
@@ -152,7 +159,7 @@ export class FleetSession {
 
   async #exchange(peer: string, request: Uint8Array, done: (answer: Uint8Array | undefined) => void): Promise<void> {
     const answer = await this.link?.exchange(peer, request).catch(() => undefined);
-    // `FleetCore.handOver` comes after the stop, and waits for its answers.
+    // Call `done` even after the stop: `FleetCore.handOver` runs then, and waits for its answers.
     done(this.#isStopped ? undefined : answer);
     this.#timer.setFor(performance.now());
   }

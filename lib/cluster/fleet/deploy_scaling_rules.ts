@@ -10,10 +10,13 @@ import {
 } from "../../service/scaling_rules/mod.ts";
 import type { Sizing } from "./core/mod.ts";
 
-/** Throws INVALID_ARGUMENT for rules that cannot hold under a maximum. */
+/** Validates scaling rules together with the maximum replica count. Throws INVALID_ARGUMENT if they cannot work. */
 export type RuleCheck = (rules: ScalingRules, maxReplicas: number | undefined) => void;
 
-/** The size with the scaling rules of a deploy. A fixed number stays fixed, unless the deploy names a number. */
+/**
+ * Returns `sizing` with the scaling rules of a deploy. A fixed replica count stays fixed, unless the deploy specifies a
+ * count.
+ */
 export function withRules(sizing: Sizing, request: KeepRequest, check: RuleCheck): Sizing {
   const before = decodeRules(sizing.policy);
   const rules = rulesAfterDeploy(before.rules, request);
@@ -49,14 +52,14 @@ export function assertMayFollowCallers(
   throw new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
 }
 
-/** The size with a fixed number. A scaled service remembers the number before it. */
+/** Returns the size with the replica count fixed at `keep`. An autoscaled service remembers its previous count. */
 export function withFixedNumber(before: Sizing, keep: number): Sizing {
   const { rules, fixedAfter = typeof before.keep === "number" ? before.keep : 1 } = decodeRules(before.policy);
   const policy = encodeRules({ rules, fixedAfter });
   return { ...before, keep, policy, isFixed: policy.length > 0 };
 }
 
-/** The size of a service that follows its load again. */
+/** Returns the size with autoscaling turned back on, and with the given rules and bounds. */
 export function withFreeNumber(before: Sizing, { rules: given, ...bounds }: ScalingChange, check: RuleCheck): Sizing {
   const { rules: old, fixedAfter } = decodeRules(before.policy);
   const rules = rulesAfter(old, given);

@@ -42,8 +42,8 @@ export interface EditorOptions {
 }
 
 /**
- * Makes the changes that commands ask for. Changes of one service come one after the other. Each is checked, its package is
- * brought to other nodes, and its records are on the disk before the caller or any node hears of it.
+ * Applies the changes that commands request, one at a time per service. Each change is validated, its package is copied
+ * to other nodes, and its records are on disk before the caller or any other node sees it.
  */
 export class DesiredStateEditor {
   readonly #changes = new KeyedMutex();
@@ -75,9 +75,10 @@ export class DesiredStateEditor {
       const code = core.records.table.get("code", service);
       const isSame = current?.package === sha256 && current.settings === settings && core.records.canTravel(code!);
       const share = isSame ? canaryOf(changes.require(service))?.share : undefined;
-      // The code of a canary begins again with another share, and rolls out without one.
+      // Redeploying a canary's code with a different share restarts the canary. Redeploying it without a share rolls it
+      // out.
       if (isSame && (share === undefined || share === canary)) {
-        // No canary starts, so the service does not need the nodes that one would.
+        // No canary starts, so drop the placement conditions that a canary would need.
         const configured = share === canary
           ? sizingNow
           : (await this.#checked(session, { ...request, canary: undefined }, species, check)).sizingNow;
@@ -99,7 +100,10 @@ export class DesiredStateEditor {
     });
   }
 
-  /** Throws what `keep` would refuse, and returns the size before and after it, and the release whose variables go on. */
+  /**
+   * Validates a request like `keep`, without applying it. Returns the size before and after, and the release whose
+   * variables are inherited.
+   */
   async check(request: KeepRequest): Promise<{ size: Sizing | undefined; sizing: Sizing; tried: Release | undefined }> {
     const { service } = request;
     const species = await this.options.deploys.inspect(request);
@@ -162,7 +166,7 @@ export class DesiredStateEditor {
       });
     }
     if (hasCopies(where) && size.keep !== "exactly-one") await this.options.leases.assertPossible(service);
-    // Such a rollback brings back the settings from before the trial.
+    // A rollback during a trial restores the settings from before the trial.
     if (before !== undefined && earlier.id !== trial?.id && hasCopies(where) !== hasCopies(asked)) {
       const why = `release ${earlier.number} differs in [cell.data], and a roll-out is under way. Roll that back first`;
       throw new CellError("FAILED_PRECONDITION", `rolling ${service} back: ${why}`, { data: { started: false } });
@@ -196,8 +200,9 @@ export class DesiredStateEditor {
   }
 
   /**
-   * Rolls the current code out with the secrets `names` set or removed. `seal` makes the new settings of the current ones. For a service
-   * without a release it runs `setAside` instead, and returns null. Throws NOT_FOUND for records that this node does not obey.
+   * Rolls out the current code with the secrets `names` set or removed. `seal` derives the new settings from the
+   * current ones. If the service has no release, calls `setAside` instead and returns null. Throws NOT_FOUND if the
+   * service's records were not written by a manager of this node.
    */
   amend(
     service: string,
@@ -221,7 +226,8 @@ export class DesiredStateEditor {
       const { settings, warnings: ofArtifacts } = await seal(release, atMs);
       warnings.push(...ofArtifacts);
       const after = await this.options.artifacts.listedSecrets({ ...release, settings });
-      // A secret that keeps its value keeps its time. With a record of a later time, every release would seem to lack a change.
+      // Record only the secrets that changed. An unchanged secret keeps its time, so a newer record would make every
+      // release seem outdated.
       const changed = names.flatMap((name) => {
         const secret = after.find((one) => one.name === name);
         return secret === undefined || secret.setAtMs === atMs ? [{ name, atMs, isRemoved: secret === undefined }] : [];
@@ -244,7 +250,9 @@ export class DesiredStateEditor {
     return fleet.session?.secrets.missed(service, judged.id, listed) ?? [];
   }
 
-  /** Writes the current release again with the changes of secrets that it lacks. `writer` is the node that has made one. */
+  /**
+   * Republishes the current release with the secret changes that it lacks. `writer` is a node that made such a change.
+   */
   mergeSecrets(service: string, writer: string): Promise<void> {
     return this.#serialized(service, (session) => this.#merge(session, service), writer);
   }
@@ -259,7 +267,7 @@ export class DesiredStateEditor {
     });
   }
 
-  /** Fixes the number of replicas, and ends a stop. */
+  /** Sets a fixed number of replicas, and starts the service if it is stopped. */
   scale(service: string, count: number): Promise<void> {
     assertReplicas(service, count, 0);
     return this.resize(service, (before) => {
@@ -275,7 +283,7 @@ export class DesiredStateEditor {
     });
   }
 
-  /** Lets the load decide the number again, with other bounds and rules. */
+  /** Turns autoscaling back on, with the given bounds and rules. */
   free(service: string, change: ScalingChange, check: RuleCheck): Promise<void> {
     return this.resize(service, (before) => {
       if (typeof before.keep === "number") return withinBounds(service, withFreeNumber(before, change, check), false);
@@ -290,7 +298,7 @@ export class DesiredStateEditor {
     });
   }
 
-  /** Removes a service whose first deploy is taken back. `saveSecrets` runs first. */
+  /** Removes a service whose first deploy is being undone. `saveSecrets` runs first. */
   withdraw(service: string, saveSecrets: () => Promise<void>): Promise<void> {
     return this.#serialized(service, async (session) => {
       await saveSecrets();
@@ -298,7 +306,7 @@ export class DesiredStateEditor {
     });
   }
 
-  /** `from` and `to` are ids. */
+  /** Moves a service's replicas between two nodes. `from` and `to` are node ids. */
   move(service: string, from: string, to: string, leavesData: boolean): Promise<void> {
     const move = (session: FleetSession) =>
       session.commit(service, session.changes.move(service, from, to, leavesData));
@@ -322,7 +330,7 @@ export class DesiredStateEditor {
     const before = changes.current(service);
     const proved = changes.proved(service);
     const beside = changes.survivors(service, species, request.parallel ? "parallel" : "deploy");
-    // A first release has nothing to be compared with.
+    // A first release cannot be a canary, because there is no release to compare it with.
     const canary = proved.length === 0 ? undefined : request.canary;
     const conditions = await conditionsBeside(
       service,
@@ -348,7 +356,7 @@ export class DesiredStateEditor {
     changes.assertOnePerNode(service, sizing);
     changes.assertOneSetOfFiles(service, sizing);
     if (!request.leaveData) changes.assertDataStays(service, sizing);
-    // The command founds the store for `[cell.data]` after its preview.
+    // Skip this check for `[cell.data]`: the command creates the store after its preview.
     if (sizing.keep === "exactly-one" && before?.size.keep !== sizing.keep && !hasCopies(sizing.where)) {
       await leases.assertPossible(service);
     }
@@ -372,7 +380,10 @@ export class DesiredStateEditor {
     await session.commitDrafts(session.secrets.merge(service, settings));
   }
 
-  /** A change builds on merged secrets. It goes on without them if no node has them: setting a secret anew is the cure. */
+  /**
+   * Merges missed secret changes before an edit. Ignores a failure, because if no node has the secrets, the user must
+   * be able to set them again.
+   */
   async #mergeIfPossible(session: FleetSession, service: string): Promise<void> {
     await this.#merge(session, service).catch(() => {});
   }
@@ -389,7 +400,10 @@ export class DesiredStateEditor {
     });
   }
 
-  /** The settings were sealed on top of `current`. A release that has come since may have a secret that they lack. */
+  /**
+   * Throws ABORTED unless `current` is still the current release. The new settings are based on it, and could lack a
+   * secret of a newer release.
+   */
   #assertStill(session: FleetSession, service: string, current: Release | undefined): void {
     const isSame = session.changes.current(service)?.releases[0]?.id === current?.id;
     if (isSame && session === this.options.fleet.session) return;
@@ -403,7 +417,7 @@ export class DesiredStateEditor {
   }
 }
 
-/** The user's conditions of `where`, and those of a package in place of the package's before. */
+/** Returns `where` with the previous package's conditions replaced by `ofPackage`. The user's conditions stay. */
 function withConditions(where: readonly string[], ofPackage: readonly string[]): string[] {
   return [...where.filter((condition) => !isMachineTerm(condition)), ...ofPackage];
 }

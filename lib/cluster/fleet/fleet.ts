@@ -19,10 +19,10 @@ import { FleetSession, type SessionOptions } from "./core_io_session.ts";
 import { localNodeSpec } from "./local_node_spec.ts";
 import type { ArtifactsPort, LeasePort, ReleaseArtifacts } from "./agent_interfaces.ts";
 
-/** Members and instances change in bursts, and are looked at once for each. */
+/** The debounce time for changes of members and instances, which come in bursts. */
 const BURST_MS = 20 * MS;
 
-/** A node that is cut off delays its shutdown by no more than this. */
+/** The maximum time for which the hand-over delays shutdown, as when the node is partitioned. */
 const HAND_OVER_MS_MAX = 1 * SECOND;
 
 /** The dependencies of a `Fleet`. */
@@ -36,9 +36,9 @@ export interface FleetOptions {
   readonly leases: LeasePort;
   /** This node's X25519 public key. */
   sealKey(): Uint8Array;
-  /** The code, size or secrets of a service have changed; without a name, that of any service may have. */
+  /** Called when the code, size or secrets of a service change. Without an argument, any service may have changed. */
   onDesiredState(service?: string): void;
-  /** A record of a site has come or gone, or another session has begun. */
+  /** Called when a site record is added or removed, or a new session begins. */
   onSites(): void;
   log(line: string): void;
 }
@@ -50,8 +50,8 @@ export interface HeardNote {
 }
 
 /**
- * This node's part of the fleet, through all states of its network. A single machine that keeps nothing pays for nothing. A
- * node that has left its cluster keeps nothing: its services go on as if they were deployed by hand.
+ * Runs this node's part of the fleet, whether its network is on or off. It costs nothing on a standalone machine
+ * without kept services. After a node leaves its cluster, its kept services continue as single-node deployments.
  */
 export class Fleet {
   /** Notified after each step of the core. */
@@ -62,14 +62,16 @@ export class Fleet {
   /** The session that `end` has stopped. */
   #last: FleetSession | undefined;
   #queue: Promise<void> = Promise.resolve();
-  /** Whether a single machine has records, or is about to. */
+  /**
+   * Whether this node has fleet records, or is about to write some. Only then does a standalone machine need a session.
+   */
   #isUsed: boolean;
   #failure: CellError | undefined;
   #revoked = 0;
   #isRetained = false;
-  /** The membership that `artifacts` has heard of. */
+  /** The membership at the last update of `artifacts`. */
   #membership: unknown;
-  /** The services that `onDesiredState` has yet to hear of; undefined for all. */
+  /** The changed services not yet reported to `onDesiredState`; undefined means all. */
   #changed: Set<string> | undefined;
 
   constructor(private readonly options: FleetOptions) {
@@ -77,7 +79,7 @@ export class Fleet {
     options.cluster.answer({ records: (_caller, request) => this.#answer(request) });
   }
 
-  /** Undefined while this node keeps nothing. */
+  /** The current session; undefined while the fleet is not in use on this node. */
   get session(): FleetSession | undefined {
     return this.#session;
   }
@@ -87,7 +89,7 @@ export class Fleet {
     return this.#ended.signal;
   }
 
-  /** Follows the network from now on. Resolves when the records are read. */
+  /** Starts the fleet, and tracks the network's state from now on. Resolves when the records are loaded. */
   async begin(): Promise<void> {
     await this.#follow();
     this.#begun.resolve();
@@ -107,7 +109,7 @@ export class Fleet {
     await answerWithin(new Promise<void>((done) => this.#last!.core.handOver(done)), HAND_OVER_MS_MAX);
   }
 
-  /** The session as soon as it has read this node's own records; undefined where nothing is kept. */
+  /** Returns the session once it has loaded the local record file; undefined if the fleet is not in use. */
   async loaded(): Promise<FleetSession | undefined> {
     if (!this.#isUsed) return undefined;
     await this.#begun.promise;
@@ -115,7 +117,7 @@ export class Fleet {
     return this.#session;
   }
 
-  /** The session, once it knows the cluster's records; undefined where nothing is kept. */
+  /** Returns the session once it has waited for the other nodes' records; undefined if the fleet is not in use. */
   async informed(): Promise<FleetSession | undefined> {
     await this.#begun.promise;
     await this.#follow();
@@ -132,13 +134,13 @@ export class Fleet {
     return this.plan(service) !== undefined;
   }
 
-  /** A sentence with the node that a service waits for; undefined unless it waits. */
+  /** Returns a message that names the absent node for which a service waits; undefined if it is not waiting. */
   absenceOf(service: string): string | undefined {
     const absence = this.#session && absenceOf(service, this.#session.core);
     return absence?.isAway ? absence.message : undefined;
   }
 
-  /** Resolves when a condition holds, and at the latest when a starting node has had the time to listen and to act. */
+  /** Resolves when `holds` returns true, or after the time that a starting node needs to sync and reconcile. */
   async until(holds: () => boolean): Promise<void> {
     const untilMs = performance.now() + 2 * LISTEN_MS_MAX;
     while (!holds() && performance.now() < untilMs && !this.ended.aborted) {
@@ -146,7 +148,10 @@ export class Fleet {
     }
   }
 
-  /** As `informed`, for a change. Throws FAILED_PRECONDITION where nothing can be kept. */
+  /**
+   * Like `informed`, but starts a session if needed, for a change. Throws FAILED_PRECONDITION if this node cannot keep
+   * services.
+   */
   async opened(what: string): Promise<FleetSession> {
     this.#isUsed = true;
     const session = await this.informed();
@@ -182,9 +187,10 @@ export class Fleet {
   }
 
   /**
-   * For the owner of a service's data: the ids of the `count` nodes that should have a copy, this node first. They are as far apart
-   * as `spread` asks, and otherwise those of `current`. A missing one stays for `replace_after`, and a drained one until another
-   * can replace it. A node that the service is to move to comes on top. Without a plan nothing changes.
+   * Returns the ids of the `count` nodes that should have a copy of a service's data, starting with this node, the
+   * owner. The choice follows `spread`, and otherwise prefers the nodes in `current`. A missing node stays listed for
+   * `replace_after`, and a drained node until another can replace it. The target of a move is added beyond `count`.
+   * Without a plan, the current nodes stay.
    */
   copyNodes(service: string, count: number, current: readonly string[]): string[] {
     const [core, plan] = [this.#session?.core, this.plan(service)];
@@ -201,18 +207,21 @@ export class Fleet {
     return isObeyed && desiredState!.code.releases.length > 0 ? desiredState : undefined;
   }
 
-  /** Whether a node obeys the records of a kept service. */
+  /** Reports whether node `id` accepts all writers of a kept service's records as managers. */
   isObeyedBy(service: string, id: string): boolean {
     const node = this.#session?.core.membership.get(id);
     return node !== undefined && this.desiredState(service)?.authors.every((author) => obeys(node, author)) === true;
   }
 
-  /** The newest release of a service whose records this node obeys. */
+  /** Returns the artifacts of a kept service's newest release, if this node accepts its records. */
   current(service: string): ReleaseArtifacts | undefined {
     return releaseArtifactsOf(this.desiredState(service))[0];
   }
 
-  /** All remembered releases whose records this node obeys; undefined until the records are read. */
+  /**
+   * Returns the artifacts of every release in the records that this node accepts; undefined until the records are
+   * loaded.
+   */
   releaseArtifacts(): ReleaseArtifacts[] | undefined {
     if (this.#session === undefined) return existsSync(this.options.path) ? undefined : [];
     return this.#session.core.names().flatMap((service) => releaseArtifactsOf(this.desiredState(service)));
@@ -224,7 +233,7 @@ export class Fleet {
     return core?.names().flatMap((service) => secrets!.latest(service).flatMap(({ settings }) => settings ?? [])) ?? [];
   }
 
-  /** Tells all nodes something about a service on this one, unreliably. Empty bytes take it back. */
+  /** Broadcasts this node's note about a service, best effort. Empty bytes withdraw the note. */
   note(service: string, bytes: Uint8Array): void {
     if (bytes.length > NOTE_BYTES_MAX) throw new RangeError(`a note has ${NOTE_BYTES_MAX} bytes at most`);
     this.#session?.core.records.write(service, { kind: "note", bytes });
@@ -248,7 +257,7 @@ export class Fleet {
     }
   }
 
-  /** Makes the session fit the network as it is now. */
+  /** Starts, replaces or stops the session to match the current state of the network. */
   #follow(): Promise<void> {
     return this.#queue = this.#queue.then(() => this.#refit()).catch((error: unknown) => {
       const failure = toCellError(error);

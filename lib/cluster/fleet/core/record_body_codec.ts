@@ -21,7 +21,7 @@ import {
   type VersionId,
 } from "./record_types.ts";
 
-/** Releases that a service remembers, beside one that is on trial. */
+/** The number of releases in a service's history, not counting a release on trial. */
 export const RELEASES_KEPT = 5;
 /** The bounds below let the longest record of each kind fit into a broadcast. */
 export const MOVES_MAX = 9;
@@ -30,7 +30,7 @@ export const NOTE_BYTES_MAX = 200;
 export const FAILURE_BYTES_MAX = 95;
 export const REASON_BYTES_MAX = 560;
 export const MANAGERS_BYTES_MAX = 360;
-/** Replicas of one service in the whole cluster. */
+/** The maximum number of replicas of one service in the whole cluster. */
 export const REPLICAS_MAX = 1000;
 
 const WORD_BYTES_MAX = 128;
@@ -39,8 +39,9 @@ const NONE_16 = 0xffff;
 const NONE_32 = 0xffff_ffff;
 
 /**
- * The position in each list is the number on the wire. A later phase of one version replaces an earlier one. "done" replaces
- * "undone", because a node that was cut off may fail on a release long after the others have finished it.
+ * The index in each of these lists is the number on the wire. For the same version, a later phase replaces an earlier
+ * phase. "done" replaces "undone", because a release may fail on a partitioned node long after the other nodes have
+ * finished it.
  */
 const PHASES = ["rolling", "undone", "done", "removed"] as const;
 const SECRET_PHASES = ["rolling", "undone", "done"] as const;
@@ -50,20 +51,24 @@ const COPY_STATES = ["owner", "ready", "behind", "detached"] as const;
 const ATTEMPTS = ["none", "starting", "standby", "skipped", "failed"] as const;
 
 /**
- * Earlier releases count a record of an unknown kind as malformed. So the change of a secret travels as a conflict with this
- * word as its change: they store it and pass it on, and no service of theirs has its subject.
+ * Marks a secret record on the wire. Earlier versions of Cell reject unknown record kinds, so a secret record is
+ * encoded as a conflict record with this `change`. They store and forward it, and its subject matches none of their
+ * services.
  */
 const SECRET_CHANGE = "secret";
-/** The claim of a site travels in the same way, as a conflict of size. */
+/** Marks a site record, which is encoded as a size conflict for the same reason as `SECRET_CHANGE`. */
 const SITE_CHANGE = "site";
-/** So does the record of an application. */
+/** Marks an application record, which is encoded as a conflict for the same reason as `SECRET_CHANGE`. */
 const APP_CHANGE = "app";
-/** Begins the canary and the old species of a code record. As with `TRIAL_MARK`, the record without them loses. */
+/**
+ * The byte that starts a code record's extension: its canary and old species. As with `TRIAL_MARK`, a record without it
+ * loses a tie.
+ */
 const EXTENSION_MARK = 0xff;
-/** Of an undone release: the mark, the share, and a byte for each release. */
+/** The maximum size of an undone record's extension: the mark, the canary's share, and one byte per release. */
 const EXTENSION_BYTES_MAX = 1 + 4 + RELEASES_KEPT;
 const NODE_NAME_BYTES_MAX = 63;
-/** A canary's share travels in millionths. */
+/** A canary's share is encoded in millionths. */
 const SHARE_STEPS = 1_000_000;
 const HOST_BYTES_MAX = 253;
 const PATH_BYTES_MAX = 200;
@@ -132,7 +137,7 @@ function writeCode(writer: ByteWriter, code: CodeRecord): void {
   if (hasExtension) writeExtension(writer.uint8(EXTENSION_MARK), code);
 }
 
-/** The canary's share, and for each release one bit for each release of the list that runs beside it. */
+/** Writes the canary's share, then for each release a bit mask of the releases that run beside it. */
 function writeExtension(writer: ByteWriter, { canary = 0, releases }: CodeRecord): void {
   writer.uint32(Math.max(Math.round(canary * SHARE_STEPS), Math.sign(canary)));
   for (const { beside = [] } of releases) writer.uint8(bitsOf(releases.map(({ number }) => beside.includes(number))));
@@ -172,8 +177,8 @@ function readCode(reader: ByteReader): CodeRecord {
 const SIZE_FLAGS = ["isStopped", "isFixed", "isReplaceAfterSet", "isNeverOnWire"] as const;
 
 /**
- * Begins the trial of a size. An earlier release that signs the record anew leaves the trial out, and has the count of
- * endorsements at this place. So its record sorts first, and loses.
+ * The byte that starts a size record's trial. An earlier version of Cell that re-signs the record omits the trial and
+ * writes the endorsement count at this offset. Its record therefore sorts first and loses.
  */
 const TRIAL_MARK = 0xff;
 
@@ -190,7 +195,7 @@ function readSize(reader: ByteReader): SizeRecord {
   return hasTrial ? { ...size, trial: readTrial(reader, size) } : size;
 }
 
-/** The long fields of the settings before are left empty where the record has the same. */
+/** Writes a size trial. Long fields of the previous settings are left empty if they equal the record's own. */
 function writeTrial(writer: ByteWriter, { release, keep, before, home }: SizeTrial, size: Sizing): void {
   const isSame = (field: "where" | "moves" | "policy") => JSON.stringify(before[field]) === JSON.stringify(size[field]);
   writeKeep(writer.hex(release), keep);
@@ -254,7 +259,7 @@ function readKeep(reader: ByteReader): Keep {
   return mode === "number" ? count : mode;
 }
 
-/** The capacity travels in thousandths, so that every node computes with the same number. */
+/** Writes a node spec. The capacity is encoded in thousandths, so that every node computes with the same number. */
 function writeNodeSpec(writer: ByteWriter, spec: NodeSpec): void {
   const thousandths = Math.min(Math.max(Math.round(spec.capacity * 1000), Math.sign(spec.capacity)), NONE_32);
   writer.ascii(spec.region).ascii(spec.zone).ascii(spec.preset).uint32(thousandths);
@@ -312,7 +317,7 @@ function readNodeStatus(reader: ByteReader): NodeStatus {
 }
 
 function readCopy(reader: ByteReader): Pick<NodeStatus, "copy" | "arrivedBy"> {
-  // A state of a later release makes no candidate.
+  // Treat an unknown state from a later version as "behind", so that the copy is not a candidate.
   const state = COPY_STATES[reader.uint8("the state of the copy")] ?? "behind";
   return { copy: { state, epoch: parseInt(reader.hex(8, "the epoch"), 16) }, arrivedBy: readAppendedId(reader) };
 }
@@ -375,7 +380,7 @@ function readSite(reader: ByteReader, service: string, sinceMs: number): SiteRec
   };
 }
 
-/** By its bytes, a later phase of a change replaces an earlier one. */
+/** Writes a secret record so that a later phase of the same change sorts higher by bytes, and thus wins. */
 function writeSecret(writer: ByteWriter, secret: SecretRecord): void {
   const { value, earlier } = secret;
   writer.hex(secret.release).ascii(secret.service).ascii(SECRET_CHANGE).uint48(value.atMs);
@@ -458,7 +463,10 @@ function readBytes(reader: ByteReader, bytesMax: number): Uint8Array {
   return reader.view(length, "a field");
 }
 
-/** Cuts between characters. Control characters become spaces first, so that the text reads back as it was written. */
+/**
+ * Writes a text, truncated at a character boundary. Control characters become spaces first, so the text reads back as
+ * written.
+ */
 function writeText(writer: ByteWriter, text: string, bytesMax: number): void {
   const bytes = new Uint8Array(bytesMax);
   const { written } = ENCODER.encodeInto(printable(text), bytes);
@@ -469,7 +477,9 @@ function readText(reader: ByteReader): string {
   return printable(DECODER.decode(reader.view(reader.uint16("the length of a text"), "a text")));
 }
 
-/** A reason ends up in other nodes' terminals. */
+/**
+ * Replaces control characters other than newline with spaces, because the text is shown in terminals on other nodes.
+ */
 function printable(text: string): string {
   return text.replace(CONTROL_PATTERN, (control) => (control === "\n" ? control : " "));
 }

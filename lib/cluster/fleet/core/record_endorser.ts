@@ -1,7 +1,7 @@
 /**
- * Signing the records of commands anew. A node obeys a record only if it obeys both its author and its signer, so another
- * signature never makes a node run more than the author's would. A deputy signs where the author cannot, and the author takes
- * its record back when it returns.
+ * Re-signs (endorses) code and size records. A node applies a record only if it accepts both the author and the signer
+ * as managers, so re-signing never makes a node run more than the author's signature would. A deputy node signs when
+ * the author cannot, and the author signs its record again when it returns.
  */
 import { hasOldSpecies, withOldSpeciesOf } from "./old_species.ts";
 import type { Author, CodeRecord, NodeStatus, RecordBody, Signed } from "./record_types.ts";
@@ -13,22 +13,22 @@ import { passedSize, undoneSize } from "./size_trial.ts";
 
 const KINDS = ["size", "code"] as const;
 
-/** A node that has a service, by its last status. It may be off or cut off. */
+/** A node that has a service according to its last status. The node may be down or partitioned. */
 export interface ReplicaNode {
   readonly node: MemberNode;
   readonly status: NodeStatus;
 }
 
-/** This node's part as author and as deputy. */
+/** Re-signs records on this node, either as their author or as the deputy of an absent author. */
 export class RecordEndorser {
   /** Records that this node has signed and another node has replaced, by key, until `reclaim` has looked at them. */
   readonly #displaced = new Map<string, Signed>();
-  /** By service: a code record whose outcome an earlier release of Cell has signed without its old species. */
+  /** The code records that an earlier version of Cell re-signed without their old species, by service. */
   readonly #stripped = new Map<string, CodeRecord>();
 
   constructor(private readonly self: string) {}
 
-  /** Hears of every record that replaces another. */
+  /** Must be called whenever a record replaces another record. */
   onReplaced(replaced: Signed, { body, subject, writer }: Signed): void {
     const { kind } = body;
     if (!hasAuthor(kind)) return;
@@ -42,8 +42,9 @@ export class RecordEndorser {
   }
 
   /**
-   * Signs a deputy's outcome of this node's release, for the nodes that obey the author only. Writes a record again if a node
-   * has replaced it that its replica nodes do not obey: that node may have been cut off, and have known no replica node.
+   * Re-signs the roll-out result that a deputy signed for this node's release, for nodes that accept only the author.
+   * Also rewrites this node's record if it was replaced by a writer that the replica nodes do not accept; that writer
+   * may have been partitioned and known no replica node.
    */
   reclaim(service: string, context: PlanContext): void {
     const { records } = context;
@@ -53,14 +54,14 @@ export class RecordEndorser {
       this.#displaced.delete(key);
       if (own === undefined || other === undefined || own.author?.id !== this.self) continue;
       if (other.author?.id === this.self && isOutcomeOf(own.body, other.body)) records.endorse(other);
-      // A signature alone does not win against the highest count of endorsements.
+      // Write the record again if re-signing did not win, as against a record with the maximum endorsement count.
       if (records.table.get(kind, service) === other && isUsurped(own, other, context)) {
         records.write(service, own.body);
       }
     }
   }
 
-  /** Signs the end of a roll-out, and the records of a removed signer, if that falls to this node. */
+  /** Signs the result of a roll-out, and re-signs the records of a removed signer, if this node is their deputy. */
   endorse(plan: Plan, rolloutResult: CodeRecord | undefined, { records, membership }: PlanContext): void {
     for (const kind of KINDS) {
       const [record, body] = [records.table.get(kind, plan.service)!, kind === "code" ? rolloutResult : undefined];
@@ -69,7 +70,7 @@ export class RecordEndorser {
     }
   }
 
-  /** Puts back the old species that a deputy of an earlier release has left out. */
+  /** Restores the old species that a deputy running an earlier version of Cell dropped from the code record. */
   restoreOldSpecies(plan: Plan, { records, membership }: PlanContext): void {
     const replaced = this.#stripped.get(plan.service);
     if (replaced === undefined) return;
@@ -82,8 +83,8 @@ export class RecordEndorser {
   }
 
   /**
-   * Signs the size that a trial has led to, for nodes of an earlier release. A size can arrive before its release, so only its
-   * author takes a release that the code record does not name for one that is gone.
+   * Signs the size that results from a trial, for nodes with an earlier version of Cell. A size record can arrive
+   * before its release, so only its author may conclude that a release missing from the code record is gone.
    */
   endorseSize(plan: Plan, { records, membership }: PlanContext): void {
     const { service, code, size, failure } = plan;
@@ -94,7 +95,10 @@ export class RecordEndorser {
     if (deputyOf(authorsOf(record, records), plan, membership, isCurrent) === this.self) records.endorse(record, size);
   }
 
-  /** Makes nodes of an earlier release wait for a service's files. It is the same version, so no user's change loses to it. */
+  /**
+   * Re-signs the size record so that nodes with an earlier version of Cell wait for the service's files. The record's
+   * version is unchanged, so it overrides no user's change.
+   */
   endorseWait(plan: Plan, { records, membership }: PlanContext): void {
     const record = records.table.get("size", plan.service)!;
     if (record.body.isNeverOnWire) return;
@@ -112,9 +116,10 @@ export function replicaNodesOf(service: string, { records, membership }: PlanCon
 }
 
 /**
- * The node that signs a record anew: its signer while that lives. Else it is a live node that obeys the record and is obeyed by
- * all other nodes that do. Nodes that have the service come first, since a node that is new may lack the record.
- * Only a node that `isAble` counts. Undefined where there is none.
+ * Returns the node responsible for re-signing a record, or undefined if there is none. That is the record's signer
+ * while it is alive. Otherwise it is a live node that accepts the record and is a manager of all other nodes that
+ * accept it. Nodes that have the service are preferred, since a new node may lack the record. Only nodes that pass
+ * `isAble` count.
  */
 export function deputyOf(
   authors: readonly Author[],
@@ -133,12 +138,12 @@ export function deputyOf(
   return live.find((deputy) => followers.every((node) => obeys(node, deputy)))?.id;
 }
 
-/** False for a node of an earlier release. */
+/** Returns false if the node runs an earlier version of Cell, without `guardsData`. */
 function isCurrent({ spec }: MemberNode): boolean {
   return spec?.guardsData === true;
 }
 
-/** Whether `other` says nothing but `own` does, and how its roll-out ended. */
+/** Reports whether `other` equals `own` except for the result of its roll-out. */
 function isOutcomeOf(own: RecordBody, other: RecordBody): boolean {
   if (own.kind === "size" && other.kind === "size" && own.trial !== undefined) {
     const outcomes = [own, passedSize(own), undoneSize(own, other.moves.map(({ node }) => node))];
@@ -151,8 +156,8 @@ function isOutcomeOf(own: RecordBody, other: RecordBody): boolean {
 }
 
 /**
- * Whether a replica node stands still at `own` because it does not obey `other`. The later record stays if each of the two has
- * replica nodes that refuse the other one: else their authors would take turns without end.
+ * Reports whether a replica node is stuck at `own` because it does not accept the writers of `other`. False if each
+ * record has replica nodes that refuse the other record, or the two authors would overwrite each other forever.
  */
 function isUsurped(own: Signed, other: Signed, context: PlanContext): boolean {
   const [ours, theirs] = [authorsOf(own, context.records), authorsOf(other, context.records)];

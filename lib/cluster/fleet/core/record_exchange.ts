@@ -8,23 +8,29 @@ import type { RecordStore } from "./record_store.ts";
 import { BUCKETS } from "./record_table.ts";
 import { SUBJECT_BYTES_MAX } from "./signed_record.ts";
 
-/** Records in one message: their signatures are checked within 5 ms. */
+/** The maximum number of records in one message. Their signatures can be verified within 5 ms. */
 export const BATCH_RECORDS_MAX = 64;
-/** Fingerprints in one answer, which has 2 MiB at most. The buckets beyond them are left to the next exchange. */
+/**
+ * The maximum number of fingerprints in one answer, which is limited to 2 MiB. Remaining buckets wait for the next
+ * exchange.
+ */
 const FINGERPRINTS_MAX = 250_000;
-/** A record that is longer than allowed is still read, to be counted. */
+/**
+ * The maximum size of an item in a batch. It exceeds the record limit, so that oversized records can be read and
+ * counted.
+ */
 const ITEM_BYTES_MAX = 16 * KIB;
 
 const Ask = { COMPARE: 1, TRADE: 2 } as const;
 
-/** Takes the records of one message. */
+/** A callback that receives the records of one message. */
 export type TakeRecords = (records: readonly Uint8Array[]) => void;
 
-/** The node that answers. */
+/** The state of the node that answers a record exchange. */
 export interface Answerer {
   readonly records: RecordStore;
   readonly take: TakeRecords;
-  /** Whether it has just started, and may know old records only. */
+  /** Whether the node has just started, so that its records may be stale. */
   readonly isListening: boolean;
   /** Brings its status of a service up to date. */
   refreshStatus(service: string): void;
@@ -37,7 +43,8 @@ export function answerExchange(request: Uint8Array, answerer: Answerer): Uint8Ar
   const ask = reader.uint8("the kind of request");
   if (ask === Ask.COMPARE) return differences(reader, answerer);
   if (ask !== Ask.TRADE) throw new MalformedError("the kind of request is unknown");
-  // Looked up first: the caller's records may replace them, and the caller has to see a loser to name a conflict.
+  // Look up the wanted records first: the caller's records may replace them, and the caller needs the loser to report a
+  // conflict.
   const wanted = readList(reader, BATCH_RECORDS_MAX, () => records.table.find(reader.uint48("a fingerprint")));
   readBatch(reader, records, take);
   return writeBatch(new ByteWriter(KIB), wanted.filter((record) => record !== undefined), records).finish();
@@ -51,7 +58,7 @@ export function offerOf(offered: readonly Signed[], records: RecordStore): Uint8
 
 /** The caller's side of one exchange. */
 export class RecordExchange {
-  /** Whether the other node may know old records only. */
+  /** Whether the other node has just started, so that its records may be stale. */
   isPeerListening = false;
   #wanted: number[] | undefined;
   #offered: Signed[] = [];
@@ -65,7 +72,9 @@ export class RecordExchange {
     return writer.ascii(service).finish();
   }
 
-  /** Takes an answer. Returns the next request, or undefined when all is said. Throws `MalformedError`. */
+  /**
+   * Processes an answer. Returns the next request, or undefined when the exchange is complete. Throws `MalformedError`.
+   */
   next(answer: Uint8Array): Uint8Array | undefined {
     const reader = new ByteReader(answer);
     if (this.#wanted === undefined) this.#wanted = this.#compare(reader);
@@ -92,7 +101,10 @@ export class RecordExchange {
   }
 }
 
-/** Node statuses come last: a starting node with little time needs the releases most. */
+/**
+ * Encodes the fingerprints of the buckets that differ. Node statuses come last, since a starting node needs the
+ * releases most.
+ */
 function differences(
   reader: ByteReader,
   { records: { table }, isListening, refreshStatus: lookAt }: Answerer,
@@ -114,7 +126,9 @@ function differences(
   return writer.finish();
 }
 
-/** The certificates of the writers, then the records. The other node would refuse the rest in every exchange anew. */
+/**
+ * Writes the writers' certificates, then the records. Omits records that the other node would reject in every exchange.
+ */
 function writeBatch(writer: ByteWriter, asked: readonly Signed[], records: RecordStore): ByteWriter {
   const batch = asked.filter((record) => records.canTravel(record));
   const certificates = [...new Set(batch.map((record) => record.writer))]

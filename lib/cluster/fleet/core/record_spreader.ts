@@ -9,21 +9,27 @@ export const LISTEN_MS_MAX = 5 * SECOND;
 /** The pause between two exchanges is half the time since the last change, within these bounds. */
 const PAUSE_MS_MIN = 1 * SECOND;
 const PAUSE_MS_MAX = 30 * SECOND;
-/** A node that does not answer holds up no more than one of these. */
+/** The maximum number of concurrent exchanges. An unresponsive node blocks only one of them. */
 const EXCHANGES_MAX = 3;
-/** New records from an exchange are broadcast as well, unless they are the bulk that a returning node catches up on. */
+/**
+ * New records from an exchange are also broadcast, unless there are more than this, as when a returning node catches
+ * up.
+ */
 const PASSED_ON_MAX = 16;
-/** An urgent record goes straight to so many members, which broadcast it. */
+/** The maximum number of members to which an urgent record is sent directly. They then broadcast it. */
 const PUSHED_TO_MAX = 8;
-/** A new member's records may overtake the gossip that it has joined. So many wait for it, for so long. */
+/**
+ * The maximum number of records buffered, for `EARLY_MS` each, because they arrived before gossip announced their
+ * writer.
+ */
 const EARLY_RECORDS_MAX = 64;
 const EARLY_MS = 2 * SECOND;
 
-/** The ways to the other nodes. */
+/** The transport that carries fleet records to other nodes. */
 export interface FleetWire {
-  /** Tells all members, in the place of a broadcast with the same key that still waits. */
+  /** Broadcasts a record to all members, replacing any queued broadcast with the same key. */
   broadcast(key: string, record: Uint8Array): void;
-  /** Brings a request to another node's `answer`. `done` is called later, with undefined if there was no answer. */
+  /** Sends a request to another node's `answer`. Calls `done` asynchronously, with undefined if there was no answer. */
   exchange(node: string, request: Uint8Array, done: (answer: Uint8Array | undefined) => void): void;
 }
 
@@ -33,17 +39,17 @@ export interface SpreaderOptions {
   readonly wire: FleetWire;
   steadyMs(): number;
   random(): number;
-  /** Whether this node belongs to a cluster, and so has to listen first. */
+  /** Whether this node belongs to a cluster, and so must wait for other nodes' records before it acts. */
   readonly hasOthers: boolean;
   /** Brings this node's status of a service up to date, for a node that is about to change the service. */
   refreshStatus(service: string): void;
 }
 
-/** Brings records to all nodes: at once by broadcast, and for certain by exchanges with one member after the other. */
+/** Replicates records to all nodes: quickly by broadcast, and reliably by periodic anti-entropy exchanges. */
 export class RecordSpreader {
   #listensUntilMs: number;
   #peers: readonly string[] = [];
-  /** Members that have just come: each may know what this node does not. */
+  /** The members that have just appeared, which may have records that this node lacks. */
   #newPeers: string[] = [];
   readonly #exchanging = new Set<string>();
   #changedAtMs: number;
@@ -55,7 +61,7 @@ export class RecordSpreader {
     this.#listensUntilMs = options.hasOthers ? this.#changedAtMs + LISTEN_MS_MAX : -Infinity;
   }
 
-  /** Whether this node may still know old records only. */
+  /** Whether this node is still waiting for its first sync after startup, so that its records may be stale. */
   get isListening(): boolean {
     return this.#listensUntilMs !== -Infinity;
   }
@@ -65,7 +71,7 @@ export class RecordSpreader {
     return Math.min(this.#exchangeAtMs, listenedAtMs, this.#early[0]?.untilMs ?? Infinity);
   }
 
-  /** Tells the other live members. Exchanges go to the members of `peers`. */
+  /** Sets the other live members, with which records are exchanged. `newPeers` are those that have just appeared. */
   setPeers(peers: readonly string[], newPeers: readonly string[]): void {
     const isFirst = this.#peers.length === 0;
     this.#peers = peers;
@@ -81,7 +87,10 @@ export class RecordSpreader {
     if (kind !== "note") this.#hurry();
   }
 
-  /** Hands records to some members now: a broadcast waits for the next round of gossip. `done` is called when all have answered. */
+  /**
+   * Sends records directly to some members, without waiting for the next gossip round. Calls `done` when all have
+   * answered.
+   */
   push(urgent: readonly Signed[], done: () => void = () => {}): void {
     const { records, wire } = this.options;
     const peers = this.#peers.filter((node) => records.table.get("node", "", node) !== undefined).slice(
@@ -120,7 +129,8 @@ export class RecordSpreader {
     if (nowMs < this.#exchangeAtMs) return;
     const pauseMs = Math.min(Math.max((nowMs - this.#changedAtMs) / 2, PAUSE_MS_MIN), PAUSE_MS_MAX);
     this.#exchangeAtMs = this.#peers.length === 0 ? Infinity : nowMs + pauseMs;
-    // A member without a spec is too old to answer, or so new that it asks by itself.
+    // Prefer members with a spec. A member without one either runs an old version, or has just joined and starts an
+    // exchange itself.
     const known = this.#peers.filter((node) => this.options.records.table.get("node", "", node) !== undefined);
     const peers = known.length > 0 ? known : this.#peers;
     const peer = peers[Math.floor(this.options.random() * peers.length)];
@@ -135,7 +145,7 @@ export class RecordSpreader {
       if (step?.request !== undefined) return this.options.wire.exchange(node, step.request, onAnswer);
       if (step !== undefined && !exchange.isPeerListening) {
         this.#listensUntilMs = -Infinity;
-        // One informed node has told what the others would.
+        // One exchange with an up-to-date node is enough, so skip the other new peers.
         this.#newPeers = [];
       }
       done();

@@ -17,19 +17,31 @@ import {
 } from "./signed_record.ts";
 import { type FleetKeys, WriterCertificates } from "./writer_certificates.ts";
 
-/** Longer than a certificate lives: a node that has missed a deletion cannot come back after it is forgotten. */
+/**
+ * How long a deletion record is kept. It outlives node certificates, so a node that missed the deletion cannot rejoin
+ * afterwards.
+ */
 export const DELETION_KEPT_MS = 91 * DAY;
 /** A node writes its own records again after this time, so that only those of nodes that are gone expire. */
 export const REFRESH_MS = 30 * DAY;
-/** A node corrects an old status of its own whenever that comes back, so its end need not be remembered for long. */
+/**
+ * How long the status of a service that a node has given up is kept. This can be short, because the node corrects any
+ * old status that reappears.
+ */
 const GIVEN_UP_KEPT_MS = 1 * DAY;
-/** Earlier releases forget every status of a service that is not held after a day. So one that still matters is renewed sooner. */
+/**
+ * The refresh interval for the status of a service that the node does not hold. Earlier versions of Cell drop such
+ * statuses after a day.
+ */
 export const UNHELD_REFRESH_MS = GIVEN_UP_KEPT_MS / 2;
-/** As much as the clocks of two members may differ. A record from further ahead would win against every honest change. */
+/**
+ * The maximum clock skew between members. Records dated further ahead are rejected, since they would override every
+ * honest change.
+ */
 export const FUTURE_MS_MAX = 10 * MINUTE;
-/** No member takes a record from this far ahead of another member's clock: it was written while a clock was wrong. */
+/** A record dated this far ahead is rejected by every member, so it must have been written while a clock was wrong. */
 const MISDATED_MS = 2 * FUTURE_MS_MAX;
-/** Records of one writer: several for each of the most services that a cluster keeps. */
+/** The maximum number of records from one writer: several per service at the limit of kept services. */
 export const WRITER_RECORDS_MAX = 10_000;
 
 /** One entry of the file in which a node keeps its records. */
@@ -44,22 +56,22 @@ export interface RecordStoreOptions {
   readonly sha256: Sha256;
   wallMs(): number;
   store(entry: StoredEntry): void;
-  /** A record has come or gone. `replaced` is the one that had its key. */
+  /** Called when a record is added or removed. `replaced` is the previous record with the same key. */
   onChange(record: Signed, replaced?: Signed): void;
-  /** This node has written a record. */
+  /** Called when this node writes a record. */
   onWritten(record: Signed): void;
 }
 
 /** The result of `take`: the record if it is new, "known" if it is not, else why it is refused. */
 export type TakeResult = Signed | "known" | keyof RecordRefusals;
 
-/** This node's copy of the cluster's records: checks those that come, signs its own, and forgets those that have expired. */
+/** This node's copy of the cluster's records. Verifies incoming records, signs local ones, and drops expired ones. */
 export class RecordStore {
   readonly table = new RecordTable();
   readonly writers: WriterCertificates;
   readonly refused: RecordRefusals = { malformed: 0, oversized: 0, forged: 0, future: 0, stranger: 0, surplus: 0 };
 
-  /** The signatures of `stored` were checked when they came. */
+  /** Loads `stored` without verifying signatures, which were verified when the records first arrived. */
   constructor(private readonly options: RecordStoreOptions, stored: readonly StoredEntry[]) {
     this.writers = new WriterCertificates(options.keys, (bytes) => options.store({ kind: "certificate", bytes }));
     for (const { kind, bytes } of stored) {
@@ -72,7 +84,7 @@ export class RecordStore {
     }
   }
 
-  /** Everything that a new file has to hold. */
+  /** Yields all entries needed to rewrite the record file. */
   *entries(): Iterable<StoredEntry> {
     for (const { certificate } of this.writers.all()) yield { kind: "certificate", bytes: certificate };
     for (const { body, bytes } of this.table.all()) if (body.kind !== "note") yield { kind: "record", bytes };
@@ -82,12 +94,14 @@ export class RecordStore {
     return this.writers.get(node)?.name ?? node.slice(0, 8);
   }
 
-  /** Whether a record is so far ahead that no member takes it. Any record with a sound clock replaces it. */
+  /**
+   * Reports whether a record is dated so far ahead that no member accepts it. Any correctly dated record replaces it.
+   */
   isMisdated({ clock }: Signed): boolean {
     return clock > this.options.wallMs() + MISDATED_MS;
   }
 
-  /** Whether a node that lacks a record would take it. */
+  /** Reports whether other nodes would accept the record. */
   canTravel(record: Signed): boolean {
     return this.writers.get(record.writer)?.isVouched === true && !this.isMisdated(record);
   }
@@ -114,8 +128,8 @@ export class RecordStore {
   }
 
   /**
-   * Signs a record that replaces the one with its key. It has no effect before `publish`. A record that `yields` has the lowest
-   * clock that does so: it loses against every other successor of that record.
+   * Signs a record to replace the current record with the same key. It has no effect until `publish`. With `yields`, it
+   * gets the lowest clock that replaces the current record, so it loses to any concurrent change.
    */
   draft<Body extends RecordBody>(subject: string, body: Body, clockMin = 0, yields = false): Signed<Body> {
     const { keys, wallMs } = this.options;
@@ -126,7 +140,7 @@ export class RecordStore {
     return this.#sign({ subject, clock, author, body, endorsements: 0, writer: keys.self });
   }
 
-  /** Makes a record of this node count, unless a later one has come since it was drafted. */
+  /** Stores and announces a drafted record, unless a newer record has arrived since it was drafted. */
   publish(record: Signed): void {
     if (!this.#isNewer(record)) return;
     // The own certificate is stored with the first own record.
@@ -139,7 +153,10 @@ export class RecordStore {
     this.publish(this.draft(subject, body, clockMin));
   }
 
-  /** Signs a version anew, as it is or in a later phase. Its author and clock stay, so it wins against no other version. */
+  /**
+   * Re-signs a record, unchanged or with a later phase. The author and clock are kept, so it overrides no other
+   * version.
+   */
   endorse(record: Signed, body: RecordBody = record.body): void {
     const endorsements = Math.min(record.endorsements + 1, 255);
     this.publish(this.#sign({ ...record, body, endorsements, writer: this.options.keys.self }));
@@ -162,7 +179,7 @@ export class RecordStore {
   #sign<Body extends RecordBody>(draft: Draft<Body>): Signed<Body> {
     const bytes = signRecord(draft, (content) => this.options.keys.sign(content));
     assert(bytes.length <= RECORD_BYTES_MAX, `a ${draft.body.kind} record fits into a broadcast`);
-    // This node goes by the same rounded numbers and cut texts as the others.
+    // Decode the record again, so that this node uses the same rounded numbers and truncated texts as the others.
     return readRecord(bytes) as Signed<Body>;
   }
 
@@ -191,7 +208,7 @@ export class RecordStore {
     return !isLasting && this.options.wallMs() - clock > keptMs;
   }
 
-  /** A size and the record of an application end with the deletion of their service. */
+  /** Reports whether this is an old size or application record whose service no longer has a code record. */
   #isOrphan({ body, subject, clock }: Signed): boolean {
     const isOld = this.options.wallMs() - clock > DELETION_KEPT_MS;
     const service = body.kind === "app" ? body.service : subject;

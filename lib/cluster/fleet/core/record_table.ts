@@ -1,11 +1,11 @@
 import type { RecordBody, Signed } from "./record_types.ts";
 import { fingerprintOf, keyOf, serviceOf } from "./signed_record.ts";
 
-/** Records are compared in this many groups. */
+/** The number of buckets into which records are hashed for comparison between nodes. */
 export const BUCKETS = 256;
 const SUM_END = 2 ** 48;
 
-/** The body of one kind. */
+/** The record body type of the given `Kind`. */
 export type BodyOf<Kind extends RecordBody["kind"]> = RecordBody & { readonly kind: Kind };
 
 /** The newest record of each key, and the sums by which two nodes find their differences. Notes have no part in the sums. */
@@ -15,7 +15,7 @@ export class RecordTable {
   /** The subjects of code records. */
   readonly subjects = new Set<string>();
   readonly #records = new Map<string, Signed>();
-  /** By kind and service, then by key. */
+  /** The records by kind and service, then by key. */
   readonly #groups = new Map<string, Map<string, Signed>>();
   readonly #buckets = new Map<number, Map<number, Signed>>();
   readonly #counts = new Map<string, number>();
@@ -25,12 +25,15 @@ export class RecordTable {
     return record?.body.kind === kind ? record as Signed<BodyOf<Kind>> : undefined;
   }
 
-  /** The record that one of this kind would replace. A secret and a conflict of code share their keys. */
+  /**
+   * Returns the record that a new record with this kind, subject and writer would replace. Secrets and code conflicts
+   * share a key space.
+   */
   withKey(kind: RecordBody["kind"], subject: string, writer: string): Signed | undefined {
     return this.#records.get(keyOf(kind, subject, writer));
   }
 
-  /** The records that the nodes have written of one service. */
+  /** Returns all nodes' records of one kind for a service. */
   group<Kind extends "node" | "holding" | "note" | "secret" | "site" | "app">(
     kind: Kind,
     subject: string,
@@ -71,7 +74,7 @@ export class RecordTable {
     this.#add(fingerprint % BUCKETS, fingerprint);
   }
 
-  /** Takes out a record that the table has. */
+  /** Removes a record, which must be in the table. */
   delete(record: Signed): void {
     const { body: { kind }, subject, writer } = record;
     this.#records.delete(keyOf(kind, subject, writer));

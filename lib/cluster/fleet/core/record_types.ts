@@ -1,15 +1,18 @@
 import type { Keep, Spread } from "../../../service/agent_api/mod.ts";
 import { SECOND } from "../../../base/mod.ts";
 
-/** 16 hexadecimal digits, chosen at random: names one version of a service's code or size, also where numbers collide. */
+/**
+ * A random id of 16 hexadecimal digits for one version of a service's code or size. Unlike version numbers, ids do not
+ * collide.
+ */
 export type VersionId = string;
 
-/** The place of a version among those before it. */
+/** A version's position in the history of its record. */
 export interface Lineage {
   readonly id: VersionId;
   /** The version that the writer replaced; `NO_VERSION` for the first. */
   readonly parent: VersionId;
-  /** One more than the parent's. */
+  /** The parent's generation plus one. */
   readonly generation: number;
 }
 
@@ -18,7 +21,7 @@ export const NO_VERSION: VersionId = "0".repeat(16);
 
 /** One version of a service's code. */
 export interface Release {
-  /** That of the code record which brought it. */
+  /** The id of the code record that introduced this release. */
   readonly id: VersionId;
   readonly number: number;
   /** SHA-256 of the package. */
@@ -26,7 +29,10 @@ export interface Release {
   readonly species: string;
   /** SHA-256 of the sealed environment and secrets, which travel beside the record; undefined for none. */
   readonly settings: string | undefined;
-  /** The release whose code and variables a rollback or a change of secrets repeats; 0 for none. */
+  /**
+   * The number of the release whose code and variables this release reuses, after a rollback or a change of secrets;
+   * otherwise 0.
+   */
   readonly again: number;
   readonly createdAtMs: number;
   /** The numbers of the releases of other species that run beside it. See old_species.ts. @default none */
@@ -40,23 +46,26 @@ export interface CodeRecord extends Lineage {
   readonly phase: "rolling" | "done" | "undone" | "removed";
   /** Newest first. Empty for a removed service, and when the first release was undone. */
   readonly releases: readonly Release[];
-  /** The highest number that was given out. */
+  /** The highest release number assigned so far. */
   readonly lastNumber: number;
   /** How long each node watches the new release beside the old one. */
   readonly observeMs: number;
   /** The share of the cluster's calls that the new release gets for `observeMs`. See canary.ts. @default no canary */
   readonly canary?: number | undefined;
-  /** Of "undone": the node where the release failed, and the beginning of its reason. */
+  /** The node on which the release failed, and the truncated reason. Set only in phase "undone". */
   readonly failure: { readonly node: string; readonly reason: string } | undefined;
 }
 
-/** The result of `cell move` for one node: it gets this many replicas first. With 0 it has the lowest score. */
+/**
+ * A placement pin from `cell move`: the node gets this many replicas before other nodes get any. With 0, the node ranks
+ * last.
+ */
 export interface Move {
   readonly node: string;
   readonly replicas: number;
 }
 
-/** How long a missing node is waited for where no user says. */
+/** The default time to wait for a missing node before its replicas are replaced. */
 export const DEFAULT_REPLACE_AFTER_MS = 30 * SECOND;
 
 /** How many replicas a service has, and where. The subject is the service. */
@@ -65,24 +74,33 @@ export interface SizeRecord extends Lineage {
   readonly keep: Keep;
   readonly spread: Spread;
   readonly where: readonly string[];
-  /** Infinity for never. */
+  /** How long to wait for a missing node before its replicas are replaced; Infinity for never. */
   readonly replaceAfterMs: number;
   /** Whether a user has given `replace_after`. */
   readonly isReplaceAfterSet: boolean;
-  /** Whether the record says "never" in place of the default, so that nodes of an earlier release wait for files too. */
+  /**
+   * Whether the default `replaceAfterMs` is encoded as "never", so that earlier versions of Cell also wait for the node
+   * with the files.
+   */
   readonly isNeverOnWire: boolean;
   readonly moves: readonly Move[];
-  /** Changes with each move and with the conditions. `NO_VERSION` in a record that an earlier release has written. */
+  /**
+   * An id that changes with each move and each change of conditions. `NO_VERSION` if an earlier version of Cell wrote
+   * the record.
+   */
   readonly movesId: VersionId;
-  /** Of the whole cluster. */
+  /** The minimum number of replicas in the whole cluster. */
   readonly minReplicas: number | undefined;
   readonly maxReplicas: number | undefined;
   readonly idleMs: number | undefined;
-  /** A record with the id of a release is stopped only without that release: a deploy ends a stop unless it is undone. */
+  /**
+   * Whether the service is stopped. If this record shares its id with a release, the flag applies only if that release
+   * is undone: a successful deploy ends a stop.
+   */
   readonly isStopped: boolean;
-  /** Counts `cell restart`: a replica node replaces its instances when it changes. */
+  /** The number of `cell restart` commands so far. Each node replaces its instances when the number changes. */
   readonly restarts: number;
-  /** Whether `cell scale` has fixed the number against the autoscaler. */
+  /** Whether `cell scale` has fixed the replica count, overriding the autoscaler. */
   readonly isFixed: boolean;
   /** The autoscaler's policy, in its own encoding; empty for none. */
   readonly policy: Uint8Array;
@@ -96,42 +114,48 @@ export type Sizing = Omit<SizeRecord, "kind" | keyof Lineage>;
 /** Ties the settings of a size record to the release that they came with. See size_trial.ts. */
 export interface SizeTrial {
   readonly release: VersionId;
-  /** `keep` once the release has passed. */
+  /** The value of `keep` once the release has passed its trial. */
   readonly keep: Keep;
-  /** The settings that come back if it fails. `isStopped` and `restarts` do not. */
+  /** The settings to restore if the release fails. `isStopped` and `restarts` are not restored. */
   readonly before: Sizing;
   /** The node of the single replica under `before`. */
   readonly home: string | undefined;
 }
 
-/** A node's signed statement of which services it takes. The subject is empty. */
+/** A node's signed description of itself, which decides the services that may be placed on it. The subject is empty. */
 export interface NodeSpec {
   readonly kind: "node";
   readonly region: string;
   readonly zone: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly capacity: number;
-  /** Names or ids of the writers that it obeys, or "*". */
+  /** The names or ids of the nodes whose records this node applies, or "*" for all. */
   readonly managers: readonly string[];
   readonly isDrained: boolean;
-  /** False for an earlier release of Cell, which neither waits for files nor merges secrets. */
+  /**
+   * Whether the node's version of Cell waits for the node with a service's files, and merges secrets. Earlier versions
+   * do neither.
+   */
   readonly guardsData: boolean;
   readonly preset: string;
   /** Its X25519 public key, for which settings are sealed; empty for none. */
   readonly sealKey: Uint8Array;
 }
 
-/** A node's try of a release that it does not run yet. */
+/** A node's attempt to start a release that it does not run yet. */
 export interface Attempt {
   readonly release: VersionId;
-  /** "skipped" is the node's trouble, "failed" the code's. "standby": all is ready but the lease. */
+  /**
+   * The attempt's state. "skipped" is a problem of the node, "failed" a problem of the code, and "standby" means ready
+   * except for the lease.
+   */
   readonly state: "starting" | "standby" | "skipped" | "failed";
   readonly reason: string;
 }
 
 /** A node's report on its copy of a service's data. Placement uses it, but only the store decides ownership. */
 export interface CopyHint {
-  /** A whole number up to 2^53. */
+  /** The ownership epoch that the copy belongs to: an integer up to 2^53. */
   readonly epoch: number;
   /**
    * - "owner": the node owns the data, or owned it last and may go on.
@@ -142,19 +166,22 @@ export interface CopyHint {
   readonly state: "owner" | "ready" | "behind" | "detached";
 }
 
-/** A node's signed report of what it has of a service. The subject is the service; the record's kind is named `holding`. */
+/**
+ * A node's signed report on the local state of a service. The subject is the service; the record kind is named
+ * `holding`.
+ */
 export interface NodeStatus {
   readonly kind: "holding";
-  /** False once the node has given the service up. */
+  /** Whether the node currently has the service. False once it has given the service up. */
   readonly isHeld: boolean;
   /** The release that is active there; `NO_VERSION` for none, and for one that was deployed by hand. */
   readonly release: VersionId;
-  /** Its number; 0 for none. */
+  /** The number of the active release; 0 for none. */
   readonly number: number;
   readonly attempt: Attempt | undefined;
   /** The version of the size record that the node has carried out. */
   readonly size: VersionId;
-  /** `restarts` of that record. */
+  /** The `restarts` count of the size record that the node has applied. */
   readonly restarts: number;
   /** The replicas that placement gives the node, without the autoscaler's and without substitutes. */
   readonly share: number;
@@ -162,26 +189,32 @@ export interface NodeStatus {
   readonly up: number;
   /** Whether all its replicas answer, sleep or are stopped as asked, and nothing is being replaced. */
   readonly isSettled: boolean;
-  /** Whether it takes itself for surplus. No node ends its instances for the sake of one that is leaving, too. */
+  /**
+   * Whether the node considers its replicas surplus. No node stops its instances in favour of a node that is also
+   * leaving.
+   */
   readonly isLeaving: boolean;
   readonly hasLease: boolean;
   readonly hasData: boolean;
-  /** Whether the files are the service's only ones or its last ones, and no user has said to leave them. */
+  /** Whether the node has the service's only or most recent files, and no user has chosen to abandon them. */
   readonly isDataWanted: boolean;
-  /** Whether a name that the cluster does not keep is deployed here. */
+  /** Whether the service is deployed directly on this node instead of being kept by the cluster. */
   readonly isByHand: boolean;
-  /** Whether the name was deployed here by hand. After an undone first release: whether it still is. */
+  /**
+   * Whether the kept service took over a single-node deployment here. After an undone first release: whether that
+   * deployment still exists.
+   */
   readonly isTakenOver: boolean;
   /** Whether placement has chosen the node although a move had emptied it. Its data counts again then. */
   readonly isBack: boolean;
-  /** `movesId` of the size record under which the node is back. */
+  /** The `movesId` of the size record that was current when `isBack` was set. */
   readonly movesId: VersionId;
-  /** The node whose data this one started without; empty for none. */
+  /** The node that had the service's data when this node started the service without it; empty for none. */
   readonly emptyAfter: string;
-  /** Since when the node has the service, or since when its files are not in use, by its own clock. */
+  /** When the node got the service, or when its files became unused, by the node's own clock. */
   readonly sinceMs: number;
   readonly copy?: CopyHint | undefined;
-  /** Of a node with a copy: `movesId` of the last move that has brought the service here. That move is over. */
+  /** The `movesId` of the last completed move that brought the service here. Set only on a node with a data copy. */
   readonly arrivedBy?: VersionId | undefined;
 }
 
@@ -210,10 +243,10 @@ export const EMPTY_STATUS: NodeStatus = {
   sinceMs: 0,
 };
 
-/** A version that lost against another one with the same past. The subject is the service. */
+/** Records a change that lost to a concurrent change of the same version. The subject is the service. */
 export interface Conflict {
   readonly kind: "code-conflict" | "size-conflict";
-  /** The conflict is shown while this version is the current one. */
+  /** The id of the winning version. The conflict is shown while that version is current. */
   readonly winner: VersionId;
   /** The name of the node that wrote the loser. */
   readonly node: string;
@@ -224,17 +257,20 @@ export interface Conflict {
 /** A node's signed note on a service for another part of the agent, such as its demand. It is never stored on a disk. */
 export interface Note {
   readonly kind: "note";
-  /** Empty takes the note back. */
+  /** The note's content. An empty array withdraws the note. */
   readonly bytes: Uint8Array;
 }
 
-/** What a secret was set to, or that it was removed. */
+/** One change of a secret: a reference to its new value, or its removal. */
 export interface SecretValue {
   /** Orders the changes of one secret. It is the `setAtMs` that a release lists with the value. */
   readonly atMs: number;
   /** The hash of settings that have the value; undefined for a removal. */
   readonly settings: string | undefined;
-  /** Whether every member wrote such records at the time, so that none can have removed the secret without one. */
+  /**
+   * Whether a merge may add the secret to a release that lacks it. True if all members wrote secret records at the
+   * time, so that none can have removed it unrecorded.
+   */
   readonly mayAdd: boolean;
 }
 
@@ -243,21 +279,21 @@ export interface SecretRecord {
   readonly kind: "secret";
   /** The release that brought the change. */
   readonly release: VersionId;
-  /** How its roll-out has ended, as far as a node has marked it. */
+  /** The state of that release's roll-out, as last recorded by any node. */
   readonly phase: "rolling" | "undone" | "done";
   readonly service: string;
   /** See `lifeOf`. */
   readonly life: number;
   readonly name: string;
   readonly value: SecretValue;
-  /** The node's change before, which counts while this one is on trial or undone. */
+  /** The node's previous change of this secret, which applies while this change is on trial or undone. */
   readonly earlier: SecretValue | undefined;
 }
 
 /** A service's claim to a host and path. */
 export interface SiteClaim {
   readonly service: string;
-  /** Empty in the claim that only says that the service speaks HTTP. */
+  /** The claimed host name. Empty in a claim that only announces that the service serves HTTP. */
   readonly host: string;
   readonly path: string;
   /** The path of the typed methods; empty for none. */
@@ -277,12 +313,15 @@ export interface SiteRecord extends SiteClaim {
 export interface AppRecord {
   readonly kind: "app";
   readonly service: string;
-  /** Empty once a pending deploy is over. */
+  /** The application's name. Empty in a pending record whose deploy has ended. */
   readonly app: string;
   readonly isPending: boolean;
   /** See `lifeOf`. */
   readonly life: number;
-  /** When the deploy finished, and later than the one before; 0 if it is pending or has not changed the service. */
+  /**
+   * The deploy's finish time, always greater than the previous deploy's; 0 if it is pending or did not change the
+   * service.
+   */
   readonly deploy: number;
   readonly step: number;
   /** The number of the release before the deploy; 0 for none. */
@@ -312,15 +351,20 @@ export interface Author {
 /** A record with its signature checked. */
 export interface Signed<Body extends RecordBody = RecordBody> {
   readonly subject: string;
-  /** The hybrid clock: the writer's time in milliseconds since 1970, and above that of the record which it replaced. */
+  /**
+   * A hybrid logical clock: the writer's time in milliseconds since 1970, but always above the clock of the replaced
+   * record.
+   */
   readonly clock: number;
-  /** Of code and size: the node of the command. It stays when another node signs the record anew. */
+  /**
+   * The node on which the command ran, for code and size records only. Unchanged when another node re-signs the record.
+   */
   readonly author: Author | undefined;
   readonly body: Body;
-  /** How often it was signed anew. */
+  /** The number of times the record was re-signed. */
   readonly endorsements: number;
   /** The id of the node that signed it. */
   readonly writer: string;
-  /** The whole record as it travels. */
+  /** The record's complete wire encoding. */
   readonly bytes: Uint8Array;
 }

@@ -1,6 +1,6 @@
 /** This node's part of `cell restart`. A restart counts when its fresh instances are up, so one that fails is tried again. */
 export class RollingRestartTracker {
-  /** Undefined before the node's first order. */
+  /** The number of completed restarts; undefined before the node's first order. */
   #done: number | undefined;
   #begun: number | undefined;
 
@@ -10,8 +10,8 @@ export class RollingRestartTracker {
   }
 
   /**
-   * Whether the node owes a restart. `wanted` is the count of the size record, and `told` that of the node's last report:
-   * undefined if the node starts fresh instances anyway.
+   * Reports whether the node still has to restart the service. `wanted` is the restart count in the size record. `told`
+   * is the count in the node's last status, or undefined if the node starts new instances anyway.
    */
   isDue(wanted: number, told: number | undefined): boolean {
     // The count falls when a restart has lost a conflict. That is no new restart.
@@ -19,7 +19,10 @@ export class RollingRestartTracker {
     return this.#done !== wanted;
   }
 
-  /** A node that was down before its first try counts the restart at once: its failure must not hold up the other nodes. */
+  /**
+   * Begins restart number `count`. If the service was already down here, the restart counts as done, so that it does
+   * not block other nodes.
+   */
   begin(count: number, wasDown: boolean): void {
     if (wasDown && this.#begun !== count) this.#done = count;
     this.#begun = count;

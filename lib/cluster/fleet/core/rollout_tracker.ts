@@ -4,11 +4,13 @@ import { RELEASES_KEPT } from "./record_body_codec.ts";
 import { attemptOf, hasPassed, isHeard, type Plan, type Report } from "./service_plan.ts";
 import { RolloutWaves, SILENCE_MS_MAX, type WaveProgress } from "./rollout_waves.ts";
 
-/** Follows how far the changes of one service have come on the chosen nodes: a release on trial, a restart, any other. */
+/**
+ * Tracks the progress of a service's changes on its chosen nodes: a release on trial, a restart, or any other change.
+ */
 export class RolloutTracker {
   readonly release = new RolloutWaves();
   readonly restart = new RolloutWaves();
-  /** Since when each live node that was chosen has not taken the service up. */
+  /** When the wait began for each chosen live node that has not yet reported having the service. */
   readonly #unheard = new Map<string, number>();
   #unheardAtMs = Infinity;
   #change = "";
@@ -16,14 +18,14 @@ export class RolloutTracker {
   /** When the last release was on trial. */
   #triedAtMs = 0;
 
-  /** When time alone changes the result of `follow`. */
+  /** The next time at which `follow` can change its result without new input. */
   get nextAtMs(): number {
     return Math.min(this.release.nextAtMs, this.restart.nextAtMs, this.#unheardAtMs);
   }
 
   follow(plan: Plan, nowMs: number): void {
     const { trial, size, reports, live } = plan;
-    // A node can restart before gossip has missed it. It gets the same time as one that returns.
+    // A node can restart before gossip notices. Reset the timeout then too, as for a node that returns.
     const starts = live.map((node) => `${node}@${reports.get(node)?.node.startedAtMs}`);
     const change = [plan.releases[0]?.id, size.id, ...starts].join();
     if (change !== this.#change) [this.#change, this.#changedAtMs] = [change, nowMs];
@@ -40,33 +42,38 @@ export class RolloutTracker {
     this.#followUnheard(plan, nowMs);
   }
 
-  /** The nodes whose replicas other nodes have to run, because they do not answer to being chosen. */
+  /** Returns the chosen nodes that have not responded in time. Other nodes must run their replicas. */
   silentAt(nowMs: number): Set<string> {
     return new Set([...this.#unheard].filter(([, sinceMs]) => nowMs >= sinceMs + SILENCE_MS_MAX).map(([node]) => node));
   }
 
-  /** When a node that has said nothing of the last change counts as silent. */
+  /** The time at which a node that has not reported on the last change counts as silent. */
   get silenceEndsAtMs(): number {
     return this.#changedAtMs + SILENCE_MS_MAX;
   }
 
-  /** When a command stops waiting for the surplus to end. */
+  /** The time at which a command stops waiting for surplus replicas to stop. */
   get surplusEndsAtMs(): number {
     return Math.max(this.#changedAtMs, this.#triedAtMs) + SILENCE_MS_MAX;
   }
 
-  /** The code record with the end of its roll-out, once the reports show one. */
+  /**
+   * Returns the code record marked "done" or "undone" once the nodes' reports decide the roll-out; otherwise undefined.
+   */
   rolloutResult({ code, trial, failure, reports, shares }: Plan): CodeRecord | undefined {
     if (failure !== undefined) {
       const why = { node: failure.node.name, reason: failure.status.attempt!.reason };
       return { ...code, phase: "undone", releases: code.releases.slice(1), failure: why };
     }
-    // A release that every node has skipped has proved nothing.
+    // The release must have passed on at least one node; it is not enough that all nodes skipped it.
     const isProved = this.release.isOver && [...shares.keys()].some((node) => hasPassed(reports.get(node), trial));
     return isProved ? { ...code, phase: "done", releases: code.releases.slice(0, RELEASES_KEPT) } : undefined;
   }
 
-  /** A silent node stays so when it is chosen no longer. Else a silent substitute would be chosen again and again. */
+  /**
+   * Updates `#unheard`. A silent node stays marked when it is no longer chosen, or it would be chosen as a substitute
+   * again and again.
+   */
   #followUnheard({ live, candidates, reports, silent }: Plan, nowMs: number): void {
     for (const node of live) if (!this.#unheard.has(node)) this.#unheard.set(node, nowMs);
     this.#unheardAtMs = Infinity;

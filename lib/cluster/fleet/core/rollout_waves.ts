@@ -3,20 +3,23 @@ import { SECOND } from "../../../base/mod.ts";
 /** A live node that says nothing about a change for this long is skipped. */
 export const SILENCE_MS_MAX = 60 * SECOND;
 
-/** How far a node is with a change: it has said nothing of it, is at work, or needs no more waiting for. */
+/**
+ * A node's progress with a change: it has not reported yet, is applying the change, or need not be waited for any
+ * longer.
+ */
 export type WaveProgress = "unheard" | "busy" | "over";
 
 /**
- * Takes a change through the nodes in waves of 1, 2, 4, and so on. Each node follows the reports by itself, and begins when
- * all waves before its own are over.
+ * Rolls a change out to the nodes in waves of 1, 2, 4, and so on. Each node tracks the reports itself, and starts when
+ * all earlier waves have finished.
  */
 export class RolloutWaves {
   /** Nodes that were skipped for their silence. */
   readonly silent = new Set<string>();
-  /** When a node's silence has lasted too long. */
+  /** The next time at which the wait for a silent node times out. */
   nextAtMs = Infinity;
   #change = "";
-  /** Since when each node whose turn it is has been waited for. */
+  /** When the wait began for each node whose wave has started. */
   readonly #awaited = new Map<string, number>();
   #begun = new Set<string>();
   #isOver = false;
@@ -31,7 +34,7 @@ export class RolloutWaves {
     return this.#begun.has(node);
   }
 
-  /** Checks how far the change with this name has come among `nodes`, which are in the order of placement. */
+  /** Updates the waves from each node's progress with `change`. `nodes` are in placement order. */
   follow(change: string, nodes: readonly string[], progressOf: (node: string) => WaveProgress, nowMs: number): void {
     if (change !== this.#change) {
       this.#change = change;

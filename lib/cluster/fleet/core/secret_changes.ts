@@ -1,14 +1,14 @@
 /**
- * Secrets merge apart from code. A release names its secrets, and of two releases from the sides of a partition only one
- * survives. So each change of a secret also has a record of its own. A release that lacks such a change is *outdated*: no node
- * starts it, and one node writes it again with the change.
+ * Secrets are merged independently of code. A release lists its secrets, but if both sides of a partition write a
+ * release, only one survives. So each change of a secret also has its own record. A release that lacks such a change is
+ * *outdated*: no node starts it, and one node republishes it with the change.
  */
 import { type MemberNode, obeys } from "./fleet_membership.ts";
 import { deputyOf, replicaNodesOf } from "./record_endorser.ts";
 import type { CodeRecord, SecretRecord, SecretValue, Signed, VersionId } from "./record_types.ts";
 import { authorsOf, type Plan, type PlanContext } from "./service_plan.ts";
 
-/** A secret as a release has it. */
+/** The name of a secret in a release, and when it was set. */
 export interface ListedName {
   readonly name: string;
   readonly setAtMs: number;
@@ -21,14 +21,17 @@ export interface SecretChange extends SecretValue {
   readonly writer: string;
 }
 
-/** Tells a service from an earlier one of the same name: each release raises both numbers, and `cell rm` only the first. */
+/**
+ * Returns a number that distinguishes a service from a removed service of the same name. Each release increments both
+ * `generation` and `lastNumber`, while `cell rm` increments only `generation`.
+ */
 export function lifeOf({ generation, lastNumber }: CodeRecord): number {
   return Math.max(generation - lastNumber, 0);
 }
 
 /**
- * The latest change of each secret, as far as it binds the release with this id. A change that is on trial binds only its own
- * release, and one that was undone binds none.
+ * Returns the latest change of each secret that applies to `release`. A change on trial applies only to its own
+ * release, and an undone change applies to none.
  */
 export function secretChangesOf(plan: Plan, release: VersionId, context: PlanContext): SecretChange[] {
   const latest = new Map<string, SecretChange>();
@@ -42,15 +45,18 @@ export function secretChangesOf(plan: Plan, release: VersionId, context: PlanCon
   return [...latest.values()];
 }
 
-/** Two nodes whose clocks are behind give their changes the same time. A removal wins then. */
+/**
+ * Reports whether `value` supersedes `other`. Nodes with slow clocks can assign equal times, in which case a removal
+ * wins.
+ */
 function isLater(value: SecretValue, other: SecretValue | undefined): boolean {
   if (other === undefined || value.atMs !== other.atMs) return value.atMs > (other?.atMs ?? -1);
   return (value.settings ?? "") < (other.settings ?? "");
 }
 
 /**
- * The changes that a release with these secrets lacks. An earlier release of Cell removes a secret without a record. Beside
- * such a node a secret that is absent may have been removed, so it is not added.
+ * Returns the `changes` that a release with the `listed` secrets lacks. Earlier versions of Cell remove a secret
+ * without writing a record, so in a cluster with such a node an absent secret is not added back.
  */
 export function missedChanges(
   changes: readonly SecretChange[],
@@ -76,8 +82,8 @@ export function mergerOf(plan: Plan, [change]: readonly SecretChange[], context:
 }
 
 /**
- * Signs the end of a roll-out into the change of a secret that came with it, because the next release replaces the code record.
- * As there, "done" replaces "undone".
+ * Copies a roll-out's result into the secret records of that release, because the next release will replace the code
+ * record. As in code records, "done" overrides "undone".
  */
 export function markOutcome(plan: Plan, self: MemberNode, context: PlanContext): void {
   const { id, phase } = plan.code;
@@ -89,13 +95,16 @@ export function markOutcome(plan: Plan, self: MemberNode, context: PlanContext):
   }
 }
 
-/** The records of a service's secrets that count. */
+/** Returns the secret records that belong to the service's current life and have an authorized writer. */
 export function secretRecordsOf({ service, code }: Plan, context: PlanContext): Signed<SecretRecord>[] {
   return context.records.table.group("secret", service)
     .filter(({ body, writer }) => body.life === lifeOf(code) && maySignSecrets(writer, service, context));
 }
 
-/** A merge passes a value on under another signature. So the code's signer and every node with a replica has to obey its writer. */
+/**
+ * Reports whether node `id` is a manager of the code's signer and of every replica node. This is required because a
+ * merge republishes its secrets under another node's signature.
+ */
 function maySignSecrets(id: string, service: string, context: PlanContext): boolean {
   const { records, membership } = context;
   const signer = membership.get(records.table.get("code", service)!.writer);

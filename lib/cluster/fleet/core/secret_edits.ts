@@ -21,17 +21,18 @@ import {
 } from "./secret_changes.ts";
 import type { ServiceChanges } from "./service_change_commands.ts";
 
-/** So many bytes of a hash make the subject of a secret's record. */
+/** The number of hash bytes in the subject of a secret record. */
 const SUBJECT_HASH_BYTES = 16;
 
 /**
- * Turns the change of a secret, and the merge of one, into signed records that have no effect before they are published. The
- * code record of both yields (`RecordStore.draft`): a deploy elsewhere keeps its code, and gets the secret by a merge.
+ * Drafts the signed records for changing or merging secrets. They have no effect until published. Their code record
+ * loses to any concurrent change (`yields` in `RecordStore.draft`), so a deploy elsewhere keeps its code and gets the
+ * secret by a merge.
  */
 export class SecretEdits {
   constructor(private readonly core: FleetCore, private readonly changes: ServiceChanges) {}
 
-  /** The latest change of each secret of a kept service, as far as it binds a release. */
+  /** Returns the latest change of each secret of a kept service that applies to `release`. */
   latest(service: string, release: VersionId = NO_VERSION): SecretChange[] {
     if (this.core.records.table.group("secret", service).length === 0) return [];
     const plan = this.changes.current(service);
@@ -43,7 +44,7 @@ export class SecretEdits {
     return missedChanges(this.latest(service, release), listed, this.core.context);
   }
 
-  /** Whether it falls to this node to merge these changes. */
+  /** Reports whether this node is responsible for merging these changes. */
   isMerger(service: string, missed: readonly SecretChange[]): boolean {
     return mergerOf(this.changes.require(service), missed, this.core.context) === this.core.self.id;
   }
@@ -108,8 +109,8 @@ export class SecretEdits {
   }
 
   /**
-   * The records of the current release with merged `settings`. A release that is on trial stays so. Any other goes to all nodes
-   * at once, because there is no release to fall back on: the one before has the old secrets.
+   * Drafts the records of the current release with merged `settings`. A release on trial stays on trial. Any other
+   * release goes to all nodes at once, because it has no fallback: the previous release has the old secrets.
    */
   merge(service: string, settings: string | undefined): Signed[] {
     const { records } = this.core;
@@ -118,7 +119,7 @@ export class SecretEdits {
     const code = this.core.report(plan).service.isRollingOut
       ? this.changes.release(service, { ...current, settings }, observeMsOf(plan), current.number)
       : this.changes.rollback(service, current, settings);
-    // A deploy that has lost stays named.
+    // Carry the conflict record over, so that a deploy that lost is still reported.
     const conflict: Conflict | undefined = records.table.get("code-conflict", service)?.body;
     const carried = conflict?.winner === plan.code.id ? [records.draft(service, { ...conflict, winner: code.id })] : [];
     return [...this.#drafts(service, code), ...carried];

@@ -45,16 +45,16 @@ import { fitsIntoRecord, isSameBody } from "./signed_record.ts";
 import { askedOf, onTrial, trialAfterMove } from "./size_trial.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 
-/** Services that one cluster keeps. */
+/** The maximum number of kept services in a cluster. */
 export const KEPT_SERVICES_MAX = 1000;
 
-/** The records that a command comes to. The size stands first: a release is never seen without the size that came with it. */
+/** The records that a command produces. The size record is first, so that no node sees a release without its size. */
 export type Change = readonly (SizeRecord | CodeRecord)[];
 
 /** The code of a new release. */
 export type ReleaseSpec = Pick<Release, "package" | "species" | "settings">;
 
-/** How a new release comes in. */
+/** The roll-out parameters of a new release. */
 interface Arrival {
   /** See `Release.again`. */
   readonly again: number;
@@ -73,8 +73,8 @@ export class ServiceChanges {
   ) {}
 
   /**
-   * The plan of a kept service that this node may build on; undefined for any other name. Signing a change would vouch for the
-   * rest of the record, so the records of a writer that this node does not obey count as none.
+   * Returns the plan of a kept service that this node may change, or undefined. Records whose writers are not managers
+   * of this node count as absent, because signing a change would vouch for the rest of the record.
    */
   current(service: string): Plan | undefined {
     const plan = this.core.plan(service);
@@ -82,7 +82,10 @@ export class ServiceChanges {
     return isObeyed && plan!.code.phase !== "removed" ? plan : undefined;
   }
 
-  /** The release whose variables a deploy of this package continues: the current one, unless that is another package on trial. */
+  /**
+   * Returns the release whose variables a deploy of this package inherits: the current release, or the previous one if
+   * a different package is on trial.
+   */
   tried(service: string, sha256: string): Release | undefined {
     const plan = this.current(service);
     const [current, before = current] = plan?.releases ?? [];
@@ -91,7 +94,7 @@ export class ServiceChanges {
     return isUntried ? before : current;
   }
 
-  /** As `current`. Throws NOT_FOUND with near names. */
+  /** Like `current`, but throws NOT_FOUND, suggesting similar names, if there is no plan. */
   require(service: string): Plan {
     const plan = this.current(service);
     if (plan !== undefined) return plan;
@@ -103,8 +106,8 @@ export class ServiceChanges {
   }
 
   /**
-   * The settings of a service after a change. Other conditions or another spread end the moves. The nodes whose files the
-   * service leaves become sources of moves, and stay so until they have heard of it.
+   * Returns a service's settings after `change`. Changing the conditions or the spread clears the moves. Nodes whose
+   * files the service leaves are listed as move sources until they have seen the change.
    */
   sizing(service: string, change: Partial<Sizing>): Sizing {
     const plan = this.current(service);
@@ -124,15 +127,17 @@ export class ServiceChanges {
       leaving.includes(node) || (last !== undefined && isMoveSource(last, node.id) && !isBackSinceMove(last, status))
     ).map(({ node }): Move => ({ node: node.id, replicas: 0 }));
     const size = nextSize(undefined, { ...after, moves: sources, movesId: this.newId() }, this.newId());
-    // Nodes of an earlier release know only the files of a service that is held, but they follow moves.
+    // Pin the nodes with files: earlier versions of Cell see only the files of a held service, but they do follow
+    // moves.
     const targets = isKept || !hasEarlierRelease(context.membership) ? [] : dataReportsOf(size, reports);
     const moves = [...sources, ...targets.map(({ node }) => ({ node: node.id, replicas: 1 }))].slice(0, MOVES_MAX);
     return { ...after, moves, movesId: size.movesId };
   }
 
   /**
-   * Throws FAILED_PRECONDITION unless a live node fits, and RESOURCE_EXHAUSTED for one service too many. A service that
-   * stays where it is may be changed while its nodes are off: they must not come back with a leaked secret.
+   * Throws FAILED_PRECONDITION unless a live node can run the service, and RESOURCE_EXHAUSTED at the limit of kept
+   * services. A service that does not move may be changed while its nodes are down, so that they do not come back with
+   * a leaked secret.
    */
   assertPlaceable(service: string, sizing: Sizing): void {
     const { context, self } = this.core;
@@ -169,7 +174,10 @@ export class ServiceChanges {
     throw refusal(`keeping ${service}: ${why}: ${this.#dataStaysText([service], left)}`);
   }
 
-  /** Throws FAILED_PRECONDITION if `[cell.data]` comes to a service with files on several nodes: one set would replace the others. */
+  /**
+   * Throws FAILED_PRECONDITION if `[cell.data]` is added to a service with files on several nodes, since one set would
+   * overwrite the others.
+   */
   assertOneSetOfFiles(service: string, sizing: Sizing): void {
     const reports = reportsOf(service, this.core.context);
     if (!hasCopies(sizing.where) || isPlacedByCopies(sizing.where, reports)) return;
@@ -185,7 +193,7 @@ export class ServiceChanges {
     );
   }
 
-  /** Throws FAILED_PRECONDITION if a service with one instance on a node would need a second one there. */
+  /** Throws FAILED_PRECONDITION if a service that is limited to one instance per node would need more. */
   assertOnePerNode(service: string, { keep, where, policy }: Sizing): void {
     if (!isOnePerNode(where)) return;
     if (policy.length > 0) throw refusal(`keeping ${service} with a target for its load: ${ONE_PER_NODE_TEXT}`);
@@ -208,13 +216,19 @@ export class ServiceChanges {
     return { ...sizing, trial: { ...size.trial, ...trial } };
   }
 
-  /** The records of a deploy of the current code. While that is on trial, so are the settings. */
+  /**
+   * Returns the records for a deploy that changes only settings. If the current code is on trial, the settings join
+   * that trial.
+   */
   configure(service: string, sizing: Sizing): Change {
     const plan = this.require(service);
     return this.resize(service, this.core.report(plan).service.isRollingOut ? tiedTo(plan.code, sizing, plan) : sizing);
   }
 
-  /** No record if the settings are as they were, and their record reaches all nodes. */
+  /**
+   * Returns the size record for new settings. Returns no record if they are unchanged and other nodes still accept the
+   * existing record.
+   */
   resize(service: string, sizing: Sizing): Change {
     this.#assertObeyed(service);
     const { records } = this.core;
@@ -226,8 +240,8 @@ export class ServiceChanges {
   }
 
   /**
-   * A release that rolls out in waves. It takes the place of one that is still on trial. `again` is the number of a release
-   * from which it differs in secrets only.
+   * Returns the code record for a release that rolls out in waves, replacing any release on trial. `again` is the
+   * number of a release from which it differs only in secrets.
    */
   release(
     service: string,
@@ -257,7 +271,10 @@ export class ServiceChanges {
     return survivorsOf(this.proved(service), this.current(service)?.trial, species, succession);
   }
 
-  /** The releases that go on when a species ends, newest first. Throws NOT_FOUND and FAILED_PRECONDITION. */
+  /**
+   * Returns the releases that keep running when `species` is removed, newest first. Throws NOT_FOUND or
+   * FAILED_PRECONDITION.
+   */
   withoutSpecies(service: string, species: string): Release[] {
     const plan = this.require(service);
     const what = `removing the species ${species} of ${service}`;
@@ -276,7 +293,10 @@ export class ServiceChanges {
     return rest;
   }
 
-  /** The records of a new release with these settings. If it fails, the settings go back, and a stopped service stays so. */
+  /**
+   * Returns the records of a new release with these settings. If the release fails, the settings are restored and a
+   * stopped service stays stopped.
+   */
   publish(service: string, asked: Sizing, code: CodeRecord): Change {
     const plan = this.current(service);
     if (plan === undefined || plan.releases.length === 0) return [...this.resize(service, asked), code];
@@ -285,13 +305,14 @@ export class ServiceChanges {
     if (code.phase === "rolling" && !sizing.isStopped && (size.isStopped || size.id === trial?.id)) {
       return [this.#size(service, size, { ...sizing, isStopped: true }, code.id), code];
     }
-    // A stop or a trial would count again once the release that has ended it is forgotten.
+    // Write a new size record, or an old stop or trial would apply again once the release that ended it leaves the
+    // history.
     const isTied = releases.some(({ id }) => id === size.id) ||
       this.core.records.table.get("size", service)!.body.trial !== undefined;
     return [...isTied ? [this.#size(service, size, sizing, this.newId())] : this.resize(service, sizing), code];
   }
 
-  /** The release that a rollback brings back. Throws NOT_FOUND with the numbers that there are. */
+  /** Returns the release that a rollback restores. Throws NOT_FOUND, listing the available release numbers. */
   earlier(service: string, to: number | undefined): Release {
     const { releases } = this.require(service);
     const [newest, ...older] = withoutRepeats(releases);
@@ -312,7 +333,7 @@ export class ServiceChanges {
     });
   }
 
-  /** An earlier release under a new number, for all nodes at once. */
+  /** Returns a code record that restores an earlier release under a new number, on all nodes at once. */
   rollback(
     service: string,
     earlier: Release,
@@ -329,7 +350,10 @@ export class ServiceChanges {
     return [removedCode(code, this.newId())];
   }
 
-  /** Throws FAILED_PRECONDITION unless `from` has replicas, `to` fits, and no data stays behind unasked. */
+  /**
+   * Returns the records that move a service. Throws FAILED_PRECONDITION if `from` has no replicas, `to` cannot run the
+   * service, or data would stay behind without `leavesData`.
+   */
   move(service: string, from: string, to: string, leavesData: boolean): Change {
     const plan = this.require(service);
     const { context, self } = this.core;
@@ -358,7 +382,8 @@ export class ServiceChanges {
     const movesId = this.newId();
     const sharesWith = (moves: SizeRecord["moves"]) =>
       planOf({ ...plan, size: { ...plan.size, id: movesId, moves, movesId } }, context).ownShares;
-    // One replica would go to any other files before it goes to the target.
+    // A single replica would prefer any other node with files to the target, so the move has to exclude those nodes
+    // too.
     const others = isSingle(plan.size) ? dataReportsOf(plan.size, plan.reports.values()) : [];
     const left = others.map(({ node }) => node.id).filter((id) => id !== from && id !== to);
     const moves = plan.copies !== undefined
@@ -435,7 +460,7 @@ export class ServiceChanges {
     }
   }
 
-  /** The nodes with files that count now, and to which the service cannot go with these settings. */
+  /** Returns the nodes whose files the service would leave behind under these settings. */
   #nodesLeft(service: string, { where }: Sizing): MemberNode[] {
     const { context, records, self } = this.core;
     const plan = this.current(service);
@@ -454,7 +479,7 @@ export class ServiceChanges {
     ).map(({ node }) => node).toArray();
   }
 
-  /** Why services may not leave the nodes `left`, and what `--leave-data` does. Placement chooses where they go. */
+  /** Returns the message that explains why services may not leave the nodes `left`, and what `--leave-data` does. */
   #dataStaysText(services: readonly string[], left: readonly MemberNode[]): string {
     const names = services.flatMap((service) => [...reportsOf(service, this.core.context).values()])
       .filter(({ node, status }) => status.hasData && !left.includes(node)).map(({ node }) => node.name);
@@ -463,7 +488,10 @@ export class ServiceChanges {
     return `${DATA_STAYS}. --leave-data starts it without them${exception}`;
   }
 
-  /** See `SizeRecord.isNeverOnWire`. A record without the flag would make nodes of an earlier release start the service at once. */
+  /**
+   * Builds the next size record. Without `SizeRecord.isNeverOnWire`, earlier versions of Cell would start the service
+   * without waiting for its files.
+   */
   #size(service: string, before: SizeRecord | undefined, sizing: Sizing, id: VersionId): SizeRecord {
     const { context } = this.core;
     const size = nextSize(before, sizing, id);
@@ -481,7 +509,8 @@ export class ServiceChanges {
   #code(service: string, releaseSpec: ReleaseSpec, arrival: Arrival): CodeRecord {
     this.#assertObeyed(service);
     const proved = this.proved(service);
-    // The new release may fail, so the species that run now stay too. They come before the targets of an application.
+    // Keep the running species in the history, since the new release may fail. They take priority over an application's
+    // rollback targets.
     const needed = arrival.beside.length > 0 || proved[0]?.beside !== undefined ? runningSpeciesOf(proved) : [];
     const targets = new AppJournal(this.core, this.core.context.sha256).rollbackTargets(service);
     const pinned = [...new Set([...needed.map(({ number }) => number), ...targets])].slice(0, RELEASES_KEPT - 1);
@@ -491,7 +520,10 @@ export class ServiceChanges {
     return nextCode(this.core.records.table.get("code", service)?.body, { ...release, history });
   }
 
-  /** A record of this node would make the replica nodes that do not obey it stand still, also those that are cut off now. */
+  /**
+   * Throws if a replica node, even an unreachable one, does not accept this node as a manager. A record from here would
+   * leave that node stuck.
+   */
   #assertObeyed(service: string): void {
     const { context, records, self } = this.core;
     const authors = desiredStateOf(service, records)?.authors ?? [];
@@ -517,7 +549,10 @@ function stoppedText(service: string): string {
   return `it is stopped, and its data is copied only while it runs. cell scale ${service} 1 starts it`;
 }
 
-/** Without `[cell.data]` only the owner's files count, so the table may go only while the service rests on that node. */
+/**
+ * Throws unless the service is settled on the owner of its data. `[cell.data]` may be removed only then, since
+ * afterwards only the owner's files count.
+ */
 function assertOwnerStays({ service, copies, reports }: Plan): void {
   const { node, status } = reports.get(copies!.candidates[0]?.id ?? "") ?? {};
   if (status?.copy?.state === "owner" && !node!.spec?.isDrained && !copies!.isMoving) return;
@@ -531,7 +566,7 @@ function assertOwnerStays({ service, copies, reports }: Plan): void {
 function tiedTo({ id, phase, releases: [release, fallback] }: CodeRecord, sizing: Sizing, plan: Plan): Sizing {
   const asked = askedOf(sizing);
   if (phase !== "rolling") {
-    // A rollback gives the release on trial up, and its settings with it.
+    // A rollback discards the release on trial, together with its settings.
     return plan.before === undefined || release!.again === plan.trial!.number ? asked : plan.before.size;
   }
   if (fallback === undefined) return asked;

@@ -17,12 +17,12 @@ import type { RecordStore } from "./record_store.ts";
 import { passedSize, undoneSize } from "./size_trial.ts";
 import { knowsSpecies, type MemberNode, unfitness } from "./fleet_membership.ts";
 
-/** Everything that plans are made from. */
+/** The inputs from which placement plans are computed. */
 export interface PlanContext {
   readonly records: RecordStore;
   readonly membership: ReadonlyMap<string, MemberNode>;
   readonly sha256: Sha256;
-  /** By the steady clock. */
+  /** The current time, by the monotonic clock. */
   readonly nowMs: number;
 }
 
@@ -30,7 +30,7 @@ export interface PlanContext {
 export interface Report {
   readonly node: MemberNode;
   readonly status: NodeStatus;
-  /** Whether the node lives, and has said this since its agent began. */
+  /** Whether the node is live and has published this status since its agent started. */
   readonly isFresh: boolean;
 }
 
@@ -39,50 +39,56 @@ export interface DesiredState {
   readonly service: string;
   readonly code: CodeRecord;
   readonly size: SizeRecord;
-  /** The nodes that have written or signed the two records. A node has to obey all. */
+  /**
+   * The authors and signers of the code and size records. A node runs the service only if it accepts all of them as
+   * managers.
+   */
   readonly authors: readonly Author[];
-  /** The autoscaler's replicas by node, on top of a number in `size.keep` that is not fixed. */
+  /** The replicas that the autoscaler adds, by node. They apply only if `size.keep` is a number and is not fixed. */
   readonly extras?: ReadonlyMap<string, number> | undefined;
-  /** Live nodes that have not answered to being chosen. */
+  /** The live nodes that were chosen for the service but have not responded. */
   readonly silent?: ReadonlySet<string> | undefined;
 }
 
 /** Where a service shall run, and which release. Nodes with the same records and members make the same plan. */
 export interface Plan extends DesiredState {
-  /** By node, of those that have the service or had it. */
+  /** The statuses of the nodes that have or had the service, by node id. */
   readonly reports: ReadonlyMap<string, Report>;
   /** The replicas of each chosen node, in the order of placement. One node has 0 when the service is scaled to 0. */
   readonly shares: ReadonlyMap<string, number>;
-  /** The same without the autoscaler's replicas, and without those that stand in for stranded nodes. */
+  /** Like `shares`, but without the autoscaler's replicas and the substitutes for stranded nodes. */
   readonly ownShares: ReadonlyMap<string, number>;
-  /** Replicas in the whole cluster. */
+  /** The desired number of replicas in the whole cluster. */
   readonly wanted: number;
   /** Chosen nodes that run nothing, and cannot start or are silent. Other nodes run their replicas meanwhile. */
   readonly stranded: readonly string[];
   /** The chosen nodes that live, in the order of placement. */
   readonly live: readonly string[];
-  /** The nodes that were chosen from. */
+  /** The nodes that were eligible for placement. */
   readonly candidates: readonly MemberNode[];
   readonly pins: readonly Move[];
   /** The node with the files of a service that has one replica. The service runs there, or waits for it. */
   readonly dataNode: MemberNode | undefined;
-  /** Set in place of `dataNode` while the copies of its data place the service. */
+  /** The placement by data copies, for a service with `[cell.data]`. Set instead of `dataNode`. */
   readonly copies: CopyPlan | undefined;
   /** The release on trial, unless it has failed. */
   readonly trial: Release | undefined;
-  /** The plan that comes back if the release on trial fails; undefined unless other settings came with that release. */
+  /** The plan to restore if the release on trial fails; undefined unless that release also changed the settings. */
   readonly before: Plan | undefined;
-  /** The report of the node where the release on trial has failed, until the code record says so. */
+  /** The report of the node on which the trial release failed. Set only until the code record is marked "undone". */
   readonly failure: Report | undefined;
-  /** The releases that count, newest first: the first one shall run. */
+  /** The releases that have not failed, newest first. The first is the release to run. */
   readonly releases: readonly Release[];
-  /** Whether old species may sleep. Callers on a node that is too old cannot wake them. */
+  /**
+   * Whether old species may scale to zero when idle. Callers on a node with an earlier version of Cell could not wake
+   * them.
+   */
   readonly maySpeciesSleep: boolean;
-  /** When a missing node is waited for no longer. */
+  /** The next time at which the wait for a missing node ends. */
   readonly nextAtMs: number;
 }
 
-/** The records of a service; undefined until both have come. */
+/** Returns a service's desired state, or undefined until both its code and size records have arrived. */
 export function desiredStateOf(service: string, records: RecordStore): DesiredState | undefined {
   const [code, size] = [records.table.get("code", service), records.table.get("size", service)];
   if (code === undefined || size === undefined) return undefined;
@@ -96,7 +102,7 @@ export function authorsOf({ writer, author }: Signed, records: RecordStore): Aut
   return author === undefined || author.id === writer ? [signer] : [signer, author];
 }
 
-/** Places a service. */
+/** Computes a service's plan: which release runs on which nodes. */
 export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   const { service, code } = recorded;
   const reports = reportsOf(service, context);
@@ -113,7 +119,7 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
     : recorded.size;
   const size = failure === undefined ? recorded.size : undone;
   const desired = { ...recorded, size };
-  // The release before a canary serves nearly all calls for minutes, so it has to grow with them.
+  // During a canary, the previous release serves nearly all calls for minutes, so it has to keep autoscaling.
   const extras = code.canary === undefined ? undefined : recorded.extras;
   const before = size.trial && planOf({ ...desired, size: undone, extras }, context);
   const copies = releases.length === 0 ? undefined : copyPlanOf(desired, reports, context);
@@ -124,7 +130,7 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
     [...dataNode === undefined ? [] : [{ node: dataNode.id, replicas: 1 }], ...pinsOf(size, reports)];
   const among = (nodes: readonly MemberNode[]) => sharesOf(desired, pins, nodes, context.sha256);
   const isLive = (id: string): boolean => context.membership.get(id)!.isLive;
-  // Where no instance would be left, waiting for a missing node would be an outage.
+  // Do not wait for missing nodes if no instance would be running meanwhile.
   const usable = (nodes: readonly MemberNode[]): [readonly MemberNode[], Map<string, number>] => {
     const shares = among(nodes);
     if (size.replaceAfterMs === Infinity || dataNode !== undefined || shares.keys().some(isLive)) {
@@ -138,7 +144,7 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
     releases.length === 0 ? [] : copies?.candidates ?? candidatesOf(desired, reports, dataNode, context),
   );
   const shares = new Map(ownShares);
-  // The data of a new owner on which the code fails is no reason to wait, while the former owner can take it back.
+  // If the code fails on a new owner, do not wait for that node's data as long as the former owner can take over again.
   const canGoBack = copies !== undefined &&
     copies.candidates.filter(({ id }) => reports.get(id)!.status.isHeld).length > 1;
   const unable = [...reports.values()]
@@ -185,12 +191,12 @@ export function partOf({ service, size, pins, candidates }: Plan, count: number,
   return place(rules, candidates, count, sha256).filter((id) => id === node).length;
 }
 
-/** Whether a node has taken the service up since its agent started. */
+/** Reports whether a node has reported holding the service since its agent started. */
 export function isHeard(report: Report | undefined): boolean {
   return report?.isFresh === true && report.status.isHeld;
 }
 
-/** Whether a node runs a release, and it has proved itself there. */
+/** Reports whether a node runs `release`, and the release has passed its trial there. */
 export function hasPassed(report: Report | undefined, release: Release | undefined): boolean {
   return report?.isFresh === true && report.status.isHeld && report.status.release === release?.id &&
     report.status.attempt?.release !== release.id;
@@ -224,7 +230,9 @@ export function isUndoneRelease({ code, releases }: Pick<Plan, "code" | "release
   return id === code.id && releases[0]?.id !== id;
 }
 
-/** The size that counts beside a code record. See `SizeRecord.trial` and `SizeRecord.isStopped`. */
+/**
+ * Returns the effective size, given the outcome in the code record. See `SizeRecord.trial` and `SizeRecord.isStopped`.
+ */
 function sizeWith({ subject, body: size }: Signed<SizeRecord>, code: CodeRecord, records: RecordStore): SizeRecord {
   const { releases, phase } = code;
   if (size.trial !== undefined) {
@@ -241,17 +249,17 @@ function newcomersOf(service: string, older: readonly Release[], records: Record
     .filter(({ body }) => body.isHeld && !older.some(({ id }) => id === body.release)).map(({ writer }) => writer);
 }
 
-/** The nodes that have a service, and files of it. */
+/** Returns the nodes that hold the service and have data files for it. */
 export function nodesWithData({ reports }: Plan): MemberNode[] {
   return [...reports.values()].filter(({ status }) => status.isHeld && status.hasData).map(({ node }) => node);
 }
 
-/** Whether a release is on trial that has no kept one to fall back on. */
+/** Reports whether the release on trial is the service's first, which has no fallback. */
 export function isFirstTrial({ trial, releases }: Plan): boolean {
   return trial !== undefined && releases.length === 1;
 }
 
-/** What the nodes say of a name, by node. The cluster need not keep the name. */
+/** Returns the nodes' statuses of a service, by node id. The service need not be kept. */
 export function reportsOf(service: string, { records, membership }: PlanContext): Map<string, Report> {
   const reports = new Map<string, Report>();
   for (const { writer, clock, body } of records.table.group("holding", service)) {
@@ -259,7 +267,7 @@ export function reportsOf(service: string, { records, membership }: PlanContext)
     if (node === undefined) continue;
     reports.set(writer, { node, status: body, isFresh: node.isLive && clock >= node.startedAtMs });
   }
-  // The files of an earlier epoch are an outdated copy, and no second set.
+  // Files from an earlier epoch are a stale copy, not a diverged set, so ignore them.
   const epoch = highestEpoch(reports.values());
   for (const [id, report] of reports) {
     if ((report.status.copy?.epoch ?? epoch) === epoch) continue;
@@ -277,7 +285,7 @@ function candidatesOf(
 ): MemberNode[] {
   const isAwaited = ({ id, goneSinceMs }: MemberNode): boolean =>
     reports.get(id)?.status.isHeld === true && nowMs < goneSinceMs + size.replaceAfterMs;
-  // A program may be missing for a moment, during its upgrade. That takes no replica off its data.
+  // A required program may be missing briefly while it is upgraded. That must not move a replica away from its data.
   const conditionsFor = (node: MemberNode): readonly string[] => {
     const status = reports.get(node.id)?.status;
     const staysWithData = status?.isHeld && status.hasData && !isTakenOff(size, node, status);
@@ -290,9 +298,10 @@ function candidatesOf(
 }
 
 /**
- * Moves come first, then nodes with data, the oldest data first, then the node that has the lease. Each gets one replica
- * before a node with data gets the rest of its share. The source of a move counts only once it is back, and then last. Nodes
- * with files of an earlier deployment come after the nodes that have the service.
+ * Returns the placement pins in priority order: moves, then nodes with data (oldest data first), then the lease owner.
+ * Each gets one replica before a node with data gets the rest of its share. The source of a move is pinned only if it
+ * was chosen again, and then last. Nodes with files from an earlier deployment rank after the nodes that have the
+ * service.
  */
 function pinsOf(size: SizeRecord, reports: ReadonlyMap<string, Report>): Move[] {
   const settled = [...reports.values()]

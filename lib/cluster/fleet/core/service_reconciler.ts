@@ -23,13 +23,19 @@ import {
 } from "./service_plan.ts";
 
 /**
- * Surplus ends when all chosen nodes have been up for this long. Callers have heard of the new instances by then, and two
- * nodes that each take the other for the chosen one have heard of each other.
+ * Surplus replicas stop once all chosen nodes have been up for this long. By then callers know the new instances, and
+ * two nodes that each believe the other is chosen have seen each other's status.
  */
 export const SURPLUS_MS = 2 * SECOND;
-/** A node that runs nothing waits this long for its wave. Then it starts the release before, to be of use meanwhile. */
+/**
+ * How long a node that runs no release waits for its roll-out wave. After that, it runs the previous release in the
+ * meantime.
+ */
 export const EMPTY_WAIT_MS = 10 * SECOND;
-/** How often a node polls a service that is changing, and one that is not: files in `data/` go without notice. */
+/**
+ * The poll intervals for a changing service and for a stable one. Polling is needed because files in `data/` can vanish
+ * without an event.
+ */
 const BUSY_POLL_MS = 100 * MS;
 const IDLE_POLL_MS = 10 * SECOND;
 
@@ -44,7 +50,7 @@ export interface ReconcilerOptions {
   requestReconcile(service: string): void;
 }
 
-/** The facts of one step. */
+/** The inputs of one reconciliation step. */
 interface StepInput {
   readonly plan: Plan;
   readonly self: MemberNode;
@@ -53,18 +59,18 @@ interface StepInput {
   readonly before: NodeStatus;
 }
 
-/** Makes this node's part of one service what the plan says, and tells how far it is. */
+/** Reconciles this node's instances of one service with the plan, and reports the progress. */
 export class ServiceReconciler {
   readonly tracker = new RolloutTracker();
-  /** When time alone asks for the next `step`. */
+  /** When the next `step` is due if nothing else triggers one. */
   nextAtMs = Infinity;
   readonly #action: PendingAction;
-  /** Since when all chosen nodes are up, and since when this node waits for its wave. */
+  /** When all chosen nodes came up, and when this node began waiting for its wave. */
   #upSinceMs = Infinity;
   #waitsSinceMs = Infinity;
   readonly #restarts = new RollingRestartTracker();
   readonly #leaseBackoff = new ExactlyOneFailureBackoff();
-  /** The `beforeRelease` of the last order that was begun, and a count that grows when the host needs another one. */
+  /** The `beforeRelease` of the last order started, and a counter that increments when the host needs a new order. */
   #orderedTurn: Order["beforeRelease"];
   #turns = 0;
   #wantsLease: boolean | undefined;
@@ -77,7 +83,7 @@ export class ServiceReconciler {
     this.#action = new PendingAction(options.steadyMs, () => options.requestReconcile(service));
   }
 
-  /** Does what the plan asks of this node. Returns its status; undefined for a node that has nothing to tell. */
+  /** Applies the plan on this node. Returns the node's status, or undefined if it has nothing to report. */
   step(plan: Plan, self: MemberNode, local: LocalState | undefined): NodeStatus | undefined {
     const nowMs = this.options.steadyMs();
     const own = plan.reports.get(self.id)?.status;
@@ -85,7 +91,8 @@ export class ServiceReconciler {
     this.tracker.follow(plan, nowMs);
     this.nextAtMs = Math.min(plan.nextAtMs, this.tracker.nextAtMs);
     const status = this.#withCopy(input, this.#act(input, nowMs));
-    // The failure of an undone release is still told while the release before it comes back.
+    // An undone release's failure is still reported while the previous release is restored, so ignore that attempt
+    // here.
     const attempt = status.attempt?.release === plan.releases[0]?.id ? status.attempt : undefined;
     const isBusy = attempt === undefined ? local?.isSettled === false : attempt.state === "starting";
     if (local !== undefined) this.#wakeAt(nowMs + (isBusy && !local.isHeldBack ? BUSY_POLL_MS : IDLE_POLL_MS));
@@ -123,12 +130,13 @@ export class ServiceReconciler {
     if (plan.releases.length === 0) return this.#remove(input, plan.code.phase === "removed" ? "removed" : "undone");
 
     const hasSurplus = local !== undefined && local.replicas > (plan.shares.get(self.id) ?? -1);
-    // A replica that went on while the service waits would take writes that the older files hide later.
+    // Also stop a replica while the service waits for its files: its writes would be hidden when the older files
+    // return.
     const isUnneeded = hasSurplus && (areChosenUp(plan) || (isWaitingForFiles(plan) && !isFirstTrial(plan)));
     this.#upSinceMs = isUnneeded ? Math.min(this.#upSinceMs, nowMs) : Infinity;
     const mayEnd = this.#hasCome(this.#upSinceMs + SURPLUS_MS, nowMs);
     if (!isChosen && mayEnd && !isFirstTrial(plan)) return this.#remove(input, "moved");
-    // Such a node has nothing to fall back on. It serves until the chosen nodes are up, unless they need its lease.
+    // A node with a stray release has no fallback. It serves until the chosen nodes are up, unless they need its lease.
     const isStray = !isChosen && !isByHand && hasStrayRelease(input);
     if (isStray && (local!.up === 0 || before.hasLease || plan.size.keep === "exactly-one")) {
       return this.#remove(input, "moved");
@@ -141,7 +149,7 @@ export class ServiceReconciler {
     return this.#status(input, { ...before, attempt: undefined });
   }
 
-  /** Drops what was kept just in case: the deployment by hand after its take-over, and old logs after `cell rm`. */
+  /** Cleans up the saved single-node deployment after a successful takeover, and old logs after `cell rm`. */
   #tidy({ plan, self, local }: StepInput): void {
     const { host } = this.options;
     if (local?.canGoBack && plan.releases.length > 0 && !isFirstTrial(plan)) host.endTakeover(this.service);
@@ -154,7 +162,7 @@ export class ServiceReconciler {
   #releaseFor(input: StepInput, nowMs: number): Release | undefined {
     const { plan, self, local } = input;
     const { trial, releases: [newest, fallback] } = plan;
-    // The release is tried on the node that the data goes to. This one may be unable to run it.
+    // The trial runs on the node to which the data moves. This node may be unable to run the new release.
     const isLeft = plan.copies !== undefined && plan.before !== undefined &&
       unmetCondition(plan.size.where, self.labels) !== undefined && (plan.copies.isMoving || !plan.shares.has(self.id));
     if (isLeft || isCanaryStopped(plan)) return fallback;
@@ -179,7 +187,7 @@ export class ServiceReconciler {
       this.tracker.release.hasBegun(self.id);
   }
 
-  /** The service's canary, if it falls to this node. */
+  /** Returns the service's canary if this node has to run it. */
   #ownCanary(input: StepInput): Canary | undefined {
     return !input.plan.size.isStopped && this.#hasTrialBegun(input) ? canaryOf(input.plan) : undefined;
   }
@@ -188,9 +196,9 @@ export class ServiceReconciler {
     const { plan, self, local, before } = input;
     const { size } = plan;
     const canary = this.#ownCanary(input);
-    // The release before a canary must not sleep on the canary's node.
+    // On the canary's node, the previous release must not scale to zero.
     const least = Number(canary !== undefined);
-    // The release before a trial keeps its own settings. It needs the lease if the release on trial does.
+    // During a trial, the previous release keeps its own settings. It needs the lease if the trial release does.
     const own = release === plan.trial ? plan : plan.before ?? plan;
     const { where, minReplicas, maxReplicas, idleMs } = own.size;
     const share = Math.max(own.shares.get(self.id) ?? 0, least);
@@ -223,7 +231,8 @@ export class ServiceReconciler {
     const { plan, local, before } = input;
     const [{ size }, { release }] = [plan, order];
     const isPending = local?.awaitingBeforeRelease?.includes(release.id) === true;
-    // Only a release that waits has to hear of a turn. A new key at the end of a run would install a failed release again.
+    // Change the key only while the release waits for its hook. A new key after the hook would reinstall a failed
+    // release.
     const turn = isPending && order.beforeRelease !== this.#orderedTurn ? ++this.#turns : this.#turns;
     const key = JSON.stringify([
       { ...order, observeMs: 0, canary: undefined, beforeRelease: turn },
@@ -231,7 +240,7 @@ export class ServiceReconciler {
       order.isRestart && size.restarts,
     ]);
     const action = this.#action;
-    // Another size is not held up by the wait for a retry, and neither is the stop after a lost lease.
+    // A new size, or a stop after a lost lease, changes the goal and so skips the retry delay.
     action.setGoal(`${release.id} ${size.id} ${order.isStopped && local?.isStopped === false}`);
     if (action.isDone(key)) this.#judge(order, input);
     action.run(key, (done) => {
@@ -284,7 +293,10 @@ export class ServiceReconciler {
     return this.#status(input, { ...input.before, attempt: undefined });
   }
 
-  /** The lease passes on when the chosen node is ready for it, not before: the downtime is one start. */
+  /**
+   * Requests or releases the lease. The old owner releases it only when the chosen node is ready, so the downtime is
+   * one start.
+   */
   #wantLease({ plan, self }: StepInput): void {
     const { leases } = this.options;
     const isNeeded = plan.size.keep === "exactly-one" && !plan.size.isStopped && plan.releases.length > 0;
@@ -345,12 +357,15 @@ export class ServiceReconciler {
     };
   }
 
-  /** A node goes on telling that the newest release failed there: the other nodes undo it for that, and show the reason. */
+  /**
+   * Returns this node's failed attempt at the newest release. It keeps being reported, so that other nodes undo the
+   * release and show the reason.
+   */
   #lastingFailure({ plan: { code }, before: { attempt } }: StepInput): Attempt | undefined {
     return attempt?.state === "failed" && attempt.release === code.id && code.phase !== "done" ? attempt : undefined;
   }
 
-  /** The node whose data a new replica node starts without. */
+  /** Returns the name of the node that has the data if this node starts the service without it; otherwise "". */
   #dataLeftOn({ plan, self, local }: StepInput): string {
     if (local !== undefined || plan.copies !== undefined || this.options.host.hasData(this.service)) return "";
     return [...nodesWithData(plan), ...this.#withData].find(({ id }) => id !== self.id && !plan.shares.has(id))?.name ??
@@ -384,15 +399,18 @@ export function unheldStatus(
   return { ...EMPTY_STATUS, hasData, isDataWanted: true, isByHand, isBack, movesId, sinceMs: Math.floor(sinceMs) };
 }
 
-/** Of a node without a share: whether it has only a release that has failed, or one that is gone where no other may run. */
+/**
+ * Reports whether a node without a share has only a failed release, or has a dropped release and does not meet the
+ * current conditions.
+ */
 function hasStrayRelease({ plan, self, local }: StepInput): boolean {
   if (local === undefined || isFirstTrial(plan) || plan.releases.some(({ id }) => id === local.active)) return false;
   return isUndoneRelease(plan, local.active) || unmetCondition(plan.size.where, self.labels) !== undefined;
 }
 
 /**
- * Of a node without a share: whether its files still have a claim on the service. They lose it when a user takes the service
- * off the node, and when they were those of one replica among several. Files that turn up beside a running service have none.
+ * Reports whether the files on a node without a share still affect placement. They do not if a user moved the service
+ * off the node, if they belonged to one of several replicas, or if they appeared while the service was already running.
  */
 function isDataStillWanted({ plan, self, local, before }: StepInput): boolean {
   const isByHand = local?.active === NO_VERSION;

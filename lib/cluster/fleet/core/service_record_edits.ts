@@ -1,4 +1,4 @@
-/** The next versions of a service's records. */
+/** Pure functions that build the next version of a service's records. */
 import {
   type CodeRecord,
   DEFAULT_REPLACE_AFTER_MS,
@@ -13,7 +13,7 @@ import {
 import { MOVES_MAX, RELEASES_KEPT } from "./record_body_codec.ts";
 import type { Plan } from "./service_plan.ts";
 
-/** The size of a new service where its deploy says nothing. */
+/** The default size settings of a new service. */
 export const DEFAULT_SIZING: Sizing = {
   keep: 1,
   spread: "node",
@@ -34,11 +34,11 @@ export const DEFAULT_SIZING: Sizing = {
 
 /** A new release. */
 export interface ReleaseEdit extends Omit<Release, "number"> {
-  /** Undefined sends it to all nodes at once, without a trial. */
+  /** How long each node observes the release. If undefined, the release goes to all nodes at once, without a trial. */
   readonly observeMs: number | undefined;
   /** See `CodeRecord.canary`. */
   readonly canary?: number | undefined;
-  /** The releases that have proved themselves, newest first. */
+  /** The releases that have passed their trial, newest first. */
   readonly history: readonly Release[];
 }
 
@@ -93,8 +93,9 @@ export function removedCode(before: CodeRecord, id: VersionId): CodeRecord {
 }
 
 /**
- * The moves with which `to` gets the replicas of `from`, and all other nodes keep theirs. `sharesWith` places the service with
- * other moves. The nodes of `left` become sources, too. Undefined if that takes more than `MOVES_MAX`.
+ * Returns the moves that give `to` the replicas of `from` while all other nodes keep theirs, or undefined if more than
+ * `MOVES_MAX` are needed. `sharesWith` computes the placement for a list of moves. The nodes in `left` also become move
+ * sources.
  */
 export function movesAfter(
   { size, ownShares }: Plan,
@@ -112,7 +113,7 @@ export function movesAfter(
   const older = size.moves.filter(({ node }) => node !== from && node !== to);
   for (;;) {
     if (moves.length > MOVES_MAX) return undefined;
-    // The oldest moves make room, and come back below if they still matter.
+    // Drop the oldest moves to make room. They are added back below if they still matter.
     const all = [...moves, ...older.filter(({ node }) => !moves.some((move) => move.node === node))].slice(
       0,
       MOVES_MAX,

@@ -30,16 +30,16 @@ import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 
 const SILENT = `it has said nothing for ${SILENCE_MS_MAX / SECOND} s`;
 
-/** A service as commands see it. */
+/** The status of a kept service, as commands show it. */
 export interface ServiceStatusReport {
   readonly service: KeptService;
-  /** Whether nothing more happens by itself soon. */
+  /** Whether the service is stable, with no automatic change expected soon. */
   readonly isSettled: boolean;
 }
 
 type StateAndReason = readonly [state: HolderState, reason?: string];
 
-/** Puts a plan and the nodes' reports into words. */
+/** Builds the user-facing status of a service from its plan and the nodes' reports. */
 export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanContext): ServiceStatusReport {
   const { service: name, size, shares, reports, releases } = plan;
   const involved = [...context.membership.values()].filter(({ id, isLive, spec }) =>
@@ -79,7 +79,7 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
     holders.some(({ nodeId, state, wanted }) =>
       state === "leaving" || (state === "up" && reports.get(nodeId)!.status.replicas > wanted)
     );
-  // A service that gives `exactly-one` up grows once the code record has the outcome.
+  // A service that stops being `exactly-one` gains replicas only once the code record has the trial's result.
   const isGrowing = !isRollingOut && size.trial !== undefined && size.trial.keep !== size.keep &&
     context.nowMs < tracker.silenceEndsAtMs;
   const isCopying = plan.copies?.isMoving === true && plan.live.some((id) => reports.get(id)!.status.hasLease);
@@ -110,7 +110,10 @@ export function unfitOf({ size, authors }: Pick<Plan, "size" | "authors">, { mem
   }).sort(byNode);
 }
 
-/** Why a service waits for the node with its files, and how to start it without them. Undefined unless it does. */
+/**
+ * Returns a message that explains why a service waits for the node with its files, and how to start without them;
+ * undefined if it is not waiting.
+ */
 export function waitText(plan: Plan, context: PlanContext): string | undefined {
   const { service, size, dataNode, candidates } = plan;
   if (dataNode === undefined || dataNode.isLive) return copyWaitText(plan);
@@ -149,14 +152,17 @@ function forkProblemsOf(plan: Plan): string[] {
   ).sort();
 }
 
-/** A service stays with its files when their node's labels or capacity change. */
+/** Returns a note if the service stays with its files on a node whose labels or capacity no longer qualify. */
 function misfitNotesOf({ dataNode, copies, size, authors }: Plan): string[] {
   const node = copies?.isMoving === false ? copies.candidates[0] : dataNode;
   const reason = node?.isLive ? unfitness(node, size.where, authors) : undefined;
   return reason === undefined ? [] : [`it stays with its files on ${node!.name}, which ${reason}`];
 }
 
-/** Names the nodes that would get replicas but for old species or a canary. */
+/**
+ * Returns a note for each node that gets no replica because its version of Cell supports neither old species nor
+ * canaries.
+ */
 function tooOldNotesOf({ size: { where } }: Plan, { membership }: PlanContext): string[] {
   return [...membership.values()]
     .filter(({ spec, labels }) => spec !== undefined && unmetCondition(where, labels) === SPECIES_CONDITION)
@@ -193,7 +199,7 @@ function stateOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, nowMs: n
   const report = plan.reports.get(node.id);
   if (share === undefined || (plan.copies?.isMoving && plan.before && report!.status.up > 0)) return ["leaving"];
   const isLate = nowMs >= tracker.silenceEndsAtMs;
-  // The status that brings a node's hint is from before the hint has made it the chosen one.
+  // The status that carries a node's hint was written before that hint made the node chosen, so `isLeaving` is stale.
   if (plan.copies !== undefined && report!.status.isLeaving && !isLate) return ["waiting"];
   const attempt = attemptOf(report, release);
   // A failure under an earlier size is being tried again.
@@ -216,7 +222,10 @@ function stateOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, nowMs: n
   return [!isSettled || replicas < share ? "starting" : size.isStopped ? "stopped" : "up"];
 }
 
-/** The failing node's own report has more of the reason than the code record. */
+/**
+ * Describes the undone release, if any. Prefers the reason in the failing node's report, which is less truncated than
+ * the code record's.
+ */
 function undoneOf({ code, failure, reports }: Plan): UndoneRelease | null {
   const node = failure?.node.name ?? code.failure?.node;
   if (node === undefined) return null;
@@ -292,7 +301,10 @@ function notesOf(
   ];
 }
 
-/** No node takes a record of a removed signer, and no deputy has signed it anew. */
+/**
+ * Returns a note if a record's signer was removed and no deputy has re-signed it. Nodes that lack such a record reject
+ * it.
+ */
 function orphanNotesOf({ service, code }: Plan, { records }: PlanContext): string[] {
   const signers = (["code", "size"] as const).flatMap((kind) => records.table.get(kind, service)?.writer ?? []);
   const removed = signers.find((id) => records.writers.get(id)?.isVouched !== true);

@@ -1,17 +1,20 @@
-/** What the records say of any name, kept or not: where it is deployed, where its files are, and why no instance answers. */
+/**
+ * Looks up any service, kept or not, in the records: where it is deployed, where its files are, and why no instance
+ * answers.
+ */
 import { STAGE_CONDITION, stageSuffix } from "../../../base/mod.ts";
 import type { Whereabouts } from "../../../service/agent_api/mod.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import { type Report, reportsOf } from "./service_plan.ts";
 import { waitText } from "./service_status_report.ts";
 
-/** A message names so many nodes. */
+/** The maximum number of nodes listed in a message. */
 const NAMED_MAX = 3;
 
-/** Why a name that somebody has cannot be called now. */
+/** The reason why a deployed service cannot be called now. */
 export interface Absence {
   readonly message: string;
-  /** Whether it waits for a node. Otherwise an instance is about to start. */
+  /** True if the service is waiting for an absent node; false if an instance is about to start. */
   readonly isAway: boolean;
 }
 
@@ -33,12 +36,15 @@ export function whereaboutsOf(service: string, core: FleetCore): Whereabouts {
   };
 }
 
-/** Whether a node has the name as a deployment by hand. */
+/** Reports whether any node has the service as a single-node deployment instead of a kept service. */
 export function isDeployedByHand(service: string, core: FleetCore): boolean {
   return reportsOf(service, core.context).values().some(({ status }) => status.isByHand);
 }
 
-/** Why no instance of a name answers, if none does. Undefined for a name that no other node has, and for a stopped service. */
+/**
+ * Explains why no instance of a service answers. Returns undefined if no other node has the service, or if it is
+ * stopped.
+ */
 export function absenceOf(service: string, core: FleetCore): Absence | undefined {
   const { context, self } = core;
   const plan = core.plan(service);

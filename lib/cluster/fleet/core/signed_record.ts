@@ -3,26 +3,26 @@ import type { Sha256 } from "./placement.ts";
 import type { RecordBody, Signed, SiteClaim } from "./record_types.ts";
 import { readBody, writeBody } from "./record_body_codec.ts";
 
-/** With the byte that names its kind, a record is a broadcast of 900 bytes at most. */
+/** The maximum size of a record. With the byte for the broadcast kind, it fits the 900 bytes of a broadcast. */
 export const RECORD_BYTES_MAX = 899;
 
 const FORMAT = 1;
 const SIGNATURE_BYTES = 64;
 const WRITER_BYTES = 16;
-/** Endorsements, writer and signature. */
+/** The size of a record's trailer: endorsement count, writer and signature. */
 const TAIL_BYTES = 1 + WRITER_BYTES + SIGNATURE_BYTES;
 /** The longest name of a service. */
 export const SUBJECT_BYTES_MAX = 63;
 const NAME_BYTES_MAX = 63;
-/** Format, kind, subject, clock and author. */
+/** The maximum size of a record's header: format, kind, subject, clock and author. */
 const HEAD_BYTES_MAX = 2 + 1 + SUBJECT_BYTES_MAX + 6 + WRITER_BYTES + 1 + NAME_BYTES_MAX;
-/** A node spec has neither subject nor author. */
+/** The header size of a node spec, which has neither subject nor author. */
 const NODE_HEAD_BYTES = 2 + 1 + 6;
 const SERVICE_PATTERN = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
 const SITE_SUBJECT_PATTERN = /^site-[0-9a-f]{32}$/;
-/** The position is the number on the wire. */
+/** The record kinds. A kind's index is its number on the wire. */
 const KINDS = ["code", "size", "node", "holding", "code-conflict", "size-conflict", "note"] as const;
-/** Stands before the signed bytes, so that they are taken for nothing else that a node signs. */
+/** The domain separator that prefixes the signed bytes, so that the signature is valid for nothing else. */
 const LABEL = new TextEncoder().encode("cell fleet record 1\0");
 
 /** A record before it is signed. */
@@ -62,7 +62,7 @@ export function readRecord(bytes: Uint8Array): Signed {
   return { subject, clock, author, body, endorsements, writer: tail.hex(WRITER_BYTES, "the writer"), bytes };
 }
 
-/** Whether a record can be about a name. */
+/** Reports whether `name` is a valid service name for a record's subject. */
 export function isRecordSubject(name: string): boolean {
   return name.length <= SUBJECT_BYTES_MAX && SERVICE_PATTERN.test(name);
 }
@@ -72,7 +72,7 @@ export function isSigned({ bytes }: Signed, verify: (bytes: Uint8Array, signatur
   return verify(labelled(bytes.subarray(0, -SIGNATURE_BYTES)), bytes.subarray(-SIGNATURE_BYTES));
 }
 
-/** The subject of a node's claim. */
+/** Returns the record subject for a node's claim to a host and path. */
 export function siteSubject({ service, host, path }: SiteClaim, writer: string, sha256: Sha256): string {
   return `site-${sha256(`${service}/${writer}/${host}${path}`).toHex().slice(0, 32)}`;
 }
@@ -103,12 +103,15 @@ export function isPersonal(kind: RecordBody["kind"]): boolean {
   return kind === "node" || kind === "holding" || kind === "note";
 }
 
-/** Whether records of this kind come from commands, so that nodes obey or refuse them. */
+/**
+ * Reports whether records of this kind come from commands, and so have an author that nodes check against their
+ * managers.
+ */
 export function hasAuthor(kind: RecordBody["kind"]): kind is "code" | "size" {
   return kind === "code" || kind === "size";
 }
 
-/** Records with one key replace each other. */
+/** Returns a record's key. A newer record replaces an older record with the same key. */
 export function keyOf(kind: RecordBody["kind"], subject: string, writer: string): string {
   return isPersonal(kind) ? `${kind} ${subject} ${writer}` : `${wireKindOf(kind)} ${subject}`;
 }
@@ -128,7 +131,7 @@ export function compareRecords(one: Signed, other: Signed): number {
   return one.clock - other.clock || compareBytes(one.bytes, other.bytes);
 }
 
-/** Names a record in an exchange: the first 48 bits of its signature. */
+/** Returns the id of a record in anti-entropy exchanges: the first 48 bits of its signature. */
 export function fingerprintOf({ bytes }: Signed): number {
   return new ByteReader(bytes.subarray(-SIGNATURE_BYTES)).uint48("the signature");
 }

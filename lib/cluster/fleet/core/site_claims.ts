@@ -10,10 +10,10 @@ import type { Signed, SiteClaim, SiteRecord } from "./record_types.ts";
 import type { PlanContext } from "./service_plan.ts";
 import { isSameBody, siteSubject } from "./signed_record.ts";
 
-/** A single machine has no records, so its claims have no date. */
+/** A claim with the time when it was made. A standalone machine has no records, so its claims have no time. */
 type DatedClaim = SiteClaim & { readonly sinceMs?: number };
 
-/** The claim that has won each host and path. */
+/** Decides which service owns each HTTP host and path. The oldest claim wins. */
 export class SiteOwners {
   readonly #claims: readonly DatedClaim[];
   readonly #winners = new Map<string, DatedClaim>();
@@ -32,7 +32,10 @@ export class SiteOwners {
     return owner === claim.service ? undefined : owner;
   }
 
-  /** Dates a new claim: as its service's on other nodes, or else after the owner's, whatever the clocks say. */
+  /**
+   * Returns the time for a new claim. If the service already owns the site, that is the existing time; otherwise it is
+   * later than the owner's, regardless of clock skew.
+   */
   sinceMsOf(claim: SiteClaim, nowMs: number): number {
     const { service, sinceMs = 0 } = this.#winners.get(keyOf(claim)) ?? {};
     return service === claim.service ? sinceMs : Math.max(Math.floor(nowMs), sinceMs + 1);
@@ -62,8 +65,9 @@ export function siteText({ host, path }: Pick<SiteClaim, "host" | "path">): stri
 }
 
 /**
- * The claims of the node `self` and of its managers: whoever may deploy on a node may also publish a host there. A node that is
- * away cannot withdraw its claims. So those for a kept service count only until the service is removed, or a live node has it.
+ * Returns the claims of node `self` and of its managers: a node that may deploy here may also publish a host here. An
+ * absent node cannot withdraw its claims, so its claims for a kept service count only until the service is removed or a
+ * live node has it.
  */
 export function recordedClaims({ records, membership }: PlanContext, self: string): SiteRecord[] {
   const isManager = (id: string): boolean =>
@@ -79,7 +83,7 @@ export function recordedClaims({ records, membership }: PlanContext, self: strin
     .map(({ body }) => body);
 }
 
-/** Makes the records of the node `self` say these claims, and withdraws its others. */
+/** Publishes `claims` as records of node `self`, and withdraws its other claims. */
 export function publishClaims(claims: readonly SiteClaim[], self: string, context: PlanContext, wallMs: number): void {
   const { records, sha256 } = context;
   const said = new Map(ownRecords(records, self).map((record) => [record.subject, record]));
@@ -101,7 +105,9 @@ function ownRecords(records: RecordStore, self: string): Signed<SiteRecord>[] {
   return records.table.group("site", "").filter(({ body, writer }) => writer === self && !body.isWithdrawn);
 }
 
-/** Every service has a claim without a host, which no other one contests. */
+/**
+ * Returns the key under which claims compete. A claim without a host is keyed by its service, so it never conflicts.
+ */
 function keyOf({ service, host, path }: Pick<SiteClaim, "service" | "host" | "path">): string {
   return host === "" ? ` ${service}${path}` : host + path;
 }

@@ -1,7 +1,7 @@
 /**
- * Settings that come with a release are on trial with it. Their size record also holds the settings from before, so every
- * node derives the way back from the outcome of the release, and needs no writer for it. A deputy then signs the result in
- * place of the record (`RecordEndorser.endorseSize`), because nodes of an earlier release read only the settings on trial.
+ * Settings that are deployed with a release share its trial. Their size record also contains the previous settings, so
+ * if the release fails, every node can revert without a new record. A deputy still signs the result as a replacement
+ * record (`RecordEndorser.endorseSize`), because earlier versions of Cell read only the settings on trial.
  */
 import { isSingle } from "./data_placement.ts";
 import { MOVES_MAX } from "./record_body_codec.ts";
@@ -17,8 +17,9 @@ import {
 import { isSameBody } from "./signed_record.ts";
 
 /**
- * The settings under which `release` is tried, with the way back to `before`. An `exactly-one` service stays so until the
- * release has passed: the old code, which never ran beside another instance, may have to take over at any moment.
+ * Returns the settings for the trial of `release`, with `before` as the fallback. An `exactly-one` service keeps that
+ * mode until the release has passed: the old code, which never ran beside another instance, may have to take over at
+ * any moment.
  */
 export function onTrial(asked: Sizing, release: VersionId, before: Sizing, home: string | undefined): Sizing {
   const { isStopped, restarts, isNeverOnWire } = asked;
@@ -33,7 +34,10 @@ export function askedOf<Size extends Sizing>(size: Size): Size {
   return { ...size, keep: size.trial?.keep ?? size.keep, trial: undefined };
 }
 
-/** A trial whose way back keeps a move. `made` are the entries that the move has added. */
+/**
+ * Adds a move to a trial's fallback settings, so that it survives a failed release. `made` are the entries that the
+ * move added.
+ */
 export function trialAfterMove(
   { before, home, ...trial }: SizeTrial,
   from: string,
@@ -73,7 +77,10 @@ export function isOutcome({ id, parent }: Lineage): boolean {
   return id === idAfter(parent, 1n) || id === idAfter(parent, 2n);
 }
 
-/** With the clock unchanged, the higher id makes an outcome replace its parent, and "passed" replace "undone". */
+/**
+ * Returns the lineage of a trial's outcome. At equal clocks the higher id wins, so an outcome replaces its parent, and
+ * "passed" replaces "undone".
+ */
 function outcomeOf({ id, generation }: Lineage, step: bigint): Lineage {
   return { id: idAfter(id, step), parent: id, generation: generation + 1 };
 }

@@ -1,4 +1,4 @@
-/** The nodes that run the replicas of a chosen node which cannot start them. */
+/** Chooses substitute nodes to run the replicas that a chosen node cannot start. */
 import type { Attempt, Author, NodeStatus } from "./record_types.ts";
 import { type MemberNode, obeysAll } from "./fleet_membership.ts";
 
@@ -29,7 +29,10 @@ export function substitutesOf(
   return substitutes;
 }
 
-/** The last resort for a lease: a node that is drained or fits no more, but still has its stopped copy. */
+/**
+ * Returns the last-resort placement for a leased service: a node that is drained or no longer qualifies, but still has
+ * the stopped service.
+ */
 export function formerLeaseOwnerOf(
   reports: Iterable<{ readonly node: MemberNode; readonly status: NodeStatus; readonly isFresh: boolean }>,
   unable: readonly string[],

@@ -1,32 +1,34 @@
 import type { Canary } from "./canary.ts";
 import type { CopyHint, Release, VersionId } from "./record_types.ts";
 
-/** A service as this node has it. */
+/** The state of a service on this node. */
 export interface LocalState {
   /** The release that is active; `NO_VERSION` for one that was deployed by hand. */
   readonly active: VersionId;
-  /** The cluster's number of it; 0 for one that was deployed by hand. */
+  /** The cluster-wide number of the active release; 0 for a release that was deployed by hand. */
   readonly number: number;
   /** The kept release that is on trial here. */
   readonly candidate: VersionId | undefined;
   /** The kept releases here that cannot start, because their `before_release` has not succeeded. @default none */
   readonly awaitingBeforeRelease?: readonly VersionId[];
   readonly replicas: number;
-  /** Instances that answer calls. */
+  /** The number of instances that answer calls. */
   readonly up: number;
   /** Whether the active release has all its instances, or sleeps or is stopped as asked. */
   readonly isUp: boolean;
   /** Whether no instance is starting or ending. */
   readonly isSettled: boolean;
   readonly isStopped: boolean;
-  /** Whether the agent has not started it since it began, because its release may be an old one. */
+  /**
+   * Whether the agent has delayed starting the service since its own start, because the local release may be outdated.
+   */
   readonly isHeldBack: boolean;
   /** Why the last order has not worked. `isOfNode`: the machine is at fault, not the code. */
   readonly failure: { readonly reason: string; readonly isOfNode: boolean } | undefined;
-  /** Whether the node remembers a deployment by hand that a kept release has changed. */
+  /** Whether the node can still restore the single-node deployment that a kept release took over. */
   readonly canGoBack: boolean;
   readonly hasData: boolean;
-  /** Whether it is a part of Cell, such as the store. */
+  /** Whether the service is a built-in role of Cell, such as the store. */
   readonly isRole: boolean;
   /** When the node got the service, in milliseconds since 1970. */
   readonly createdAtMs: number;
@@ -53,7 +55,7 @@ export interface Order {
   readonly isLeased: boolean;
   /** Whether all instances are replaced by fresh ones. */
   readonly isRestart: boolean;
-  /** This node runs the `before_release` of the release, or waits for another node, or knows of its success. */
+  /** The state of the release's `before_release` hook: "due" on this node, "awaited" from another node, or "done". */
   readonly beforeRelease?: "due" | "awaited" | "done" | undefined;
 }
 
@@ -66,34 +68,45 @@ export interface Order {
  */
 export type Ending = "moved" | "undone" | "removed";
 
-/** This node's supervisor. `done` is called later, with the reason if the node could not do it. */
+/**
+ * The fleet's interface to this node's supervisor. Each `done` callback is called asynchronously, with a reason on
+ * failure.
+ */
 export interface SupervisorPort {
-  /** Undefined for a name that is not deployed here. */
+  /** Returns the local state of a service, or undefined if it is not deployed here. */
   view(service: string): LocalState | undefined;
   /** The names that are deployed here, or have a folder in `data/`. */
   names(): string[];
   /** Whether a service has files in `data/`, deployed or not. */
   hasData(service: string): boolean;
-  /** Makes the order durable, and begins it. Carrying out an order twice changes nothing but a restart. */
+  /** Persists the order and starts applying it. Idempotent, except for restarts. */
   carryOut(service: string, order: Order, done: (trouble: string | undefined) => void): void;
   /** Ends and forgets a service; its data stays. */
   remove(service: string, ending: Ending, done: (trouble: string | undefined) => void): void;
-  /** The take-over of a service is final: its deployment by hand is forgotten. */
+  /** Makes the takeover of a service final, by discarding its saved single-node deployment. */
   endTakeover(service: string): void;
-  /** Starts a service that was held back, as it is. */
+  /** Starts a held-back service with its current local release. */
   resume(service: string): void;
 }
 
 /** The leases of `exactly-one` services. */
 export interface FleetLeases {
-  /** Tells whether this node is chosen to own the lease. */
+  /** Sets whether this node should acquire the service's lease. */
   want(service: string, isWanted: boolean): void;
-  /** `Fleet.requestReconcile` is to be called when this changes. */
+  /**
+   * Reports whether this node owns the lease. The implementation must call `Fleet.requestReconcile` when this changes.
+   */
   holds(service: string): boolean;
   /** Why the lease cannot be had, for `cell health --all`. */
   problem(service: string): string | undefined;
-  /** This node's copy of a service's data, from the agent's start on. A change needs `Fleet.requestReconcile`. */
+  /**
+   * Returns the state of this node's copy of a service's data, available from the agent's start. Call
+   * `Fleet.requestReconcile` when it changes.
+   */
   copyOf?(service: string): CopyHint | undefined;
-  /** Whether this node still verifies its copy, so that the owner has to keep the lease. A change needs the same. */
+  /**
+   * Reports whether this node is still verifying its copy, so that the owner has to keep the lease. Call
+   * `Fleet.requestReconcile` when this changes.
+   */
   isPreparing?(service: string): boolean;
 }

@@ -14,7 +14,7 @@ export function conflictOf(
 ): Conflict | undefined {
   if ((loser.kind !== "code" && loser.kind !== "size") || winner.kind !== loser.kind) return undefined;
   const mayDescend = winner.id === loser.id || winner.parent === loser.id || winner.generation > loser.generation + 1;
-  // No user has asked for the outcome of a trial, so none has lost a change with it.
+  // A trial's outcome is not a user's change, so replacing it is not a conflict.
   if (mayDescend || (loser.kind === "size" && isOutcome(loser))) return undefined;
   if (loser.kind === "code" && winner.kind === "code" && isMerged(loser, winner, secrets)) return undefined;
   return { kind: `${loser.kind}-conflict`, winner: winner.id, node, change: changeOf(loser), atMs: clock };

@@ -3,7 +3,7 @@ export interface RecordWriter {
   readonly id: string;
   readonly name: string;
   readonly certificate: Uint8Array;
-  /** The end of the certificate. Records from before it stay good. */
+  /** The certificate's expiry time. Records signed before it stay valid. */
   readonly notAfterMs: number;
   /** Whether the cluster's authority has issued the certificate, and has not removed the node. */
   readonly isVouched: boolean;
@@ -17,7 +17,7 @@ export interface FleetKeys {
   sign(bytes: Uint8Array): Uint8Array;
   /** The present certificate of this node or of a member that gossip knows. */
   certificateOf(node: string): Uint8Array | undefined;
-  /** Reads a certificate; undefined for bytes that are none. */
+  /** Parses a certificate. Returns undefined if the bytes are not a certificate. */
   identify(certificate: Uint8Array): RecordWriter | undefined;
 }
 
@@ -30,10 +30,10 @@ export class WriterCertificates {
   /** The certificate of each member that was looked at last. */
   readonly #seen = new Map<string, Uint8Array>();
 
-  /** `onNew` hears of each certificate that is to be stored. */
+  /** `onNew` is called with each certificate that has to be stored. */
   constructor(private readonly keys: FleetKeys, private readonly onNew: (certificate: Uint8Array) => void) {}
 
-  /** Takes a member's present certificate into account first. */
+  /** Returns the writer with this node id, after picking up the member's current certificate from gossip. */
   get(node: string): RecordWriter | undefined {
     const certificate = this.keys.certificateOf(node);
     if (certificate !== undefined && certificate !== this.#seen.get(node)) {
@@ -47,7 +47,9 @@ export class WriterCertificates {
     return this.#writers.values();
   }
 
-  /** Takes a certificate that another node has sent, if it is vouched for and better than the known one. */
+  /**
+   * Stores a certificate from another node if it is trusted, and the known certificate is untrusted or expires earlier.
+   */
   accept(certificate: Uint8Array): void {
     const writer = this.keys.identify(certificate);
     if (writer?.isVouched !== true) return;
@@ -57,7 +59,10 @@ export class WriterCertificates {
     this.onNew(certificate);
   }
 
-  /** Takes a certificate from this node's own file. One that is not vouched for any more still names its node. */
+  /**
+   * Loads a certificate from this node's record file. An untrusted certificate is kept too, since it supplies the
+   * node's name.
+   */
   restore(certificate: Uint8Array): void {
     const writer = this.keys.identify(certificate);
     if (writer !== undefined) this.#writers.set(writer.id, writer);

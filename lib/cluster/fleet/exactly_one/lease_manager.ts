@@ -7,7 +7,7 @@ import { WorkerPermitFile } from "./worker_permit_file.ts";
 import { askStore, connectStore, KEY_PREFIX, replyWithoutStore, STORE } from "./lease_store_requests.ts";
 import { LeaseRenewer, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
 
-/** An agent that ends waits so long for the store to take its leases back. The next agent gives back the rest. */
+/** How long an exiting agent waits for the store to revoke its leases. The next agent releases any that remain. */
 const RELEASE_MS_MAX = 2 * SECOND;
 const NO_STORE = "the cluster has no Raft store that runs. `cell deploy consensus --instances 3` makes one";
 
@@ -17,9 +17,12 @@ export interface LeaseManagerOptions {
   node(): string;
   /** A sentence that names the other nodes that have a service, if all of them are away. */
   absenceOf(service: string): string | undefined;
-  /** The fence of a service that a user has told to run here without the store. @default none is */
+  /**
+   * Returns the fencing token of a service that a user has forced to run here without the store. @default always
+   * undefined
+   */
   fenceWithoutStore?(service: string): number | undefined;
-  /** `holds` or `problem` has changed for a service. */
+  /** Called when `holds` or `problem` changes for a service. */
   onChange(service: string): void;
   log(line: string): void;
 }
@@ -28,7 +31,7 @@ interface Entry {
   readonly renewer: LeaseRenewer;
   readonly slot: WorkerPermitFile;
   timer?: Timer;
-  /** As `onChange` has told them last. */
+  /** The fence and the problem at the last call of `onChange`. */
   fence?: number | undefined;
   problem?: string | undefined;
 }
@@ -42,7 +45,7 @@ export class LeaseManager {
 
   constructor(private readonly options: LeaseManagerOptions) {}
 
-  /** Goes on renewing for the workers that the agent before this one has left. */
+  /** Resumes lease renewal for the workers that the previous agent left running. */
   begin(): void {
     for (const service of PermitFile.services()) {
       if (!this.#entries.has(service)) this.#step(service, this.#add(service));
@@ -63,7 +66,7 @@ export class LeaseManager {
     }
   }
 
-  /** Tells whether placement has chosen this node. */
+  /** Sets whether placement has chosen this node, and so whether to acquire the lease. */
   want(service: string, isWanted: boolean): void {
     const entry = this.#entries.get(service);
     if (this.#isEnding || (entry?.renewer.isWanted ?? false) === isWanted) return;
@@ -81,7 +84,7 @@ export class LeaseManager {
     return !this.#entries.has(service);
   }
 
-  /** The fence for a worker that starts now; undefined if none may. */
+  /** Returns the fencing token for a worker that starts now, or undefined if no worker may start. */
   fenceOf(service: string): number | undefined {
     return this.#entries.get(service)?.renewer.fenceAt(bootMs());
   }
@@ -95,8 +98,9 @@ export class LeaseManager {
   }
 
   /**
-   * For an agent that ends. `drain` ends the worker of one service, and `drainAll` all the others. The leases are given back in
-   * between, because this node's member of the store is among the others.
+   * Drains the workers and releases the leases when the agent exits. `drain` stops the worker of one leased service,
+   * and `drainAll` all other workers. The leases are released in between, because `drainAll` also stops this node's
+   * store member.
    */
   async end(drain: (service: string) => void, drainAll: () => Promise<void>): Promise<void> {
     const services = [...this.#entries.keys()];
@@ -156,7 +160,7 @@ export class LeaseManager {
     );
   }
 
-  /** A failure of the disk must not end the agent. */
+  /** Runs a step and logs any error, so that a disk failure does not crash the agent. */
   #guarded(service: string, entry: Entry, reply?: StoreReply): void {
     if (this.#entries.get(service) !== entry) return;
     try {

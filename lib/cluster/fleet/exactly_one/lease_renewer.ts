@@ -2,26 +2,29 @@ import { MS, SECOND, toCellError } from "../../../base/mod.ts";
 import type { Permit } from "../../../host/home/mod.ts";
 import { OWNER_SHARE } from "../../../store/kv/mod.ts";
 
-/** The store ends a lease so long after its last renewal. */
+/** The lease's time to live after its last renewal. */
 export const LEASE_MS = 15 * SECOND;
-/** A permit lasts so long from the moment at which the renewal was asked for. */
+/** How long a worker's permit to run lasts, counted from when the renewal was requested. */
 export const PERMIT_MS = OWNER_SHARE * LEASE_MS;
-/** A driver gives up a request after this time. */
+/** The timeout for a request to the store. */
 export const REQUEST_MS_MAX = 2 * SECOND;
-/** So long before its permit ends the worker is drained, and none is started. */
+/** How long before its permit expires a worker is drained. No worker starts within this time either. */
 export const DRAIN_MS = 4 * SECOND;
-/** With `PERMIT_MS` and `DRAIN_MS`: the store may be silent for 6 s, which is several elections, and nothing ends. */
+/**
+ * The renewal interval. With `PERMIT_MS` and `DRAIN_MS`, a worker survives a store outage of 6 s, which covers several
+ * elections.
+ */
 const RENEW_MS = 2 * SECOND;
-/** Between two reads of a key that another node has, and after a request that failed. */
+/** The interval for polling a key that another node owns, and the delay after a failed request. */
 const RETRY_MS = 250 * MS;
-/** Between two checks whether the worker has ended. */
+/** The interval between checks of whether the worker has exited. */
 const VACATE_MS = 50 * MS;
 
 /** The service's key in the store. */
 export interface OwnerKey {
-  /** The key goes with this lease. */
+  /** The id of the lease that the key is attached to. The key is deleted when the lease ends. */
   readonly lease: number;
-  /** The revision at which it was created. */
+  /** The fencing token: the store revision at which the key was created. */
   readonly fence: number;
   /** The name of the node. */
   readonly owner: string;
@@ -43,13 +46,13 @@ export type StoreReply =
   | { readonly key: OwnerKey | undefined; readonly lease?: number | undefined }
   | { readonly failure: string };
 
-/** Where the worker finds its permit. */
+/** Storage for the permit that tells a worker how long it may run. */
 export interface PermitSlot {
-  /** Throws if the worker may not see it. */
+  /** Stores the permit. Throws if it cannot ensure that the worker sees it. */
   write(permit: Permit): void;
   /** Withdraws the permit if no worker runs, so that none can begin; returns whether it did. */
   vacate(): boolean;
-  /** The lease is given back: nothing has to be remembered. */
+  /** Deletes the permit after the lease has been released. */
   clear(): void;
 }
 
@@ -63,7 +66,7 @@ export class LeaseRenewer {
   isWanted = false;
   /** Why the last request has failed; undefined if it has not. */
   failure: string | undefined;
-  /** The node that had the key at the last read, if the key did not have this renewer's lease. */
+  /** The node that owned the key at the last read; undefined if the key was free or had this renewer's lease. */
   otherOwner: string | undefined;
   #permit: Permit | undefined;
   /** A lease without a worker, to be given back. */
@@ -73,13 +76,13 @@ export class LeaseRenewer {
   #dueAtMs = 0;
   #vacateAtMs = 0;
 
-  /** `inherited` is what the agent before this one has left in the slot. */
+  /** `inherited` is the permit that the previous agent left in the slot. */
   constructor(private readonly slot: PermitSlot, inherited?: Permit) {
     if (inherited?.untilMs === 0) this.#spent = inherited.lease;
     else this.#permit = inherited;
   }
 
-  /** Whether there is nothing to want, to keep or to give back. */
+  /** Whether the renewer is finished: the lease is not wanted, owned or being released, and no request is in flight. */
   get isOver(): boolean {
     return !this.isWanted && this.#permit === undefined && this.#spent === undefined && this.#asked === undefined;
   }
@@ -93,7 +96,7 @@ export class LeaseRenewer {
     return Math.min(askAtMs, drainAtMs > nowMs ? drainAtMs : Infinity);
   }
 
-  /** The fence under which a worker may run now; undefined if none may. */
+  /** Returns the fencing token for a worker at `nowMs`, or undefined if no worker may run. */
   fenceAt(nowMs: number): number | undefined {
     const permit = this.#permit;
     return this.isWanted && permit !== undefined && nowMs < permit.untilMs - DRAIN_MS ? permit.fence : undefined;
@@ -122,7 +125,7 @@ export class LeaseRenewer {
     this.#dueAtMs = nowMs + RETRY_MS;
     this.failure = "failure" in reply ? reply.failure : undefined;
     if ("failure" in reply) {
-      // The lease ends by itself, and a node that wants nothing does not ask for ever.
+      // Do not retry a failed revoke of an unwanted lease: the lease expires by itself.
       if (request.kind === "revoke" && !this.isWanted) this.#spent = undefined;
       return;
     }
@@ -145,7 +148,10 @@ export class LeaseRenewer {
     if (this.#isFree || this.#spent !== undefined) this.#dueAtMs = nowMs;
   }
 
-  /** A lease whose permit cannot be written is left to end by itself: a worker may run on the last one. */
+  /**
+   * Writes the permit. On failure the lease is left to expire instead of being revoked, since a worker may still run on
+   * the previous permit.
+   */
   #write(permit: Permit): void {
     try {
       this.slot.write(permit);

@@ -4,9 +4,9 @@ import type { Schema } from "../../../schema/mod.ts";
 import { isSilence, type Item, StoreClient } from "../../../store/client/mod.ts";
 import { LEASE_MS, type OwnerKey, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
 
-/** The store's service. */
+/** The service name of the Raft store. */
 export const STORE = "consensus";
-/** The keys of all `exactly-one` services begin so. */
+/** The prefix of the store keys of all `exactly-one` services. */
 export const KEY_PREFIX = "cell/exactly-one/";
 
 /** A client of the cluster's store. Throws NOT_FOUND if no node has one, and UNAVAILABLE if its nodes are away. */
@@ -16,8 +16,8 @@ export async function connectStore(): Promise<StoreClient> {
 }
 
 /**
- * Sends a request of a `LeaseRenewer` to the store. Each call may be repeated without harm. A lease counts as this
- * node's only with its name in the key: a store that was made anew gives the same numbers again. Throws as `StoreClient.ask`.
+ * Sends a `LeaseRenewer` request to the store. Every call is safe to repeat. A lease counts as this node's only if the
+ * key also has this node's name, because a recreated store reuses lease ids. Throws like `StoreClient.ask`.
  */
 export async function askStore(
   client: StoreClient,
@@ -53,7 +53,7 @@ export async function askStore(
   }
 }
 
-/** The reply of a store in which this node has the key for as long as it wants. No real lease has the number 0. */
+/** Fakes the reply of a store in which this node always owns the key. It uses lease id 0, which no real lease has. */
 export function replyWithoutStore({ kind }: StoreRequest, fence: number, node: string): Promise<StoreReply> {
   return Promise.resolve(kind === "revoke" ? { key: undefined } : { key: { lease: 0, fence, owner: node }, lease: 0 });
 }

@@ -3,14 +3,14 @@ import type { PermitSlot } from "./lease_renewer.ts";
 
 /** The agent's side of a service's permit file. */
 export class WorkerPermitFile implements PermitSlot {
-  /** Stays open while a worker may run: a file that is put in its place has another lock. */
+  /** The permit file. It stays open while a worker may run, because a replacement file would have a different lock. */
   #file: PermitFile | undefined;
 
   constructor(private readonly service: string) {}
 
   /**
-   * The permit that the agent before this one has left, if its worker runs or it was withdrawn. Any other is dropped, since
-   * it may be of another boot, or a copy of a machine that still uses it.
+   * Returns the permit that the previous agent left, if its worker still runs or it was withdrawn. Drops any other
+   * permit, since it may be from an earlier boot, or cloned from a machine that still uses it.
    */
   inherit(): Permit | undefined {
     const file = PermitFile.open(this.service);
