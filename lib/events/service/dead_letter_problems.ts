@@ -2,7 +2,10 @@ import { answerWithin, MS, toCellError } from "../../base/mod.ts";
 import { handlerParts } from "../core/mod.ts";
 import type { EventStore } from "../storage/mod.ts";
 
-/** The gateways wait one second for the agent's whole answer. While the disk is slower, the last lines stay. */
+/**
+ * The maximum wait for a new count, since gateways give the agent only one second to answer. After it, the previous
+ * lines are returned.
+ */
 const ANSWER_MS_MAX = 300 * MS;
 
 /** The lines of `cell health` about the dead letters on this node. */

@@ -16,26 +16,28 @@ import {
 } from "../storage/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 
-/** Due events that the node cannot take are tried again after this time. */
+/** The retry delay for due events that the node could not accept. */
 const AGAIN_MS = 1 * SECOND;
-/** A member that takes longer to compare its delayed events holds up none of this node. */
+/**
+ * The timeout for a member's comparison of delayed events, so that a slow member does not hold up this node's events.
+ */
 const COMPARE_MS_MAX = 500 * MS;
 /** After its start, a node waits this long for absent members, which may have released its events meanwhile. */
 const REJOIN_MS = 15 * SECOND;
 const ANY_VALUE = unknownCodec("event");
 
 /**
- * Keeps delayed events on the disk, with one timer for the first. A due event becomes an ordinary one, and only then gets its
- * handlers and its place in the order of its key.
+ * Keeps delayed events on disk, with one timer for the earliest. A due event is released as an ordinary event; only
+ * then are its handlers and its position in the order of its key determined.
  *
- * Another node may hold an event of the same key, or after a failover the same event. So nodes compare an event with a key
- * when it is published, and an event with a key or with copies when it is due.
+ * Another node may store an event with the same key or, after a failover, the same event. So nodes compare an event
+ * that has a key when it is published, and an event that has a key or copies when it is due.
  */
 export class DelayedEvents {
   readonly #timer = new DeadlineTimer(() => performance.now(), () => this.#onTimer());
   /** An event must not be dropped while it is being released. */
   readonly #mutex = new KeyedMutex();
-  /** By the wall clock. No stored event is due before it. */
+  /** A wall-clock time before which no stored event is due. */
   #nextDueMs = 0;
   readonly #startMs = performance.now();
   /** The publishers whose due events have to wait, and until when by the steady clock. */
@@ -84,7 +86,7 @@ export class DelayedEvents {
     return events.map((one, index) => refused.has(one.id) ? refusal(one, fullError()) : outcomes[index]!);
   }
 
-  /** Cancels an event, and returns its handlers. */
+  /** Cancels a delayed event, and returns its handlers. */
   async drop(id: string): Promise<string[]> {
     return await this.#mutex.run("", () => this.hub.store.delayed("drop", id)) ?? [];
   }
@@ -94,7 +96,10 @@ export class DelayedEvents {
     return await this.#mutex.run("", () => this.hub.store.delayed("dropNamed", events)) ?? 0;
   }
 
-  /** While `move` runs, releases no event and answers comparisons with no ids: the asker may have just received the same events. */
+  /**
+   * Runs `move`. Meanwhile no event is released, and comparisons get an empty reply, because the requester may have
+   * just received the same events.
+   */
   whilePaused(move: () => Promise<void>): Promise<void> {
     return this.#mutex.run("", () => {
       this.#isPaused = true;
@@ -115,7 +120,8 @@ export class DelayedEvents {
     if (superseded.length === 0) return;
     const newIds = new Set(rows.filter(({ isNew }) => isNew).map(({ id }) => id));
     await store.delayed("cancel", superseded.map(({ id }) => id).filter((id) => !newIds.has(id)));
-    // The other clock is ahead. The times must still decide, or two simultaneous events would delete each other.
+    // The other node's clock is ahead, so postdate the new events. Timestamps must still decide, or two simultaneous
+    // events would delete each other.
     await this.#compare(
       await store.delayed("postdate", superseded.filter(({ id }) => newIds.has(id))) ?? [],
       () => "both",
@@ -175,7 +181,10 @@ export class DelayedEvents {
     return rows.filter(({ id }) => left.has(id));
   }
 
-  /** A refused event holds back the later ones of its publisher, and no others. */
+  /**
+   * Releases due events. If one is refused, the later events of the same publisher wait; other publishers are
+   * unaffected.
+   */
   async #releaseAll(rows: readonly DelayedRow[]): Promise<void> {
     const released: string[] = [];
     await Promise.all(rows.map(async (row) => {
@@ -206,7 +215,7 @@ export class DelayedEvents {
   #release(row: DelayedRow): Promise<void> {
     const { id, dueAtMs, payload, handlers, publisher } = row;
     const current = this.#jobsOf(row);
-    // An event that has lost all its handlers becomes their dead letter.
+    // If all its handlers are gone, the event gets jobs for its original handlers, which end as dead letters.
     const jobs = current.length > 0 ? current : handlers.split(",")
       .filter((handler) => this.hub.syncer.registry.handler(handler) === undefined)
       .map((handler) => ({ handler, key: null, keyRule: "" }));
@@ -245,7 +254,7 @@ export class DelayedEvents {
   }
 }
 
-/** A due time by a clock that is not set would pass as soon as the clock is set. */
+/** Throws UNAVAILABLE if the clock is not set. A due time computed from it would pass as soon as the clock is set. */
 function assertClockSet(wallMs: number): void {
   if (wallMs >= CLOCK_SET_MS) return;
   const message = `this node's clock shows ${new Date(wallMs).toISOString()}: set it, or wait for NTP`;
@@ -257,7 +266,8 @@ function assertDelayable({ event, id, payload, key, dueAtMs, journal }: Outgoing
   if (key !== null && key.length > KEY_LENGTH_MAX) {
     throw new CellError("INVALID_ARGUMENT", `its key has ${key.length} characters, and may have ${KEY_LENGTH_MAX}`);
   }
-  // Not measured by this node's clock: the event may come from the journal of a node with a better one.
+  // Do not validate against this node's clock: the event may come from the journal of a node with a more accurate
+  // clock.
   for (const timeMs of [dueAtMs, journal?.publishedAtMs ?? 0]) {
     if (timeMs >= 0 && !Number.isNaN(new Date(timeMs).getTime())) continue;
     throw new CellError("INVALID_ARGUMENT", `its time must be in epoch milliseconds, and is ${timeMs}`);

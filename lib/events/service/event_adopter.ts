@@ -7,14 +7,17 @@ import type { EventHub } from "./event_hub.ts";
 /** The number of remembered page ids. A sender repeats only its last page. */
 const PAGE_IDS_MAX = 1024;
 
-/** Stores the pages of another node's `EventHandOver`. */
+/** Receives and stores the events that another node's `EventHandOver` sends, page by page. */
 export class EventAdopter {
   /** By id, oldest first: the pages that are stored, or being stored. */
   readonly #pages = new Map<string, Promise<void>>();
 
   constructor(private readonly hub: EventHub) {}
 
-  /** Stores a page once, even if its events are done when it comes again. Throws RESOURCE_EXHAUSTED and FAILED_PRECONDITION. */
+  /**
+   * Stores a page of events. A resent page is ignored, even if its events are already done. Throws RESOURCE_EXHAUSTED
+   * and FAILED_PRECONDITION.
+   */
   adopt(page: Questions["adopt"][0]): Promise<void> {
     const { id } = page;
     if (id === null) return this.#store(page);
@@ -27,7 +30,7 @@ export class EventAdopter {
     return storing;
   }
 
-  /** Adds no job that waits here already. */
+  /** Stores a page's jobs, except those that this node already has. */
   async #store({ events, remaining }: Questions["adopt"][0]): Promise<void> {
     const { waiting } = await this.hub.store.totals();
     this.#assertReceiving();

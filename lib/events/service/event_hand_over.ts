@@ -6,33 +6,36 @@ import { type MovedEvent, type Questions, requireAnswer } from "../peers/mod.ts"
 import { PAGE_BYTES_MAX, PAGE_ROWS_MAX } from "../storage/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 
-/** A running event has its handler's timeout to end, and this much more. Then it moves too, and runs a second time. */
+/**
+ * A hand-over waits for a running event until its handler's timeout plus this margin. Then the event moves anyway, and
+ * runs a second time.
+ */
 const OUTCOME_MS_MAX = 10 * SECOND;
 const POLL_MS = 250 * MS;
-/** Each further round moves the events that were published during the one before. */
+/** The maximum number of rounds of a hand-over. Each round moves the events published during the previous one. */
 const ROUNDS_MAX = 10;
-/** A page is sent this often while the other node does not answer. */
+/** The maximum number of attempts to send a page to a node that does not answer. */
 const ATTEMPTS_MAX = 3;
 
-/** The cluster, as a hand-over needs it. */
+/** The cluster functions that `EventHandOver` depends on. */
 export interface HandOverPorts {
-  /** The live members that may get this node's events: they are its managers, and are not drained. */
+  /** Returns the live members that may receive this node's events: its managers that are not drained. */
   successors(): Promise<string[]>;
   /** Whether the cluster keeps a service, so that it can start on another node. */
   isKept(service: string): boolean;
 }
 
 /**
- * Moves this node's waiting events, delayed events and dead letters to one other node, whose `EventAdopter` takes them.
+ * Moves this node's waiting events, delayed events and dead letters to the `EventAdopter` of one other node.
  *
- * The sender pauses the handlers whose events move, and sends the events in their order. A running event holds back its key.
- * It deletes a page only after the receiver has it on
- * disk, so a crash can repeat events and loses none. The receiver ignores a job that it has already. A node takes nothing while
- * it sends: otherwise two nodes could each delete a job because the other has it.
+ * The sender pauses the affected handlers and sends their events in order. Events wait while an event with the same key
+ * is running. The sender deletes a page only after the receiver has written it to disk, so a crash can duplicate events
+ * but not lose them. The receiver ignores jobs that it already has. A node adopts nothing while it is sending:
+ * otherwise two nodes could each delete a job because the other has it.
  */
 export class EventHandOver {
   #running: Promise<HandOverResult> | undefined;
-  /** The receiver of the last hand-over. One that goes on after a failure prefers it, to keep each key on one node. */
+  /** The receiver of the last hand-over. A retry prefers it, to keep the events of each key on one node. */
   #receiver: string | undefined;
   /** The handlers whose events have moved in part. They stay paused after a failure, or the rest would overtake that part. */
   readonly #split = new Set<string>();
@@ -41,7 +44,7 @@ export class EventHandOver {
 
   constructor(private readonly hub: EventHub, private readonly ports: HandOverPorts) {}
 
-  /** Joins a hand-over that is running. Throws if this node's events cannot be read. */
+  /** Starts a hand-over, or joins the one in progress. Throws if this node's events cannot be read. */
   run(): Promise<HandOverResult> {
     return this.#running ??= this.#run().finally(() => this.#running = undefined);
   }
@@ -50,7 +53,7 @@ export class EventHandOver {
     return this.#running !== undefined;
   }
 
-  /** Delivers the rest of a failed hand-over from this node again. */
+  /** Abandons a failed hand-over, and resumes delivering the remaining events from this node. */
   giveUp(): void {
     if (this.isRunning) return;
     this.#split.clear();
@@ -86,7 +89,7 @@ export class EventHandOver {
     return { to, moved, left, problem };
   }
 
-  /** Counts in `moved`. False if new events keep coming. */
+  /** Moves all events to `node`, and adds their counts to `moved`. Returns false if new events keep arriving. */
   async #moveAll(node: string, moved: EventTotals): Promise<boolean> {
     const startMs = performance.now();
     const counted = new WeakSet<Job["event"]>();
@@ -123,7 +126,7 @@ export class EventHandOver {
     return (await this.#deadHandlers()).length + (await this.#delayedLists()).length + this.#jobs().length > 0;
   }
 
-  /** The events of a handler that can run only on this node stay with it. */
+  /** Whether a handler's events may move. They stay if the handler can run only on this node. */
   #isMovable(id: string): boolean {
     const handler = this.hub.syncer.registry.handler(id);
     return handler === undefined || handler.nodes.some((node) => node !== LOCAL) || this.ports.isKept(handler.service);
@@ -143,7 +146,7 @@ export class EventHandOver {
     return lists.filter((list) => list.split(",").some((id) => this.#isMovable(id)));
   }
 
-  /** Prefers the node that runs the most handlers. */
+  /** Chooses the receiving node, preferring the one that runs the most handlers. */
   async #chooseReceiver(): Promise<string> {
     const handlers = this.hub.syncer.registry.handlers();
     const rank = (node: string): number =>
@@ -243,7 +246,10 @@ export class EventHandOver {
   }
 }
 
-/** The jobs that can move after a hand-over has waited for `waitedMs`: they neither run nor have to follow one that runs. */
+/**
+ * Returns the jobs that can move after a hand-over has waited for `waitedMs`: those that are neither running nor queued
+ * behind a running job.
+ */
 function freeJobs(jobs: readonly Job[], waitedMs: number, timeoutMsOf: (handler: string) => number): Job[] {
   return [...Map.groupBy(jobs, ({ backlog }) => backlog.handler)].flatMap(([handler, own]) => {
     const running = own.filter(({ state }) => state === "sent");

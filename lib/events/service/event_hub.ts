@@ -17,15 +17,15 @@ const OFFER_AGAIN_MS = 5 * SECOND;
 /** An ending agent waits this long for its disk. */
 const CLOSE_MS_MAX = 5 * SECOND;
 
-/** The agent, as events need it. */
+/** The settings and agent functions that `EventHub` depends on. */
 export interface EventHubOptions extends InstanceSupervisor, HandOverPorts {
-  /** Where the events and the handler registry are kept. It is made at the first need. */
+  /** The folder for the events and the handler registry. It is created on first use. */
   readonly folder: string;
   readonly nodeId: string;
   readonly cluster: EventCluster;
   /** The releases of this node that have events. */
   deployed(): LocalParty[];
-  /** The processes that the agent has told to end. */
+  /** Returns the processes that the agent has asked to stop. */
   drainingPids(): number[];
   /** Starts a deployed service that sleeps. */
   wake(service: string): void;
@@ -43,7 +43,7 @@ export class EventHub {
   #core!: EventCore;
   readonly #handlers: HandlerConnectionPool;
   readonly #offered = new Set<LocalParty>();
-  /** The parties of the agent before this one that are no releases. */
+  /** The `cell run` parties that the previous agent declared. They are expected to register again. */
   #expected: readonly Party[] = [];
   readonly #timer = new DeadlineTimer(() => performance.now(), () => this.#advanceSoon());
   readonly #ending = new AbortController();
@@ -75,7 +75,7 @@ export class EventHub {
     this.#handlers = new HandlerConnectionPool({ tell, onChange: () => this.refresh(), supervisor: options });
   }
 
-  /** Reads what waits, and begins to deliver it. */
+  /** Creates the hub, loads the stored events and starts delivering them. */
   static async open(options: EventHubOptions): Promise<EventHub> {
     const hub = new EventHub(options);
     const stored = await hub.store.load((late) => hub.tell((core) => core.restore(late)));
@@ -97,13 +97,13 @@ export class EventHub {
     return this.#core;
   }
 
-  /** The releases or the instances of this node may have changed. */
+  /** Updates the connections and declarations. Call it when this node's releases or instances may have changed. */
   refresh(): void {
     if (this.#ending.signal.aborted) return;
     const local = [...this.options.deployed(), ...this.#offered];
     this.#handlers.follow(local, this.options.drainingPids());
     const all = [...local.map(({ party }) => party), ...this.#handlers.parties, ...this.#expected];
-    // The first of each counts: a connection remembers its release as it was before a promotion.
+    // Of duplicate parties keep the first, because a connection still has its release as it was before a promotion.
     const parties = [...Map.groupBy(all, (party) => `${party.service} ${party.sinceMs}`).values()].map(([one]) => one!);
     const { registry } = this.syncer;
     const { revision } = registry;
@@ -111,7 +111,10 @@ export class EventHub {
     if (registry.revision !== revision) this.syncer.refresh();
   }
 
-  /** Adds the events of a process of `cell run`, and returns the function that takes them back. Throws INVALID_ARGUMENT. */
+  /**
+   * Registers the event declarations of a `cell run` process, and returns a function that unregisters them. Throws
+   * INVALID_ARGUMENT.
+   */
   offer(service: string, instance: { name: string; pid: number }, text: string): () => void {
     const local: LocalParty = {
       party: { service, sinceMs: Date.now(), events: text },
@@ -137,7 +140,7 @@ export class EventHub {
     });
   }
 
-  /** Like `add` for each. It adds none after one that is refused, so that they keep their order. */
+  /** Calls `add` for each event. Stops at the first refused event, to preserve their order. */
   async addAll(events: readonly NewEvent[]): Promise<void> {
     const writes: Promise<void>[] = [];
     for (const event of events) {
@@ -147,7 +150,7 @@ export class EventHub {
     await Promise.all(writes);
   }
 
-  /** Tells the core something. It acts once for all that it is told in one turn. */
+  /** Runs `action` on the core and schedules `advance`, which runs once for all actions of an event-loop tick. */
   tell(action: (core: EventCore) => void): void {
     outsideCalls(() => action(this.#core));
     this.#advanceSoon();

@@ -23,17 +23,17 @@ import { StoredEventQueries, type StoreQuestion } from "./stored_event_queries.t
 import { deadLetterOf } from "./stored_events_service.ts";
 import { stageOfPeer } from "../../service/mod.ts";
 
-/** Members that are asked at the same time. */
+/** The maximum number of members that are queried concurrently. */
 const ASKED_AT_ONCE = 16;
 /** Events of one millisecond get times this far apart, so that their dead letters can be put in order. */
 const ORDER_STEP_MS = 1 / 2048;
 const ANY_VALUE = unknownCodec("event");
 
-/** Answers the agent's methods for events. */
+/** Implements the agent's RPC methods for events. */
 export class EventsService implements EventsApi {
-  /** Answers other agents, too. */
+  /** The queries on this node's stored events, which also serve requests from other agents. */
   readonly queries: StoredEventQueries;
-  /** The first exchange with the members of the present network. All early events wait for it, so they keep their order. */
+  /** The first handler sync on the current network. All early events wait for it, so that they keep their order. */
   #informed: { readonly link: unknown; readonly done: Promise<void> } | undefined;
   #publishedAtMs = 0;
 
@@ -113,7 +113,7 @@ export class EventsService implements EventsApi {
   }
 
   async waitingEvents(ids: string[]): Promise<string[]> {
-    // The core is asked last, because a due event moves there.
+    // Check the core again at the end, because a delayed event moves there when it becomes due.
     const delayed = new Set(await this.hub.store.delayed("among", ids.filter((id) => !this.hub.core.has(id))));
     return ids.filter((id) => delayed.has(id) || this.hub.core.has(id));
   }

@@ -9,17 +9,17 @@ import { type MessageCodec, type NodeCounts, QUESTIONS, type Questions } from ".
 
 const ANY_VALUE = unknownCodec("event");
 
-/** The questions about this node's stored events. */
+/** The names of the requests about this node's stored events. */
 export type StoreQuestion = Exclude<keyof Questions, "news" | "backlog">;
 
-/** The questions that any member may ask. */
+/** The requests that any member may send. The others are only for this node's managers. */
 const FOR_MEMBERS = ["counts", "totals", "delayedCounts", "compareDelayed", "readSchedule", "offerSchedule"];
 
 type Answers = { [Name in StoreQuestion]: (argument: Questions[Name][0]) => Promise<Questions[Name][1]> };
 
-/** Answers for the events that this node stores: to its own commands, and to other agents. */
+/** Serves requests about the events stored on this node, from local commands and from other agents. */
 export class StoredEventQueries implements Answers {
-  /** The end of the last retry. Two at once would add a letter twice. */
+  /** Serializes the retries of dead letters: two concurrent retries would add a letter twice. */
   #revived: Promise<unknown> = Promise.resolve();
   readonly #adopter: EventAdopter;
 
@@ -29,7 +29,7 @@ export class StoredEventQueries implements Answers {
 
   async counts(): Promise<NodeCounts[]> {
     this.hub.store.assertLoaded();
-    // Counted before the dead letters, so that a dying event is in one of the two numbers.
+    // Count open events before dead letters, so that an event that fails in between is not missed.
     await this.hub.store.flushed();
     const open = this.hub.core.counts().map((counts) => ({ ...counts, dead: 0 }));
     const dead = await this.hub.store.deadCounts();
@@ -72,7 +72,7 @@ export class StoredEventQueries implements Answers {
     return this.#revive(() => this.hub.store.dead(id));
   }
 
-  /** A letter that dies again meanwhile is not retried a second time. */
+  /** Retries one page of dead letters. A letter that fails again during the operation is not retried twice. */
   async retryPage(asked: Questions["retryPage"][0]): Promise<Questions["retryPage"][1]> {
     const sinceMs = asked.sinceMs ?? Date.now();
     const handlers = asked.handlers.filter((id) => this.hub.syncer.registry.handler(id) !== undefined);
@@ -102,7 +102,10 @@ export class StoredEventQueries implements Answers {
     return null;
   }
 
-  /** An event with dead letters loses only these: its other handlers still get it. */
+  /**
+   * Drops an event and returns the affected handlers. If it has dead letters, only they are dropped, and its other
+   * handlers still get it.
+   */
   async drop(id: string): Promise<string[]> {
     let handlers = await this.hub.store.drop(id);
     if (handlers.length === 0) handlers = await this.hub.delayed.drop(id);
@@ -113,7 +116,10 @@ export class StoredEventQueries implements Answers {
     return handlers;
   }
 
-  /** See `EventsApi.purgeEvents`. Delayed events go first and dead letters last, because an event moves that way. */
+  /**
+   * See `EventsApi.purgeEvents`. Purges delayed events, waiting events and dead letters in that order, which is the
+   * order that an event passes through.
+   */
   async purge({ services, delayed }: Questions["purge"][0]): Promise<number> {
     const { hub } = this;
     const isMeant = (id: string): boolean => services.includes(handlerParts(id).handler.split(".")[0]!);
@@ -151,7 +157,7 @@ export class StoredEventQueries implements Answers {
     return answer.encode(await this.ask(question as StoreQuestion, argument.decode(bytes)));
   }
 
-  /** Makes waiting events of letters, and returns the handler of each. */
+  /** Turns dead letters back into waiting events, and returns the handler of each. */
   #revive(read: () => Promise<DeadRow[]>): Promise<string[]> {
     const reviving = this.#revived.then(async () => {
       const events = [...Map.groupBy(await read(), ({ id }) => id)].flatMap(([id, letters]) => {
@@ -166,7 +172,10 @@ export class StoredEventQueries implements Answers {
     return reviving;
   }
 
-  /** A letter gets its key by the handler's present options. That of a handler that is gone stays dead. */
+  /**
+   * Returns the job for a dead letter, keyed by its handler's current options. Returns none if the handler no longer
+   * exists.
+   */
   #jobsOf({ handler, key, payload }: DeadRow): NewEvent["jobs"] {
     const { registry } = this.hub.syncer;
     const options = registry.handler(handler)?.options;

@@ -15,13 +15,13 @@ import { type DeadRow, PAGE_ROWS_MAX } from "../storage/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 import type { StoredEventQueries, StoreQuestion } from "./stored_event_queries.ts";
 
-/** The removal of a stolen node waits no longer for its totals. */
+/** The timeout for fetching a node's totals, so that the removal of a stolen node is not delayed. */
 const TOTALS_MS_MAX = 2 * SECOND;
-/** A drained node repeats a failed hand-over after this time, which doubles up to the second value. */
+/** The delay before a drained node retries a failed hand-over. It doubles up to `AGAIN_MS_MAX`. */
 const AGAIN_MS_FIRST = 5 * SECOND;
 const AGAIN_MS_MAX = 60 * SECOND;
 
-/** The agent, as `StoredEventsService` needs it. */
+/** The agent functions that `StoredEventsService` depends on. */
 export interface StoredEventsPorts {
   /** The name of this node. */
   name(): string;
@@ -30,7 +30,7 @@ export interface StoredEventsPorts {
   log(line: string): void;
 }
 
-/** Answers the agent's methods that count, list, retry or move all events of a node. */
+/** Implements the agent's methods that count, list, retry or move all events of a node. */
 export class StoredEventsService implements StoredEventsApi {
   #isFollowingDrain = false;
 
@@ -92,7 +92,9 @@ export class StoredEventsService implements StoredEventsApi {
     }
   }
 
-  /** Schedules come last and fail by themselves, because their retry may need the Raft store. */
+  /**
+   * Retries dead letters on a node. Schedules are retried last and separately, because they may need the Raft store.
+   */
   async *#retryOn(
     node: string,
     name: string,
@@ -140,7 +142,10 @@ export class StoredEventsService implements StoredEventsApi {
     }
   }
 
-  /** Rethrows `error` unless it is that of an older agent. Such an agent counts an event once for each handler. */
+  /**
+   * Gets the totals from an older agent, which counts an event once for each handler. Rethrows `error` unless it means
+   * that the agent is too old.
+   */
   async #totalsOfOlder(node: string, error: unknown): Promise<EventTotals> {
     if (!isTooOld(error)) throw error;
     const counts = await this.#ask(node, "counts", null).catch((thrown) =>
@@ -153,7 +158,10 @@ export class StoredEventsService implements StoredEventsApi {
     };
   }
 
-  /** The pages of this node and of each member. Throws the error of this node; that of another becomes an `empty` page. */
+  /**
+   * Yields the pages of this node and of each member. Throws if this node fails; another node's error becomes an
+   * `empty` page with a `problem`.
+   */
   async *#ofEachNode<Page>(
     pagesOf: (node: string, name: string) => AsyncIterable<Page>,
     empty: Page,
@@ -184,7 +192,7 @@ export class StoredEventsService implements StoredEventsApi {
   }
 }
 
-/** A stored letter in the form of the agent's API. `node` is the name of its node. */
+/** Converts a stored dead letter to the form of the agent's API. `node` is the name of the node that stores it. */
 export function deadLetterOf(row: DeadRow, node: string): DeadLetter {
   const { id, handler, publishedAtMs, diedAtMs, attempts, code, message, payload } = row;
   const times = { publishedAt: new Date(publishedAtMs), diedAt: new Date(diedAtMs) };

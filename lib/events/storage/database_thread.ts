@@ -1,12 +1,15 @@
 /** The thread that owns the database of events: a flush of a busy disk takes 100 ms and more, which the agent must not wait for. */
 import { EventDatabase } from "./event_database.ts";
 
-/** This module, for `new Worker`. In the compiled binary a second entry point would run as the main program. */
+/**
+ * This module's URL, for `new Worker`. It cannot be a second entry point, which the compiled binary would run as the
+ * main program.
+ */
 export const url = import.meta.url;
 
 /** A method of `EventDatabase` with its arguments, or "open" with the path. */
 export type DatabaseRequest = readonly [method: keyof EventDatabase | "open", ...args: unknown[]];
-/** Answers come in the order of the requests. */
+/** The result or error of a `DatabaseRequest`. Answers arrive in request order. */
 export type DatabaseAnswer = { readonly value: unknown } | { readonly code: string; readonly message: string };
 
 let database: EventDatabase | undefined;

@@ -8,7 +8,7 @@ import type { DatabaseAnswer, DatabaseRequest } from "./database_thread.ts";
 const FULL_DISK = /SQLITE_FULL|SQLITE_IOERR_SHMSIZE|ENOSPC|EDQUOT/;
 const DAMAGED = /SQLITE_CORRUPT|SQLITE_NOTADB/;
 
-/** `EventDatabase` in a thread of their own, which starts at the first request. */
+/** Calls `EventDatabase` in a worker thread, which starts on the first request. */
 export class DatabaseThreadClient {
   #opening: Promise<void> | undefined;
   #thread: Worker | undefined;
@@ -16,7 +16,10 @@ export class DatabaseThreadClient {
 
   constructor(readonly path: string) {}
 
-  /** Throws RESOURCE_EXHAUSTED for a full disk, DATA_LOSS for a damaged file, else UNAVAILABLE. */
+  /**
+   * Calls a method of the database. Throws RESOURCE_EXHAUSTED for a full disk, DATA_LOSS for a damaged file, and
+   * UNAVAILABLE for other errors.
+   */
   async ask<Method extends keyof EventDatabase>(
     method: Method,
     ...args: Parameters<EventDatabase[Method]>
@@ -25,7 +28,7 @@ export class DatabaseThreadClient {
     return await this.#send([method, ...args]) as ReturnType<EventDatabase[Method]>;
   }
 
-  /** Ends the thread after the requests that it has. */
+  /** Stops the thread after its pending requests. */
   async close(): Promise<void> {
     if (this.#opening !== undefined) await Promise.allSettled([this.ask("close")]);
     this.#thread?.terminate();

@@ -7,7 +7,7 @@ export const DELAYED_EVENTS_MAX = 1_000_000;
 const DELAYED_BYTES_MAX = 1 * GIB;
 const PAGE_EVENTS_MAX = 1000;
 const PAGE_BYTES_MAX = 2 * MIB;
-/** The journals of services with copies hear of this many dropped or replaced events. */
+/** The number of dropped or replaced events that are remembered for the journals of services with replicated data. */
 const DROPPED_MAX = 1000;
 /** A node remembers this many released or cancelled events, because a journal or another node may still have a copy. */
 export const ENDED_MAX = 100_000;
@@ -44,7 +44,7 @@ export const DELAYED_TABLES = `
 export interface DelayedHead {
   readonly id: string;
   readonly event: string;
-  /** Of the events with one name and key, only the last one waits. */
+  /** The deduplication key: a newer event with the same name and key replaces this event. */
   readonly key: string | null;
   readonly dueAtMs: number;
   readonly publishedAtMs: number;
@@ -52,7 +52,7 @@ export interface DelayedHead {
 
 /** An event that is not due yet. */
 export interface DelayedRow extends DelayedHead {
-  /** The publishing service; empty for a person. */
+  /** The publishing service; empty if a user published the event directly. */
   readonly publisher: string;
   /** The ids of its handlers when it was published, separated by commas. */
   readonly handlers: string;
@@ -63,11 +63,13 @@ export interface DelayedRow extends DelayedHead {
 
 /** An event to store. */
 export interface ArrivingRow extends DelayedRow {
-  /** False if a journal replays it, or another node hands it over. */
+  /** Whether the event was just published; false if a journal replays it or another node hands it over. */
   readonly isNew: boolean;
 }
 
-/** An event that the asking node must not release. */
+/**
+ * A delayed event that the requesting node must not release, because the responding node has a copy or a replacement.
+ */
 export interface Superseded {
   readonly id: string;
   /** When the event that replaces it was published. Null if the answering node keeps the same event, or has ended it. */
@@ -81,7 +83,7 @@ export interface DelayedCount {
   readonly nextAtMs: number;
 }
 
-/** One node's events, for comparison with those of another. */
+/** A node's delayed events, sent to another node to find duplicates and replacements. */
 export interface Comparison {
   readonly heads: readonly DelayedHead[];
   /** The node that keeps an event if both nodes have it. */
@@ -95,12 +97,15 @@ const OTHER_PUBLISHERS = "FROM delayed_totals WHERE publisher NOT IN (SELECT val
 export class DelayedTable {
   constructor(private readonly database: Database) {}
 
-  /** Stores events in their order, and returns the ids of those beyond the limits. It ignores events that have ended. */
+  /**
+   * Stores events in order, and returns the ids of those refused by the limits. Ignores events that were already
+   * released or cancelled.
+   */
   put(rows: readonly ArrivingRow[]): string[] {
     return this.database.transaction(() => rows.filter((row) => !this.#put(row)).map(({ id }) => id)).immediate();
   }
 
-  /** Leaves out the `skipped` publishers. Infinity without events. */
+  /** Returns the earliest due time, ignoring the `skipped` publishers. Infinity if there are no events. */
   nextDueMs(skipped: readonly string[]): number {
     const first = "SELECT min(dueAtMs) FROM delayed WHERE publisher = delayed_totals.publisher";
     const sql = `SELECT min((${first})) AS atMs ${OTHER_PUBLISHERS}`;
@@ -145,7 +150,7 @@ export class DelayedTable {
     this.#all("DELETE FROM delayed WHERE id IN (SELECT value FROM json_each(?))", JSON.stringify(ids));
   }
 
-  /** Another node may have these events, too. */
+  /** Records that another node may also have these events. */
   markCopied(ids: readonly string[]): void {
     this.#all("UPDATE delayed SET hasCopies = 1 WHERE id IN (SELECT value FROM json_each(?))", JSON.stringify(ids));
   }
@@ -174,7 +179,10 @@ export class DelayedTable {
     return this.#all<{ id: string }>("SELECT id FROM dropped").map(({ id }) => id);
   }
 
-  /** Deletes the events that another node's supersede, and returns that node's events that these supersede. */
+  /**
+   * Compares with another node's events. Deletes the local events that they supersede, and returns the remote events
+   * that local ones supersede.
+   */
   compare({ heads, keeper }: Comparison): Superseded[] {
     return this.database.transaction(() => heads.flatMap((head) => this.#compare(head, keeper) ?? [])).immediate();
   }
@@ -184,7 +192,10 @@ export class DelayedTable {
     this.database.transaction(() => ids.forEach((id) => this.#cancel(id))).immediate();
   }
 
-  /** Dates events just after those that would replace them. Returns the events that are still stored. */
+  /**
+   * Moves each event's publication time to just after that of the event that would replace it. Returns the events that
+   * are still stored.
+   */
   postdate(events: readonly Superseded[]): DelayedHead[] {
     const sql =
       `UPDATE delayed SET publishedAtMs = ?2 + 1 WHERE id = ?1 AND publishedAtMs <= ?2 AND ?2 < dueAtMs RETURNING ${HEAD}`;

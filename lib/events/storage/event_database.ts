@@ -6,7 +6,7 @@ import { DELAYED_TABLES, DelayedTable } from "./delayed_table.ts";
 
 /** A dead letter is kept this long. */
 export const DEAD_MS_MAX = 7 * 24 * 60 * MINUTE;
-/** Beyond this many dead letters, or bytes of their events, the oldest go sooner. */
+/** The limits on the number and the total bytes of dead letters. Beyond them, the oldest are deleted early. */
 export const DEAD_LETTERS_MAX = 1_000_000;
 export const DEAD_BYTES_MAX = 1024 * MIB;
 /** One page has at most this many dead letters or events, and ends after this many bytes of payloads. */
@@ -28,18 +28,21 @@ const TABLES = `
   CREATE INDEX dead_by_handler ON dead (handler);
 `;
 const DEAD_BY_TIME = "CREATE INDEX dead_by_time ON dead (publishedAtMs);";
-/** The statements that lead from each format to the next. A job of format 1 gets a key rule that no handler has. */
+/** The migrations from each database format to the next. A job of format 1 gets a key rule that no handler has. */
 const UPGRADES = [
   TABLES,
   "ALTER TABLE jobs ADD COLUMN keyRule TEXT NOT NULL DEFAULT '';",
 ];
 const FORMAT = UPGRADES.length;
-/** Commit fdf4ef19 ignores these tables, and refuses a higher format. So they leave the number alone, and it can be put back. */
+/**
+ * Tables added without raising the format number, so that a node can be rolled back: commit fdf4ef19 ignores them, but
+ * refuses a higher format.
+ */
 const ADDITIONS = DELAYED_TABLES + DEAD_BY_TIME;
 /** Format 3 is format 2 with the additions. */
 const FORMAT_MAX = 3;
 
-/** An event that one handler gave up. */
+/** A dead letter: an event whose delivery to one handler has failed permanently. */
 export interface DeadRow {
   readonly id: string;
   readonly handler: string;
@@ -52,7 +55,7 @@ export interface DeadRow {
   readonly payload: Uint8Array | null;
 }
 
-/** Some dead letters, without payloads. */
+/** A page of dead letters, without payloads. */
 export interface DeadPage {
   readonly letters: DeadRow[];
   /** The argument for the next page; null after the last. */
@@ -72,7 +75,7 @@ const DEAD_COLUMNS = "id, handler, key, publishedAtMs, diedAtMs, attempts, code,
 export class EventDatabase {
   readonly #database: Database;
 
-  /** Makes the file if there is none. */
+  /** Opens the database, and creates the file if it is missing. */
   constructor(path: string) {
     closeSync(openSync(path, "a", 0o600));
     const database = this.#database = new Database(path, { strict: true });
@@ -94,7 +97,7 @@ export class EventDatabase {
     }
   }
 
-  /** In the order of their sequence. */
+  /** Returns the waiting events with their jobs, in sequence order. */
   waiting(): WaitingEvent[] {
     const rows = this.#database.query("SELECT * FROM jobs").all() as (StoredJob & { sequence: number })[];
     const jobs = Map.groupBy(rows, ({ sequence }) => sequence);
@@ -112,7 +115,10 @@ export class EventDatabase {
     return this.#database.query("SELECT handler, count(*) AS dead FROM dead GROUP BY handler").all() as never;
   }
 
-  /** The letters of one event, with its payload; without `id` the newest of all, without payloads. */
+  /**
+   * Returns the dead letters of one event, with payloads. With a null `id`, returns the newest letters of all events,
+   * without payloads.
+   */
   dead(id: string | null): DeadRow[] {
     if (id !== null) {
       return this.#database.query(`SELECT ${DEAD_COLUMNS}, payload FROM dead WHERE id = ?`).all(id) as DeadRow[];
@@ -127,16 +133,19 @@ export class EventDatabase {
     return this.#database.query(sql).get() as StoredTotals;
   }
 
-  /** The letters in the order of their arrival. The first page is that after 0. */
+  /** Returns a page of dead letters in order of arrival. Pass 0 for the first page. */
   deadPage(after: number): DeadPage {
     const sql = `SELECT rowid, ${DEAD_COLUMNS}, NULL AS payload FROM dead WHERE rowid > ? ORDER BY rowid LIMIT ?`;
     const rows = this.#database.query(sql).all(after, PAGE_ROWS_MAX) as (DeadRow & { rowid: number })[];
     return { letters: rows.map(({ rowid: _, ...letter }) => letter), next: rows[PAGE_ROWS_MAX - 1]?.rowid ?? null };
   }
 
-  /** A page of these handlers' letters, published from `fromMs` on, in that order and with payloads. Skips those that died since `sinceMs`. */
+  /**
+   * Returns a page of these handlers' dead letters with payloads, ordered by publication time from `fromMs`. Skips
+   * letters created since `sinceMs`.
+   */
   earliestDead(handlers: readonly string[], sinceMs: number | null, fromMs: number): DeadRow[] {
-    // A letter from the future died before the clock was set back.
+    // Include letters dated in the future: they were created before the clock was set back.
     const sql = `SELECT rowid FROM dead INDEXED BY dead_by_time
       WHERE publishedAtMs >= ?4 AND handler IN (SELECT value FROM json_each(?1))
       AND (?2 IS NULL OR diedAtMs NOT BETWEEN ?2 AND ?3) ORDER BY publishedAtMs, rowid LIMIT ${PAGE_ROWS_MAX}`;
@@ -150,7 +159,7 @@ export class EventDatabase {
     return letters;
   }
 
-  /** Stores the letters of another node, which have payloads. */
+  /** Stores dead letters from another node. They must include their payloads. */
   putDead(letters: readonly DeadRow[]): void {
     this.#database.transaction(() => {
       for (const { id, handler, key, publishedAtMs, diedAtMs, attempts, code, message, payload } of letters) {
@@ -176,7 +185,10 @@ export class EventDatabase {
     return this.#run("DELETE FROM dead WHERE handler = ?", handler);
   }
 
-  /** Deletes old dead letters and gives free pages back. Returns how many letters went before their time. */
+  /**
+   * Deletes old dead letters and releases free database pages. Returns how many letters were deleted early because of
+   * the limits.
+   */
   sweep(nowMs: number, lettersMax = DEAD_LETTERS_MAX, bytesMax = DEAD_BYTES_MAX): number {
     this.#run("DELETE FROM dead WHERE diedAtMs < ?", nowMs - DEAD_MS_MAX);
     const early = this.#run(

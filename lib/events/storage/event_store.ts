@@ -6,17 +6,17 @@ import type { DelayedTable } from "./delayed_table.ts";
 import type { DeadPage, DeadRow, StoredTotals } from "./event_database.ts";
 import { DatabaseThreadClient } from "./database_thread_client.ts";
 
-/** A change that nobody waits for is written after this time, unless a new event takes it along. */
+/** The delay before a non-urgent change is written, unless the write of a new event flushes it sooner. */
 const BATCH_DELAY_MS = 2 * MS;
 /** After a failed write or load, the next is tried after this time. */
 const AGAIN_MS = 1 * SECOND;
 /** One transaction has at most this many bytes of events: copying them to the thread stalls the agent. */
 const BATCH_BYTES_MAX = 2 * MIB;
-/** Payloads in memory. Beyond this the oldest are read from the disk again. */
+/** The size limit of the payload cache. The oldest payloads are evicted, and read from disk when needed. */
 const CACHED_BYTES_MAX = 16 * MIB;
-/** Publishing fails while the disk is this far behind. */
+/** Publishing fails while this many bytes of events wait to be written. */
 export const UNWRITTEN_BYTES_MAX = 64 * MIB;
-/** Dead letters are swept this often, or after the second time if new ones have come. */
+/** The interval between sweeps of old dead letters. `BUSY_SWEEP_MS` applies when new letters have arrived. */
 const SWEEP_MS = 60 * MINUTE;
 const BUSY_SWEEP_MS = 1 * MINUTE;
 
@@ -25,7 +25,10 @@ interface Write {
   readonly then: ((error?: CellError) => void) | undefined;
 }
 
-/** The events of this node on its disk. All changes that come during one flush share the next. The file is made by the first event. */
+/**
+ * Stores this node's events on disk with group commit: all changes that arrive during one flush share the next. The
+ * first event creates the file.
+ */
 export class EventStore implements EventJournal {
   readonly #database: DatabaseThreadClient;
   #reader: Database | undefined;
@@ -34,25 +37,28 @@ export class EventStore implements EventJournal {
   #isWriting = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
   readonly #written = new Notifier();
-  /** By sequence, oldest first, with the number of unfinished jobs. */
+  /** The payload cache by sequence number, oldest first, with each event's number of unfinished jobs. */
   readonly #cache = new Map<number, { readonly payload: Uint8Array; jobs: number; isWritten?: true }>();
   #cachedBytes = 0;
   #unwrittenBytes = 0;
-  /** The stored events could not be read, so a new one could take the place of one of them. */
+  /**
+   * The error from loading the stored events. While it is set, new events are refused, because they could overwrite
+   * stored ones.
+   */
   #unusable: CellError | undefined;
   #lastProblem = "";
   #sweeper: ReturnType<typeof setInterval> | undefined;
   #sweepDueMs = 0;
   #isClosed = false;
 
-  /** `onWritten` hears of each transaction, after the `then` of its changes. */
+  /** `onWritten` is called after each transaction, following the `then` callbacks of its changes. */
   constructor(path: string, private readonly log: (line: string) => void, private readonly onWritten: () => void) {
     this.#database = new DatabaseThreadClient(path);
   }
 
   /**
-   * The events that wait. If they cannot be read, that is logged and `assertLoaded` throws it. Unless the file is damaged, the
-   * store then tries on, and gives the events to `onLate` before it takes a new one.
+   * Loads the waiting events. If that fails, the error is logged and `assertLoaded` throws it. Unless the file is
+   * damaged, the store keeps retrying, and passes the events to `onLate` before it accepts a new event.
    */
   async load(onLate: (events: WaitingEvent[]) => void = () => {}): Promise<WaitingEvent[]> {
     if (!this.#exists) return [];
@@ -68,7 +74,7 @@ export class EventStore implements EventJournal {
     }
   }
 
-  /** Throws the reason while the stored events are unknown. */
+  /** Throws the load error for as long as the stored events could not be loaded. */
   assertLoaded(): void {
     if (this.#unusable !== undefined) throw this.#unusable;
   }
@@ -98,7 +104,7 @@ export class EventStore implements EventJournal {
   flushSoon(): void {
     if (this.#isUrgent) return;
     this.#isUrgent = true;
-    // After the deliveries of this turn have left, and with all events that the turn brings.
+    // Flush at the end of this event-loop tick, after its deliveries are sent and with all its events in one batch.
     setImmediate(() => void this.#flush());
   }
 
@@ -154,7 +160,10 @@ export class EventStore implements EventJournal {
     return this.#exists ? await this.#database.ask("dropDeadOf", handler) : 0;
   }
 
-  /** Calls a method of `DelayedTable`. Only `put` makes the file: without one, the others give undefined. */
+  /**
+   * Calls a method of `DelayedTable`. Only `put` creates the database file; without the file, other methods return
+   * undefined.
+   */
   async delayed<Method extends keyof DelayedTable>(
     method: Method,
     ...args: Parameters<DelayedTable[Method]>
@@ -205,7 +214,7 @@ export class EventStore implements EventJournal {
     await this.#sweep();
   }
 
-  /** A reader of a write-ahead log does not wait for its writer. */
+  /** Reads a payload on the main thread. In WAL mode, a reader does not wait for the writer. */
   #read(sequence: number): Uint8Array | undefined {
     this.#reader ??= new Database(this.#database.path, { readonly: true });
     const row = this.#reader.query("SELECT payload FROM events WHERE sequence = ?").get(sequence);

@@ -1,7 +1,8 @@
 /**
- * The events and dead letters of this node on its disk. `EventStore` batches the core's changes: one flush for all that came
- * meanwhile. `EventDatabase` has the SQLite tables. Its methods block, so it runs in `database_thread.ts`, and the store calls it
- * through `DatabaseThreadClient`. `DelayedTable` has the events that are not due yet.
+ * Stores this node's events and dead letters on disk. `EventStore` batches the core's changes: all that arrive during
+ * one flush share the next. `EventDatabase` has the SQLite tables. Its methods block, so it runs in
+ * `database_thread.ts`, and the store calls it through `DatabaseThreadClient`. `DelayedTable` has the events that are
+ * not due yet.
  */
 export {
   type ArrivingRow,

@@ -4,29 +4,29 @@ import { orElse } from "../../base/mod.ts";
 import { describeRefusal, inspectPath, usersThatCount } from "./ownership.ts";
 import { ambiguousAmounts, findTomlFile, unreadTomlFiles } from "../toml/mod.ts";
 
-/** What a walk upwards from a source file found. */
+/** The result of a search in the folders above a source file. */
 export interface FoundAbove {
-  /** The nearest one that counts, absolute. */
+  /** The absolute path of the nearest trusted match. */
   readonly path: string | undefined;
-  /** Nearer ones that do not count, each with the reason. */
+  /** The nearer matches that were skipped as untrusted, each with the reason. */
   readonly passedOver: readonly string[];
 }
 
-/** The nearest of them decides: what lies above it is not looked at. */
+/** Files for which the search stops at the nearest match. */
 const NEAREST_DECIDES = ["tsconfig.json", "package.json"];
-/** All of them are looked at, until one has what is wanted. */
+/** Folders that are searched at every level, until one contains the wanted module. */
 const EACH_ADDS = ["node_modules", join(".cell", "types")];
-/** Read only in the folder of the source itself. */
+/** The file that is read only from the source's own folder. */
 const BESIDE_ONLY = "cell.toml";
 
-/** The folder that a source file really lies in, or that the source is, and all above it. */
+/** Returns the folder of a source file (or the source folder itself) and all its ancestors, with symlinks resolved. */
 export function foldersAbove(source: string): string[] {
   const folders = [folderOf(realPath(source))];
   for (let folder = folders[0]!; folder !== dirname(folder);) folders.push(folder = dirname(folder));
   return folders;
 }
 
-/** Looks for the nearest file or folder of this name that counts for a source file, in its folder and above. */
+/** Finds the nearest trusted file or folder with this name, searching upwards from a source file's folder. */
 export function findAbove(source: string, name: string): FoundAbove {
   const users = usersThatCount(source);
   const passedOver: string[] = [];
@@ -68,12 +68,12 @@ function folderOf(source: string): string {
   try {
     if (statSync(source).isDirectory()) return source;
   } catch {
-    // It need not be there, or not yet.
+    // The source may not exist yet.
   }
   return dirname(source);
 }
 
-/** The path without links; as it is where nothing is there. */
+/** Resolves symlinks in a path. A path that does not exist is only made absolute. */
 export function realPath(path: string): string {
   return orElse(() => realpathSync(path), undefined) ?? resolve(path);
 }

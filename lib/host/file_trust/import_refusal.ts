@@ -3,30 +3,30 @@ import { join } from "node:path";
 import type { BunPlugin } from "bun";
 import { CellError, orElse } from "../../base/mod.ts";
 
-/** A file or folder from which nothing is imported. */
+/** An untrusted file or folder from which imports are refused. */
 export interface Refusal {
   readonly path: string;
-  /** Why, and what to do: a sentence without its end. */
+  /** The reason and the remedy, as a sentence without its final period. */
   readonly reason: string;
-  /** Which paths of modules it is about: the text of a regular expression. */
+  /** The source of a regular expression that matches the refused module paths. */
   readonly modules: string;
 }
 
-/** For no path at all. */
+/** A pattern that matches no path. */
 const NOTHING = "(?!)";
 
-/** The paths that begin with one of these, or with where these lead, but not with `own`. */
+/** Returns a pattern for the paths that begin with one of `beginnings` or its symlink target, but not with `own`. */
 export function beginningWith(beginnings: readonly string[], own: string): string {
   const all = [...beginnings, ...beginnings.flatMap(realPaths)].map(escaped);
   return all.length === 0 ? NOTHING : `^(?!${escaped(own)})(?:${all.join("|")})`;
 }
 
-/** The paths of what a folder has under these names, and of what is in it. */
+/** Returns a pattern for the entries of `folder` with these names, and for all paths below them. */
 export function within(folder: string, names: readonly string[]): string {
   return `^${escaped(join(folder, "/"))}(?:${names.map(escaped).join("|")})(?:[/?]|$)`;
 }
 
-/** Fails where a module is loaded that one of the refusals is about. */
+/** Returns a Bun plugin that throws when a refused module is loaded. */
 export function pluginFor(refusals: readonly Refusal[]): BunPlugin {
   return {
     name: "cell: code of others",
@@ -40,7 +40,7 @@ export function pluginFor(refusals: readonly Refusal[]): BunPlugin {
   };
 }
 
-/** The error for an import of `what`. */
+/** Returns the PERMISSION_DENIED error for a refused import of `what`. */
 export function refusedImport(what: string, { reason }: Refusal): CellError {
   return new CellError("PERMISSION_DENIED", `importing ${what}: ${reason}`);
 }
@@ -49,7 +49,7 @@ function escaped(path: string): string {
   return path.replace(/[^\w/]/g, "\\$&");
 }
 
-/** Where the runtime finds a path that leads over links. */
+/** Returns the path with symlinks resolved, as the runtime sees it; an empty list if that fails. */
 function realPaths(path: string): string[] {
   return orElse(() => [realpathSync(path) + (path.endsWith("/") ? "/" : "")], []);
 }

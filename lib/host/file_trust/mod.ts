@@ -1,35 +1,37 @@
 /**
- * Decides whether a file around a source file, such as its tsconfig.json, may be trusted, or could be another user's.
+ * Decides whether a file near a source file, such as its tsconfig.json, can be trusted, or whether another user could
+ * have written it.
  *
- * **The problem.** A tsconfig.json, a package.json, a node_modules, a cell.toml or a `.cell/types` decides what the
- * source beside it means, and so what runs. Cell finds them by walking up from the source. In `/tmp`, or in any folder
- * that several people share, that walk meets files of other users.
+ * **The problem.** A tsconfig.json, a package.json, a node_modules, a cell.toml or a `.cell/types` determines how the
+ * source is resolved and compiled, and so which code runs. Cell finds them by searching upwards from the source. In
+ * `/tmp`, or in any folder that several people share, that search finds files of other users.
  *
- * **The rule.** A file that is found this way counts if nobody else could have put it there or changed it. It must
- * belong to this user, to root or to the owner of the source file, and only these may be able to write the file and its
- * folder. A file that does not count is passed over with a warning, and the walk goes on above it.
+ * **The rule.** A file found this way is trusted if no other user could have created or changed it. It must belong to
+ * this user, to root or to the owner of the source file, and only these users may have write access to the file and its
+ * folder. An untrusted file is skipped with a warning, and the search continues above it.
  *
- * **Closed from above.** A folder that only these users can enter closes everything below it, whatever the modes there are.
- * On many mounted disks and shares all files are open to everybody, and chmod changes nothing.
+ * **A private ancestor is enough.** A folder that only these users can enter protects everything below it, whatever the
+ * modes there are. This matters on the many mounted disks and shares where all files are world-writable and chmod has
+ * no effect.
  *
- * **Files that the source names by a path** are the source's own business, except in a folder that several users can
- * write. There `./part` may mean another user's TypeScript instead of the source's own JavaScript. Such an import is
- * refused (`untrusted_imports.ts`).
+ * **Files that the source imports by path** are not checked, except in a folder that several users can write. There,
+ * `./part` could resolve to another user's TypeScript file instead of the source's own JavaScript file. Such an import
+ * is refused (`untrusted_imports.ts`).
  *
- * **Groups.** Many systems give each user a group of their own and a umask of 002, so the group can write all their
- * folders. A group counts as other users as soon as anybody else is in it (`user_accounts.ts`).
+ * **Groups.** Many systems give each user a private group and a umask of 002, so all their folders are group-writable.
+ * Group access makes a file untrusted only if the group contains another user (`user_accounts.ts`).
  *
- * **Where the rule is applied.** `lib/schema/typescript` reads only a tsconfig.json that counts, and finds no packages
- * that do not. The runtime gets its options from that file (`lib/service/loader/runtime_tsconfig.ts`). A foreign file that
- * only running code asks for is refused when it is loaded, in every thread of a service (`refuse_foreign_code.ts`).
+ * **Where the rule is applied.** `lib/schema/typescript` reads only a trusted tsconfig.json, and resolves only trusted
+ * packages. The runtime gets its options from that file (`lib/service/loader/runtime_tsconfig.ts`). An untrusted file
+ * that is imported dynamically is refused when it is loaded, in every thread of a service (`refuse_foreign_code.ts`).
  *
  * **One gap remains:** a file that another user adds to a shared folder while the service runs. The runtime sees it
- * after an import has failed there, and asks no plugin about a name without a dot.
+ * after an import from that folder has failed, and does not consult plugins for a name without a dot.
  *
  * **Turned down.**
- * - Checking the owner alone, as git does: in a folder that others can write, they replace files.
- * - The sticky bit as an excuse: it keeps others from replacing a file, not from adding a missing one.
- * - Asking the user once for each folder: services start without anybody who could answer.
+ * - Checking only the owner, as git does: other users can replace files in a folder that they can write.
+ * - Trusting folders with the sticky bit: it keeps others from replacing a file, but not from adding a missing one.
+ * - Prompting the user once for each folder: services start unattended.
  */
 export { describeUser, sudoUser } from "./user_accounts.ts";
 export { findAbove, foldersAbove, passedOver, realPath } from "./find_trusted_upwards.ts";

@@ -5,49 +5,49 @@ import { effectiveUserId } from "../sys/mod.ts";
 import { describeUser, hasOnly } from "./user_accounts.ts";
 
 const ROOT = 0;
-/** The bits of a mode that give the group and others a right. */
+/** Masks for the permission bits of the group and of others. */
 const WRITING = 0o022;
 const ENTERING = 0o011;
 const FOR_GROUP = 0o070;
 const FOR_OTHERS = 0o007;
 const STICKY = 0o1000;
-/** By statfs(2): 9P, through which WSL shows the drives of Windows. */
+/** The statfs(2) type of 9P, the file system through which WSL mounts Windows drives. */
 const SHARED_BY_WINDOWS = 0x01021997;
 
-/** Why a file or folder does not count. */
+/** The reason why a file or folder is not trusted. */
 export interface Objection {
-  /** The end of a sentence. */
+  /** The reason, as a clause that ends a sentence. */
   readonly why: string;
-  /** The command that makes it count; undefined if it takes more than a command. */
+  /** A shell command that would make the path trusted; undefined if no single command can. */
   readonly remedy?: string | undefined;
 }
 
-/** A file or folder that is there. */
+/** The result of the trust check of an existing file or folder. */
 export interface InspectedPath {
-  /** Undefined if it counts. */
+  /** Why the path is not trusted; undefined if it is trusted. */
   readonly objection: Objection | undefined;
-  /** Whether it belongs to one of the users that count. */
+  /** Whether the path belongs to a trusted user. */
   readonly isOwn: boolean;
 }
 
-/** The users whose files count for a source file or folder: this one, root, and its owner. */
+/** Returns the trusted users for a source file or folder: the current user, root, and the source's owner. */
 export function usersThatCount(source: string): ReadonlySet<number> {
   const users = new Set([effectiveUserId(), ROOT]);
   try {
     users.add(statSync(source).uid);
   } catch {
-    // What cannot be looked at has no owner whose word would count.
+    // If `stat` fails, there is no owner to trust.
   }
   return users;
 }
 
-/** Looks at a path; undefined if nothing is there that this user can reach. */
+/** Checks whether a path is trusted. Returns undefined if it does not exist or this user cannot access it. */
 export function inspectPath(path: string, users: ReadonlySet<number>): InspectedPath | undefined {
   try {
     const stats = statSync(path, { throwIfNoEntry: false });
     return stats && { objection: objectionTo(path, stats, users), isOwn: users.has(stats.uid) };
   } catch {
-    // A link in a circle, a folder that is closed to this user, or removed meanwhile.
+    // A symlink loop, an inaccessible folder, or a file that was removed meanwhile.
     return undefined;
   }
 }
@@ -61,18 +61,21 @@ function objectionTo(path: string, stats: Stats, users: ReadonlySet<number>): Ob
   return folder === undefined ? undefined : { why: `others can write ${folder}`, remedy: closing(folder, users) };
 }
 
-/** How to close a folder, with all that is in it, to others; undefined where it is shared on purpose, as /tmp is. */
+/**
+ * Returns the command that removes others' write access to a folder tree; undefined for a folder that is meant to be
+ * shared, like /tmp.
+ */
 function closing(path: string, users: ReadonlySet<number>): string | undefined {
   const { uid, mode } = statSync(path);
   return users.has(uid) && (mode & STICKY) === 0 ? `chmod -R go-w ${path}` : undefined;
 }
 
-/** Says of a path that it is passed over, why, and what to do if a command is enough. */
+/** Returns the warning for a skipped path, with the reason and any command that fixes it. */
 export function describeRefusal(path: string, { why, remedy }: Objection): string {
   return `${path} is passed over: ${why}${remedy === undefined ? "" : `. Close it to others: ${remedy}`}`;
 }
 
-/** Whether WSL made the modes up: every file there is open to everybody, also the projects of a single user. */
+/** Whether a path is on a Windows drive under WSL, where modes are meaningless: every file appears world-writable. */
 function isOnDriveOfWindows(path: string): boolean {
   return /microsoft/i.test(release()) && statfsSync(path).type === SHARED_BY_WINDOWS;
 }
@@ -82,7 +85,7 @@ export function canOthersAddTo(folder: string, users: ReadonlySet<number>): bool
   return isOpen(folder, statSync(folder), users) && !isOnDriveOfWindows(folder);
 }
 
-/** Whether a folder is for several users: more than its owner and these can put files into it. */
+/** Whether a folder is shared: somebody other than its owner and `users` can create files in it. */
 export function isShared(folder: string, users: ReadonlySet<number>): boolean {
   return canOthersAddTo(folder, new Set([...users, statSync(folder).uid]));
 }
@@ -92,7 +95,7 @@ function isOpen(path: string, stats: Stats, users: ReadonlySet<number>): boolean
   return (!users.has(stats.uid) || isGranted(WRITING, stats, users)) && !isOutOfReach(path, users);
 }
 
-/** Whether a folder above a file or folder lets only these users in: then its own mode opens it to nobody else. */
+/** Whether an ancestor folder admits only these users, so that the path's own mode does not matter. */
 function isOutOfReach(path: string, users: ReadonlySet<number>): boolean {
   for (let folder = dirname(realpathSync(path));; folder = dirname(folder)) {
     const stats = statSync(folder);

@@ -6,9 +6,9 @@ const TEXT_BYTES_MAX = MIB;
 const TEXTS = /"(?:[^"\\]|\\.)*"/g;
 
 /**
- * The files to which a package.json of other users gives names (`exports`, `imports`), as beginnings of paths, without those
- * that belong to `users`. Each text that may be a path is taken for one: that is right whatever syntax the runtime puts up
- * with. Throws PERMISSION_DENIED when the file is too long to tell.
+ * Returns the path prefixes to which an untrusted package.json can map imports (`exports`, `imports`), except files
+ * that belong to `users`. Every string that could be a path is treated as one, so the result is safe whatever syntax
+ * the runtime accepts. Throws PERMISSION_DENIED if the file is too large.
  */
 export function packageJsonTargets(packageFile: string, users: ReadonlySet<number>): string[] {
   if (statSync(packageFile).size > TEXT_BYTES_MAX) {

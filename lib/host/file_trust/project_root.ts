@@ -2,11 +2,11 @@ import { join } from "node:path";
 import { foldersAbove } from "./find_trusted_upwards.ts";
 import { canOthersAddTo, inspectPath, usersThatCount } from "./ownership.ts";
 
-/** Any of these makes a folder the root of a project. The home is none: it has a `.cell`, but no types in it. */
+/** The entries that mark a project's root. A user's home folder does not match, because its `.cell` has no `types`. */
 const MARKS = ["tsconfig.json", "package.json", join(".cell", "types")];
 
 /**
- * The root of the project that a file belongs to; the file's own folder when nothing marks one that counts. Undefined if
+ * Returns the root of a file's project. Without a trusted root marker, returns the file's own folder, or undefined if
  * others can write that folder.
  */
 export function projectRootOf(file: string): string | undefined {
@@ -16,7 +16,7 @@ export function projectRootOf(file: string): string | undefined {
   return canOthersAddTo(own, usersThatCount(file)) ? undefined : own;
 }
 
-/** The nearest folder at or above a file or folder with a mark that counts. */
+/** Returns the nearest folder at or above a path that contains a trusted root marker. */
 export function markedRootOf(file: string): string | undefined {
   const users = usersThatCount(file);
   const counts = (path: string): boolean => {

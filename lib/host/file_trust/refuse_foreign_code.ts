@@ -6,11 +6,11 @@ import { pluginFor, type Refusal } from "./import_refusal.ts";
 import { refuseInThread } from "./thread_import_policy.ts";
 
 /**
- * Keeps this process, with all threads that it starts, from running code of others that does not count for a source file.
- * A process in a user namespace cannot tell who owns a file, so its parent gives it `known`, from `refusalsAround`.
+ * Prevents this process and its threads from importing untrusted code near a source file. A process in a user namespace
+ * cannot see who owns a file, so its parent passes the result of `refusalsAround` as `known`.
  */
 export async function refuseForeignCode(source: string, known?: readonly Refusal[]): Promise<void> {
-  // The runtime lists each folder now, and once: packages that appear after the look below are never seen.
+  // Make the runtime cache its folder listings now, so that it never sees packages that appear after the check below.
   if (existsSync(source)) Bun.resolveSync(source, "/");
   const refusals = known ?? refusalsAround(source);
   if (refusals.length === 0) return;
@@ -18,13 +18,13 @@ export async function refuseForeignCode(source: string, known?: readonly Refusal
   refuseInThread({ source, refusals, preload: url });
 }
 
-/** For the bundler: fails where code would be packed that does not count for a source file. */
+/** Returns bundler plugins that fail the build if it would include untrusted code. */
 export function foreignCodePlugins(source: string): BunPlugin[] {
   const refusals = refusalsAround(source);
   return refusals.length === 0 ? [] : [pluginFor(refusals)];
 }
 
-/** The code of others that a source file could import, and must not. */
+/** Returns the untrusted files and packages that a source file could otherwise import. */
 export function refusalsAround(source: string): Refusal[] {
   return [...untrustedPackages(source), ...new UntrustedImports(source).refusals()];
 }

@@ -1,16 +1,16 @@
 import { placeOf } from "./untrusted_packages.ts";
 import { pluginFor, type Refusal, refusedImport } from "./import_refusal.ts";
 
-/** What a thread does not import. */
+/** The imports that a thread must refuse. */
 export interface ImportPolicy {
   /** The file that the process runs. */
   readonly source: string;
   readonly refusals: readonly Refusal[];
-  /** The module that each new thread loads first, to take the policy over. */
+  /** The module that each new thread loads first, to inherit the policy. */
   readonly preload: string;
 }
 
-/** Under this name a thread finds the policy of the one that has started it. */
+/** The key of the environment data through which a thread inherits its parent's policy. */
 const POLICY_KEY = "cell: code of others";
 
 /** The runtime's own resolution of `require`, which it lets programs replace. */
@@ -20,11 +20,11 @@ interface Resolution {
 
 type WorkerClass = new (url: string | URL, options?: { preload?: string | string[] }) => object;
 
-/** Follows the policy in this thread, and passes it to the threads that it starts. */
+/** Enforces the policy in this thread, and passes it to the threads that it starts. */
 export function refuseInThread(policy: ImportPolicy): void {
   Bun.plugin(pluginFor(policy.refusals));
   refuseRequired(policy);
-  // Not by an import: after one, user code would get the module as it was then.
+  // Do not use `import` here, or user code would later get the unpatched module.
   const threads = process.getBuiltinModule("node:worker_threads");
   threads.setEnvironmentData(POLICY_KEY, policy);
   for (const scope of [globalThis, threads] as unknown as { Worker: WorkerClass }[]) {
@@ -41,7 +41,10 @@ export function inheritedPolicy(): ImportPolicy | undefined {
   return process.getBuiltinModule("node:worker_threads").getEnvironmentData(POLICY_KEY) as ImportPolicy | undefined;
 }
 
-/** A link in a node_modules leads to a path that says nothing; of `require` it is known who asks for which package. */
+/**
+ * Also checks `require` by importer and package name, because the resolved path of a symlinked package does not show
+ * which node_modules it came from.
+ */
 function refuseRequired({ source, refusals }: ImportPolicy): void {
   const modules = process.getBuiltinModule("node:module");
   const resolution = modules as unknown as Resolution;

@@ -1,6 +1,6 @@
 import { inheritedPolicy, refuseInThread } from "./thread_import_policy.ts";
 
-/** Where the runtime finds this module, also inside of the binary: new threads load it before their own code. */
+/** This module's URL, valid in the compiled binary too. New threads preload it before their own code. */
 export const url = import.meta.url;
 
 if (!Bun.isMainThread) {

@@ -5,18 +5,18 @@ import { foldersAbove, realPath } from "./find_trusted_upwards.ts";
 import { isShared, usersThatCount } from "./ownership.ts";
 import { type Refusal, within } from "./import_refusal.ts";
 
-/** Why such a file is not imported, and what to do. */
+/** The reason and the remedy for a refused import from a shared folder. */
 export const FOREIGN_SOURCE = "another user has put it, or a link to it, into a folder that others can write. " +
   "Import files from a folder of your own";
 
-/** The runtime takes no expression of a megabyte. */
+/** The maximum number of names in one pattern, because the runtime rejects a regular expression of a megabyte. */
 const NAMES_PER_REFUSAL = 1000;
 
-/** Says of the files that a source file imports whether another user has put them into a shared folder. */
+/** Detects imported files that another user has put into a shared folder. */
 export class UntrustedImports {
   readonly #users: ReadonlySet<number>;
   readonly #folders: readonly string[];
-  /** The source and the folders that it lies in: who names the source has chosen them. */
+  /** The source and its ancestor folders. They are trusted, because the user named them. */
   readonly #chosen: ReadonlySet<string>;
 
   constructor(source: string) {
@@ -25,7 +25,7 @@ export class UntrustedImports {
     this.#chosen = new Set([realPath(source), ...this.#folders]);
   }
 
-  /** Whether that is so of a file, or of a folder that it lies in. */
+  /** Whether another user has put this file, or a folder that contains it, into a shared folder. */
   has(file: string): boolean {
     for (let path = file; !this.#chosen.has(path); path = dirname(path)) {
       if (this.#isForeign(path) && isShared(dirname(path), this.#users)) return true;
@@ -33,7 +33,7 @@ export class UntrustedImports {
     return false;
   }
 
-  /** For the runtime: what others have put into the shared folders above the source. */
+  /** Returns refusals for everything that other users have put into the shared folders above the source. */
   refusals(): Refusal[] {
     const shared = this.#folders.filter((folder) => isShared(folder, this.#users));
     const found = shared.flatMap((folder) => namesIfReadable(folder).map((name) => join(folder, name)))
@@ -57,13 +57,13 @@ export class UntrustedImports {
     return stats !== undefined && !this.#users.has(stats.uid);
   }
 
-  /** Where the runtime finds what a link leads to, unless that is of a user who counts. */
+  /** Returns the resolved target of a symlink, unless the target belongs to a trusted user. */
   #targetOf(path: string): string[] {
     try {
       const isForeignLink = lstatSync(path).isSymbolicLink() && !this.#users.has(statSync(path).uid);
       return isForeignLink ? [realpathSync(path)] : [];
     } catch {
-      // It leads nowhere, or where this user cannot follow.
+      // The link is dangling, or this user cannot follow it.
       return [];
     }
   }

@@ -3,7 +3,7 @@ import { inspectPath, usersThatCount } from "./ownership.ts";
 
 const NODE_MODULES = /^.*?\/node_modules(?=\/|$)/;
 
-/** Says of paths whether they lead into packages that do not count for a source file, so that no import finds them. */
+/** Detects paths inside untrusted packages, so that module resolution can ignore them. */
 export class UntrustedPackageFilter {
   readonly #users: ReadonlySet<number>;
   readonly #places = new Map<string, boolean>();
@@ -12,7 +12,10 @@ export class UntrustedPackageFilter {
     this.#users = usersThatCount(source);
   }
 
-  /** What is in a node_modules that counts was installed by somebody who counts. */
+  /**
+   * Whether a path is an untrusted package.json or inside an untrusted node_modules. All contents of a trusted
+   * node_modules are trusted.
+   */
   has(path: string): boolean {
     const place = NODE_MODULES.exec(path)?.[0] ?? (basename(path) === "package.json" ? path : undefined);
     if (place === undefined) return false;

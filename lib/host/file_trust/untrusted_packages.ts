@@ -8,14 +8,14 @@ import { beginningWith, type Refusal } from "./import_refusal.ts";
 /** The first part of a specifier that names a package, with its scope. */
 const PACKAGE_NAME = /^(?:@[^/]+\/)?[^./@#][^/]*/;
 
-/** What is offered as packages around a source file and does not count. */
+/** Returns refusals for the untrusted node_modules and package.json files above a source file. */
 export function untrustedPackages(source: string): Refusal[] {
   const users = usersThatCount(source);
   const folders = foldersAbove(source);
-  // The nearest package.json decides, so those above one that counts offer nothing.
+  // Only the nearest package.json applies, so those above a trusted one do not matter.
   const scope = dirname(findAbove(source, "package.json").path ?? "/");
   return folders.flatMap((folder, index) => {
-    // The source, or the folder that it lies in: nobody needs a package to get there.
+    // Exempt the source, or the subfolder that contains it: it is reachable without any package.
     const own = index === 0 ? realPath(source) : `${folders[index - 1]}/`;
     const refuse = (name: string, modulesOf: (path: string) => string[]): Refusal[] => {
       const path = join(folder, name);
@@ -30,7 +30,7 @@ export function untrustedPackages(source: string): Refusal[] {
   });
 }
 
-/** The node_modules in which a package is found first on the way up from its importer. */
+/** Returns the nearest node_modules above the importer that contains the package. */
 export function placeOf(specifier: string, importer: string): string | undefined {
   const name = PACKAGE_NAME.exec(specifier)?.[0];
   if (name === undefined) return undefined;
@@ -39,7 +39,7 @@ export function placeOf(specifier: string, importer: string): string | undefined
   );
 }
 
-/** Why an installed package does not count for a source file, and what to do; undefined if it counts or is not installed. */
+/** Returns why an installed package is untrusted, with the remedy; undefined if it is trusted or not installed. */
 export function objectionToPackage(specifier: string, importer: string, source: string): string | undefined {
   const path = placeOf(specifier, importer);
   if (path === undefined) return undefined;

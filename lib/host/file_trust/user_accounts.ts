@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 
 const ROOT = 0;
 
-/** A user by passwd(5). */
+/** An entry of passwd(5). */
 interface Account {
   readonly name: string;
   readonly uid: number;
@@ -10,20 +10,20 @@ interface Account {
   readonly gid: number;
 }
 
-/** The user's number, with the name where passwd(5) has one. */
+/** Formats a uid for a message, with the user's name if passwd(5) has one. */
 export function describeUser(uid: number): string {
   const name = accounts().find((account) => account.uid === uid)?.name;
   return name === undefined ? `uid ${uid}` : `uid ${uid} (${name})`;
 }
 
-/** The user as `sudo -u` takes it at a shell: by name, or by number where passwd(5) has none. */
+/** Returns the shell argument for `sudo -u`: the user's name, or the uid if passwd(5) has no entry. */
 export function sudoUser(uid: number): string {
   return accounts().find((account) => account.uid === uid)?.name ?? `'#${uid}'`;
 }
 
 /**
- * Whether nobody but these users is in a group. Users of a directory service are in neither passwd(5) nor group(5); a
- * group of theirs is private if it has the user's number, which is how such services number private groups.
+ * Whether a group contains only these users. Users of a directory service are in neither passwd(5) nor group(5); their
+ * group counts as private if its gid equals the uid, as such services assign it.
  */
 export function hasOnly(gid: number, users: ReadonlySet<number>): boolean {
   if (gid === ROOT) return true;

@@ -1,7 +1,7 @@
 /**
- * A service's folder may lie on another disk than the home, by a mount or by a link. After a boot that disk can be late or absent.
- * The service would then write to the empty mount point, and the mount would hide these writes. So `mounts/SERVICE` of the home
- * names the mount point, and the service waits for it.
+ * A service's data folder may be on another disk than the home, through a mount or a symlink. After a boot, that disk
+ * can be late or absent. The service would then write to the empty mount point, and the mount would later hide these
+ * writes. So `mounts/SERVICE` in the home records the mount point, and the service waits for it.
  */
 import {
   existsSync,
@@ -37,11 +37,11 @@ export function checkDataDisk(service: string): void {
   if (mountPoint === mountPointOf(realHome)) return rmSync(record, { force: true });
   if (mountPoint === recorded) return;
   mkdirSync(dirname(record), { recursive: true, mode: 0o700 });
-  // A mount point in the home moves with the home.
+  // Store a mount point inside the home as a relative path, so that the home can be moved.
   replaceFile(record, mountPoint.startsWith(`${realHome}/`) ? relative(realHome, mountPoint) : mountPoint);
 }
 
-/** Whether a service's files are on a disk that is away: its mount is missing, or its folder is a link that leads nowhere. */
+/** Whether a service's data disk is unavailable: it is not mounted, or the data folder is a dangling symlink. */
 export function isDataDiskMissing(service: string): boolean {
   const folder = join(home(), "data", service);
   if (!existsSync(folder) && succeeds(() => readlinkSync(folder))) return true;
@@ -66,7 +66,10 @@ function mountPointOf(path: string): string {
   return top;
 }
 
-/** Whether the folder has got files since its disk was recorded. Older ones are the originals of a copy, which the mount has hidden. */
+/**
+ * Whether files were added to the folder after its disk was recorded. Older files are originals that were copied to the
+ * disk and then hidden by the mount.
+ */
 function hasNewerFiles(service: string, folder: string): boolean {
   const recordedAtMs = () => statSync(join(home(), "mounts", service)).mtimeMs;
   return orElse(() => readdirSync(folder).length > 0 && statSync(folder).ctimeMs >= recordedAtMs(), false);

@@ -7,17 +7,20 @@ import { describeUser } from "../file_trust/mod.ts";
 import { sudoCommand } from "./sudo_command.ts";
 import { findTomlFile } from "../toml/mod.ts";
 
-/** Ours alone: what is created has this mode. */
+/** The mode of new directories: accessible only to the owner. */
 const DIRECTORY_MODE = 0o700;
-/** Nobody else may write in the home: whoever can, can put another directory in the place of ours. */
+/** Other users must not be able to write the home, or they could replace its directories. */
 const HOME_FORBIDDEN_BITS = 0o022;
-/** Nobody else may even look into what is in it. */
+/** Other users must have no access to the directories inside the home. */
 const INNER_FORBIDDEN_BITS = 0o077;
-/** Others pass through a folder with one of these. */
+/** The execute bits that let the group or others traverse a folder. */
 const PASSING_BITS = 0o011;
 const ADVICE = "Set CELL_HOME to a directory of your own.";
 
-/** Where everything of this user's cells lives: `$CELL_HOME`, by default `~/.cell`. Absolute; it need not exist. */
+/**
+ * Returns the absolute path of the home, which holds all of this user's Cell state: `$CELL_HOME`, by default `~/.cell`.
+ * It need not exist.
+ */
 export function home(): string {
   return resolve(process.env["CELL_HOME"] || join(homedir(), ".cell"));
 }
@@ -30,22 +33,22 @@ export function runDirectory(): string {
   return innerDirectory("run");
 }
 
-/** `cache/` of the home: what can be computed again. Created and checked like `runDirectory`. */
+/** Returns `cache/` in the home, for data that can be recomputed. Created and checked like `runDirectory`. */
 export function cacheDirectory(): string {
   return innerDirectory("cache");
 }
 
-/** `logs/` of the home: what instances and the agent print. Created and checked like `runDirectory`. */
+/** Returns `logs/` in the home, for the output of instances and the agent. Created and checked like `runDirectory`. */
 export function logsDirectory(): string {
   return innerDirectory("logs");
 }
 
-/** `packages/` of the home: what was deployed. Created and checked like `runDirectory`. */
+/** Returns `packages/` in the home, for deployed packages. Created and checked like `runDirectory`. */
 export function packagesDirectory(): string {
   return innerDirectory("packages");
 }
 
-/** `keys/` of the home: what proves who this user is. Created and checked like `runDirectory`. */
+/** Returns `keys/` in the home, for this user's keys and credentials. Created and checked like `runDirectory`. */
 export function keysDirectory(): string {
   return innerDirectory("keys");
 }
@@ -55,7 +58,10 @@ export function registryDirectory(): string {
   return innerDirectory("registry");
 }
 
-/** `data/` of the home, and in it the folder that a service's instances run in. Created and checked like `runDirectory`. */
+/**
+ * Returns `data/` in the home or, given a service, the subfolder in which its instances run. Created and checked like
+ * `runDirectory`.
+ */
 export function dataDirectory(service?: string): string {
   const data = innerDirectory("data");
   if (service === undefined) return data;
@@ -64,10 +70,13 @@ export function dataDirectory(service?: string): string {
   return path;
 }
 
-/** A file in `data/` whose name ends so describes this machine as it is now, and would be wrong after a restore: no backup has it. */
+/**
+ * The suffix of files in `data/` that backups exclude. They describe this machine's current state, and would be wrong
+ * after a restore.
+ */
 export const HERE_SUFFIX = ".here";
 
-/** The file of the home in which the node agent keeps what was deployed. */
+/** Returns the path of the database in which the agent records the deployed services. */
 export function stateFile(homePath: string = home()): string {
   return join(homePath, "state.db");
 }
@@ -102,18 +111,18 @@ export function dhtKeyFile(): string {
   return join(home(), "keys", "dht.pem");
 }
 
-/** The file of the home that says for which author of the registry this machine signs. It need not exist. */
+/** Returns the path of the file that names the registry author for whom this machine signs. It need not exist. */
 export function ownAuthorFile(): string {
   return join(home(), "keys", "registry-author.json");
 }
 
-/** Which folder lies at a path, whatever it is called. */
+/** Identifies a folder on disk, independently of its path. */
 export interface FolderIdentity {
   readonly device: number;
   readonly inode: number;
 }
 
-/** The home as a folder of the disk; the nearest one above it where it is missing or cannot be looked at. */
+/** Returns the device and inode of the home, or of its nearest accessible ancestor if `stat` fails. */
 export function homeIdentity(path: string = home()): FolderIdentity {
   try {
     const { dev: device, ino: inode } = statSync(path);
@@ -124,15 +133,18 @@ export function homeIdentity(path: string = home()): FolderIdentity {
   }
 }
 
-/** The home that was taken away from this process while it used it. */
+/** The path of the home, if the home was moved or removed while this process used it. */
 let abandoned: string | undefined;
 
-/** Says whether the home is away. What lies in its place meanwhile is somebody else's: this process makes nothing there. */
+/**
+ * Records whether the home has been moved or removed. While it is gone, this process creates nothing at its path, which
+ * another home may now occupy.
+ */
 export function abandonHome(isAway: boolean): void {
   abandoned = isAway ? home() : undefined;
 }
 
-/** `run/` of the home for somebody who only looks: checked like `runDirectory`, undefined where it is missing. */
+/** Like `runDirectory`, but creates nothing: returns undefined if `run/` is missing. */
 export function existingRunDirectory(homePath: string = home()): string | undefined {
   const path = join(homePath, "run");
   if (inspect(homePath, HOME_FORBIDDEN_BITS) === "missing") return undefined;
@@ -167,8 +179,8 @@ function ensure(path: string, forbiddenBits: number): void {
 }
 
 /**
- * Looks whether `path` is a directory of this user that is closed to others, and throws when it is something else. One in the
- * home that others could look into, as after a copy was put there, is closed.
+ * Checks that `path` is missing or a private directory of this user, and throws otherwise. A directory in the home that
+ * others can read, for example after a copy, is made private.
  */
 function inspect(path: string, forbiddenBits: number, homePath: string = home()): "fine" | "missing" {
   const found = statOf(path);
@@ -238,12 +250,12 @@ function unusable(path: string, verb: string, error: unknown): CellError {
   }
 }
 
-/** Says whose directory refused, the nearest one above `path` that can be looked at, and what to do. */
+/** Returns a message that names the owner of the nearest accessible directory above `path`, with advice. */
 function whoIsInTheWay(path: string): string {
   for (let folder = dirname(path);; folder = dirname(folder)) {
     try {
       const { uid } = statSync(folder);
-      // What is root's is rarely a home.
+      // A directory of root is rarely a home, so do not advise running as root.
       const isOthers = uid !== effectiveUserId() && uid !== 0;
       return `${folder} belongs to ${describeUser(uid)}. ${isOthers ? runAs(uid) : ADVICE}`;
     } catch {

@@ -32,7 +32,7 @@ const DIRECTORIES = [
   () => dataDirectory(),
 ];
 
-/** How a home is laid out. */
+/** The node's id and location, for `initHome`. */
 export interface InitOptions {
   /** @default the id that the home has, else one made from the host's name */
   nodeId?: string;
@@ -44,18 +44,18 @@ export interface InitOptions {
 
 /** The home after `initHome`. */
 export interface InitResult extends NodeSettings {
-  /** Absolute. */
+  /** The absolute path of the home. */
   readonly home: string;
   /** Whether the node had no id before. */
   readonly isNew: boolean;
-  /** Whether a region or a zone was written into a node.toml that had none: an agent that runs has not read it. */
+  /** Whether a region or zone was added to an existing node.toml. A running agent has not read the new value. */
   readonly isMoved: boolean;
 }
 
 /**
- * Makes what is missing of `$CELL_HOME`: its directories, `node.toml`, and in that the region and the zone that are
- * given where it names none. Doing it again changes nothing. Throws
- * FAILED_PRECONDITION when the node has another id, region or zone already, or when `node.toml` cannot be used.
+ * Creates the missing parts of `$CELL_HOME`: its directories and `node.toml`. Adds the given region and zone if the
+ * file has none. Idempotent. Throws FAILED_PRECONDITION if the node already has a different id, region or zone, or if
+ * `node.toml` is unusable.
  */
 export function initHome({ nodeId, region, zone }: InitOptions = {}): InitResult {
   if (nodeId !== undefined) assertNodeName("id", nodeId);
@@ -72,7 +72,7 @@ export function initHome({ nodeId, region, zone }: InitOptions = {}): InitResult
   return { ...(isMoved ? read(path) : found), home: home(), isNew, isMoved };
 }
 
-/** Whether nothing in the home can be changed, as on a worn card. A node.toml that alone is read-only keeps nobody from it. */
+/** Whether the whole home is read-only, as on a worn-out SD card. A read-only node.toml alone does not count. */
 export function isHomeReadOnly(): boolean {
   return isReadOnly(home());
 }
@@ -91,7 +91,7 @@ function place(path: string, key: LocationKey, wanted: string | undefined): bool
     if (parseNodeFile(path, text)[key] !== wanted) {
       throw new Error(`writing ${path}: it has no table [node] of its own.`);
     }
-    // A link stays one, and the file that it leads to keeps its mode.
+    // Replace the target of a symlink, not the link itself, and preserve the file's mode.
     replaceFile(realpathSync(path), text, statSync(path).mode & 0o777);
     return true;
   } catch (error) {
@@ -100,7 +100,7 @@ function place(path: string, key: LocationKey, wanted: string | undefined): bool
   }
 }
 
-/** Throws when the file has another value: people own the file once it is there. */
+/** Throws if node.toml already has a different value. Only the user may change existing values. */
 function refuseOther(path: string, what: "id" | LocationKey, wanted: string | undefined, found: string): void {
   if (wanted === undefined || wanted === found || (what !== "id" && !isWritten(path, what))) return;
   const attempt = what === "id" ? `naming this node ${wanted}` : `putting this node into the ${what} ${wanted}`;
@@ -110,13 +110,13 @@ function refuseOther(path: string, what: "id" | LocationKey, wanted: string | un
   );
 }
 
-/** Whether the value stands in the file; otherwise the setting is a default. */
+/** Whether node.toml sets the key explicitly. */
 function isWritten(path: string, key: LocationKey): boolean {
   const { node } = parseToml(nodeTextOf(path)) as { node?: Record<string, unknown> };
   return node?.[key] !== undefined;
 }
 
-/** What a node is called that nobody has named: like its host. */
+/** Returns the default node id, derived from the host name. */
 export function nodeIdOfHost(host: string = hostname()): string {
   const id = host.replace(/[^A-Za-z0-9._-]+/g, "-").slice(0, 63).replace(/^[._-]+|[._-]+$/g, "");
   return id === "" ? "node" : id;

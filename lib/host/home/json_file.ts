@@ -3,19 +3,19 @@ import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { errorCode } from "../../base/mod.ts";
 import { replaceFile } from "../sys/mod.ts";
 
-/** How a file is read. */
+/** The options of `readJson`. */
 interface ReadOptions {
-  /** The file's rule for damage: it may log, move the file away or throw. @default the file counts as missing */
+  /** Called if the file is damaged. It may log, move the file away or throw. @default the file counts as missing */
   onDamage?(error: Error, isUnreadable: boolean): void;
   /** @default JSON.parse of the bytes as UTF-8 */
   parse?(bytes: Buffer): unknown;
 }
 
-/** How a file is written. */
+/** The options of `writeJson`. */
 interface WriteOptions {
   /** Indents the text and ends it with a newline, for a file that people read. @default false */
   readonly isIndented?: boolean;
-  /** Without syncs, a loss of power may damage the file. @default true */
+  /** Whether to fsync the file. Without it, a power failure may damage the file. @default true */
   readonly isSynced?: boolean;
   readonly replacer?: (key: string, value: unknown) => unknown;
 }
@@ -32,7 +32,7 @@ export function readJson<Json, T>(path: string, read: (json: Json) => T, options
   }
 }
 
-/** Replaces a file. Throws as `replaceFile`, or the errors of the file system if it is not synced. */
+/** Replaces a file with JSON. Throws like `replaceFile`, or plain file system errors if `isSynced` is false. */
 export function writeJson(
   path: string,
   json: unknown,

@@ -4,14 +4,15 @@ import { CellError, errorCode } from "../../base/mod.ts";
 import { createFile, effectiveUserId } from "../sys/mod.ts";
 import { home, keysDirectory } from "./home_paths.ts";
 
-/** How long the secret is. */
 const SECRET_BYTES = 32;
 const FILE_NAME = "local.key";
 const FILE_MODE = 0o600;
-/** The file may be removed each time between being made and being read; more often than this is no accident. */
+/**
+ * The maximum number of attempts to create and read the file, which another process could remove between the two steps.
+ */
 const ATTEMPTS_MAX = 10;
 
-/** A secret that was read, and how its file looked then. */
+/** A cached secret, with the inode and change time that its file had. */
 interface Remembered {
   readonly secret: Uint8Array;
   readonly inode: number;
@@ -21,12 +22,12 @@ interface Remembered {
 const remembered = new Map<string, Remembered>();
 
 /**
- * The secret of this user's processes, from `keys/local.key` in the home. A process that proves to have it may share memory
- * with the others. The first use on this machine makes it; processes that race agree on one. It is read again only when the
- * file has changed.
+ * Returns the secret that this user's processes share, from `keys/local.key` in the home. A process that proves that it
+ * knows the secret may share memory with the others. The first call creates the file; racing processes get the same
+ * secret. The value is cached until the file changes.
  *
- * Throws PERMISSION_DENIED when the file or a folder above is open to others or another user's, FAILED_PRECONDITION when it
- * is no such file or cannot be made.
+ * Throws PERMISSION_DENIED if the file or a folder above it is open to others or belongs to another user, and
+ * FAILED_PRECONDITION if the file is invalid or cannot be created.
  */
 export function localSecret(): Uint8Array {
   const path = join(home(), "keys", FILE_NAME);
@@ -59,7 +60,7 @@ function isUnchanged(path: string, { inode, changedMs }: Remembered): boolean {
   try {
     found = lstatSync(path);
   } catch {
-    // Reading it again fails, and says what is wrong.
+    // The caller then reads the file again, which reports the actual error.
     return false;
   }
   return found.ino === inode && found.ctimeMs === changedMs;
@@ -69,7 +70,7 @@ function isUnchanged(path: string, { inode, changedMs }: Remembered): boolean {
 function read(path: string): Remembered | undefined {
   let fd: number;
   try {
-    // A link is not followed, and a pipe not waited for.
+    // Do not follow a symlink, and do not block on a FIFO.
     fd = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   } catch (error) {
     if (errorCode(error) === "ENOENT") return undefined;
@@ -86,7 +87,7 @@ function read(path: string): Remembered | undefined {
   }
 }
 
-/** Throws unless it is a file as this code makes it. */
+/** Throws unless the file has the type, owner, mode and size that `make` gives it. */
 function check(path: string, found: Stats): void {
   if (!found.isFile()) throw refused(path, "a file", "something else");
   const uid = effectiveUserId();

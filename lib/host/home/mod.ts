@@ -1,38 +1,41 @@
 /**
- * `$CELL_HOME`, the folder that all of one user's Cell processes on a machine share, and what its files mean.
+ * The home, `$CELL_HOME`: the folder that all of one user's Cell processes on a machine share, and the files in it.
  *
- *     node.toml     who this node is: id, name, location, network settings   node_config/
+ *     node.toml     this node's id, name, location and network settings      node_config/
  *     run/          a lock and a socket for each name that is served         service_names/
  *     keys/         the user's secret and the node's identity                local_secret.ts
- *     mounts/       the disks that the folders of services lie on            data_disk.ts
+ *     mounts/       the mount points of the services' data folders           data_disk.ts
  *     packages/ logs/ data/ cache/ state.db                                  home_paths.ts has the paths
  *
- * **A name is a lock.** A process that serves NAME holds a lock (flock) on `run/NAME.lock`. The kernel gives it to exactly
- * one of any number of processes that start at the same instant, and takes it back from a process that dies in any way.
- * `run/NAME.sock` only says where the owner listens; a socket without an owner was left by a crash, and the next process
- * that looks removes it. Turned down: the bound socket as the claim, because a crash leaves it behind and another process
- * can bind between the check and the removal; and pid files, because pids are used again.
+ * **A name is a lock.** A process that serves NAME holds a lock (flock) on `run/NAME.lock`. The kernel grants it to
+ * exactly one of any number of racing processes, and releases it however the process dies. `run/NAME.sock` is only
+ * where the owner listens; a socket without an owner was left by a crash, and the next lookup removes it. Turned down:
+ * the bound socket as the claim, because a crash leaves it behind and another process can bind between the check and
+ * the removal; and pid files, because pids are reused.
  *
  * **Instances have numbers.** An instance of a deployed service holds `NAME@N` in the same way. Its lock file names the
- * species and the release, so one look into the folder tells a caller what runs and where, even while the agent is dead. A
- * name is held whole or by instances, never both: an experiment with `cell run` cannot take over a part of the calls.
+ * species and the release, so a caller can find the running instances from the folder alone, even while the agent is
+ * dead. A name is held either by one process or by numbered instances, never both, so an experiment with `cell run`
+ * cannot take some of a deployed service's calls.
  *
- * **A sandboxed worker cannot write `run/`.** The agent gives its lock and its socket their names
+ * **A sandboxed worker cannot write `run/`.** The agent links the worker's lock and socket into that folder
  * (`service_names/sandboxed_name_files.ts`).
  *
- * **Claims are monitored** (`service_names/claim_monitor.ts`). An owner checks its lock every few seconds. It puts
- * removed files back, and hears when another process has its name or the home is gone: a service that nobody can find
- * must not run on.
+ * **Claims are monitored** (`service_names/claim_monitor.ts`). An owner checks its lock every few seconds. It restores
+ * removed files, and detects when another process has its name or the home is gone: a service that callers cannot find
+ * must stop.
  *
  * **The service of a process** (`service_names/process_ancestry.ts`). A process belongs to the service whose lock it
- * holds, or that has started it. One that finishes its last calls without the lock leaves a mark, which is a lock too
- * (`service_names/process_instance_marker.ts`). The kernel's word counts, never what a process says of itself.
+ * holds, or that started it. A process that finishes its last calls after releasing the lock holds a marker file, which
+ * is also a lock (`service_names/process_instance_marker.ts`). Only information from the kernel is trusted, never a
+ * process's own claims.
  *
- * **Folders are closed.** Everything is created for its owner alone. A folder that other users could read is closed, and one
- * that they could have changed is refused.
+ * **Folders are private.** Everything is created with access for the owner only. A folder that other users can read is
+ * made private, and a folder that they could have modified is refused.
  *
- * **`node.toml` belongs to people.** `cell init` writes it once, beside its place, and links it there, so two processes that
- * lay out one home agree. Commands add keys, and change none. A value that cannot be understood is an error that names the key.
+ * **`node.toml` belongs to the user.** `cell init` writes it once, to a temporary file that it then links into place,
+ * so two processes that initialize the same home agree. Commands add keys, but never change them. An invalid value
+ * causes an error that names the key.
  */
 export { claimInstance, claimName, inheritClaim, resumeClaim } from "./service_names/claim_name.ts";
 export { checkDataDisk, isDataDiskMissing } from "./data_disk.ts";

@@ -1,8 +1,11 @@
 import { assertStageName, CLUSTER_SERVICES, type Stage } from "../../base/mod.ts";
 
-/** The stage of a command, or of a worker and all that it starts. */
+/** The environment variable that names the stage of a command, or of a worker and its children. */
 export const STAGE_VARIABLE = "CELL_STAGE";
-/** The names that stay as they are, with commas. Generated clients read it, too. */
+/**
+ * The environment variable with the comma-separated service names that get no stage suffix. Generated clients also read
+ * it.
+ */
 const SHARED_VARIABLE = "CELL_STAGE_SHARED";
 
 /** The name of this process's stage, from `--stage` or CELL_STAGE; undefined in production. Throws like `assertStageName`. */
@@ -12,7 +15,7 @@ export function currentStage(): string | undefined {
   return name;
 }
 
-/** The same with the services that the stage shares with production. */
+/** Like `currentStage`, but also returns the services that the stage shares with production. */
 export function ownStage(): Stage | undefined {
   const name = currentStage();
   return name === undefined ? undefined : { name, shared: process.env[SHARED_VARIABLE]?.match(/[^,]+/g) ?? [] };

@@ -3,18 +3,19 @@ import { basename, join } from "node:path";
 import { effectiveUserId, restrictToOwner } from "../sys/mod.ts";
 import { home, keysDirectory } from "./home_paths.ts";
 
-/** It has no secrets, and people decide who reads it. */
+/** This file is skipped: it has no secrets, and the user decides who may read it. */
 const NODE_FILE = "node.toml";
 
 /**
- * Closes every file with secrets that others may read, as after a copy of the home was put in its place: keys, and what lies
- * directly in the home. Returns the paths of those that were open. Other folders of the home are closed as a whole.
+ * Removes other users' access to the keys and to the files directly in the home, for example after the home was copied.
+ * Returns the paths that it changed. The home's other folders are private as a whole.
  */
 export function restrictSecretFiles(): string[] {
   const paths = [home(), keysDirectory()].flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));
   return paths.filter((path) => {
     const found = lstatSync(path, { throwIfNoEntry: false });
-    // What a link leads to may be meant for others, and another user's file is refused by whoever opens it.
+    // Skip symlinks, whose targets may be shared on purpose, and other users' files, which are refused when they are
+    // opened.
     const isOurs = found?.isFile() === true && found.uid === effectiveUserId();
     return isOurs && basename(path).toLowerCase() !== NODE_FILE && restrictToOwner(path);
   });

@@ -1,13 +1,18 @@
 import { join } from "node:path";
 
-/** Holds the level of a worker's sandbox, "bubblewrap" or "landlock". A process outside of a sandbox does not have it. */
+/**
+ * The environment variable with a worker's sandbox level, "bubblewrap" or "landlock". It is unset outside a sandbox.
+ */
 export const SANDBOX_VARIABLE = "CELL_SANDBOX";
-/** Holds the path of `ownFolder`. */
+/** The environment variable with the path that `ownFolder` returns. */
 export const OWN_FOLDER_VARIABLE = "CELL_OWN_FOLDER";
-/** Holds "cluster" or "none" in a sandbox that has no network of its own. */
+/** The environment variable that is "cluster" or "none" in a sandbox without direct network access. */
 export const NETWORK_VARIABLE = "CELL_SANDBOX_NETWORK";
 
-/** How far this process reaches, as `[cell.capsid] network` says it. The sandbox enforces it; this only picks the way. */
+/**
+ * Returns this process's network access, the value of `[cell.capsid] network`. The sandbox enforces it; callers use it
+ * only to choose a route.
+ */
 export function ownNetwork(): string {
   return process.env[NETWORK_VARIABLE] ?? "all";
 }

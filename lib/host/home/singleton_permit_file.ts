@@ -12,7 +12,7 @@ const FILE_MODE = 0o600;
 
 /** A node's right to run the one instance of an `exactly-one` service. */
 export interface Permit {
-  /** The lease of the store that it rests on. */
+  /** The id of the lease in the store on which the permit is based. */
   readonly lease: number;
   readonly fence: number;
   /** The worker must be dead by this time of `bootMs`; 0 once the permit is withdrawn. */
@@ -32,20 +32,20 @@ export class PermitFile {
     return new PermitFile(path, openSync(path, constants.O_RDWR | constants.O_CREAT, FILE_MODE));
   }
 
-  /** Undefined if there is none. A sandboxed worker can only read and lock it. */
+  /** Opens a service's permit file; undefined if there is none. A sandboxed worker can only read and lock it. */
   static open(service: string): PermitFile | undefined {
     const path = pathOf(service);
     return tolerating(["ENOENT"], () => new PermitFile(path, openSync(path, ownFolder() === undefined ? "r+" : "r")));
   }
 
-  /** The services that have a file. */
+  /** Returns the services that have a permit file. */
   static services(): string[] {
     return readdirSync(runDirectory()).filter((name) => name.endsWith(SUFFIX)).map((name) =>
       name.slice(0, -SUFFIX.length)
     );
   }
 
-  /** Undefined before the first write, and in the middle of one. */
+  /** Reads the permit. Returns undefined before the first write, and during a write. */
   read(): Permit | undefined {
     const bytes = new Uint8Array(FIELDS_BYTES + CHECKSUM_BYTES);
     readSync(this.fd, bytes, 0, bytes.length, 0);
@@ -57,7 +57,10 @@ export class PermitFile {
     return { lease: reader.uint53("the lease"), fence: reader.uint53("the fence"), untilMs: reader.uint53("the time") };
   }
 
-  /** Throws FAILED_PRECONDITION when the file was removed: the next worker would not meet the lock of the last one. */
+  /**
+   * Writes the permit. Throws FAILED_PRECONDITION if the file was removed, because its lock would no longer exclude a
+   * second worker.
+   */
   write({ lease, fence, untilMs }: Permit): void {
     if (fstatSync(this.fd).nlink === 0) throw new CellError("FAILED_PRECONDITION", `${this.path} was removed`);
     const fields = new ByteWriter().uint53(lease).uint53(fence).uint53(Math.floor(untilMs)).finish();
@@ -70,7 +73,7 @@ export class PermitFile {
     return tryLockExclusive(this.fd);
   }
 
-  /** For the holder of the lock. */
+  /** Deletes the file. The caller must hold the lock. */
   remove(): void {
     rmSync(this.path, { force: true });
   }

@@ -33,7 +33,7 @@ export function hasStages(): boolean {
   return existsSync(folder());
 }
 
-/** The services of this node with a process from before stages, which answers every caller. */
+/** Returns the local services that have a process too old to know stages, which therefore accepts every caller. */
 export function servicesBeforeStages(): string[] {
   const owners = nameOwners().filter(({ instance }) => {
     const record = recordOf(namePaths(join(home(), "run"), instance).lock);

@@ -5,20 +5,20 @@ import { textIfReadable } from "../sys/mod.ts";
 import { home } from "./home_paths.ts";
 import { NUCLEUS } from "./service_names/name_validation.ts";
 
-/** Of the flags of a socket in /proc/net/unix: it accepts connections (`__SO_ACCEPTCON`). */
+/** The flag in /proc/net/unix that marks a listening socket (`__SO_ACCEPTCON`). */
 const ACCEPTS = "00010000";
 
 /**
- * The other homes of this machine in which an agent runs for more than the user that it runs as: all but the `~/.cell` of
- * people. The kernel tells everybody where sockets were bound, so their names may be anything. None where there is no /proc.
+ * Returns the other homes on this machine in which a system-wide agent runs, that is, all except users' `~/.cell`. The
+ * paths come from the kernel's list of bound sockets, so they are untrusted. Empty without /proc.
  */
 export function systemHomes(sockets = "/proc/net/unix"): string[] {
   const text = textIfReadable(sockets);
   if (text === undefined) return [];
-  // Every command asks, and a desktop has a thousand sockets.
+  // Filter cheaply first: every command calls this, and a desktop has a thousand sockets.
   const found = text.split("\n").filter((line) => line.includes(NUCLEUS)).flatMap((line) => {
     const [, flags, path = ""] = /^\S+ \S+ \S+ (\S+) \S+ \S+ +\d+ (.*)$/.exec(line) ?? [];
-    // A socket is bound beside its name, and moved there when it listens.
+    // The kernel lists the temporary name at which the socket was bound, before it was renamed.
     const [, folder] = BOUND.exec(path) ?? [];
     const isOther = folder !== undefined && basename(folder) !== ".cell" && folder !== ownHome();
     return isOther && flags === ACCEPTS ? [folder] : [];

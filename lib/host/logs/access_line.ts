@@ -1,4 +1,4 @@
-/** A client's text is cut after so many characters. */
+/** The maximum length of a field that the client supplies. */
 const FIELD_LENGTH_MAX = 512;
 const NOT_IN_WORD = /[^!#-~]/g;
 const NOT_IN_QUOTES = /[^ !#-~]/g;
@@ -9,16 +9,19 @@ export interface AccessEntry {
   readonly address: string;
   readonly method: string;
   readonly host: string;
-  /** Without the query, which may hold a secret. */
+  /** The URL's path without the query, which may contain a secret. */
   readonly path: string;
   readonly status: number;
-  /** Until the head of the response. */
+  /** The time until the response headers. */
   readonly durationMs: number;
   readonly referrer: string;
   readonly userAgent: string;
 }
 
-/** `203.0.113.9 GET shop.example.com /cart 200 3ms "REFERRER" "USER AGENT"`, in printable ASCII. The referrer loses its query. */
+/**
+ * Formats an access log line in printable ASCII: `203.0.113.9 GET shop.example.com /cart 200 3ms "REFERRER" "USER
+ * AGENT"`. The referrer's query is removed.
+ */
 export function formatAccess(entry: AccessEntry): string {
   const request = `${word(entry.address)} ${entry.method} ${word(entry.host)} ${word(entry.path)}`;
   const referrer = escaped(entry.referrer.replace(/[?#].*/s, ""), NOT_IN_QUOTES);

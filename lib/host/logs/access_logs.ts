@@ -8,7 +8,9 @@ import { accessLoggedServices, accessLogName, logPaths, removeLog } from "./log_
 /** Lines are written after this time, or when they reach this length. */
 const BATCH_MS = 100 * MS;
 const BATCH_LENGTH_MAX = 64 * KIB;
-/** A service that is missing may be on a node that is away. So its log stays until it is this old. */
+/**
+ * How long the log of an unknown service is kept after its last write. The service may only be on an unreachable node.
+ */
 const ORPHAN_MS_MAX = 7 * DAY;
 
 interface Batch {
@@ -19,7 +21,7 @@ interface Batch {
 
 /** Writes the access logs of a gateway. Each service has its own two files, with the bounds of every log. */
 export class AccessLogs {
-  /** Only the services with recent requests, so that the others take no descriptor. */
+  /** The open files and unwritten lines by service. Idle services have no entry, to save file descriptors. */
   readonly #batches = new Map<string, Batch>();
   #timer: Timer | undefined;
 

@@ -7,8 +7,8 @@ const APPEND = constants.O_RDWR | constants.O_APPEND | constants.O_CREAT;
 const LOG_MODE = 0o600;
 
 /**
- * Adds a note of the node, such as "exited with code 1", to an instance's log, whether the instance runs or not. False
- * when that failed, for instance because the disk is full: no reason to stop what the note is about.
+ * Appends a system message such as "exited with code 1" to an instance's log, whether or not the instance runs. On
+ * failure, such as a full disk, it returns false and does not throw.
  */
 export function appendSystemLine(instance: string, message: string): boolean {
   const prefix = linePrefix(Date.now(), "system");
@@ -26,7 +26,10 @@ export function appendSystemLine(instance: string, message: string): boolean {
   }
 }
 
-/** Native code and synchronous children write into the file themselves, and may have left a line open. */
+/**
+ * Whether the file lacks a final newline. Native code and synchronous children write to it directly, and may leave a
+ * line unfinished.
+ */
 function endsMidLine(fd: number): boolean {
   const last = Buffer.from("\n");
   readSync(fd, last, 0, 1, Math.max(0, fstatSync(fd).size - 1));

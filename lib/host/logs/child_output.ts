@@ -4,7 +4,10 @@ import { enlargePipe, isReadableWithin, makePipe, type Pipe } from "../sys/mod.t
 import type { LogFile } from "./log_file.ts";
 import { LINE_BYTES_MAX } from "./log_line.ts";
 
-/** A pipe holds so much, so one read empties it. A child can write this much while the worker's event loop is blocked. */
+/**
+ * The capacity of the pipe, and the size of one read. A child can write this much while the worker's event loop is
+ * blocked.
+ */
 const PIPE_BYTES = 256 * KIB;
 const POLL_MS = 10 * MS;
 
@@ -20,7 +23,7 @@ export class ChildOutput {
     private readonly stream: "stdout" | "stderr",
     private readonly onLines?: (text: string) => void,
   ) {
-    // A child may become another user and then open /dev/stdout. A pipe has no other path.
+    // A child may switch users and then open /dev/stdout. The mode is safe, because the pipe has no other path.
     succeeds(() => fchmodSync(this.pipe.writeFd, 0o622));
     enlargePipe(this.pipe, PIPE_BYTES);
     void this.#follow();
@@ -33,7 +36,7 @@ export class ChildOutput {
     this.#take(bytes.subarray(0, readSync(this.pipe.readFd, bytes)));
   }
 
-  /** Logs all that the children have written, also a line without its end. */
+  /** Logs all pending output of the children, including an unfinished line. */
   flush(): void {
     this.catchUp();
     const text = this.#partial;
@@ -54,7 +57,7 @@ export class ChildOutput {
   #take(bytes: Uint8Array): void {
     const text = this.#partial + this.#decoder.decode(bytes, { stream: true });
     const end = text.lastIndexOf("\n");
-    // One character beyond the bound says that the line was cut.
+    // Keep one character beyond the limit, to show that the line must be marked as truncated.
     this.#partial = text.slice(end + 1, end + LINE_BYTES_MAX + 2);
     if (end === -1) return;
     this.log.childLine(this.stream, text.slice(0, end));

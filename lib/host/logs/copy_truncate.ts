@@ -6,11 +6,14 @@ import { closeSync, fstatSync, ftruncateSync, openSync, readSync, writeSync } fr
 import { KIB } from "../../base/mod.ts";
 import { type LogPaths, logPaths } from "./log_paths.ts";
 
-/** Only this user reads what services print. */
+/** The mode of log files: only this user may read the output of services. */
 export const LOG_MODE = 0o600;
 const BLOCK_BYTES = 64 * KIB;
 
-/** Makes both files of an instance's log, and returns their paths. None on a disk that takes no file: lines are lost then. */
+/**
+ * Creates both files of an instance's log, and returns their paths. Returns none if that fails; the output is then
+ * lost.
+ */
 export function makeLogFiles(instance: string): string[] {
   try {
     const { current, old } = logPaths(instance);

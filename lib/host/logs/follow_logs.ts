@@ -4,21 +4,21 @@ import { loggedInstances } from "./log_paths.ts";
 import { LogTail } from "./log_tail.ts";
 import { mergeLast, type ReadLogsOptions, snapshots } from "./read_logs.ts";
 
-/** How often the files are looked at. */
+/** The interval at which the files are polled. */
 const POLL_MS = 100 * MS;
 
-/** How a log is followed. */
+/** The options of `followLogs`. */
 export interface FollowLogsOptions extends ReadLogsOptions {
   /** Ends the iteration. */
   readonly signal?: AbortSignal;
-  /** @default 0 */
+  /** The number of existing lines to yield first. @default 0 */
   readonly last?: number;
 }
 
 /**
- * What the instances of a service log from now on, those that come later included, after the last lines that are there
- * already. Between logs the order is that of the times, as far as lines were there when the files were looked at. The
- * files are looked at: a rotation, a truncation or a removal is something to see, and there is no limit of watches.
+ * Yields the last lines of a service's logs and then all new lines, like `tail -f`, including those of instances that
+ * start later. The lines of each poll are merged by time. Polling detects rotation, truncation and removal, and needs
+ * none of the user's limited file watches.
  */
 export async function* followLogs(
   service: string,
@@ -38,7 +38,7 @@ export async function* followLogs(
   }
 }
 
-/** Sorted by time; each list stays in order, whatever its times are. */
+/** Merges lists of lines by time. Each list keeps its own order, whatever its times are. */
 function* merge(lists: readonly LogLine[][]): Generator<LogLine, void, void> {
   const positions = lists.map(() => 0);
   for (;;) {

@@ -1,10 +1,12 @@
 import { LINE_BYTES_MAX, PREFIX_LENGTH } from "./log_line.ts";
 
-/** What we write is never longer, with its note that it was cut; what native code writes may be. */
+/**
+ * The length of the longest line that Cell writes, including the truncation note. Native code may write longer lines.
+ */
 const RAW_BYTES_MAX = LINE_BYTES_MAX + PREFIX_LENGTH + 64;
 const NOTHING = new Uint8Array(0);
 
-/** The first bytes of a line, which comes in pieces; the rest of one that is too long is not kept. */
+/** Assembles a line from chunks. Bytes beyond the maximum length are dropped. */
 export class LineBuffer {
   #bytes: Uint8Array = NOTHING;
   #isCut = false;
@@ -21,7 +23,7 @@ export class LineBuffer {
     this.#keep(piece, this.#bytes);
   }
 
-  /** The line so far; the next one begins. */
+  /** Returns the line and empties the buffer. */
   take(): string {
     const text = new TextDecoder().decode(this.#bytes);
     const isCut = this.#isCut;

@@ -6,34 +6,35 @@ import { LINE_BYTES_MAX, linePrefix } from "./log_line.ts";
 import { assertLogName, type LogPaths, logPaths } from "./log_paths.ts";
 import { copyTruncate, LOG_MODE } from "./copy_truncate.ts";
 
-/** A log that reached this is put aside for a new one; with the old one it takes twice this on the disk. */
+/** The size at which a log is rotated. Together with the old file, a log takes twice this on disk. */
 export const LOG_BYTES_MAX = 4 * MIB;
-/** A child that was started before a rotation goes on writing into the old file: at so many times the bound it is emptied. */
+/**
+ * The old file is emptied at this multiple of `LOG_BYTES_MAX`. A child started before a rotation keeps writing to it.
+ */
 const OLD_FILE_FACTOR_MAX = 4;
 const APPEND = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT;
 
-/** After so much of its own a writer looks at the size again, because others write into the file, too. */
+/** A writer rechecks the file's size after writing this many bytes, because other processes also write to it. */
 const SIZE_CHECK_BYTES = 64 * KIB;
-/** Lines are collected up to this before they are written: all of a long message, in few system calls. */
+/** The lines of a long message are written in batches of this length, to save system calls. */
 const BATCH_LENGTH_MAX = 64 * KIB;
-/** Of a line that does not end, this many characters are kept until it does. */
+/** The maximum number of buffered characters of an unfinished line. */
 const PARTIAL_LENGTH_MAX = LINE_BYTES_MAX;
 
-/** Whose output a `LogFile` takes. */
+/** The streams that a `LogFile` can write lines for. */
 export type WrittenStream = "stdout" | "stderr" | "system";
 
-/** How a log is opened. */
+/** The options of a `LogFile`. */
 export interface LogFileOptions {
-  /** Standard output and error of this process become the log, now and after every rotation. @default false */
+  /** Whether to redirect this process's stdout and stderr to the log, now and after every rotation. @default false */
   readonly takesOutput?: boolean;
-  /** The files keep their names at a rotation, as a sandbox demands (`copy_truncate.ts`). @default false */
+  /** Whether to rotate by copying and truncating, as a sandbox requires (`copy_truncate.ts`). @default false */
   readonly staysInPlace?: boolean;
 }
 
 /**
- * The log that this process writes. Every message is in the file when the method returns. A disk that is full or takes no
- * file, or any other failure, loses lines, which the next line that succeeds is preceded by a note of; nothing but the
- * constructor throws.
+ * Writes this process's log synchronously: a message is in the file when the method returns. On a failure such as a
+ * full disk, lines are lost, and a note about them precedes the next line that succeeds. Only the constructor throws.
  */
 export class LogFile {
   /** Called before each message of this process, so that what its children have printed earlier comes first. */
@@ -53,7 +54,7 @@ export class LogFile {
   #isMidLine = false;
   readonly #partial = { stdout: "", stderr: "" };
 
-  /** Throws INVALID_ARGUMENT for what is no instance's id. */
+  /** Throws INVALID_ARGUMENT if `instance` is not a valid log name. */
   constructor(private readonly instance: string, options: LogFileOptions = {}) {
     assertLogName(instance);
     this.#takesOutput = options.takesOutput ?? false;
@@ -61,7 +62,7 @@ export class LogFile {
     this.checkSize();
   }
 
-  /** Appends a message: one line, or several with the same time. The newline at its end is not part of it. */
+  /** Appends a message of one or more lines, all with the same timestamp. Pass it without a trailing newline. */
   line(stream: WrittenStream, message: string): void {
     this.beforeLine?.();
     this.childLine(stream, message);
@@ -70,7 +71,7 @@ export class LogFile {
   /** As `line`, for a message of a child process. */
   childLine(stream: WrittenStream, message: string): void {
     const prefix = linePrefix(Date.now(), stream);
-    // Most messages. No character has more than three bytes (a pair of surrogates has four).
+    // The fast path, for one short line. A UTF-16 code unit takes at most three bytes.
     if (message.length * 3 <= LINE_BYTES_MAX && !message.includes("\n")) {
       return this.writeLines(`${prefix}${message}\n`, 1);
     }
@@ -91,7 +92,7 @@ export class LogFile {
     if (lines > 0) this.writeLines(batch, lines);
   }
 
-  /** Appends output as it comes, in any pieces: a line is written when its newline has come. */
+  /** Appends a chunk of output. Each line is written when its newline arrives. */
   output(stream: "stdout" | "stderr", text: string): void {
     const newline = text.lastIndexOf("\n");
     if (newline === -1) return this.#keep(stream, text);
@@ -101,7 +102,7 @@ export class LogFile {
     this.#keep(stream, text.slice(newline + 1));
   }
 
-  /** Writes what has come of lines that have not ended. */
+  /** Writes the buffered unfinished lines. */
   flush(): void {
     for (const stream of ["stdout", "stderr"] as const) {
       const text = this.#partial[stream];
@@ -111,8 +112,8 @@ export class LogFile {
   }
 
   /**
-   * Rotates when the file has become too large by what others wrote, and empties the old one when they go on there; begins
-   * a new one when it was removed or renamed, or could not be opened before.
+   * Rotates the log if other writers have made it too large, and empties the old file if they keep writing to that.
+   * Reopens the log if it was removed or renamed, or could not be opened before.
    */
   checkSize(): void {
     this.#unchecked = 0;
@@ -138,12 +139,12 @@ export class LogFile {
 
   #keep(stream: "stdout" | "stderr", text: string): void {
     if (text === "") return;
-    // What is beyond the bound is cut from the line in any case; one character more than it says that there was more.
+    // Keep only one character beyond the limit, to show that the line must be marked as truncated.
     const room = PARTIAL_LENGTH_MAX + 1 - this.#partial[stream].length;
     if (room > 0) this.#partial[stream] += text.slice(0, room);
   }
 
-  /** Appends so many whole lines, each with its `linePrefix`, in one system call. */
+  /** Appends `text`, which consists of `lines` whole lines with their `linePrefix`, in one system call. */
   writeLines(text: string, lines: number): void {
     if (this.#lostLines > 0 || this.#isMidLine) text = this.#excuse() + text;
     const bytes = Buffer.from(text);
@@ -166,7 +167,7 @@ export class LogFile {
     }
   }
 
-  /** What is written before the first line after a failure. */
+  /** Returns the note about lost lines that precedes the first line after a failure. */
   #excuse(): string {
     const end = this.#isMidLine ? "\n" : "";
     if (this.#lostLines === 0) return end;
@@ -174,7 +175,7 @@ export class LogFile {
     return `${end}${linePrefix(Date.now(), "system")}${lines} lost: ${this.#lostWhy}\n`;
   }
 
-  /** Why it cannot be opened is known; whether it can by now is looked at now and then. */
+  /** Counts lines lost because the file cannot be opened, and occasionally tries to open it again. */
   #lostUnopened(lines: number, bytes: number): void {
     this.#lostLines += lines;
     this.#unchecked += bytes;
@@ -193,7 +194,7 @@ export class LogFile {
       if (fstatSync(this.#fd!).size >= LOG_BYTES_MAX / 2) copyTruncate(paths, 2 * LOG_BYTES_MAX);
       return;
     }
-    // A predecessor that still drains may have rotated it, and somebody may have removed it: both make room just as well.
+    // Skip the rename if a draining predecessor has already rotated the file, or if it was removed.
     const found = statSync(paths.current, { throwIfNoEntry: false });
     if (found?.ino === this.#inode) moveAside(paths);
     this.#reopen(paths);
@@ -217,13 +218,13 @@ export class LogFile {
 
 const NEWLINE = 10;
 
-/** Makes standard output and error of this process, and of the children it will have, those of an open file. */
+/** Redirects stdout and stderr of this process and its future children to an open file. */
 function redirectOutput(fd: number): void {
   redirect(fd, 1);
   redirect(fd, 2);
 }
 
-/** Another writer of the same file may have done it in this very moment. */
+/** Renames the current log to the old one. Tolerates that another writer has just done so. */
 function moveAside({ current, old }: LogPaths): void {
   tolerating(["ENOENT"], () => renameSync(current, old));
 }

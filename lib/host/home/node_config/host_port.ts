@@ -3,12 +3,12 @@ import { ipVersion } from "./ip_version.ts";
 
 /** A host's name or address, and a port. */
 export interface HostPort {
-  /** Without brackets. */
+  /** The host name or IP address, without the brackets of IPv6. */
   readonly host: string;
   readonly port: number;
 }
 
-/** DNS has no longer names. */
+/** The maximum length of a DNS name. */
 const HOST_LENGTH_MAX = 253;
 const NAME_PATTERN = /^[A-Za-z0-9_](?:[A-Za-z0-9._-]*[A-Za-z0-9_])?\.?$/;
 
@@ -17,7 +17,9 @@ export function isHost(text: string): boolean {
   return text.length <= HOST_LENGTH_MAX && (NAME_PATTERN.test(text) || ipVersion(text) === 6);
 }
 
-/** Reads `HOST:PORT`, an IPv6 address in brackets: `[fd00::1]:9043`. Undefined for anything else, and for port 0. */
+/**
+ * Parses `HOST:PORT`, with an IPv6 address in brackets: `[fd00::1]:9043`. Undefined for invalid text and for port 0.
+ */
 export function parseHostPort(text: string): HostPort | undefined {
   const [, bracketed, plain, digits = ""] = /^(?:\[([^\]]*)\]|([^:[\]]*)):(\d{1,5})$/.exec(text) ?? [];
   const host = bracketed ?? plain ?? "";
@@ -27,8 +29,8 @@ export function parseHostPort(text: string): HostPort | undefined {
 }
 
 /**
- * What an address can mean that somebody has typed, each as `HOST:PORT`: the port may be missing, and the brackets of an
- * IPv6 address. `fd00::7:9043` has two meanings.
+ * Returns the possible readings, as `HOST:PORT`, of an address that a user typed. The port and the brackets of an IPv6
+ * address may be missing, so `fd00::7:9043` has two readings.
  */
 export function meaningsOf(address: string, portByDefault: number): string[] {
   if (parseHostPort(address) !== undefined) return [address];

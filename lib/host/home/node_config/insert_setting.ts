@@ -1,6 +1,6 @@
 /**
- * The text of a node.toml with a line for `key`: where it stood commented out, else first in `table`. Everything else stays as
- * people have written it. Returns the text as it was if it has no header of that table.
+ * Returns the text of a node.toml with `key` set. The new line replaces a commented-out line for the key, or else comes
+ * first in `table`. All other text is preserved. If the table has no header, the text is returned unchanged.
  */
 export function withSetting(
   text: string,

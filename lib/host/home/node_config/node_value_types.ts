@@ -20,7 +20,10 @@ export interface ListenAddress {
 /** The host of a listener whose address names none. */
 export const LOOPBACK = "127.0.0.1";
 
-/** A port alone, also as ":8080", means loopback: only an address that is written out opens a listener to others. */
+/**
+ * The value type of a listen address. A port alone, or ":8080", means loopback: only an explicit address exposes a
+ * listener to other machines.
+ */
 export function listenAddress(usualPort: number): ValueType<ListenAddress | false> {
   const read = (value: unknown): ListenAddress | false | undefined => {
     if (typeof value === "boolean") return value && { host: LOOPBACK, port: usualPort };
@@ -46,7 +49,7 @@ export function publicAddress(usualPort: number): ValueType<ListenAddress> {
   };
 }
 
-/** One address, without `mailto:`. */
+/** The value type of an email address. A `mailto:` prefix is removed. */
 export const EMAIL: ValueType<string> = {
   expected: 'an address such as "me@example.com"',
   read: fromText((text) => /^(?:mailto:)?([^\s@,:?<>]{1,64}@[^\s@,:?<>]{1,253})$/i.exec(text.trim())?.[1]),
@@ -89,7 +92,7 @@ export const ADDRESS_RANGE: ValueType<string> = {
   }),
 };
 
-/** Ports, both ends included. */
+/** The value type of a port range, including both ends. */
 export const PORT_RANGE: ValueType<{ readonly first: number; readonly last: number }> = {
   expected: 'the first and the last port, such as "20000-20100"',
   read: fromText((text) => {
@@ -98,7 +101,7 @@ export const PORT_RANGE: ValueType<{ readonly first: number; readonly last: numb
   }),
 };
 
-/** An amount that false, "off" and a zero turn into `off`. */
+/** The value type of an amount that can be disabled: false, "off" and zero are read as the number `off`. */
 export function amountOrOff(what: string, read: (text: string) => number | undefined, off: number): ValueType<number> {
   const isOff = (value: unknown) => /^\s*(?:false|off)\s*$/i.test(String(value)) || isZero(value);
   return {

@@ -3,30 +3,30 @@ import { CellError, SECOND, toCellError } from "../../../base/mod.ts";
 import type { Claim, ClaimState } from "./held_claim.ts";
 import { abandonHome, home } from "../home_paths.ts";
 
-/** Between two checks of a name that others find: each costs some microseconds. */
+/** The interval between checks while the claim is intact. A check takes microseconds. */
 const CHECK_MS = 5 * SECOND;
-/** Between two checks of one that they do not find. */
+/** The interval between checks after a failed check. */
 const MISSING_CHECK_MS = 1 * SECOND;
 
 /**
- * How many checks in a row have to agree before something is done. Checks are counted and not time: a machine that
- * slept has not checked. Whoever removes a home may still be at it when `run/` is empty already, and a lock is held for
- * an instant by a process that only looks at it.
+ * The number of consecutive checks that must agree before the monitor acts. It counts checks and not time, because a
+ * machine may have been suspended. One check is not enough: the removal of a home may still be in progress, and a
+ * lookup holds a lock for an instant.
  */
 const CHECKS_MIN: { readonly [state in Exclude<ClaimState, "held">]: number } = {
   removed: 2,
   "cut off": 2,
   taken: 2,
   gone: 2,
-  // Somebody may put it back at once.
+  // A user may move the home back right away.
   moved: 10,
-  // Network file systems and disks come back after a restart of theirs.
+  // Network file systems and disks come back after they restart.
   unmounted: 60,
 };
 
 /**
- * An instance that was deployed gives a home up so many checks later than its agent, which would start another one in the place
- * of an instance that ended. Only without an agent it ends by itself.
+ * A deployed instance waits this many more checks than its agent before it gives up on the home, because the agent
+ * would only restart it. So it exits by itself only if there is no agent.
  */
 const CHECKS_OF_AGENT = 10;
 
@@ -37,23 +37,25 @@ export interface ClaimMonitorOptions {
   readonly needs: readonly string[];
   /** Listens again at the claim's socket. */
   listen(): Promise<void>;
-  /** Nobody will find the service again. The error says why: ALREADY_EXISTS when another process has the name. */
+  /**
+   * Called when callers can no longer find the service. The error is ALREADY_EXISTS if another process has the name.
+   */
   onLost(error: CellError): void;
   log(line: string): void;
 }
 
 /**
- * Sees to it that a service can be found for as long as it runs. Lock and socket that somebody removed are put back. When
- * another process has the name, or the home is gone, the service hears that it is lost.
+ * Keeps a running service discoverable. It restores the lock and socket if they are removed, and calls `onLost` if
+ * another process has the name or the home is gone.
  *
- * It checks the lock now and then. Turned down: a watch of the folder, which misses a move further up and a mount that goes,
- * and of which each user has a limited number.
+ * It polls the lock. Turned down: watching the folder, which misses the move of a parent folder and an unmount, and
+ * uses one of the user's limited watches.
  */
 export class ClaimMonitor {
   #timer: Timer | undefined;
   #missed: Exclude<ClaimState, "held"> | undefined;
   #checks = 0;
-  /** What was logged last: a disk that stays full is told once. */
+  /** The last logged message, so that a lasting failure such as a full disk is logged once. */
   #lastLogged = "";
   #isClosed = false;
 
@@ -61,7 +63,10 @@ export class ClaimMonitor {
     this.#checkIn(CHECK_MS);
   }
 
-  /** Stops checking. The last check keeps what still ends here from making anything in a home that has just gone. */
+  /**
+   * Stops checking. A final check keeps the remaining shutdown code from creating files in a home that has just been
+   * removed.
+   */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;

@@ -10,23 +10,31 @@ import { NUCLEUS } from "./name_validation.ts";
 import { currentStage } from "../own_stage.ts";
 
 /**
- * How clients can reach an owner, as its lock file says. A server of an earlier version says nothing there and takes the
- * request to move a connection for a broken protocol, so clients do not ask it.
+ * The transports that a server lists in its lock file. An older server lists none and treats a request to switch
+ * transports as a protocol error, so clients do not send it one.
  */
 export const TRANSPORTS_OFFERED: readonly string[] = ["uds", "shm"];
-/** Somebody who only looks whether a lock is held has it for some microseconds: this long it is tried again. */
+/** How long to retry a held lock, because a lookup by another process holds it for a few microseconds. */
 const PROBE_MS_MAX = 20 * MS;
-/** How long a lock is tried whose signer is not alive: the owner took it this very moment and has yet to sign it. */
+/**
+ * How long to retry a lock whose recorded pid is dead. A new owner may have just taken it and not yet written its pid.
+ */
 const UNSIGNED_MS_MAX = 2 * SECOND;
-/** Whoever takes a name looks for instances for `PROBE_MS_MAX`; one that has found some is gone well before this. */
+/**
+ * How long an instance waits for a racing `claimName` to back off. That process checks for instances for only
+ * `PROBE_MS_MAX`.
+ */
 const GIVING_WAY_MS_MAX = 500 * MS;
-/** Between two probes. The times above are counted in probes: a process that the machine kept from running did not wait. */
+/**
+ * The interval between probes. The limits above are counted in probes, so time during which the process was paused does
+ * not count.
+ */
 const RETRY_MS = 2 * MS;
 
 /**
- * Takes a service's name for this process. Of several that try at the same instant exactly one gets it, since the kernel
- * grants the lock. Throws ALREADY_EXISTS, which says who holds the name and what to do, also while instances of the
- * service are deployed: callers would reach now the one, now the others.
+ * Claims a service's name for this process. The kernel grants the lock to exactly one of several racing processes.
+ * Throws ALREADY_EXISTS, naming the owner, if the name is held or the service has deployed instances, which would
+ * otherwise share its calls.
  */
 export async function claimName(name: string): Promise<Claim> {
   const stage = currentStage();
@@ -51,8 +59,8 @@ export async function claimName(name: string): Promise<Claim> {
 }
 
 /**
- * Takes the place of an instance of a deployed service for the process `pid`. Throws ALREADY_EXISTS when it is taken, or when
- * somebody serves the whole name by himself.
+ * Claims a numbered instance of a deployed service for the process `pid`. Throws ALREADY_EXISTS if the number is taken,
+ * or if a process outside the agent serves the name.
  */
 export async function claimInstance(
   service: string,
@@ -61,7 +69,7 @@ export async function claimInstance(
   pid: number = process.pid,
 ): Promise<Claim> {
   const claim = await take({ service, number }, origin, pid);
-  // Whoever takes the name at this very instant sees this claim and gives the name up again.
+  // A process that claims the plain name at this moment will see this claim and back off.
   const owner = await heldFor(GIVING_WAY_MS_MAX, () => ownerOf({ service, number: undefined }));
   if (owner === undefined) return claim;
   claim.release();
@@ -74,21 +82,21 @@ export async function claimInstance(
 }
 
 /**
- * The claim that the parent process holds and gave to this one as an open file (`stdio` of the child). The parent keeps
- * the name when this process ends, and its pid is the one that others are told: it is the one to stop.
+ * Adopts the claim that the parent process holds and passed down as an open file (in the child's `stdio`). The parent
+ * keeps the name when this process exits. The lock file shows the parent's pid, because that is the process to stop.
  */
 export function inheritClaim(name: string, lockFd: number): Claim {
   const id = { service: name, number: undefined };
   const paths = namePaths(runDirectory(), formatInstanceId(id));
   removeSocket(paths.socket);
   const claim = new HeldClaim(id, paths, lockFd, "inherited", undefined);
-  // Where somebody has emptied `run/`, the parent's lock is one that nobody finds.
+  // If `run/` was emptied, other processes cannot find the parent's lock, so take a new one.
   claim.retake();
   return claim;
 }
 
 /**
- * The claim that the program before this one in the same process held: the lock is still open as `lockFd`. Undefined when
+ * Resumes the claim that this process held before `exec`, whose lock is still open as `lockFd`. Returns undefined if
  * that is not the lock of `name`.
  */
 export function resumeClaim(name: string, lockFd: number): Claim | undefined {
@@ -97,7 +105,7 @@ export function resumeClaim(name: string, lockFd: number): Claim | undefined {
   try {
     if (!isStillThere(lockFd, paths.lock) || !tryLockExclusive(lockFd)) return undefined;
   } catch {
-    // It is not an open file.
+    // `lockFd` is not an open descriptor.
     return undefined;
   }
   return new HeldClaim(id, paths, lockFd, "owned", undefined);
@@ -131,8 +139,8 @@ async function lock(id: InstanceId, path: string): Promise<number> {
 }
 
 /**
- * Who is still found after `waitMs`: whoever only looks, or gives way, is gone by then. A lock whose signer is not alive
- * is held by somebody who looks at what a crash has left, and who may be kept from running meanwhile.
+ * Returns the owner that `find` still reports after `waitMs`; a process that only probes or backs off is gone by then.
+ * Waits longer if the recorded pid is dead, because a paused process may be probing a stale lock.
  */
 async function heldFor(waitMs: number, find: () => NameOwner | undefined): Promise<NameOwner | undefined> {
   for (let waitedMs = 0;; waitedMs += RETRY_MS) {

@@ -16,23 +16,23 @@ import { markProcess } from "./process_instance_marker.ts";
 
 /** A name that this process holds; it is given up by `release` or by the death of the process. */
 export interface Claim {
-  /** The service that is served under it. */
+  /** The name of the service. */
   readonly name: string;
-  /** What is held: "hello@2" for an instance that was deployed, the service's own name otherwise. */
+  /** The claimed id: "hello@2" for a deployed instance, or else the service's name. */
   readonly instance: string;
-  /** Of a deployed instance. */
+  /** The instance number, if this is a deployed instance. */
   readonly number: number | undefined;
-  /** Of a deployed instance. */
+  /** The species and release, if this is a deployed instance. */
   readonly origin: InstanceOrigin | undefined;
-  /** Where the owner listens. */
+  /** The path of the socket on which the owner listens. */
   readonly socket: string;
   /** The locked file: a child process that inherits it holds the name too. */
   readonly lockFd: number;
-  /** Of the node agent: says in the lock file whether it talks to other machines, so that others need not ask. */
+  /** For the agent: records in the lock file whether its network is on, so that other processes need not call it. */
   setOnline(isOnline: boolean): void;
-  /** Says in the lock file why nothing serves until the service's file changes; undefined once something may. */
+  /** Records in the lock file why the service is down until its source file changes. Undefined clears the reason. */
   setBroken(why: string | undefined): void;
-  /** What others find of the name now. */
+  /** Checks whether other processes can still find this claim. */
   state(): ClaimState;
   /** Takes the name again after its files were removed. False when another process has it. */
   retake(): boolean;
@@ -40,28 +40,28 @@ export interface Claim {
   release(): void;
 }
 
-/** What others find of a name that this process took. */
+/** The state of this process's claim, as other processes see it. */
 export type ClaimState =
-  /** The lock of this process, and a socket. */
+  /** This process's lock and a socket are in place. */
   | "held"
   /** No lock, or no socket: somebody has emptied `run/`. */
   | "removed"
-  /** Of a sandboxed worker: its own folder was removed with `run/`, and it cannot see a new one. */
+  /** A sandboxed worker's own folder was removed with `run/`, and the worker cannot see a new one. */
   | "cut off"
-  /** The lock of another process. */
+  /** Another process holds the lock. */
   | "taken"
-  /** No home, or another folder in its place: the one that it was taken in was removed... */
+  /** The home was deleted. Another folder may now be at its path. */
   | "gone"
-  /** ...or lies somewhere else. */
+  /** The home was moved to another path. */
   | "moved"
-  /** No home, and its file system is gone as well. */
+  /** The home's file system is no longer mounted. */
   | "unmounted";
 
-/** What a deployed instance says of itself in its lock file. */
+/** The details that a deployed instance records in its lock file. */
 export interface InstanceOrigin {
-  /** The fingerprint of its schema. */
+  /** The fingerprint of the instance's schema. */
   readonly species: string;
-  /** Which of the service's releases it runs. */
+  /** The number of the release that the instance runs. */
   readonly release: number;
 }
 
@@ -74,7 +74,7 @@ export class HeldClaim implements Claim {
   readonly #home = homeIdentity();
   #lockFd: number;
   #isHeld = true;
-  /** The lock names the parent, who is the one to stop; this process is of the instance, too. */
+  /** Removes the marker that identifies this process as part of the instance while the lock file names its parent. */
   readonly #unmark: () => void;
 
   constructor(
@@ -109,7 +109,7 @@ export class HeldClaim implements Claim {
       if (isStillThere(this.#lockFd, this.paths.lock)) return existsSync(this.paths.socket) ? "held" : "removed";
       if (isHeldByAnother(this.paths.lock)) return "taken";
     } catch {
-      // A file system that fails is away like one that is gone.
+      // Treat a failing file system like an unmounted one.
     }
     const found = homeIdentity();
     if (found.device !== this.#home.device) return "unmounted";

@@ -1,22 +1,25 @@
 import { CellError, compareText } from "../../../base/mod.ts";
 import { assertServiceName, isServiceName } from "./name_validation.ts";
 
-/** No node runs more instances of one service than this: the numbers of instances go up to it. */
+/** The highest instance number of a service on a node. */
 export const INSTANCE_NUMBER_MAX = 9_999;
 /** No service has more instances than this on one node: each is a process. */
 export const INSTANCES_MAX = 1000;
 
-/** What stands between a service's name and its instance's number; no name has it. */
+/** Separates a service's name from the instance number. Names cannot contain it. */
 const SEPARATOR = "@";
 const NUMBER_PATTERN = /^[1-9][0-9]{0,3}$/;
 
-/** Which instance of which service; without a number it is the only one, as `cell run` starts it. */
+/** Identifies an instance of a service. The single instance that `cell run` starts has no number. */
 export interface InstanceId {
   readonly service: string;
   readonly number: number | undefined;
 }
 
-/** The text of an instance's id: "hello@2", or "hello" without a number. Throws INVALID_ARGUMENT for what is none. */
+/**
+ * Formats an instance id: "hello@2", or "hello" without a number. Throws INVALID_ARGUMENT for an invalid name or
+ * number.
+ */
 export function formatInstanceId({ service, number }: InstanceId): string {
   assertServiceName(service);
   if (number === undefined) return service;
@@ -47,7 +50,10 @@ export function compareInstances<T extends { service: string; number: number | n
   return compareText(one.service, other.service) || (one.number ?? 0) - (other.number ?? 0);
 }
 
-/** No instance has these numbers. The agent uses them for files that steer generated clients, which read the run directory. */
+/**
+ * Reserved instance numbers. The agent uses them for files that redirect generated clients, which read the run
+ * directory.
+ */
 export const STAND_IN_NUMBERS = { first: 9_000, count: 100 } as const;
 
 /** Whether an id has one of `STAND_IN_NUMBERS`. */

@@ -5,23 +5,23 @@ import { compareInstances, formatInstanceId, type InstanceId } from "./instance_
 import { isAlive, namePaths, recordOf } from "./name_lock.ts";
 
 /**
- * Who holds names, for a runtime that cannot ask about locks. An owner is believed while its process exists. Across
- * containers a pid says nothing, so it is also believed while it has a socket that has not refused a connection.
+ * Finds the owners of service names in a runtime without flock. An owner counts as alive while its process exists. Pids
+ * mean nothing across containers, so it also counts as alive while its socket exists and has not refused a connection.
  */
 export class LocklessOwners {
-  /** By instance: the pid that had signed when its socket refused. */
+  /** By instance: the pid that was in the lock file when its socket refused a connection. */
   readonly #refused = new Map<string, number | undefined>();
 
   /** `home` gives the absolute path of the home to look into. */
   constructor(private readonly home: () => string) {}
 
-  /** Everybody who seems to hold a name, sorted by service and number. */
+  /** Returns all apparent owners, sorted by service and number. */
   all(): NameOwner[] {
     const run = existingRunDirectory(this.home());
     return run === undefined ? [] : idsOf(readdirSync(run)).sort(compareInstances).flatMap((id) => this.one(id) ?? []);
   }
 
-  /** Undefined when nobody seems to hold this name. */
+  /** Returns the apparent owner of a name, if any. */
   one(id: InstanceId): NameOwner | undefined {
     const run = existingRunDirectory(this.home());
     if (run === undefined) return undefined;

@@ -17,32 +17,32 @@ import { home } from "../home_paths.ts";
 import { ownFolder } from "../sandbox_environment.ts";
 
 const LOCK_MODE = 0o600;
-/** A name that changes hands this often while we look at it is held, for all that we can say. */
+/** If a lock file is replaced this many times during one attempt to lock it, the name is reported as held. */
 const REMOVALS_MAX = 100;
-/** A record is shorter. */
+/** An upper bound on the size of a `LockRecord`. */
 const RECORD_BYTES_MAX = 512;
 
 const buffer = Buffer.allocUnsafe(RECORD_BYTES_MAX);
 
-/** Where a service's name is held and where its owner listens. */
+/** The paths of the socket and the lock file of a service name. */
 export interface NamePaths {
   readonly socket: string;
   readonly lock: string;
 }
 
-/** What a lock file says about its owner: one line of JSON. */
+/** The contents of a lock file: one line of JSON that describes the owner. */
 export interface LockRecord {
   readonly pid: number;
-  /** Of a deployed instance: which schema it serves, and which of the service's releases it runs. */
+  /** For a deployed instance: its schema's fingerprint and its release number. */
   readonly species?: string;
   readonly release?: number;
-  /** What clients may reach it by; nothing of one whose version knew sockets only. */
+  /** The transports that the owner supports; absent for an old version that supports only sockets. */
   readonly transports?: readonly string[];
-  /** Set if its version refuses the callers of a stage. */
+  /** Set if the owner's version knows stages, and so refuses callers from a stage. */
   readonly stages?: true | undefined;
-  /** Of the node agent: whether it talks to other machines now; nothing until it has begun. */
+  /** For the agent: whether its network is on; absent while it is starting. */
   readonly network?: boolean;
-  /** Of a process that waits for a change of its service's file, and serves nothing until then: why. */
+  /** The reason why the process serves nothing until its source file changes. */
   readonly broken?: string | undefined;
 }
 
@@ -52,13 +52,13 @@ export function namePaths(runDirectory: string, id: string): NamePaths {
 }
 
 /**
- * The locked file at `path` as a file descriptor (close it to unlock), "held" when somebody else has it locked, or
- * "missing" when it does not exist and shall not be created.
+ * Opens and locks the file at `path`. Returns its descriptor (close it to unlock), "held" if another process has the
+ * lock, or "missing" if the file does not exist and `absent` is "leave".
  *
- * `whenHeld` is called with the open file of somebody else, before it is closed.
+ * If the lock is held, `whenHeld` is called with the descriptor before it is closed.
  *
- * An owner removes the file before it unlocks it. Whoever opened it before and locks it afterwards has locked a file that
- * nobody else can find: then the file that is there now is tried.
+ * An owner removes the file before unlocking it, so this function may lock a file that has just been unlinked. It then
+ * retries with the file that is now at `path`.
  */
 export function openLocked(
   path: string,
@@ -84,8 +84,8 @@ export function openLocked(
 }
 
 /**
- * Writes into a lock file who holds it, for others to read. One line is one write: whoever reads meanwhile finds the old line
- * or the new one, and behind a shorter one the rest of the old, which is on no line of its own. Throws RESOURCE_EXHAUSTED on a full disk.
+ * Writes the owner's record into a lock file. It uses a single write, so a concurrent reader finds either the old or
+ * the new record in the first line. Throws RESOURCE_EXHAUSTED on a full disk.
  */
 export function signLock(fd: number, record: LockRecord): void {
   try {
@@ -97,7 +97,7 @@ export function signLock(fd: number, record: LockRecord): void {
   }
 }
 
-/** What the last owner wrote into the lock file; undefined when nobody did. */
+/** Reads the last owner's record from a lock file; undefined if there is none. */
 export function recordOf(path: string): LockRecord | undefined {
   try {
     return parseRecord(readFileSync(path, "utf8"));
@@ -106,7 +106,7 @@ export function recordOf(path: string): LockRecord | undefined {
   }
 }
 
-/** Like `recordOf`, of a file that is open. */
+/** Like `recordOf`, for an open file. */
 export function readRecord(fd: number): LockRecord | undefined {
   const length = readSync(fd, buffer, 0, RECORD_BYTES_MAX, 0);
   return parseRecord(buffer.toString("utf8", 0, length));
@@ -148,7 +148,7 @@ export function isAlive(pid: number): boolean {
   }
 }
 
-/** Removes what the crashed owner of a name left behind. Only for somebody who has the lock; a sandbox may not. */
+/** Removes the socket and lock file of a crashed owner. The caller must hold the lock. Does nothing in a sandbox. */
 export function removeStaleFiles(paths: NamePaths): void {
   if (ownFolder() !== undefined || carriesSandboxMark()) return;
   unlessReadOnly(() => {
@@ -180,7 +180,8 @@ function open(path: string, absent: "create" | "leave"): number | undefined {
   } catch (error) {
     if (absent === "leave") {
       if (errorCode(error) === "ENOENT") return undefined;
-      // Who only looks need not write. Not always so: NFS locks no file that is open for reading.
+      // A lookup needs no write access. Read-only is just the fallback, because NFS cannot lock a file that is open
+      // read-only.
       const isClosed = errorCode(error) === "EROFS" || (errorCode(error) === "EACCES" && carriesSandboxMark());
       if (isClosed) return openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
     }

@@ -6,62 +6,62 @@ import { type LockRecord, namePaths, openLocked, readRecord, recordOf, removeSta
 import { markOf } from "./process_instance_marker.ts";
 
 const LOCK_EXTENSION = ".lock";
-/** Why a file is no lock of ours: another user's, a directory, a link. */
+/** The errors which mean that a file is not one of this user's locks: another user's file, a directory or a symlink. */
 const FOREIGN: ReadonlySet<unknown> = new Set(["EACCES", "EPERM", "EISDIR", "ELOOP"]);
 
 /** A live process that holds the name of a service, or of an instance of one, on this machine. */
 export interface NameOwner {
   readonly service: string;
-  /** "hello@2" of a deployed instance, "hello" of one that `cell run` started. */
+  /** The instance id: "hello@2" for a deployed instance, "hello" for one that `cell run` started. */
   readonly instance: string;
-  /** Of a deployed instance. */
+  /** The instance number, if this is a deployed instance. */
   readonly number: number | undefined;
-  /** Of a deployed instance: which of the service's releases it runs. */
+  /** The release number, if this is a deployed instance. */
   readonly release: number | undefined;
-  /** The fingerprint of its schema, of a deployed instance. */
+  /** The schema's fingerprint, if this is a deployed instance. */
   readonly species: string | undefined;
-  /** Undefined in the instant before it has signed. */
+  /** The owner's process id; undefined for a moment until the owner has written it to the lock file. */
   readonly pid: number | undefined;
   readonly socket: string;
-  /** Whether connections to it may move into shared memory. */
+  /** Whether connections to the owner can switch to shared memory. */
   readonly sharesMemory: boolean;
-  /** Of the node agent: whether it talks to other machines; undefined until it has begun. */
+  /** For the agent: whether its network is on; undefined while it is starting. */
   readonly isOnline: boolean | undefined;
-  /** Why nothing serves until the service's file changes; undefined if that is not so. */
+  /** The reason why the service is down until its source file changes, if it is. */
   readonly broken: string | undefined;
 }
 
 /**
- * Everybody who holds a name, sorted by service and number. What crashed owners left behind is removed. A file that is no
- * lock of ours is left out: it is in the way of whoever wants that name, and of nobody else.
+ * Returns the owners of all names, sorted by service and number, and removes the files of crashed owners. Files that
+ * are not this user's locks are skipped, so that they affect only their own name.
  */
 export function nameOwners(): NameOwner[] {
   const run = existingRunDirectory();
   return run === undefined ? [] : heldIn(run, idsIn(run), probeUnlessForeign);
 }
 
-/** Those of `nameOwners` that are of one service. */
+/** Like `nameOwners`, for one service. */
 export function ownersOf(service: string): NameOwner[] {
   const run = existingRunDirectory();
   return run === undefined ? [] : heldIn(run, idsIn(run).filter((id) => id.service === service));
 }
 
-/** Who holds the name that `id` stands for; undefined when nobody does. */
+/** Returns the owner of an instance id, if any. */
 export function ownerOf(id: InstanceId): NameOwner | undefined {
   const run = existingRunDirectory();
   return run === undefined ? undefined : heldIn(run, [id])[0];
 }
 
-/** The instance that a process of this machine is one of; undefined of a command, a script and what is no process of ours. */
+/** Returns the instance to which a local process belongs; undefined for a command, a script or an unrelated process. */
 export function instanceOfProcess(pid: number): InstanceId | undefined {
   return firstInstanceOf([pid]);
 }
 
-/** The instance that the first of these processes is one of that is one at all. */
+/** Returns the instance of the first process in `pids` that belongs to one. */
 export function firstInstanceOf(pids: readonly number[]): InstanceId | undefined {
   const run = existingRunDirectory();
   if (run === undefined || pids.length === 0) return undefined;
-  // Reading what a file says is cheap; whether it is still true is asked of the lock.
+  // Filter by the pids in the files first, which is cheap. Then test the locks of the matches.
   const signed = idsIn(run).filter((id) => {
     const pid = recordOf(namePaths(run, formatInstanceId(id)).lock)?.pid;
     return pid !== undefined && pids.includes(pid);
@@ -69,7 +69,7 @@ export function firstInstanceOf(pids: readonly number[]): InstanceId | undefined
   const found = heldIn(run, signed, probeUnlessForeign);
   for (const pid of pids) {
     const names = found.filter((one) => one.pid === pid);
-    // The agent may play roles in its process, as instances of theirs; what it calls, it calls as the agent.
+    // The agent also holds instances of the roles that it runs in-process, but its calls count as the agent's.
     const owner = names.find(({ number }) => number === undefined) ?? names[0];
     const id = owner === undefined ? markOf(pid) : { service: owner.service, number: owner.number };
     if (id !== undefined) return id;
@@ -82,7 +82,7 @@ export function servedNames(): string[] {
   return [...new Set(nameOwners().map(({ service }) => service))];
 }
 
-/** Whether the owner has come as far as to listen. */
+/** Whether the owner has created its socket. */
 export function isListening({ socket }: NameOwner): boolean {
   return existsSync(socket);
 }
@@ -91,7 +91,7 @@ function idsIn(run: string): InstanceId[] {
   return idsOf(readdirSync(run));
 }
 
-/** The names that these files of the run directory are the locks of. */
+/** Returns the instance ids of the lock files among these file names. */
 export function idsOf(files: readonly string[]): InstanceId[] {
   const names = files.filter((file) => file.endsWith(LOCK_EXTENSION));
   return names.flatMap((file) => parseInstanceId(file.slice(0, -LOCK_EXTENSION.length)) ?? []).filter((id) =>
@@ -112,7 +112,7 @@ function probeUnlessForeign(run: string, id: InstanceId): NameOwner | undefined 
   }
 }
 
-/** Who holds a name; undefined when nobody does, and then what a crashed owner left behind is removed. */
+/** Returns the owner of a name. If there is none, removes any files of a crashed owner. */
 function probe(run: string, id: InstanceId): NameOwner | undefined {
   const instance = formatInstanceId(id);
   const paths = namePaths(run, instance);

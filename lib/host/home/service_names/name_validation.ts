@@ -50,7 +50,7 @@ export function assertServiceName(name: string): void {
   );
 }
 
-/** Like `assertServiceName`, and refuses the names that the node itself needs: for what users run and deploy. */
+/** Like `assertServiceName`, but also refuses reserved names. Use it for services that users run or deploy. */
 export function assertUserServiceName(name: string): void {
   assertServiceName(name);
   const why = RESERVED.get(name);

@@ -14,19 +14,19 @@ import { home } from "../home_paths.ts";
 import { isAlive } from "./name_lock.ts";
 import { isServiceName, NUCLEUS } from "./name_validation.ts";
 
-/** Processes above one another that are looked at: a shell in a terminal has about six. */
+/** The maximum number of ancestors to examine. A shell in a terminal has about six. */
 const ANCESTORS_MAX = 64;
-/** The process that takes over orphans: what is below it need not have been started by it. */
+/** The pid of init. It adopts orphans, so it has not necessarily started its children. */
 const REAPER = 1;
-/** Below the 31 bits of a mark that say which home are 32 that say which service. */
+/** A mark has a 31-bit hash of the home, followed by a 32-bit hash of the service. */
 const SERVICE_BITS = 32n;
 
 /**
- * Makes everything that this process starts from now on count as `service`, whose code it is about to run: shells, commands,
- * daemons, and what those start.
+ * Marks all future descendants of this process, including daemons, as belonging to `service`, whose code it is about to
+ * run.
  */
 export function markDescendants(service: string): void {
-  // Where there is no mark, parents tell: that is all but orphans.
+  // If marking fails, the chain of parents still identifies all descendants except orphans.
   markWithDescendants(markOfService(service));
 }
 
@@ -49,12 +49,16 @@ export function sandboxOfProcess(pid: number): { readonly service: string | unde
 function serviceOfMark(mark: bigint, pid: number): string | undefined {
   const names = listedNames().filter((name) => hash(name) === Number(BigInt.asUintN(32, mark)));
   if (names.length === 1 && isOfThisHome(mark)) return names[0];
-  // An author can choose a name with the hash of another one, and two agents can spell one home in two ways.
+  // The hashes are not conclusive: an author can choose a colliding name, and two agents can spell one home in two
+  // ways.
   const service = serviceByLocks(pid);
   return names.find((name) => name === service);
 }
 
-/** Below a service of another home, a worker may find its limit too low for its mark. Elsewhere it has spoilt the mark. */
+/**
+ * Identifies a sandboxed process without a valid mark. Under a service of another home, its inherited limit may have
+ * been too low to hold the mark. Otherwise the process has tampered with the mark, and is not identified.
+ */
 function serviceWithoutMark(pid: number): string | undefined {
   const own = inheritedMark("self");
   return own === undefined || isOfThisHome(own) ? undefined : serviceByLocks(pid);
@@ -64,18 +68,20 @@ function serviceByLocks(pid: number): string | undefined {
   return firstInstanceOf([pid, ...ancestorsOf(pid)])?.service;
 }
 
-/** In a sandbox with a view of its own, the path of the home has no links in it. */
+/**
+ * Whether a mark belongs to this home. In a sandbox with its own mounts, symlinks in the home's path are not resolved.
+ */
 function isOfThisHome(mark: bigint): boolean {
   return [hashOfHome(), hashOfPath(home())].includes(Number(mark >> SERVICE_BITS));
 }
 
 /**
- * Which service a process of this machine speaks for: the one that it serves or that started it, COMMAND_SERVICE for a person's
- * command or script; undefined of a process that has ended, and of one that a service has left behind whose name is
- * forgotten.
+ * Returns the service on whose behalf a local process acts: the service that it serves or that started it, or
+ * COMMAND_SERVICE for a user's command or script. Undefined if the process has ended, or is an orphan of a service that
+ * is no longer known.
  *
- * The kernel's word counts, never what the process says of itself: locks, parents, and for orphans an inherited mark. Of a
- * process in a container beside this one the kernel tells nothing, and it counts as a command.
+ * Only information from the kernel is used: locks, parents and, for orphans, an inherited mark. The kernel reveals
+ * nothing about a process in a sibling container, so that counts as a command.
  */
 export function serviceOfProcess(pid: number): string | undefined {
   const sandbox = pid === 0 ? undefined : sandboxOfProcess(pid);
@@ -84,7 +90,7 @@ export function serviceOfProcess(pid: number): string | undefined {
   if (own !== undefined) return own.service;
   if (pid !== 0 && !isAlive(pid)) return undefined;
   const ancestor = firstInstanceOf(ancestorsOf(pid));
-  // What the agent has started, or taken over as the first process of a container, is not the agent.
+  // A process that the agent started, or adopted as a container's init, does not act as the agent.
   if (ancestor !== undefined && ancestor.service !== NUCLEUS) return ancestor.service;
   const mark = inheritedMark(pid);
   if (mark === undefined || mark >> SERVICE_BITS !== BigInt(hashOfHome())) return COMMAND_SERVICE;
@@ -92,7 +98,7 @@ export function serviceOfProcess(pid: number): string | undefined {
   return knownNames().find((name) => hash(name) === serviceHash);
 }
 
-/** The processes above one, the nearest first, without the one that takes over orphans. */
+/** Returns the ancestors of a process, nearest first, without init. */
 function ancestorsOf(pid: number): number[] {
   const ancestors: number[] = [];
   let entry = processEntry(pid);
@@ -111,14 +117,14 @@ function knownNames(): string[] {
   return [...servedNames(), ...filesIn("data").filter(isServiceName)];
 }
 
-/** The same without a look at any lock, and each name once. */
+/** Like `knownNames`, but without testing locks and without duplicates. */
 function listedNames(): string[] {
   const running = idsOf(filesIn("run")).map(({ service }) => service);
   return [...new Set([...running, ...filesIn("data").filter(isServiceName)])];
 }
 
 function filesIn(folder: "data" | "run"): string[] {
-  // Neither is there before the first deployment, nor in a sandbox.
+  // The folders are missing before the first deploy, and in a sandbox.
   return namesIfReadable(join(home(), folder));
 }
 
@@ -126,7 +132,7 @@ function markOfService(service: string): bigint {
   return BigInt(hashOfHome()) << SERVICE_BITS | BigInt(hash(service));
 }
 
-/** Differs between homes: one home's agent may run below another one's service. */
+/** Returns a hash that tells homes apart, because one home's agent may run under another home's service. */
 function hashOfHome(): number {
   let path = home();
   try {
@@ -141,7 +147,7 @@ function hashOfPath(path: string): number {
   return hash(path) >>> 1;
 }
 
-/** 32 bits. */
+/** Returns the first 32 bits of a text's SHA-256. */
 function hash(text: string): number {
   return new Bun.CryptoHasher("sha256").update(text).digest().readUInt32LE();
 }

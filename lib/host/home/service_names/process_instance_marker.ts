@@ -7,7 +7,7 @@ import { ownFolder } from "../sandbox_environment.ts";
 
 const EXTENSION = "process";
 
-/** A mark of this process, and for how many it stands. */
+/** An open marker file of this process, with its reference count. */
 interface Mark {
   readonly fd: number;
   count: number;
@@ -16,9 +16,9 @@ interface Mark {
 const marks = new Map<string, Mark>();
 
 /**
- * Says that this process is one of `instance` although it does not hold the lock that says so: it has given its name up
- * and finishes its calls, or its parent holds the name. The mark, too, is a lock, and ends with the process. Gives what takes
- * it back. Without a mark that can be made, the process is taken for a command. The agent marks a sandboxed worker, by `pid`.
+ * Marks a process as part of `instance` although it does not hold the instance's lock: it is draining, or its parent
+ * holds the name. The marker is also a lock, so it ends with the process. Returns a function that removes the marker.
+ * If the marker cannot be created, the process counts as a command. The agent passes `pid` to mark a sandboxed worker.
  */
 export function markProcess(instance: string, pid: number = process.pid): () => void {
   let isMarked = true;
@@ -42,7 +42,7 @@ function tryLock(path: string): number | undefined {
     const fd = openLocked(path, "create");
     return typeof fd === "number" ? fd : undefined;
   } catch {
-    // Neither a full disk nor a home that is gone keeps anybody from stopping.
+    // A full disk or a missing home must not keep the process from stopping.
     return undefined;
   }
 }
@@ -55,7 +55,7 @@ function unmark(path: string): void {
   closeSync(mark.fd);
 }
 
-/** The instance that a live process has marked itself as one of. What a crashed one left behind is removed. */
+/** Returns the instance in a live process's marker. Removes the marker of a crashed process. */
 export function markOf(pid: number): InstanceId | undefined {
   const run = existingRunDirectory();
   if (run === undefined) return undefined;

@@ -1,7 +1,8 @@
 /**
- * The name of a sandboxed instance. Its worker can only read `run/`, so the agent makes the files. The worker locks an empty
- * file beside its own folder, which it cannot write. The agent signs that file with the pid that the kernel names, and gives
- * it and the worker's socket their names by hard links. Callers of any version find the same two files as for every instance.
+ * Publishes the name of a sandboxed instance. Its worker can only read `run/`, so the agent creates the files. The
+ * worker locks an empty, read-only file beside its own folder. The agent writes the worker's pid, as the kernel reports
+ * it, into that file, and hard-links the file and the worker's socket into `run/`. So callers of any version find the
+ * same two files as for any other instance.
  */
 import { closeSync, linkSync, lstatSync, openSync, renameSync, rmSync, type Stats } from "node:fs";
 import { join } from "node:path";
@@ -46,7 +47,7 @@ export function isNameShown(instance: string, lockFd: number): boolean {
   return isStillThere(lockFd, lock) && lstatSync(socket, { throwIfNoEntry: false }) !== undefined;
 }
 
-/** For the agent: makes the lock of the worker `pid` that of an instance. Throws like `claimInstance`. */
+/** For the agent: publishes the lock of the worker `pid` as an instance's lock. Throws like `claimInstance`. */
 export async function publishName(
   service: string,
   number: number,
@@ -78,8 +79,9 @@ export async function publishName(
 }
 
 /**
- * For the agent: makes the socket of the worker `pid` that of its instance, while it has the name and listens. Throws
- * FAILED_PRECONDITION for another kind of file: a symbolic link could lead callers to any socket.
+ * For the agent: publishes the socket of the worker `pid` as its instance's socket, if the worker holds the name and
+ * listens. Throws FAILED_PRECONDITION if the file is not a socket, because a symlink could redirect callers to any
+ * socket.
  */
 export function showSocket(instance: string, pid: number, folder: string): void {
   const { lock, socket } = pathsOf(instance);
@@ -87,15 +89,15 @@ export function showSocket(instance: string, pid: number, folder: string): void 
   tolerating(["ENOENT"], () => linkOver(ownSocket(folder), socket, (found) => found.isSocket()));
 }
 
-/** For the agent: sends no more callers to the worker `pid`. */
+/** For the agent: removes the published socket, so that no new callers reach the worker `pid`. */
 export function hideSocket(instance: string, pid: number): void {
   const { lock, socket } = pathsOf(instance);
   if (recordOf(lock)?.pid === pid) unlessReadOnly(() => removeSocket(socket));
 }
 
 /**
- * For the agent: removes the files of an instance whose worker `pid` has ended. The lock is not asked, because any sandbox can
- * read the file, and could have locked it since.
+ * For the agent: removes the files of an instance whose worker `pid` has ended. It does not test the lock, because any
+ * sandbox can read the file and could have locked it since.
  */
 export function withdrawName(instance: string, pid: number): void {
   const paths = pathsOf(instance);
@@ -117,7 +119,7 @@ function linkOver(source: string, target: string, isRight: (found: Stats) => boo
     }
     renameSync(draft, target);
   } finally {
-    // Renaming does nothing where both names are of one file.
+    // `rename` leaves the draft in place if both names are links to the same file.
     rmSync(draft, { force: true });
   }
 }
