@@ -1,21 +1,21 @@
 /**
- * The node agent: it keeps what was deployed on this machine running. Its command and its service are named `nucleus`.
+ * The node agent, which keeps the services of this machine running. Its command and its service are named `nucleus`.
  *
- * **Three kinds of state.**
- * - The desired state is in `state.db` (`state/`). It changes only by a request that was checked.
- * - The running processes are known by their locks in `run/` and their pids. Nobody has to write that down, and no
- *   crash falsifies it.
- * - The progress from one to the other, such as back-off, missed heartbeats or a candidate under observation, is in the
- *   memory of the core (`core/`) and may be lost. After a crash the agent reads the locks and the desired state, and
- *   goes on from there.
+ * **There are three kinds of state.**
+ * - The desired state is in `state.db` (`state/`). Only validated requests change it.
+ * - The running processes are known by their locks in `run/` and their pids. The kernel maintains those, so they stay
+ *   correct after any crash.
+ * - The progress toward the desired state, such as back-off, missed heartbeats or a candidate under observation, is in
+ *   the memory of the core (`core/`) and may be lost. After a crash the agent reads the locks and the desired state,
+ *   and continues from there.
  *
- * **Durable first.** A request is checked, then stored, and only then told to the core. So an acknowledged request
- * survives power loss, and a full disk refuses the request and changes nothing that runs.
+ * **Changes are stored first.** A request is validated, then stored, and only then passed to the core. So an
+ * acknowledged request survives a power loss. On a full disk the request fails and running services are unaffected.
  *
- * **Calls do not pass through the agent.** Callers find instances by their locks. They ask the agent only where none
- * runs: to start one (`supervisor/activation_waiters.ts`), or for a way to another node (`socket_bridge/`). While the agent is
- * dead, everything goes on. The next agent adopts the workers as they are (`supervisor/worker_adoption.ts`), after a crash
- * as well as after an upgrade.
+ * **Calls do not pass through the agent.** Callers find instances by their locks. They ask the agent only if no
+ * instance runs: to start one (`supervisor/activation_waiters.ts`), or for a bridge to another node (`socket_bridge/`).
+ * Services keep running while the agent is down. The next agent adopts the workers (`supervisor/worker_adoption.ts`),
+ * after a crash as well as after an upgrade.
  *
  * **The parts.** Each imports only parts that stand above it in this list.
  *
@@ -30,13 +30,13 @@
  *     deployed/       the deployed services and their settings, in memory
  *     tasks/          runs one command as a process of a service: `cell exec`, `before_release`
  *     autoscaler/     sets the number of instances by the load
- *     supervisor/     tells the core what happens, and performs its effects
+ *     supervisor/     passes events to the core, and performs its effects
  *     health/         the problems of disk, sandbox, store and gateway that `cell health` reports
  *     services/       deploys services on this node, and reports their status
  *     api/            the handlers of the agent's RPC methods
  *     data_adapter/   ties the copies of services' data to the leases
  *     fleet_adapter/  ties the fleet to the supervisor
- *     upgrade/        replaces the binary, and puts the node back if that fails
+ *     upgrade/        replaces the binary, and rolls the node back if that fails
  *     daemon/         the agent's own process, which puts the other parts together
  */
 

@@ -36,7 +36,7 @@ export interface OwnedData extends Pick<OwnerRecord, "dataId" | "epoch"> {
   replaceFiles(work: () => Promise<void>): Promise<void>;
 }
 
-/** The copies on this node. */
+/** Manages this node's copies of service data. */
 export class DataNode implements DataApi {
   readonly peers: CopyPeers;
   readonly transfers: Transfers;
@@ -44,7 +44,7 @@ export class DataNode implements DataApi {
   readonly #copies = new Map<string, LocalCopy>();
   readonly #records = new RaftRecords();
 
-  /** `onChange` hears that a replica may want something else of the leases. */
+  /** `onChange` is called when a replica may need to request or release its lease. */
   constructor(
     private readonly options: DataOptions,
     private readonly leases: LeaseManager,
@@ -58,7 +58,7 @@ export class DataNode implements DataApi {
     );
   }
 
-  /** Goes on with the copies that the home has. */
+  /** Resumes the copies that exist in the home. */
   begin(): void {
     for (const service of namesIfReadable(copiesFolder()).filter(isServiceName)) this.add(service);
   }
@@ -73,7 +73,7 @@ export class DataNode implements DataApi {
     return state?.isForced ? state.fence : undefined;
   }
 
-  /** The copy of a service, which is made if there is none. That changes no file. */
+  /** Returns the copy of a service, and creates it in memory if there is none. Changes no file. */
   add(service: string): LocalCopy {
     const known = this.#copies.get(service);
     if (known !== undefined) return known;
@@ -108,7 +108,7 @@ export class DataNode implements DataApi {
     await this.#records.delete(service);
   }
 
-  /** Throws FAILED_PRECONDITION if a worker of this package would write to a copy behind the back of the others. */
+  /** Throws FAILED_PRECONDITION if a worker of this package would write to a copy without replicating its writes. */
   beforeStart(service: string, sha256: string): void {
     const { disk, replica, folder } = this.#copies.get(service) ?? {};
     if (
@@ -221,7 +221,10 @@ export class DataNode implements DataApi {
     return () => endBackup().finally(() => ending.abort());
   }
 
-  /** The settings of the newest release that this node has had with the table. They are read for every write, so they are cached. */
+  /**
+   * Returns a getter for the settings of the newest release that had `[cell.data]`. Every write reads them, so they are
+   * cached.
+   */
   #settingsOf(service: string): () => DataSettings | undefined {
     let read: { sha256?: string; settings?: DataSettings | undefined } = {};
     return () => {
@@ -238,7 +241,10 @@ export class DataNode implements DataApi {
   }
 }
 
-/** A worker holds the lock of its permit for as long as it lives, also one that this agent has not started. */
+/**
+ * Whether a worker of the service is alive, even one that this agent did not start. A worker holds its permit's lock
+ * until it exits.
+ */
 function hasLeasedWorker(service: string): boolean {
   const file = PermitFile.open(service);
   try {

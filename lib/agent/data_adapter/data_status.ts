@@ -15,7 +15,7 @@ import type {
 
 const LISTED_FILES_MAX = 1000;
 const NAMED_FILES_MAX = 3;
-/** A listing lets other work run after so many entries. */
+/** A file listing yields to the event loop after this many entries. */
 const ENTRIES_PER_TURN = 500;
 
 /** One service's copy on this node. */
@@ -125,7 +125,7 @@ function ownedStatus(
   };
 }
 
-/** Leaves out excluded files and caches. The service may change the folder meanwhile. */
+/** Lists the files of a copy, without excluded files and caches. The service may change the folder meanwhile. */
 async function listFiles({ folder, settings }: LocalCopy): Promise<DataFile[]> {
   const filter = new PathFilter(settings()?.exclude ?? []);
   const sizes = new Map<string, number>();

@@ -5,7 +5,10 @@ import { isSilence, type StoreClient } from "../../store/client/mod.ts";
 
 const REQUEST_MS_MAX = 2 * SECOND;
 
-/** The records of all services in the Raft store, over one client. They lie below the keys of the leases, so one rule admits both. */
+/**
+ * Accesses the data records of all services in the Raft store over one client. They share the leases' key prefix, so
+ * one access rule covers both.
+ */
 export class RaftRecords {
   #client: Promise<StoreClient> | undefined;
 
@@ -15,7 +18,8 @@ export class RaftRecords {
       read: () =>
         this.#ask(async (client) => {
           const item = await client.ask("read", { key }, REQUEST_MS_MAX);
-          // The name is read second. If the store is replaced in between, the record then counts as one from a snapshot.
+          // Read the store's identity after the record. If the store is replaced in between, the record counts as one
+          // from a snapshot.
           const { group } = await client.ask("identify", undefined, REQUEST_MS_MAX);
           if (group === undefined) throw new CellError("UNAVAILABLE", "the store is starting");
           return {
@@ -35,7 +39,7 @@ export class RaftRecords {
     };
   }
 
-  /** Without its record, the next owner of a service begins with new data. */
+  /** Deletes a service's record, so that its next owner begins with new data. */
   async delete(service: string): Promise<void> {
     await this.#ask((client) => client.ask("delete", { key: keyOf(service) }, REQUEST_MS_MAX));
   }

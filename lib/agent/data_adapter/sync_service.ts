@@ -5,7 +5,7 @@ import { originOf } from "../../service/access/mod.ts";
 import type { DataGateApi } from "../../service/agent_api/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
 
-/** Answers the output gates of this node's workers. */
+/** Handles `syncData`, with which a worker waits for its writes to be replicated before it sends a reply. */
 export class SyncService implements DataGateApi {
   /** The service of each connection that was checked. */
   readonly #services = new WeakMap<Peer, string>();

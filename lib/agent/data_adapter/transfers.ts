@@ -41,12 +41,12 @@ export class Transfers implements DataTransferApi {
 
   constructor(private readonly options: DataOptions) {}
 
-  /** Starts the backup. The result is to be awaited before `owned` ends. */
+  /** Starts the backup. Returns a function that stops it, which must be awaited before `owned` ends. */
   onOwner(owned: OwnedData): () => Promise<void> {
     const { service } = owned;
     const backup = new OwnedBackup(owned, this.#variablesOf(service), this.options.log);
     const metaFolder = join(copiesFolder(), service);
-    // A crash may have left it.
+    // Remove staged files that a crash may have left.
     if (!this.#replacing.has(service)) rmSync(join(metaFolder, STAGED), { recursive: true, force: true });
     this.#entries.set(service, { ...owned, metaFolder, backup });
     return async () => {
@@ -56,7 +56,10 @@ export class Transfers implements DataTransferApi {
     };
   }
 
-  /** A worker of a kept release is about to start. It does so even if the note cannot be written. */
+  /**
+   * Records that a worker of a kept release is about to start. A failure to write the record does not prevent the
+   * start.
+   */
   beforeStart(service: string, release: number | undefined): void {
     const entry = this.#entries.get(service);
     if (entry !== undefined && release !== undefined) succeeds(() => noteReleaseStart(entry, release, entry.epoch));
@@ -94,7 +97,7 @@ export class Transfers implements DataTransferApi {
     const [entry, signal] = [this.#required(service), currentCall()?.signal];
     const repository = await entry.backup.flushed();
     const replaced = await this.#replace(service, readBackup(repository, at?.getTime()), signal);
-    // Only now, so that the state from before the restore never becomes the newest of an adopted backup.
+    // Adopt the backup only after the restore, so that the earlier files never become its newest state.
     const next = this.#entries.get(service);
     const isAdopted = await repository.adopt(next ?? entry).catch((error: unknown) => {
       this.options.log(`warn: ${service}: its data is restored, and its backup fails: ${toCellError(error).message}`);
@@ -109,7 +112,7 @@ export class Transfers implements DataTransferApi {
     return Promise.resolve(schemaChangesSince(this.#required(service), release));
   }
 
-  /** `signal` stops it only while the folder is untouched. */
+  /** Replaces a service's files with `frames`. `signal` can cancel it only before the folder is modified. */
   async #replace(
     service: string,
     frames: AsyncIterable<DataFrame>,

@@ -1,25 +1,25 @@
 import type { CellError } from "../../base/mod.ts";
 import type { StateStore, StoredService } from "../state/mod.ts";
 
-/** Releases of one service whose numbers are remembered: the instances of those before have long ended. */
+/** How many cluster release numbers are remembered per service. The instances of earlier releases have long exited. */
 const NUMBERS_KEPT = 8;
 
 /**
- * What is deployed, as the store says, and what has become of it since this program began. Kept in memory: every call that
- * wakes a service asks for it.
+ * An in-memory cache of the services in `state.db`, with their failures since the agent started. Every call that wakes
+ * a service reads it.
  */
 export class DeployedServices {
   /** Grows with every change of a service. */
   revision = 0;
-  /** Hears of each service that was read again. */
+  /** Called after a service was reloaded from the store. */
   onChange: (name: string) => void = () => {};
   readonly #services = new Map<string, StoredService>();
-  /** Why the last change of a service was undone, until something else is asked for. */
+  /** Why the last change of each service was undone. The next change clears it. */
   readonly #failures = new Map<string, CellError>();
   /** Services of which an instance has answered. */
   readonly #served = new Set<string>();
 
-  /** By service: the cluster's numbers of its latest kept releases, by this node's. */
+  /** For each service, maps the local numbers of its latest kept releases to the cluster's numbers. */
   readonly #keptNumbers = new Map<string, Map<number, number>>();
 
   /** Services for which `isOff` is true are left alone as if they were not deployed. */
@@ -31,7 +31,7 @@ export class DeployedServices {
     return this.#services.size;
   }
 
-  /** By name. */
+  /** Returns all services, sorted by name. */
   all(): StoredService[] {
     return [...this.#services.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
   }
@@ -40,7 +40,7 @@ export class DeployedServices {
     return this.#services.get(name);
   }
 
-  /** The candidate of a service, if that has this number. */
+  /** Whether a service has a candidate release; with `release`, one with that number. */
   hasCandidate(name: string, release?: number): boolean {
     return this.#services.get(name)?.releases.some(({ role, number }) =>
       role === "candidate" && (release === undefined || release === number)
@@ -68,7 +68,7 @@ export class DeployedServices {
     this.onChange(name);
   }
 
-  /** The number of a release that people are told: of a kept service it is the cluster's. */
+  /** Returns the release number that users see. For a kept service, that is the cluster's number. */
   shownNumber(name: string, release: number): number {
     return this.#keptNumbers.get(name)?.get(release) ?? release;
   }
@@ -81,7 +81,7 @@ export class DeployedServices {
     return this.#failures.get(name);
   }
 
-  /** An instance of a service has answered. */
+  /** Records that an instance of the service has answered. */
   hasAnswered(name: string): void {
     this.#served.add(name);
   }

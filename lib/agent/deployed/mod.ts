@@ -1,5 +1,5 @@
 /**
- * What is deployed on this node, as the supervisor and the autoscaler read it.
+ * The services that are deployed on this node, as the supervisor and the autoscaler read them.
  *
  * `DeployedServices` keeps the services of `state.db` in memory. `service_settings.ts` has the defaults and bounds of
  * their settings.

@@ -5,16 +5,16 @@ import { INSTANCES_MAX } from "../../host/home/mod.ts";
 import { checkEnvironment } from "../../project/package/mod.ts";
 import type { StoredSettings } from "../state/mod.ts";
 
-/** What a service has been told about how it is to run, whichever release. */
+/** The settings of a service that apply to all its releases. */
 export type Settings = Omit<StoredSettings, "stopped">;
 
-/** A minimum that is never below what is wanted. It is `minReplicas` where nobody has said how many may stop when idle. */
+/** The default of `minReplicas`. It is at least any replica count, so no instance is stopped as idle. */
 export const ALWAYS_ALL = INSTANCES_MAX;
 
-/** How long an instance above the minimum may have nothing to do where nobody says. */
+/** The default time for which an instance above the minimum may be idle. */
 export const IDLE_MS_DEFAULT = 5 * MINUTE;
 
-/** What a new service is given where its deploy says nothing. */
+/** The default settings of a new service. */
 const DEFAULTS: Settings = {
   replicas: 1,
   minReplicas: ALWAYS_ALL,
@@ -25,20 +25,20 @@ const DEFAULTS: Settings = {
   swap: "auto",
 };
 
-/** Timers of the runtime hold no longer time: 24.8 days. */
+/** The longest delay that a timer supports: 24.8 days. */
 const IDLE_MS_MAX = 2 ** 31 - 1;
 const OBSERVE_MS_MAX = 60 * MINUTE;
-/** How long old and new run side by side where nobody says. */
+/** The default time for which the old and the new release run side by side. */
 export const OBSERVE_MS_DEFAULT = 2 * SECOND;
 
-/** Throws INVALID_ARGUMENT unless `count` instances can be asked for. */
+/** Throws INVALID_ARGUMENT unless `count` is a valid instance count. */
 export function assertCount(what: string, count: number): void {
   assertWhole(what, count, 0, INSTANCES_MAX);
 }
 
 /**
- * The settings of a service after a deploy: what the request says, else what was, else the defaults. Throws
- * INVALID_ARGUMENT for what cannot be, or cannot be together.
+ * Returns a service's settings after a deploy. Each comes from the request, else the previous settings, else the
+ * defaults. Throws INVALID_ARGUMENT for invalid or contradictory values.
  */
 export function settingsAfter(before: Settings | undefined, request: ScaledDeployRequest): Settings {
   checkBounds(request);
@@ -68,7 +68,7 @@ export function assertTogether({ replicas, minReplicas, maxReplicas = INSTANCES_
   }
 }
 
-/** Throws INVALID_ARGUMENT for a setting of a request that cannot be. */
+/** Throws INVALID_ARGUMENT if a setting in the request is out of range. */
 export function checkBounds(
   { replicas, minReplicas, maxReplicas, idleMs, observeMs, cpuTarget, env }: ScaledDeployRequest,
 ): void {
@@ -86,7 +86,10 @@ export function checkBounds(
   if (env !== undefined) checkEnvironment(env, "the environment");
 }
 
-/** "auto": the load decides. "fixed": it would, but for `cell scale`. "manual": there is neither a target nor a timetable. */
+/**
+ * Returns "auto" if the load decides the count, "fixed" if `cell scale` has overridden that, and "manual" without a
+ * target or timetable.
+ */
 export function scalingModeOf(
   { rules, fixedAfter }: Pick<Settings, "rules" | "fixedAfter">,
   isFixed: boolean = fixedAfter !== undefined,

@@ -2,7 +2,7 @@ import { CellError, didYouMean } from "../../base/mod.ts";
 import { servedNames } from "../../host/home/mod.ts";
 import type { DeployedServices } from "./deployed_services.ts";
 
-/** The error for a name that is not deployed here, with near names, or else with `advice`. */
+/** Returns the error for a service that is not deployed here. It suggests similar names, or else gives `advice`. */
 export function unknownServiceError(
   attempted: string,
   service: string,

@@ -34,7 +34,7 @@ const CHECKS: readonly Check[] = [
   KEY_FILES,
   IDENTITY,
   SOCKETS,
-  // Every later listing of what runs removes them.
+  // This must come early, because any later check that lists instances removes stale sockets.
   STALE_SOCKETS,
   SHARED_MEMORY,
   SANDBOX,
@@ -48,12 +48,12 @@ const CHECKS: readonly Check[] = [
   MULTICAST,
   CLUSTER,
 ];
-/** A check that takes longer has found something that hangs. */
+/** The timeout of one check. A check that exceeds it fails. */
 const CHECK_TIMEOUT_MS = 10 * SECOND;
 
 /**
- * Runs every check, then the `further` ones; a check that throws or hangs has failed. Checks that need a home which cannot be
- * used say no more.
+ * Runs every check, then the `further` ones. A check that throws or hangs fails. If the home is unusable, the checks
+ * that need it are skipped.
  */
 export async function* examineMachine(
   further: readonly Check[] = [],

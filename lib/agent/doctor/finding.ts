@@ -4,13 +4,13 @@ export type FindingStatus = "ok" | "warn" | "fail";
 /** What a check found. */
 export interface Finding {
   status: FindingStatus;
-  /** What was found, on one line. */
+  /** The result, in one line. */
   found: string;
   /** The remedy; there whenever the status is not ok. It may have several lines. */
   advice?: string;
 }
 
-/** One question about the machine. */
+/** One diagnostic check of the machine. */
 export interface Check {
   name: string;
   run(): Finding | Promise<Finding>;

@@ -1,15 +1,15 @@
 /**
- * The lock of an application is a lease on each of several nodes. Every command asks the nodes in the same order, and gives up
- * what it has at the first refusal. Two commands exclude each other if one node answers both.
+ * The lock of an application is a lease on each of several nodes. Every command asks the nodes in the same order, and
+ * releases its leases at the first refusal. Two commands exclude each other if one node answers both.
  *
- * Turned down: a lock in the store, which most clusters do not have; a majority, without which a cluster of two could not be
- * deployed to while one node is off.
+ * Rejected alternatives: a lock in the store, which most clusters do not have; and a majority, which would block
+ * deploys to a cluster of two while one node is off.
  */
 import { CellError, SECOND } from "../../base/mod.ts";
 
-/** A lease outlives a silent command, or a dead agent, by this time. */
+/** How long a lease lasts without renewal, as after its command or agent has died. */
 export const APP_LEASE_MS = 30 * SECOND;
-/** The leases that one node grants at a time. */
+/** The maximum number of leases that one node grants at a time. */
 const LEASES_MAX = 1000;
 
 /** Takes, renews or gives up the lease on one node. Resolves like `AppLeases.claim`, and to "" if the node cannot be asked. */
@@ -21,7 +21,7 @@ export class AppLeases {
 
   constructor(private readonly nowMs: () => number) {}
 
-  /** Returns the name of the node through which another command has the lease, or else "". */
+  /** Takes, renews or releases a lease. Returns "", or the name of the node through which another command holds it. */
   claim(app: string, token: string, node: string, isWanted: boolean): string {
     for (const [name, { untilMs }] of this.#leases) if (untilMs <= this.nowMs()) this.#leases.delete(name);
     const lease = this.#leases.get(app);

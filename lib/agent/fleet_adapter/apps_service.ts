@@ -11,7 +11,7 @@ import { AppLeases, holdLock, type LeaseClaim } from "./app_locks.ts";
 import type { SecretsParts } from "./secrets_service.ts";
 import { deleteStageData, stageData } from "./stage_data.ts";
 
-/** A lock is a lease on this node, and on so many nodes with the lowest ids. */
+/** An application lock is a lease on this node and on this many nodes with the lowest ids. */
 const LOCK_NODES_MAX = 8;
 const APP_NAME = /^[a-z0-9-]{1,63}(?:\/[a-z0-9-]{1,40})?$/;
 const STEP_MAX = 0xffff;

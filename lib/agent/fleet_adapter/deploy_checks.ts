@@ -27,7 +27,7 @@ import { UNREADABLE } from "./local_sealed_settings.ts";
 import { hasData } from "./service_files.ts";
 import { assertRulesFit } from "../autoscaler/mod.ts";
 
-/** Checks a deploy to the cluster as one to this node is checked. */
+/** Validates a deploy to the cluster with the same checks as a deploy to this node. */
 export class DeployChecks implements DeployPort {
   constructor(
     private readonly local: LocalServices,
@@ -78,7 +78,10 @@ export class DeployChecks implements DeployPort {
     return (rules, maxReplicas) => assertRulesFit(rules, { schema, maxReplicas, idleMemoryBytes });
   }
 
-  /** A schema that no live node has belongs to no instance that callers could be using. */
+  /**
+   * Throws if the new package is incompatible with the kept releases. A schema that no live node has is skipped, since
+   * no instance serves it.
+   */
   async assertCompatible({ service, package: sha256 }: KeepRequest, kept: readonly Release[]): Promise<void> {
     const [{ overview }, [current]] = [this.cluster, kept];
     const schema = await packageSchema(sha256);
@@ -135,7 +138,9 @@ export class DeployChecks implements DeployPort {
     return await packageSchema(old.package);
   }
 
-  /** A member of an earlier version would give production's keys to a client that does not map them. */
+  /**
+   * Throws if a store member is too old for stages. It would give production's keys to a client that does not map them.
+   */
   async #assertStoreKnowsStages(service: string): Promise<void> {
     await this.fleet.informed();
     const members = await this.cluster.overview.instances("consensus");

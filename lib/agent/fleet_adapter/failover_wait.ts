@@ -1,20 +1,20 @@
 import { CellError, MS, SECOND } from "../../base/mod.ts";
 import type { Fleet } from "../../cluster/fleet/mod.ts";
 
-/** A lease, an election and a start. */
+/** The maximum wait for a failover: enough for a lease to expire, an election, and a start. */
 const FAILOVER_MS_MAX = 20 * SECOND;
 const POLL_MS = 20 * MS;
 
-/** Where an instance may be. */
+/** The dependencies of `FailoverWait`. */
 export interface FailoverWaitOptions {
   readonly fleet: Fleet;
-  /** Whether this node runs or starts one. */
+  /** Whether this node runs or is starting an instance of the service. */
   isHere(service: string): boolean;
-  /** Whether another node lists one. */
+  /** Whether another node lists an instance of the service. */
   isElsewhere(service: string): boolean;
 }
 
-/** Has callers of an `exactly-one` service wait while its lease passes from one node to the next, and no instance runs. */
+/** Makes callers of an `exactly-one` service wait while its lease moves to another node and no instance runs. */
 export class FailoverWait {
   readonly #waits = new Map<string, Promise<void>>();
 
@@ -27,7 +27,10 @@ export class FailoverWait {
     return isWanted && !this.options.isHere(service);
   }
 
-  /** Resolves at once for any other service. Throws FAILED_PRECONDITION, with the reason, when no instance comes. */
+  /**
+   * Waits until a service that is failing over has an instance; resolves at once for others. Throws FAILED_PRECONDITION
+   * with the reason if none starts.
+   */
   async untilRunning(service: string): Promise<void> {
     if (!this.#isFailingOver(service)) return;
     let wait = this.#waits.get(service);

@@ -2,9 +2,12 @@ import { type FSWatcher, watch } from "node:fs";
 import { MS, orElse } from "../../base/mod.ts";
 import { hasData } from "./service_files.ts";
 
-/** So many folders of one service are watched. The fleet's poll finds a file in any other. */
+/** The maximum number of watched folders per service. The fleet's poll finds files in the others. */
 const WATCHED_MAX = 64;
-/** A search that takes longer has thousands of packed files. Its result counts for `REST_FACTOR` times as long, or until a change. */
+/**
+ * The result of a search that takes longer than this (thousands of packed files) is cached for `REST_FACTOR` times its
+ * duration, or until a change.
+ */
 const SLOW_MS = 5 * MS;
 const REST_FACTOR = 20;
 
@@ -42,7 +45,7 @@ export class FirstFileWatcher {
     this.#watches.delete(service);
   }
 
-  /** A folder that is missing, or for which the system has no watch left, is tried again by the next search. */
+  /** Watches a folder. If it is missing or the system has no watch left, the next search tries again. */
   #watch(service: string, { folders }: Watch, folder: string): void {
     if (folders.has(folder) || folders.size >= WATCHED_MAX) return;
     const onEvent = (): void => {

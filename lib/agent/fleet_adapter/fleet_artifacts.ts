@@ -27,20 +27,20 @@ import type {
 import { keysDirectory, sealedFolder } from "../../host/home/mod.ts";
 import type { TakenSettings } from "./takeover_settings.ts";
 
-/** A warning gives the reasons of so many nodes. */
+/** The maximum number of nodes whose reasons a warning lists. */
 const REASONS_MAX = 5;
 
 /** A member that has published its record. */
 export interface ArtifactNode extends Reader {
   readonly isLive: boolean;
-  /** With the built-in ones. */
+  /** The node's labels, including the built-in ones. */
   readonly labels: Labels;
 }
 
-/** The cluster, as `FleetArtifacts` needs it. */
+/** The dependencies of `FleetArtifacts`. */
 export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "others" | "readersOf"> {
   self(): { readonly id: string; readonly name: string };
-  /** With this node. */
+  /** Returns all members, including this node. */
   nodes(): readonly ArtifactNode[];
   /** The release that runs, or is being rolled out. */
   current(service: string): ReleaseArtifacts | undefined;
@@ -48,7 +48,10 @@ export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "other
   takeOver(service: string, hasVariables: boolean): Promise<TakenSettings>;
 }
 
-/** Connects the fleet, which knows releases and conditions, with `lib/cluster/fleet/artifacts`, which moves and seals. */
+/**
+ * Connects the fleet, which knows releases and conditions, with `lib/cluster/fleet/artifacts`, which transfers packages
+ * and seals settings.
+ */
 export class FleetArtifacts implements ArtifactsPort {
   readonly key = SealKey.load(keysDirectory());
   readonly manager: ArtifactManager;
@@ -72,7 +75,7 @@ export class FleetArtifacts implements ArtifactsPort {
     });
   }
 
-  /** This node as a reader. */
+  /** This node as a recipient of sealed settings. */
   get self(): Reader {
     return { ...this.options.self(), sealKey: this.key.publicKey };
   }
@@ -91,7 +94,7 @@ export class FleetArtifacts implements ArtifactsPort {
     return await this.change(release, { env, envOf, before: { ...release, settings: current.settings } });
   }
 
-  /** Seals a change of a release's settings, and has three nodes hold the result. */
+  /** Seals a change of a release's settings, and stores the result on three nodes. */
   async change(
     release: ReleaseArtifacts,
     change: Omit<SettingsChange, "service" | "readers">,
@@ -124,13 +127,16 @@ export class FleetArtifacts implements ArtifactsPort {
     return this.change(release, { before: release, merged });
   }
 
-  /** Settings that no node has any more cannot be lost again. */
+  /** Whether `release` has different secrets from `before`. False if the settings are on no node any more. */
   changesSecrets(service: string, release: Release, before: Release | undefined): Promise<boolean> {
     return this.manager.settings.changesSecrets({ ...release, service }, before && { ...before, service })
       .catch(() => false);
   }
 
-  /** The records are written by now, so a failure must not fail the command. */
+  /**
+   * Assigns the secrets that waited for a deploy to `release`, or drops them. It only logs failures, because the
+   * records are already written.
+   */
   endWaiting(service: string, release?: string): void {
     try {
       if (release === undefined) this.manager.settings.dropWaiting(service);

@@ -36,7 +36,10 @@ export interface FleetWiringOptions {
   log(line: string): void;
 }
 
-/** The kept services that a starting agent does not start before it has listened: all of which no worker runs. */
+/**
+ * Returns the kept services without a running worker. A starting agent holds them back until it has the cluster's
+ * current records.
+ */
 export function heldBackOf(services: readonly StoredService[], running: readonly string[]): Set<string> {
   const kept = services.filter(({ releases }) => releases.some(({ marks }) => marks.kept !== undefined));
   return new Set(kept.map(({ name }) => name).filter((name) => !running.includes(name)));
@@ -48,7 +51,7 @@ export class FleetWiring {
   readonly editor: DesiredStateEditor;
   readonly leases: DataLeases;
   readonly takeover: TakeoverSettings;
-  /** They answer the agent's methods. */
+  /** The objects that handle the agent's fleet methods. */
   readonly parts: readonly object[];
   readonly #standIns: StandInSockets;
   #artifacts: FleetArtifacts | undefined;
@@ -175,7 +178,7 @@ export class FleetWiring {
     local.sparedPackages = () => fleet.releaseArtifacts()?.map((one) => one.package);
   }
 
-  /** Made at the first need: a single machine without secrets and kept services has no key for sealed settings. */
+  /** Created on first use, so that a single machine without secrets or kept services needs no sealing key. */
   get artifacts(): FleetArtifacts {
     const { local, cluster, log } = this.options;
     return this.#artifacts ??= new FleetArtifacts({
@@ -212,14 +215,14 @@ export class FleetWiring {
     });
   }
 
-  /** To be called when the cluster has looked whether its network is on. */
+  /** Starts the fleet. Call it once the cluster has determined whether its network is on. */
   async begin(): Promise<void> {
     const isUnread = this.fleet.releaseArtifacts() === undefined;
     await this.fleet.begin();
     if (isUnread && !this.options.local.isEnding) this.options.local.prune();
   }
 
-  /** Gives no more orders. */
+  /** Stops the fleet, so that it gives the supervisor no more orders. */
   async end(): Promise<void> {
     await this.fleet.end();
     await this.#standIns.end();

@@ -25,7 +25,7 @@ import { assertStageReaches } from "../../service/mod.ts";
 const ROUTED = ["deploy", "deployCanary", "scale", "stop", "restart", "remove", "follow", "activate"] as const;
 type Routed = Pick<AgentApi, typeof ROUTED[number]>;
 
-/** The two sides that `LocalCommandRedirect` chooses between. */
+/** The dependencies of `LocalCommandRedirect`: the handlers for this node and for the cluster. */
 export interface LocalCommandRedirectOptions {
   readonly node: Routed;
   readonly others: Pick<ClusterApi, "lookup">;
@@ -39,8 +39,8 @@ export interface LocalCommandRedirectOptions {
 }
 
 /**
- * Sends the agent's older methods to the cluster when they name a kept service. Done on this node alone, the fleet would take
- * them back at once, so scripts and commands of any age mean the cluster.
+ * Redirects the agent's single-node methods to the cluster when they name a kept service. The fleet would revert a
+ * local change at once, so even old scripts and commands must act on the cluster.
  */
 export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScaled"> {
   /** `node` has these methods too, for this node alone. */
@@ -97,7 +97,7 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     }
   }
 
-  /** A caller waits while a starting node finds out which release is the current one. */
+  /** Wakes a service. On a starting node it first waits until the current release is known. */
   async activate(service: string): Promise<{ instances: number }> {
     const { node, fleet, failover, isHeldBack } = this.options;
     await fleet.until(() => !isHeldBack(service));
@@ -116,8 +116,8 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
   }
 
   /**
-   * A caller waits while the one instance of a service passes to another node. A name that another node has is never answered
-   * with an empty list, which callers take to mean that nobody has it.
+   * Returns a service's instances, waiting for a failover if necessary. For a service that another node has, it throws
+   * instead of returning an empty list, which callers read as "does not exist".
    */
   async lookup(service: string): Promise<CatalogInstance[]> {
     assertStageReaches(service);
@@ -151,8 +151,8 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
   }
 
   /**
-   * The error for a name that is not deployed here, that another node has, and of which no instance can be had. The caller asks
-   * `lookup` too, and prefers its answer to NOT_FOUND.
+   * Returns the error for a service that only other nodes have and that has no reachable instance. The caller also
+   * calls `lookup`, and prefers its answer to NOT_FOUND.
    */
   async #absenceError(service: string): Promise<CellError | undefined> {
     const { fleet, others } = this.options;

@@ -6,7 +6,7 @@ import type { SealedPort, SecretValues } from "../services/mod.ts";
 import type { ReleaseCode } from "../state/mod.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 
-/** Stands for variables that this node cannot read. */
+/** The placeholder for variables that this node cannot decrypt. */
 export const UNREADABLE: Variables = { "*": "" };
 
 /** Seals settings for this node alone. The first use of `artifacts` makes the node's key, so it waits until there are settings. */
@@ -30,7 +30,10 @@ export class LocalSealedSettings implements SealedPort {
     return await this.#seal({ service, before: setOf(service, sealed), envOf: setOf(service, variablesOf) });
   }
 
-  /** If the files of `sealed` are lost, the result has only the new secrets. That is how a user repairs the service. */
+  /**
+   * Returns `sealed` with `secrets` applied. If the files of `sealed` are lost, the result has only the new secrets, so
+   * a user can repair the service.
+   */
   withSecrets(service: string, sealed: string | undefined, secrets: SecretValues): Promise<string | undefined> {
     const isThere = sealed !== undefined && this.parts.artifacts.manager.settings.has(sealed);
     return this.#seal({ service, before: setOf(service, isThere ? sealed : undefined), secrets });
@@ -48,7 +51,10 @@ export class LocalSealedSettings implements SealedPort {
     return secrets.map(({ name }) => name);
   }
 
-  /** A node with records prunes when it knows which releases the cluster needs. */
+  /**
+   * Deletes unused sealed settings. Does nothing on a node with fleet records, which prunes once it knows what the
+   * cluster needs.
+   */
   prune(): void {
     const { fleet } = this.parts;
     if (fleet.session !== undefined || existsSync(recordsFile()) || !existsSync(sealedFolder())) return;
@@ -61,7 +67,10 @@ export class LocalSealedSettings implements SealedPort {
   }
 }
 
-/** The package of a set only ranks the nodes that are asked for a lost file. */
+/**
+ * Wraps settings as a release's artifacts. The package may be empty, because it only orders the nodes that are asked
+ * for a lost file.
+ */
 function setOf(service: string, settings: string | undefined): NonNullable<SettingsChange["before"]> {
   return { service, package: "", settings };
 }

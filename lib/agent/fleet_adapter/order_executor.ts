@@ -21,10 +21,10 @@ import { RecentFailures } from "./recent_failures.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT } from "../deployed/mod.ts";
 import { beginTakeover, hasKeptActive, undoTakeover } from "./takeover.ts";
 
-/** How the supervisor words a failure that is the machine's and not the code's. */
+/** Matches the supervisor's failure messages that blame the machine instead of the code. */
 const OF_NODE = /could not be started: |since memory was short|Instances wanted from now on/;
 
-/** Pruning reads all services, so it is done once for many new releases. */
+/** The delay before pruning. Pruning reads all services, so one run covers many new releases. */
 const PRUNE_AFTER_MS = 1 * MINUTE;
 
 /** How long a node waits before it tries again to fetch an old species. */
@@ -34,23 +34,26 @@ const REFETCH_AFTER_MS = 10 * SECOND;
 export interface OrderExecutorOptions {
   readonly local: LocalServices;
   readonly artifacts: Pick<FleetArtifacts, "obtain" | "withVariablesOf">;
-  /** Services that the supervisor has not been told of since this agent began. */
+  /** The services that have not been passed to the supervisor since this agent started. */
   readonly heldBack: Set<string>;
   /** Resolves when the records that led to an order are on the disk. */
   flush(): Promise<void>;
   /** The names of the secrets whose last change a release lacks. */
   outdatedSecrets(service: string, release: Release): Promise<string[]>;
-  /** Something has changed in the folder of a service that had no files. */
+  /** Called when the folder of a service without files changes. */
   onFiles(service: string): void;
-  /** The supervisor has been told of a service's releases. */
+  /** Called after the supervisor has reloaded a service's releases. */
   onReloaded(service: string): void;
   log(line: string): void;
 }
 
-/** Carries the fleet's orders out with this node's store and supervisor. A kept service is a deployed one with a mark. */
+/**
+ * Executes the fleet's orders with this node's store and supervisor. A kept service is stored as a deployed service
+ * with the `kept` mark.
+ */
 export class OrderExecutor implements SupervisorPort {
   readonly failures = new RecentFailures();
-  /** Each change waits for the disk, so many of them take turns with the agent's other work. */
+  /** Serializes changes. Each blocks on the disk, so the queue lets the agent's other work run in between. */
   #queue: Promise<unknown> = Promise.resolve();
 
   /** The last order of each service that has old species. */
@@ -186,7 +189,9 @@ export class OrderExecutor implements SupervisorPort {
     }, PRUNE_AFTER_MS).unref();
   }
 
-  /** The old species that can be had now. The node fetches the others later, unless the service is stopped. */
+  /**
+   * Returns the old species that can be fetched now. The node retries the others later, unless the service is stopped.
+   */
   async #oldSpecies(service: string, order: Order, isRetry = false): Promise<ReleaseCode[]> {
     const { artifacts, log } = this.options;
     const { olds, problems } = await obtainOldSpecies(service, order, this.#stored(service)?.releases ?? [], artifacts);
@@ -213,7 +218,10 @@ export class OrderExecutor implements SupervisorPort {
     });
   }
 
-  /** A new release is tried beside the old one only where that runs. Elsewhere the old one must not start again. */
+  /**
+   * Stores the ordered release. It goes on trial only if the old release is running; otherwise the old one must not
+   * start again.
+   */
   #install(service: string, order: Order, code: Code, marks: ReleaseMarks, olds: readonly ReleaseCode[]): void {
     const { store } = this.options.local;
     refuseTaken(service);
@@ -249,12 +257,15 @@ export class OrderExecutor implements SupervisorPort {
     this.#reload(service);
   }
 
-  /** The ordered release is here already. Every other one goes, but for its old species and those that it is still tried against. */
+  /**
+   * Applies an order whose release is already stored. Removes all other releases, except its old species and those that
+   * its trial compares with.
+   */
   #configure(service: string, order: Order, olds: readonly ReleaseCode[]): void {
     const { store, supervisor } = this.options.local;
     const before = this.#stored(service)!;
     const ordered = orderedOf(before, order);
-    // The supervisor has given it up meanwhile. The fleet's reconciler sees that, and why.
+    // The supervisor has aborted the release meanwhile. The fleet's reconciler will see the reason.
     if (ordered === undefined) return;
     const isHeldBack = this.options.heldBack.has(service);
     const isTried = ordered.role === "candidate" && !order.isStopped && !isHeldBack;
@@ -342,14 +353,16 @@ function orderedOf({ releases }: StoredService, { release: { id }, isLeased }: O
     .findLast(({ marks }) => marks.kept?.id === id && (marks.isLeased ?? false) === isLeased);
 }
 
-/** The order of swapping that a release takes over. That of an undone release, or of a lease, does not outlive it. */
+/**
+ * Returns the swap mode that a new release inherits. A mode that an undone release or a lease introduced is reverted.
+ */
 function inheritedSwap({ releases, swap }: StoredService, { release }: Order): StoredSettings["swap"] {
   const { kept, isLeased, swapBefore } = releases.findLast(({ role }) => role === "active")?.marks ?? {};
   const goesBack = kept !== undefined && (kept.number > release.number || (isLeased && kept.id === release.id));
   return goesBack ? swapBefore ?? swap : swap;
 }
 
-/** The cluster scales a kept service, so it has no rules of its own here. */
+/** Converts an order into local settings. They have no scaling rules, because the cluster scales a kept service. */
 function settingsOf({ replicas, minReplicas, maxReplicas, idleMs, isStopped }: Order): Omit<StoredSettings, "swap"> {
   return {
     replicas,

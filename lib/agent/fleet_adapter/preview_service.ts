@@ -18,7 +18,7 @@ import { UNREADABLE } from "./local_sealed_settings.ts";
 import { deployedByHand } from "./takeover.ts";
 import type { TakeoverSettings } from "./takeover_settings.ts";
 
-/** The parts of the agent that previews ask. */
+/** The parts of the agent that `PreviewService` uses. */
 export interface PreviewParts {
   readonly fleet: Fleet;
   readonly editor: DesiredStateEditor;
@@ -120,7 +120,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
     return previewOf(service, await describe(current), await describe(earlier), { secrets });
   }
 
-  /** The deployment by hand that a first kept release continues: this node's, or else another one's. */
+  /** Describes the single-node deployment that a first kept release takes over: this node's, or else another node's. */
   async #takenOver({ service, env }: KeepRequest): Promise<Current | undefined> {
     const { settings: other } = await this.parts.takeover.fetch(service, env !== undefined);
     if (other !== undefined) return { ...other, secrets: Object.keys(other.secrets), settings: {} };

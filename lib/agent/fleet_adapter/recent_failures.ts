@@ -1,4 +1,4 @@
-/** So many texts are remembered. A command asks for one within seconds. */
+/** The maximum number of failure texts kept. A command asks for a text within seconds of the failure. */
 export const RECENT_FAILURES_MAX = 256;
 
 /**
@@ -6,7 +6,7 @@ export const RECENT_FAILURES_MAX = 256;
  * secrets, so only managers get them. They outlive the logs of a first release that was undone.
  */
 export class RecentFailures {
-  /** By service and first line, the oldest first. */
+  /** The texts, keyed by service and first line, oldest first. */
   readonly #texts = new Map<string, string>();
 
   /** Remembers a text. Returns its first line: the supervisor's own message, which all nodes may see. */

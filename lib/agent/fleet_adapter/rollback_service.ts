@@ -3,7 +3,7 @@ import type { Fleet } from "../../cluster/fleet/mod.ts";
 import { historyOf, type LocalServices, rollBack } from "../services/mod.ts";
 import { deployedByHand } from "./takeover.ts";
 
-/** Answers for the earlier releases of services that are not kept, and passes a rollback of any other name to the cluster. */
+/** Handles `releases` and `rollback` for services that are not kept, and forwards other rollbacks to the cluster. */
 export class RollbackService implements Pick<FleetApi, "releases" | "rollback"> {
   readonly overrides = ["rollback"];
 

@@ -7,7 +7,7 @@ import { changeSecrets, type LocalServices, type SecretValues } from "../service
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 import { deployedByHand } from "./takeover.ts";
 
-/** The parts of the agent that secrets pass through. */
+/** The parts of the agent that `SecretsService` uses. */
 export interface SecretsParts {
   readonly fleet: Fleet;
   readonly editor: DesiredStateEditor;

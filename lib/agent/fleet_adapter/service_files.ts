@@ -1,4 +1,4 @@
-/** Tells a service's own files in `data/` from what Cell has put there, and from caches. */
+/** Distinguishes a service's own files in `data/` from caches and from the files that Cell has put there. */
 import {
   closeSync,
   constants,
@@ -16,7 +16,7 @@ import { errorCode, orElse } from "../../base/mod.ts";
 import { copiesFolder, HERE_SUFFIX, home, isDataDiskMissing, readJson } from "../../host/home/mod.ts";
 import { isLinkIntoPackage, packageManifest } from "../../project/package/mod.ts";
 
-/** See https://bford.info/cachedir/. */
+/** The file that marks a cache folder: https://bford.info/cachedir/. */
 const CACHE_TAG = "CACHEDIR.TAG";
 const CACHE_SIGNATURE = "Signature: 8a477f597d28d172789f06886806bc55";
 const CACHE_FOLDER = ".cache";
@@ -25,15 +25,15 @@ const PYTHON_CACHE = "__pycache__";
 const RUNTIME_CACHE = join(".bun", "install", "cache");
 /** A link or a list that `linkFiles` is about to rename. */
 const DRAFT_PATTERN = /^\.draft-\d+$/;
-/** The search blocks the agent, so it ends after so many folders. */
+/** The maximum number of folders searched, because the search blocks the agent. */
 export const FOLDERS_MAX = 2000;
 
 /**
- * Whether a service has files of its own. Empty folders, sockets and pipes hold nothing. A folder may have some if it cannot be
- * read, is too large to search, or lies on a disk that is missing. `onFolder` hears of each folder before it is read.
+ * Whether a service has files of its own. Empty folders, sockets and pipes do not count. Returns true in doubt: if a
+ * folder is unreadable, too large to search, or on a missing disk. `onFolder` is called before each folder is read.
  */
 export function hasData(service: string, onFolder: (path: string) => void = () => {}): boolean {
-  // A copy that follows another node's files has no claim on the service.
+  // A follower's copy of another node's files does not tie the service to this node.
   if (readJson(join(copiesFolder(), service, "state.json"), ({ role }: { role: string }) => role) === "follower") {
     return false;
   }
@@ -68,7 +68,10 @@ function isData(entry: Dirent, path: string): boolean {
   return !isLinkIntoPackage(path) || orElse(() => isChangedThroughLink(path), false);
 }
 
-/** Packed files are read-only, but root and a service that changes their mode can write through the link. */
+/**
+ * Whether a packaged file was modified through its link. It is read-only, but root or a service that changes its mode
+ * can write it.
+ */
 function isChangedThroughLink(link: string): boolean {
   const file = statSync(link);
   if (!file.isFile() || file.mtimeMs <= lstatSync(link).mtimeMs) return false;

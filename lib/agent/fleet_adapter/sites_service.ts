@@ -12,9 +12,9 @@ import { hasProgram } from "../../project/package/mod.ts";
 import type { HttpSite, SitesApi } from "../../service/agent_api/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 
-/** Tells the cluster of this node's hosts, and answers with those of all nodes. */
+/** Publishes this node's HTTP hosts to the cluster, and answers with the hosts of all nodes. */
 export class SitesService implements SitesApi {
-  /** The session whose records say what this node claims. */
+  /** The fleet session in which this node's claims were last published. */
   #published: unknown;
 
   constructor(private readonly local: LocalServices, private readonly fleet: Fleet) {
@@ -51,7 +51,10 @@ export class SitesService implements SitesApi {
     setImmediate(() => this.#publish());
   }
 
-  /** A rollback stops a service that the deploy has created. That service yields its hosts to the sibling that had them before. */
+  /**
+   * Drops the claims of a service that a rollback has stopped, so that its hosts return to the sibling that had them
+   * before.
+   */
   #withoutYielded(claims: readonly SiteClaim[]): SiteClaim[] {
     const isStopped = (service: string): boolean => this.fleet.plan(service)?.size.isStopped === true;
     const bySite = Map.groupBy(claims, ({ host, path }) => host + path);

@@ -10,7 +10,7 @@ export interface CallSample {
   readonly errors: number;
   /** See `ServerStats`. */
   readonly waitingCallers?: readonly string[];
-  /** The service is empty for commands and scripts. */
+  /** The calls by calling service. `service` is empty for commands and scripts. */
   readonly callers: readonly { readonly service: string; readonly calls: number }[];
 }
 
@@ -29,7 +29,10 @@ interface Entry {
   readonly callers: Map<string, number>;
 }
 
-/** Adds up the calls of a service's species on this node, across the instances that come and go. Times are of a steady clock. */
+/**
+ * Adds up the calls of each species of a service on this node, including instances that have exited. Times are
+ * monotonic.
+ */
 export class SpeciesCallTable {
   readonly #entries = new Map<string, Entry>();
   readonly #samples = new Map<number, CallSample>();

@@ -6,12 +6,12 @@ import { assertStageReaches } from "../../service/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 import type { SpeciesMonitor } from "./species_monitor.ts";
 
-/** Of the nodes that have a species, so many are asked to wake it. */
+/** The maximum number of nodes that are asked to wake a species. */
 const WAKES_MAX = 3;
 /** How long an instance that was woken on another node may take to be in the catalog. */
 const ARRIVAL_MS_MAX = 5 * SECOND;
 
-/** Wakes the old species of kept services, and tells who calls them. */
+/** Wakes the old species of kept services, and reports their callers. */
 export class SpeciesService implements SpeciesApi {
   constructor(
     private readonly local: LocalServices,
@@ -63,7 +63,7 @@ export class SpeciesService implements SpeciesApi {
     throw new CellError("UNAVAILABLE", message, { retryable: true, data: { started: false } });
   }
 
-  /** Whether an instance of the species answers here. False if the node lacks the species, or its start has failed. */
+  /** Wakes a species on this node. Returns false if the node lacks the species or its start fails. */
   async wakeHere(service: string, species: string): Promise<boolean> {
     const { supervisor } = this.local;
     await this.fleet.until(() => !this.heldBack.has(service));

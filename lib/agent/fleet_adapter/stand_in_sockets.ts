@@ -1,7 +1,8 @@
 /**
- * Generated clients read the run directory. They connect to the highest release of their species, else to any instance, and ask
- * the agent only if there is none. So they would miss a species that sleeps beside the newest one, and give a canary all their
- * calls. Stand-ins steer them: files that they take for instances, under numbers that Cell's own callers pass over.
+ * Generated clients read the run directory. They connect to the highest release of their species, else to any instance,
+ * and ask the agent only if there is none. So they would miss a species that sleeps beside the newest one, and send a
+ * canary all their calls. Stand-ins steer them: files that look like instances, with numbers that Cell's own callers
+ * ignore.
  */
 import { existsSync, readdirSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +13,7 @@ import { type Link, listenUnix } from "../../net/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 import { refuse } from "../socket_bridge/mod.ts";
 
-/** Above the number of every release. */
+/** A release number above every real one, so that clients prefer the stand-in. */
 const PREFERRED_RELEASE = 2 ** 31 - 1;
 
 /**
@@ -29,9 +30,9 @@ interface Placed {
   remove(): Promise<void> | void;
 }
 
-/** Keeps the stand-ins of this node's kept services as their releases need them. */
+/** Creates and removes the stand-ins of this node's kept services to match their releases. */
 export class StandInSockets {
-  /** By the name of the files. */
+  /** The existing stand-ins, by file name. */
   readonly #placed = new Map<string, Placed>();
   #queue: Promise<void> = Promise.try(removeLeftovers).catch(() => {});
 
@@ -41,7 +42,7 @@ export class StandInSockets {
     private readonly log: (line: string) => void,
   ) {}
 
-  /** The releases or the instances of a service may have changed. */
+  /** Updates the stand-ins of a service whose releases or instances may have changed. */
   review(service: string): void {
     this.#queue = this.#queue.then(() => this.#place(service))
       .catch((error: unknown) => this.log(`warn: the stand-ins of ${service}: ${toCellError(error).message}`));
@@ -62,7 +63,7 @@ export class StandInSockets {
     );
     for (const [name, placed] of this.#placed) {
       if (!name.startsWith(`${service}@`)) continue;
-      // A caller of an earlier release takes a stand-in for the files of a dead instance, and removes them.
+      // A caller with an older version of Cell mistakes a stand-in for a dead instance, and removes its files.
       if (placed.key === JSON.stringify(wanted.get(name)) && existsSync(join(runDirectory(), `${name}.lock`))) continue;
       this.#placed.delete(name);
       await placed.remove();
@@ -112,7 +113,7 @@ export class StandInSockets {
   }
 }
 
-/** An agent that was killed leaves its stand-ins behind. */
+/** Removes the stand-ins that a killed agent left behind. */
 function removeLeftovers(): void {
   const run = runDirectory();
   for (const name of readdirSync(run)) {

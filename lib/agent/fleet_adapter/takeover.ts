@@ -1,12 +1,14 @@
 /**
- * A first kept release replaces a deployment by hand. It may pass here and fail on a later node, so the deployment is
- * remembered until the roll-out has ended. The functions throw as `StateStore` does.
+ * A first kept release takes over a single-node deployment. It may pass here and fail on a later node, so the
+ * deployment is remembered until the roll-out has ended. The functions throw as `StateStore` does.
  */
 import type { Fleet } from "../../cluster/fleet/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 import { settingsOf, type StateStore, type StoredService } from "../state/mod.ts";
 
-/** To be called before a kept release changes a service. Does nothing unless the service is as it was deployed by hand. */
+/**
+ * Remembers a single-node deployment before a kept release replaces it. Does nothing if the takeover has already begun.
+ */
 export function beginTakeover(store: StateStore, service: StoredService): void {
   if (hasKeptActive(service) || isUnchanged(service)) return;
   const releases = activeOf(service).map(({ number, package: sha256, species, env, marks }) => (
@@ -16,7 +18,7 @@ export function beginTakeover(store: StateStore, service: StoredService): void {
   store.setBeforeTakeover(service.name, { settings: settingsOf(service.earlier.beforeTrial ?? service), releases });
 }
 
-/** Puts the deployment by hand back, unless a newer one has replaced it. The caller reloads the service. */
+/** Restores the single-node deployment, unless a newer one has replaced it. The caller reloads the service. */
 export function undoTakeover(store: StateStore, service: StoredService): void {
   const { name, earlier: { beforeTakeover } } = service;
   if (beforeTakeover === undefined) return;
@@ -31,7 +33,10 @@ export function undoTakeover(store: StateStore, service: StoredService): void {
   });
 }
 
-/** The service of this name, if it is deployed on this node and the cluster has not taken it over, or this node has left it. */
+/**
+ * Returns a service that is deployed on this node, unless the cluster keeps it. After this node has left the cluster,
+ * every service counts.
+ */
 export async function deployedByHand(
   local: LocalServices,
   fleet: Fleet,

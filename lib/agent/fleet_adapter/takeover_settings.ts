@@ -1,4 +1,7 @@
-/** A first kept release on a node that lacks the name takes its variables and secrets from the nodes that have it. */
+/**
+ * When a first kept release is deployed through a node without the service, it gets its variables and secrets from the
+ * nodes that have it.
+ */
 import { CellError, toCellError } from "../../base/mod.ts";
 import { Envelope, type Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import { type Fleet, obeys } from "../../cluster/fleet/mod.ts";
@@ -8,12 +11,15 @@ import type { ReleaseMarks } from "../state/mod.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 import { hasKeptActive } from "./takeover.ts";
 
-/** The newest release of a deployment by hand. Agents send it as JSON in an envelope, and do not store the envelope. */
+/**
+ * The settings of the newest release of a single-node deployment. Agents send them as JSON in a sealed envelope, which
+ * they do not store.
+ */
 export interface HandedSettings {
   readonly package: string;
   readonly env: Variables;
   readonly secrets: Variables;
-  /** For the preview, since the package stays on its node. Undefined if that node cannot read it. */
+  /** The manifest, for the preview, since the package stays on its node. Undefined if that node cannot read it. */
   readonly manifest: ComparedManifest | undefined;
   /** The marks that decide its sandbox. */
   readonly marks: Pick<ReleaseMarks, "origin" | "predatesSandbox">;
@@ -21,7 +27,7 @@ export interface HandedSettings {
 
 /** The settings and warnings that a take-over gets from other nodes. */
 export interface TakenSettings {
-  /** Undefined if no other node has told of such a deployment. */
+  /** The settings; undefined if no other node reported a deployment of the service. */
   readonly settings: HandedSettings | undefined;
   readonly warnings: readonly string[];
 }
@@ -39,8 +45,9 @@ export class TakeoverSettings {
   }
 
   /**
-   * Asks the other nodes, unless this one has the name. Throws FAILED_PRECONDITION if their settings differ, or if a node
-   * does not send them. With `hasVariables` only the secrets count, and such a node is only a warning.
+   * Fetches a service's settings from the other nodes, unless it is deployed here. Throws FAILED_PRECONDITION if their
+   * settings differ or a node does not send them. With `hasVariables` only the secrets count, and a missing answer is
+   * only a warning.
    */
   async fetch(service: string, hasVariables: boolean): Promise<TakenSettings> {
     const own = this.local.store.service(service);
@@ -68,7 +75,10 @@ export class TakeoverSettings {
     return { settings: found[0]?.settings, warnings };
   }
 
-  /** The other nodes on which a name is deployed by hand. The records of an earlier release do not say that, so it is asked. */
+  /**
+   * Returns the other nodes with a single-node deployment of the service. Older nodes do not publish that, so they are
+   * asked.
+   */
   async #nodesWith(service: string): Promise<Member[]> {
     const core = this.parts.fleet.session?.core;
     const others = this.parts.fleet.nodes().filter(({ id }) => id !== core?.self.id);
@@ -82,7 +92,10 @@ export class TakeoverSettings {
     return others.filter((_, index) => answers[index]);
   }
 
-  /** Variables steer the code that gets them, so they are taken only from a node that may deploy here. */
+  /**
+   * Fetches the settings from one node. Variables control the code that gets them, so the node must be allowed to
+   * deploy here.
+   */
   async #ask(node: Member, service: string): Promise<HandedSettings | undefined> {
     if (!node.isLive) throw new CellError("UNAVAILABLE", "it is off");
     if (!obeys(this.parts.fleet.session!.core.self, node)) {

@@ -3,12 +3,12 @@ import { join } from "node:path";
 import { MIB } from "../../base/mod.ts";
 import { home, isHomeReadOnly } from "../../host/home/mod.ts";
 
-/** The log of one instance may grow by this much. */
+/** A disk with less free space counts as full. One instance's log may grow by this much. */
 const FREE_BYTES_MIN = 8 * MIB;
-/** What grows, and may lie on a disk of its own. */
+/** The folders of the home that grow. Each may be on its own disk. */
 const FOLDERS = ["", "logs", "packages", "data"];
 
-/** The disks below the home that take nothing more, one line each. What runs goes on without them. */
+/** Returns a line for each full or read-only disk under the home. Running services continue despite them. */
 export function diskProblems(): string[] {
   if (isHomeReadOnly()) {
     return [

@@ -5,19 +5,22 @@ import { roleWarnings } from "./role_warnings.ts";
 
 const GATEWAY = "gateway";
 const FIRST_ANSWER_MS_MAX = 1 * SECOND;
-/** The gateways of all nodes wait one second for the agent's whole answer. A late gateway keeps its last warnings. */
+/**
+ * The timeout for asking the gateway, after which its last warnings are used. The agent's whole health answer must take
+ * under a second.
+ */
 const ANSWER_MS_MAX = 300 * MS;
-/** The warnings that ask for a repair. A listener without TLS is the operator's choice. */
+/** Matches the gateway warnings that need a repair. A listener without TLS is the operator's choice. */
 const PROBLEM = /^(?:\w+ is off: |a proxy forwards )/;
 
 /**
- * Knows the listeners that the gateway could not open, and whether a proxy publishes it without tokens. It is up in both cases,
- * so only its warnings tell.
+ * Reports the listeners that the gateway could not open, and a proxy that publishes it without tokens. The gateway is
+ * up in both cases, so this reads its warnings.
  */
 export class GatewayProblems {
   #known: { readonly pid: InstanceStatus["pid"]; readonly lines: string[] } | undefined;
 
-  /** One line a problem, none for another service. */
+  /** Returns one line per problem; empty unless `service` is the gateway. */
   async of(service: string, instances: readonly InstanceStatus[]): Promise<string[]> {
     if (service !== GATEWAY) return [];
     const running = instances.find((instance) => instance.service === GATEWAY && instance.state === "up") ??

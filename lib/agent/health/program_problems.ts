@@ -7,14 +7,14 @@ import { type ProgramReport, programReportIn } from "../../service/proxy_protoco
 import type { InstanceStatus } from "../../service/agent_api/mod.ts";
 import { ping } from "../process/mod.ts";
 
-/** `cell health` answers without an instance that is late. */
+/** How long `cell health` waits for an instance's report. */
 const ANSWER_MS_MAX = 1 * SECOND;
 
-/** What the instances say of their programs, one line each. */
+/** The problems that instances report about their programs. */
 export interface ProgramProblems {
-  /** Of instances whose health check fails. */
+  /** One line for each instance whose health check fails. */
   readonly failing: string[];
-  /** Of services whose programs listen beyond loopback. */
+  /** One warning for each service whose program listens beyond loopback. */
   readonly exposed: { service: string; warning: string }[];
 }
 

@@ -3,7 +3,7 @@ import { MS } from "../../base/mod.ts";
 import { roleWarnings } from "./role_warnings.ts";
 
 const STORE = "consensus";
-/** A gateway waits one second for the agent's whole answer. */
+/** The timeout for asking the store. A gateway waits only one second for the agent's whole answer. */
 const ANSWER_MS_MAX = 750 * MS;
 
 /** A line for `cell health` if this node's member of the store has no majority, or clients use another store. A node without a member asks nobody. */

@@ -6,14 +6,14 @@ import type { ExitStatus } from "../core/mod.ts";
 import { isRunning } from "./process_scan.ts";
 import { isPidReused, type ProcessIdentity } from "./signal.ts";
 
-/** How often a process is looked at that holds no connection: one that starts, or one that ends. */
+/** How often a process is polled while it accepts no connection, because it is starting or exiting. */
 const POLL_MS = 100 * MS;
 const UNSEEN: ExitStatus = { code: null, signal: null };
 
 /**
- * Waits for the end of a process that this program did not start: its connection closes then. Costs nothing while the
- * connection is there. The status is known where the process is a child nevertheless, because the program that this
- * process executed before had started it. `launcher` ends with the worker, or is the worker.
+ * Waits for the exit of an adopted worker by holding a connection to it, which costs nothing until it closes. The exit
+ * status is known only if the worker is still a child, as after an `exec` of the agent. `launcher` is the worker or
+ * exits with it.
  */
 export async function waitForAdoptedExit(
   launcher: ProcessIdentity,
@@ -30,19 +30,19 @@ export async function waitForAdoptedExit(
 
 /** How a process ended that may or may not be a child. */
 function statusOf(worker: ProcessIdentity): ExitStatus | "running" {
-  // Somebody else's child, or one of the runtime's.
+  // The pid now belongs to another process, possibly a child that the runtime must reap.
   if (isPidReused(worker)) return UNSEEN;
   const status = reapChild(worker.pid);
   if (status === "foreign") return isRunning(worker.pid, worker.startTicks) ? "running" : UNSEEN;
   return status;
 }
 
-/** Connects to a process and resolves when the connection is gone; at once when there is none to be had. */
+/** Connects to a process and resolves when the connection closes, or at once if connecting fails. */
 async function connectionLost(socket: string, pid: number): Promise<void> {
   try {
     const client = createClient(await dialUnix(socket));
     const { pid: found } = await client.hello();
-    // The name may have gone to a successor: then the process that is waited for gives no connections any more.
+    // A successor may have taken over the socket, in which case the awaited process accepts no connections.
     if (found !== pid) return await client.close();
     await client.closed;
   } catch {

@@ -4,14 +4,16 @@ import { allPids, commandOf } from "../../host/sys/mod.ts";
 import { holdsLostLock, isRunning } from "./process_scan.ts";
 import { identityOf, type ProcessIdentity, send } from "./signal.ts";
 
-/** By then an agent has noticed by itself that the home has another one. */
+/**
+ * How long to wait for a stale agent to exit. Within this time it notices by itself that the home has another agent.
+ */
 const GIVING_WAY_MS_MAX = 10 * SECOND;
 const POLL_MS = 10 * MS;
 
 /**
- * Lets agents go that had this home before somebody emptied or moved its `run/`, so that two never look after the same
- * services or want the same ports. SIGHUP has an agent of any version executed anew: it finds the name taken and ends, and its
- * workers go on.
+ * Stops the agents that ran this home before its `run/` was emptied or moved, so that two agents never share services
+ * or ports. SIGHUP makes an agent of any version re-execute; it then finds its name taken and exits, and its workers
+ * keep running.
  */
 export async function evictStaleAgents(home: string): Promise<void> {
   const former = allPids().filter((pid) =>

@@ -9,27 +9,27 @@ import type { WorkerCode } from "./process_manager.ts";
 
 /** How in-process roles are hosted. */
 export interface InProcessRolesOptions {
-  /** The roles that are played in this process. */
+  /** The roles that run in this process. */
   readonly roles: readonly RoleEntry[];
   log(line: string): void;
-  /** An instance has ended. */
+  /** Called when an instance has ended. */
   onExit(id: InstanceId, status: ExitStatus): void;
 }
 
 /** An instance of a role in this process. */
 interface InProcessRole {
   readonly id: InstanceId;
-  /** Undefined when it did not begin. */
+  /** The running role; undefined if it failed to start. */
   readonly service: Promise<RunningService | undefined>;
 }
 
 /**
- * Instances of roles that live in the agent's own process, on a machine without the memory for a process each. To the
- * supervisor they are workers that have the agent's pid. They cannot be killed: their end is waited for.
+ * Runs roles inside the agent's process, on a machine without the memory for a process each. The supervisor sees them
+ * as workers with the agent's pid. They cannot be killed, so the agent waits for them to end.
  */
 export class InProcessRoles {
   readonly #instances = new Map<string, InProcessRole>();
-  /** Exits that nobody has heard of yet; undefined while they are told at once. */
+  /** The exits that are buffered during a pause; undefined while exits are reported at once. */
   #untold: { id: InstanceId; status: ExitStatus }[] | undefined;
 
   constructor(private readonly options: InProcessRolesOptions) {}
@@ -42,7 +42,7 @@ export class InProcessRoles {
     return this.#instances.has(formatInstanceId(id));
   }
 
-  /** Begins an instance. False, and nothing happens, for a package that is not a role of this process. */
+  /** Starts an instance. Returns false, and does nothing, if the package is not an in-process role. */
   admit(id: InstanceId, code: WorkerCode): boolean {
     const { roles } = this.options;
     const role = roles.length === 0 ? undefined : roleOf(code.package);
@@ -63,13 +63,13 @@ export class InProcessRoles {
     if (hosted !== undefined) void this.#drain(hosted);
   }
 
-  /** Ends all for a program that takes the place of this one, and keeps their exits from the supervisor. */
+  /** Stops all roles before an `exec`, without reporting their exits to the supervisor. */
   async pause(): Promise<void> {
     this.#untold ??= [];
     await Promise.all([...this.#instances.values()].map((hosted) => this.#drain(hosted)));
   }
 
-  /** The other program did not come: what has ended meanwhile is told. */
+  /** Reports the buffered exits after a failed `exec`. */
   resume(): void {
     const untold = this.#untold ?? [];
     this.#untold = undefined;

@@ -2,16 +2,18 @@ import { setTimeout } from "node:timers/promises";
 import { MINUTE, MS, SECOND } from "../../base/mod.ts";
 import { allPids, processEntry, reapChild, reapChildren } from "../../host/sys/mod.ts";
 
-/** A killed process is gone by then, on a busy machine too. */
+/** How long inherited children are polled quickly. A killed process exits within this time even on a busy machine. */
 const DYING_MS_MAX = 30 * SECOND;
 const POLL_MS = 100 * MS;
-/** What lives longer is a bridge, which ends with its last client. */
+/**
+ * The polling interval after `DYING_MS_MAX`. A child that is still alive then is a bridge, which exits with its last
+ * client.
+ */
 const LATE_POLL_MS = 1 * MINUTE;
 
 /**
- * Removes children that the program before this one has started from the kernel's table when they end, apart from those in
- * `attended`, which are waited for one by one. Called before this program starts a process. A child that was killed a moment
- * ago may hold no name any more and still be dying.
+ * Reaps the children that were inherited across `exec`, except those in `attended`, which have their own waiters. Call
+ * it before starting any process. A child that was just killed may have released its name and still be exiting.
  */
 export async function reapInheritedChildren(attended: ReadonlySet<number>): Promise<void> {
   reapChildren();

@@ -1,7 +1,7 @@
 import { allPids, type OpenPort, openPorts, processEntry, socketsOf } from "../../host/sys/mod.ts";
 import type { InstanceId, InstanceView } from "../core/mod.ts";
 
-/** A port that a process has for itself. */
+/** A port that an instance holds exclusively. */
 export interface HeldPort extends OpenPort {
   readonly id: InstanceId;
 }
@@ -15,12 +15,12 @@ export function countProcesses({ pid }: InstanceView): number {
 }
 
 /**
- * The ports that are free when these instances have ended: those that they and the children in their process groups listen
- * at, without UDP ports that the system chose. A daemon, which has left the group, keeps its ports. Empty where the kernel
- * shows no such tables. Paths of Unix sockets are left out: their files outlive the process, so its end frees nothing.
+ * Returns the ports that become free when these instances exit: those on which their process groups listen, except
+ * ephemeral UDP ports. A daemon that has left the group keeps its ports. Empty if the kernel does not list ports. Unix
+ * sockets are omitted, because their files outlive the process.
  */
 export function heldPorts(instances: readonly InstanceView[]): HeldPort[] {
-  // A role may be played in the agent's own process, whose ports stay.
+  // Skip roles that run in the agent's own process, whose ports stay open.
   const workers = instances.flatMap(({ id, pid }) =>
     pid === undefined || pid === process.pid ? [] : [[pid, id] as const]
   );

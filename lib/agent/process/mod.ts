@@ -1,28 +1,28 @@
 /**
- * The operating system's side of supervision: starting a worker, signalling it, hearing of its end, and finding what a
- * former agent left behind. It decides nothing.
+ * The operating system's side of supervision: starting a worker, signalling it, detecting its exit, and finding the
+ * processes that a previous agent left behind. It makes no decisions.
  *
- * **A worker leads a session.** Its pid is the number of its process group. So everything that it starts can be ended
- * with it, and a terminal's signals do not reach it. A child that has made a session of its own has left on purpose,
- * and is left alone, unless the service has a program (`lib/service/program`). Control groups would hold everything, but
+ * **A worker is a session leader.** Its pid is the id of its process group. So everything that it starts can be killed
+ * with it, and a terminal's signals do not reach it. A child that has created its own session has left on purpose, and
+ * is left alone unless the service has a program (`lib/service/program`). Control groups would contain every child, but
  * need a machine that delegates them.
  *
- * **A worker runs in a sandbox** (`release_sandboxes.ts`). Under bubblewrap the agent's child is only a launcher, which passes on
- * the worker's exit status. The kernel names the worker when it asks for its name, and it leads a session from then on.
- * Signals go to the worker (`worker_processes.ts`).
+ * **A worker runs in a sandbox** (`release_sandboxes.ts`). Under bubblewrap the agent's child is only a launcher, which
+ * passes on the worker's exit status. The agent gets the worker's pid from the kernel when the worker claims its name,
+ * and the worker leads a session from then on. Signals go to the worker (`worker_processes.ts`).
  *
- * **Two kinds of workers.** The runtime reports the end of a child. An adopted worker is usually no child of this
- * agent: the agent notices its end by the end of a connection to it, and then looks at its pid together with its start
- * time, because pids are used again. After the agent has executed its new binary, the workers are still its children,
- * but the runtime does not know them. They are reaped by pid, or they would stay as zombies. Turned down: polling all
- * pids, and pidfds through libc. A connection costs nothing while nothing happens.
+ * **Workers are spawned or adopted.** The runtime reports the exit of a spawned child. An adopted worker is usually not
+ * a child of this agent. The agent holds a connection to it, and when that closes, checks its pid and start time,
+ * because pids are reused. After the agent has executed its new binary, the workers are still its children, but the
+ * runtime does not know them, so the agent reaps them by pid. Polling all pids, and pidfds through libc, were rejected:
+ * an idle connection costs nothing.
  *
- * **Nothing is killed on a guess.** A process is ours if its environment has this home and an instance's name, and if
- * it is a worker by its command line or is in the session of a worker that is gone. Before a process is signalled, its
- * start time must be that of the worker.
+ * **Only identified processes are killed.** A process belongs to this node if its environment has this home and an
+ * instance's name, and it either has a worker's command line or is in the session of a dead worker. Before a process is
+ * signalled, its start time must match the worker's.
  *
- * **Invariants.** `onExit` comes once for every worker, after its group was killed. A worker gets nothing of the agent
- * but its standard files, and no environment but what is listed.
+ * **Invariants.** `onExit` is called once for every worker, after its group was killed. A worker inherits only the
+ * standard file descriptors and the listed environment variables.
  */
 export { evictStaleAgents } from "./evict_stale_agents.ts";
 export { countProcesses, type HeldPort, heldPorts } from "./instance_listening_ports.ts";

@@ -7,7 +7,7 @@ import { askToEnd, isPidReused, killGroup } from "./signal.ts";
 
 const POLL_MS = 100 * MS;
 
-/** What an agent that is gone left behind, apart from the workers that hold a name. */
+/** The processes that a previous agent left behind, apart from the workers that hold a name. */
 export interface Orphans {
   /** Workers without a name: they have yet to take it, or have given it up and finish their calls. */
   readonly workers: readonly WorkerProcess[];
@@ -18,15 +18,15 @@ export interface Orphans {
 /** A worker as its command line describes it. */
 export interface WorkerProcess extends InstanceProcess {
   readonly release: number;
-  /** It had a name, and does not know yet that nobody finds it there: `run/` was emptied or moved. */
+  /** Whether the worker holds a name lock that callers cannot find, because `run/` was emptied or moved. */
   readonly hasLostName: boolean;
 }
 
 /**
- * Finds what belongs to instances of this home and to none of the workers in `livePids`. Only a process that carries the
- * home and an instance's name in its environment is ever found, and of those only workers and what is in the session of a
- * worker that is gone: what has made itself a session of its own has left on purpose. A daemon is in a session whose
- * leader has ended, so nothing is touched of instances that have a worker.
+ * Finds the processes of this home's instances that belong to no worker in `livePids`. A process counts only if its
+ * environment has the home and an instance's name, and it is a worker or is in the session of a dead worker. A process
+ * with its own session has left on purpose. A daemon's session leader is dead too, so instances that still have a
+ * worker are skipped.
  */
 export function findOrphans(home: string, livePids: ReadonlySet<number>): Orphans {
   const workers: WorkerProcess[] = [];
@@ -48,7 +48,7 @@ export function findOrphans(home: string, livePids: ReadonlySet<number>): Orphan
   return { workers, orphans: remaining.filter(isOrphan) };
 }
 
-/** Ends orphans at once; they are looked at again first, since pids are used again. */
+/** Kills orphans. It checks each one's start time first, because pids are reused. */
 export function killOrphans(orphans: readonly InstanceProcess[]): void {
   for (const { pid, group, startTicks } of orphans) {
     if (!isRunning(pid, startTicks)) continue;
@@ -57,7 +57,10 @@ export function killOrphans(orphans: readonly InstanceProcess[]): void {
   }
 }
 
-/** The tree of a program whose worker has died together with its watcher. All workers inherit a mark that the agent has. */
+/**
+ * Returns the process tree of a program whose worker and watcher have died. Ignores the agent's own tree mark, which
+ * all workers inherit.
+ */
 function abandonedTreeOf(pid: number): ProcessTree | undefined {
   const root = treeRootOf(pid);
   const isAbandoned = root !== undefined && root.pid !== treeRootOf(process.pid)?.pid &&
@@ -65,9 +68,9 @@ function abandonedTreeOf(pid: number): ProcessTree | undefined {
   return isAbandoned ? new ProcessTree(root) : undefined;
 }
 
-/** Lets a worker finish its calls, then ends what is left of it. */
+/** Lets a worker finish its calls, then kills its process group. */
 export async function awaitDrain(worker: Pick<WorkerProcess, "pid" | "startTicks" | "hasLostName">): Promise<void> {
-  // The others have given their names up because they were asked to end.
+  // Any other worker without a name is already draining.
   if (worker.hasLostName) askToEnd(worker);
   const killAtMs = performance.now() + timeoutsOf(commandOf(worker.pid).at(-1)).drainTimeoutMs + EXIT_MS_MAX;
   while (!isPidReused(worker) && (reapChild(worker.pid) === "running" || isRunning(worker.pid, worker.startTicks))) {

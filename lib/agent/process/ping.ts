@@ -2,13 +2,13 @@ import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient, type Hello, type ServerStats } from "../../rpc/mod.ts";
 
-/** A worker that does not say who it is within this time blocks its event loop. */
+/** The timeout of a ping. A worker that exceeds it has a blocked event loop. */
 export const PING_MS_MAX = 5 * SECOND;
 
-/** What a worker says of itself. */
+/** A worker's answer to a ping. */
 export interface Pong {
   readonly hello: Hello;
-  /** Since it started. */
+  /** The call counts since the worker started. */
   readonly counts: {
     readonly calls: number;
     readonly errors: number;
@@ -17,7 +17,7 @@ export interface Pong {
   };
 }
 
-/** The calls that the worker at `socket` has answered, by caller too. Throws when nobody answers in time. */
+/** Returns the call statistics of the worker at `socket`, including those by caller. Throws on a timeout. */
 export async function statsOf(socket: string): Promise<ServerStats> {
   const client = createClient(await dialUnix(socket));
   try {
@@ -29,7 +29,7 @@ export async function statsOf(socket: string): Promise<ServerStats> {
   }
 }
 
-/** Asks whoever listens at `socket` who it is and what it has answered. Throws when nobody answers in time. */
+/** Returns the identity and call counts of the worker at `socket`. Throws on a timeout. */
 export async function ping(socket: string): Promise<Pong> {
   const link = await dialUnix(socket);
   const client = createClient(link);

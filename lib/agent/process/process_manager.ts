@@ -25,31 +25,31 @@ import { prepareStage } from "./release_stage.ts";
 /** The one role that inherits the right to open ports below 1024. Its worker runs no code of a package. */
 const LOW_PORTS_ROLE = "gateway";
 const LOG_MODE = 0o600;
-/** Of 1000, which stands for all of the memory. */
+/** The `oom_score_adj` of workers. 1000 would count as using all memory. */
 const EXPENDABLE = "500";
 
-/** What a worker is to run. */
+/** The release that a worker runs. */
 export interface WorkerCode {
   readonly release: number;
   /** SHA-256 of the package. */
   readonly package: string;
-  /** What the service was deployed with. */
+  /** The variables that the service was deployed with. */
   readonly env: { readonly [name: string]: string };
   readonly marks: ReleaseMarks;
-  /** It asks the agent before it runs any of this. */
+  /** Whether the worker must wait for the agent's permission before it runs the service's code. */
   readonly isHeld: boolean;
 }
 
-/** How workers are run. */
+/** The options of `ProcessManager`. */
 export interface ProcessManagerOptions {
-  /** SERVICE, NUMBER, RELEASE and the package's SHA-256 are appended. */
+  /** The command that runs a worker. SERVICE, NUMBER, RELEASE and the package's SHA-256 are appended. */
   readonly workerCommand: readonly string[];
-  /** @default none: workers run bare */
+  /** Provides the workers' sandboxes. @default none: workers run without a sandbox */
   readonly sandboxes?: ReleaseSandboxes | undefined;
-  /** Roles that are played in this process. @default none: every instance is a worker */
+  /** The roles that run inside this process. @default none: every instance is a worker */
   readonly inProcessRoles?: readonly RoleEntry[];
   log(line: string): void;
-  /** A worker has ended, and so has everything in its process group. */
+  /** Called when a worker and its whole process group have exited. */
   onExit(id: InstanceId, pid: number, status: ExitStatus): void;
 }
 
@@ -84,12 +84,12 @@ export class ProcessManager {
     return this.#workerOf(id)?.plan;
   }
 
-  /** The processes that are waited for one by one. */
+  /** Returns the pids of the launchers, each of which has its own exit waiter. */
   launcherPids(): Set<number> {
     return new Set(this.#workers.values().map(({ launcher }) => launcher.pid));
   }
 
-  /** Starts a worker; returns its pid, or that of its launcher until `meet`. Throws what keeps it from being started. */
+  /** Starts a worker and returns its pid, or its launcher's pid under bubblewrap. Throws if it cannot be started. */
   spawn(id: InstanceId, code: WorkerCode): number {
     if (this.inProcessRoles.admit(id, code)) return process.pid;
     const { sandboxes } = this.options;
@@ -122,17 +122,17 @@ export class ProcessManager {
   identifyWorker(id: InstanceId, pid: number): Pick<WorkerProcesses, "claimNameFor"> | undefined {
     const started = this.#workerOf(id);
     if (started?.isConfined !== true || !started.meet(pid)) return undefined;
-    // The launcher may have forked before it got the value.
+    // The launcher may have forked before its own OOM score was raised.
     makeExpendable(pid);
     return started;
   }
 
-  /** A worker serves: callers may find it. */
+  /** Makes the socket of a serving worker visible to callers. */
   showSocket(id: InstanceId): void {
     this.#workerOf(id)?.showSocket();
   }
 
-  /** Looks after the log of a sandboxed worker. */
+  /** Keeps the log of a sandboxed worker within its size limit. */
   watchLog(id: InstanceId): void {
     this.#workerOf(id)?.watchLog();
   }
@@ -207,24 +207,24 @@ export class ProcessManager {
   }
 }
 
-/** The runtime has no name for some of them. */
+/** Returns the name of a signal. The runtime reports some signals only by number. */
 function signalName(signal: NodeJS.Signals | number | null): string | null {
   return typeof signal === "number" ? `signal ${signal}` : signal;
 }
 
 /**
- * When memory is short, the kernel ends the largest process, weighed with this. The agent is larger than most workers, and
- * without it nobody starts the others again. What a worker starts is as expendable as the worker.
+ * Raises a process's OOM score, so that the kernel kills it before the agent. The agent is larger than most workers,
+ * and is needed to restart them. The process's children inherit the score.
  */
 export function makeExpendable(pid: number): void {
   try {
     writeFileSync(`/proc/${pid}/oom_score_adj`, EXPENDABLE);
   } catch {
-    // It has ended already, or this is another system. Linux lets every user raise it.
+    // The process has exited, or this is not Linux. Linux lets every user raise the score.
   }
 }
 
-/** A disk that takes no file loses lines; it must not keep a service from running. */
+/** Opens an instance's log. Returns undefined on failure, because a full disk must not keep a service from running. */
 function openLog(instance: string): number | undefined {
   return orElse(() => openSync(join(logsDirectory(), `${instance}.log`), "a", LOG_MODE), undefined);
 }

@@ -12,9 +12,9 @@ import {
 } from "../../host/sys/mod.ts";
 import { INSTANCE_VARIABLE } from "./worker_environment.ts";
 
-/** A process that an instance's worker is or has started. */
+/** An instance's worker, or a process that the worker has started. */
 export interface InstanceProcess extends ProcessEntry {
-  /** SERVICE@NUMBER */
+  /** The instance, as SERVICE@NUMBER. */
   readonly instance: string;
   readonly command: readonly string[];
 }
@@ -31,8 +31,8 @@ export function isRunning(pid: number, startTicks: number | undefined): boolean 
 }
 
 /**
- * Whether a process can be the worker of an instance. One whose environment cannot be looked at can: it is another user's
- * and safe from us, or has ended.
+ * Whether a process may be the worker of an instance. True if its environment is unreadable: it then has exited or is
+ * another user's, and cannot be harmed.
  */
 export function mayBeWorkerOf(instance: string, pid: number): boolean {
   const variables = environmentOf(pid);
@@ -40,8 +40,8 @@ export function mayBeWorkerOf(instance: string, pid: number): boolean {
 }
 
 /**
- * Whether a process holds a lock of this home that others do not find there any more: `run/` was emptied, or another folder
- * lies in its place. `file` is the lock's name. False for a process that cannot be looked into.
+ * Whether a process holds a lock of this home that is no longer in `run/`, because the folder was emptied or replaced.
+ * `file` is the lock's name. False if the process cannot be inspected.
  */
 export function holdsLostLock(pid: number, home: string, file: string): boolean {
   const run = join(orElse(() => realpathSync(home), home), "run");

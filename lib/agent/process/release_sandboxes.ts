@@ -47,12 +47,12 @@ export class ReleaseSandboxes {
   readonly #bubblewrap: { readonly [view in SandboxView]: Confiner };
   readonly #landlock: Confiner;
   #resolverRenewedAtMs = -Infinity;
-  /** By service: its warnings as they were logged last. */
+  /** The last logged warnings of each service. */
   readonly #told = new Map<string, string>();
-  /** The sandboxes whose trouble with the resolver's files is in the log. */
+  /** The sandboxes for which a problem with the resolver's files has been logged. */
   readonly #toldOfResolver = new WeakSet<SandboxPlan>();
 
-  /** `launcher` is the command that calls `launchConfined`: this program, and one word. */
+  /** `launcher` is the command that calls `launchConfined`: this program and a subcommand. */
   constructor(private readonly launcher: readonly string[], private readonly log: (line: string) => void) {
     this.#bubblewrap = { machine: bubblewrapConfiner("machine", launcher), own: bubblewrapConfiner("own", launcher) };
     this.#landlock = landlockConfiner(launcher);
@@ -60,8 +60,8 @@ export class ReleaseSandboxes {
   }
 
   /**
-   * The sandbox that a release gets here. Undefined for a role, which is cell's own code and needs the node's keys. Throws
-   * FAILED_PRECONDITION for settings that this machine cannot keep, and like `packageManifest`.
+   * Returns the sandbox for a release on this node. Undefined for a role, which is Cell's own code and needs the node's
+   * keys. Throws FAILED_PRECONDITION for settings that this machine cannot enforce, and like `packageManifest`.
    */
   choose({ package: sha256, marks }: SandboxedCode): ChosenSandbox | undefined {
     const isInstalled = marks.origin !== undefined;
@@ -90,7 +90,10 @@ export class ReleaseSandboxes {
     throw new CellError("FAILED_PRECONDITION", `[cell.capsid] sandbox = "required", but ${gap}`);
   }
 
-  /** Makes the files that a worker cannot make in its sandbox, and plans it. The caller removes the plan's own folder. */
+  /**
+   * Creates the files that a worker cannot create in its sandbox, and returns the sandbox's plan. The caller removes
+   * the plan's own folder.
+   */
   prepare(id: InstanceId, code: SandboxedCode, chosen: ChosenSandbox, log: "log" | "no log" = "log"): SandboxPlan {
     const instance = formatInstanceId(id);
     const [executable, script] = this.launcher.filter((word) => isAbsolute(word));
@@ -150,7 +153,10 @@ export class ReleaseSandboxes {
     }
   }
 
-  /** A full disk must not keep a service from starting: it then gets the files themselves. */
+  /**
+   * Copies the resolver's files for the sandboxes. On failure, as on a full disk, returns undefined and the sandbox
+   * gets the originals.
+   */
   #resolverCopies(): SandboxPlan["copies"] {
     try {
       return renewResolverCopies();
@@ -170,7 +176,7 @@ export class ReleaseSandboxes {
   }
 }
 
-/** The variables that differ for a worker that sees only its own files: the owner's folders are not there. */
+/** Returns HOME and TMPDIR for a worker that sees only its own files, since the user's folders are hidden from it. */
 export function ownPlaces(service: string, plan: SandboxPlan | undefined): Record<string, string> {
   return plan?.view === "own" && plan.level !== "none" ? { HOME: dataDirectory(service), TMPDIR: "/tmp" } : {};
 }

@@ -1,7 +1,7 @@
 import { tolerating } from "../../base/mod.ts";
 import { processEntry } from "../../host/sys/mod.ts";
 
-/** Which process is meant: a pid is given to another one some time after its end, with another start time. */
+/** Identifies a process by pid and start time, because pids are reused. */
 export interface ProcessIdentity {
   readonly pid: number;
   /** See `ProcessEntry`; undefined where there is no table of processes. */
@@ -13,15 +13,14 @@ export function identityOf(pid: number): ProcessIdentity {
   return { pid, startTicks: processEntry(pid)?.startTicks };
 }
 
-/** Asks a process to finish what it does and end; nothing when it has. */
+/** Sends SIGTERM to a process, unless it has exited. */
 export function askToEnd(process: ProcessIdentity): void {
   if (!isPidReused(process)) send(process.pid, "SIGTERM");
 }
 
 /**
- * Ends everything in the process group of a worker at once: every worker leads a group of its own, with its pid. The
- * kernel gives a number to nobody else while a process or a group has it. So when another process has the pid, nothing is
- * left of the group, and what has the number now is none of ours.
+ * Kills a worker's process group, whose id is the worker's pid. The kernel does not reuse an id while the group exists.
+ * So if another process has the pid, the group is gone and nothing is killed.
  */
 export function killGroup(leader: ProcessIdentity): void {
   if (!isPidReused(leader)) send(-leader.pid, "SIGKILL");
@@ -33,7 +32,7 @@ export function isPidReused({ pid, startTicks }: ProcessIdentity): boolean {
   return found !== undefined && found.startTicks !== startTicks;
 }
 
-/** A process that is gone, or that became another user's, is not ours to signal. */
+/** Sends a signal. Ignores a process that has exited or belongs to another user. */
 export function send(pid: number, signal: NodeJS.Signals): void {
   tolerating(["ESRCH", "EPERM"], () => process.kill(pid, signal));
 }

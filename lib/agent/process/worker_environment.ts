@@ -6,23 +6,35 @@ import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
 import { TRANSPORT_VARIABLE } from "../../rpc/routing/mod.ts";
 import { DEV_VARIABLE } from "../../service/agent_api/mod.ts";
 
-/** What a worker gets of the agent's environment: where it is, who it is, how it speaks. No secrets of whoever started it. */
+/**
+ * The agent's environment variables that workers inherit. The others may hold secrets of the user who started the
+ * agent.
+ */
 const PASSED_ON = new Set(["PATH", "HOME", "USER", "LOGNAME", "SHELL", "LANG", "TZ", "TMPDIR", TRANSPORT_VARIABLE]);
 
-/** Where traces go, and which ones. Headers hold keys, and each service has a name of its own. */
+/**
+ * Matches the tracing variables that workers inherit. It excludes headers, which hold keys, and the service name, which
+ * differs.
+ */
 const TRACE_SETTING =
   /^OTEL_(?:EXPORTER_OTLP_(?:TRACES_)?(?:ENDPOINT|PROTOCOL|COMPRESSION|TIMEOUT|CERTIFICATE|CLIENT_CERTIFICATE|CLIENT_KEY)|TRACES_\w+|BSP_SCHEDULE_DELAY|RESOURCE_ATTRIBUTES|SDK_DISABLED)$/;
 
-/** These are passed on only as absolute paths, because somebody may have given a key in place of its path. */
+/**
+ * Matches the variables that are inherited only if they are absolute paths, because a user may have put the key itself
+ * there.
+ */
 const PEM_SETTING = /^OTEL_\w+_(?:CERTIFICATE|KEY)$/;
 
 /** The first line of a private key in PEM. */
 const PRIVATE_KEY = /-----BEGIN [\w ]*PRIVATE KEY/;
 
-/** Tells a worker which instance it is; by it and CELL_HOME its children are known, too. */
+/** The variable with a worker's instance name. Together with CELL_HOME, it also identifies the worker's children. */
 export const INSTANCE_VARIABLE = "CELL_INSTANCE";
 
-/** The whole environment of a worker: what everybody gets, what the service was deployed with, who it is, what it is told. */
+/**
+ * Returns a worker's environment: the inherited variables, the deployed ones (`own`), its identity, and the agent's
+ * additions (`told`).
+ */
 export function workerEnvironment(
   instance: string,
   own: { readonly [name: string]: string },
@@ -45,7 +57,10 @@ export function workerEnvironment(
   };
 }
 
-/** The files with the authorities of the agent's collector. Every worker may read them, unless they also hold a key. */
+/**
+ * Returns the CA certificate files of the agent's trace collector. Every worker may read them, so files with a private
+ * key are omitted.
+ */
 export function collectorAuthorityFiles(): string[] {
   return ["OTEL_EXPORTER_OTLP_CERTIFICATE", "OTEL_EXPORTER_OTLP_TRACES_CERTIFICATE"]
     .flatMap((name) => process.env[name] ?? [])

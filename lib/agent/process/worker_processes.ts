@@ -28,7 +28,7 @@ import { askToEnd, identityOf, isPidReused, killGroup, type ProcessIdentity, sen
 
 /** bubblewrap exits with this plus the number of the signal that has ended the worker. */
 const SIGNALLED = 128;
-/** A worker handles these, so their exit codes are its own. */
+/** The signals that a worker handles. An exit code of 128 plus one of them comes from the worker itself. */
 const HANDLED: readonly string[] = ["SIGTERM", "SIGINT"];
 const POLL_MS = 10 * MS;
 
@@ -41,15 +41,18 @@ export class WorkerProcesses {
   #init: ProcessIdentity | undefined;
   #unmark: (() => void) | undefined;
   #log: SandboxLogWatcher | undefined;
-  /** Landlock has no pid namespace that would end the daemons of a service that sees only its own files. */
+  /**
+   * Tracks the daemons of a service that sees only its own files under Landlock, which has no pid namespace to end
+   * them.
+   */
   readonly #tree: InstanceProcessTree | undefined;
 
   private constructor(
     readonly id: InstanceId,
     readonly launcher: ProcessIdentity,
-    /** Undefined for a role, and for a worker of a version without sandboxes. */
+    /** The sandbox; undefined for a role, and for a worker of a version without sandboxes. */
     readonly plan: SandboxPlan | undefined,
-    /** Whether all that the worker starts ends with it, also outside of its process group. */
+    /** Whether all descendants are killed with the worker, even those outside its process group. */
     private readonly hasProgram: boolean,
   ) {
     if (plan?.level === "landlock" && plan.view === "own") this.#tree = new InstanceProcessTree(launcher.pid);
@@ -63,7 +66,7 @@ export class WorkerProcesses {
     return started;
   }
 
-  /** A worker that another agent has started. `stored` are the sandboxes that may have it. */
+  /** Describes a worker that a previous agent started. Its sandbox is looked up in `stored`. */
   static found(id: InstanceId, pid: number, stored: readonly StoredSandbox[]): WorkerProcesses {
     const worker = identityOf(pid);
     const sandbox = stored.find((one) => one.worker?.pid === pid && one.worker.startTicks === worker.startTicks);
@@ -96,7 +99,10 @@ export class WorkerProcesses {
     });
   }
 
-  /** Whether `pid`, which the kernel has named, is the worker. The first time it is known by its place below the launcher. */
+  /**
+   * Whether `pid`, as reported by the kernel, is the worker. The first call identifies the worker by its descent from
+   * the launcher.
+   */
   meet(pid: number): boolean {
     if (this.#worker !== undefined) return this.#worker.pid === pid;
     const parent = processEntry(pid)?.parent;
@@ -113,22 +119,25 @@ export class WorkerProcesses {
     await publishName(this.id.service, this.id.number, origin, this.pid, this.plan!.ownFolder);
   }
 
-  /** The worker listens: callers may find it. */
+  /** Makes the listening worker's socket visible to callers. */
   showSocket(): void {
     if (this.isConfined) showSocket(this.plan!.instance, this.pid, this.plan!.ownFolder);
   }
 
-  /** Keeps the log of a sandboxed worker within its bound, and in its place. */
+  /** Keeps the log of a sandboxed worker within its size limit and at its path. */
   watchLog(): void {
     if (!this.isConfined) return;
     try {
       (this.#log ??= new SandboxLogWatcher(this.plan!.instance)).look();
     } catch {
-      // A disk that takes no file loses lines, as for every worker. The next heartbeat tries again.
+      // On a full disk, log lines are lost, as for every worker. The next heartbeat tries again.
     }
   }
 
-  /** The signal goes to the worker: bubblewrap would end at once. A worker that is not known yet has run no service code. */
+  /**
+   * Sends SIGTERM to the worker itself, since bubblewrap would exit at once. A worker that is not identified yet has
+   * run no service code, and is killed.
+   */
   drain(): void {
     if (this.#worker === undefined) return this.kill();
     if (this.isConfined) this.#unmark ??= markProcess(this.plan!.instance, this.pid);
@@ -136,7 +145,7 @@ export class WorkerProcesses {
     if (this.isConfined) hideSocket(this.plan!.instance, this.pid);
   }
 
-  /** Ends the worker and its process group. The launcher then ends by itself, and tells how. */
+  /** Kills the worker and its process group. The launcher then exits by itself with the worker's status. */
   kill(): void {
     const worker = this.#worker;
     // It leaves the launcher's group only after it has got its name.
@@ -144,7 +153,9 @@ export class WorkerProcesses {
     killGroup(worker ?? this.launcher);
   }
 
-  /** The launcher has ended. Ends the rest, and says whether the worker and its program are gone. */
+  /**
+   * Kills the remaining processes after the launcher has exited. Returns whether the worker and its program are gone.
+   */
   endRest(): boolean {
     killGroup(this.launcher);
     this.#tree?.kill();

@@ -13,7 +13,7 @@ import {
 import { ALWAYS_ALL, IDLE_MS_DEFAULT, type Settings } from "../deployed/mod.ts";
 import type { ReleaseCode, ReleaseMarks } from "../state/mod.ts";
 
-/** Stands for the value of a variable. */
+/** The placeholder that is shown instead of a variable's value. */
 const HIDDEN = "(hidden)";
 
 /** The part of a package's manifest that a preview compares. */
@@ -21,12 +21,12 @@ export type ComparedManifest = Partial<
   Pick<ReturnType<typeof packageManifest>, "isPublic" | "settings" | "allow" | "routing" | "capsid">
 >;
 
-/** One side of the comparison. */
+/** A service before or after a deploy. */
 export interface ServiceDescription extends Omit<ReleaseCode, "species"> {
   readonly settings: Partial<Settings>;
-  /** Of a kept service, in the fields of `[cell.cluster]`. */
+  /** The `[cell.cluster]` settings of a kept service. */
   readonly cluster?: SettingValues["cluster"];
-  /** Set if the package is on another node. */
+  /** The manifest, if the package is on another node. */
   readonly manifest?: ComparedManifest | undefined;
 }
 
@@ -34,11 +34,14 @@ export interface ServiceDescription extends Omit<ReleaseCode, "species"> {
 export interface PreviewNotes {
   /** The names of the service's secrets after the deploy. */
   readonly secrets?: readonly string[];
-  /** The deploy replaces a release on trial, whose variables differ from those that go on. */
+  /** Whether the deploy replaces a release on trial whose variables differ from those that are carried over. */
   readonly dropsUntried?: boolean;
 }
 
-/** Undefined if the package cannot be read. A deploy repairs a damaged package, so its preview must not fail for one. */
+/**
+ * Returns the compared part of a manifest; undefined if it is unreadable. A deploy repairs a damaged package, so its
+ * preview must not fail.
+ */
 export function comparedManifest(sha256: string): ComparedManifest | undefined {
   const manifest = orElse(() => packageManifest(sha256), undefined);
   if (manifest === undefined) return undefined;
@@ -76,7 +79,7 @@ export function previewOf(
       after: change.after === null ? null : HIDDEN,
     })),
   ];
-  // The number of a kept service is `cluster.keep`.
+  // The instance count of a kept service is shown as `cluster.keep`.
   const isShown = ({ key }: DeployChange): boolean => key !== "instances" || after.cluster === undefined;
   const preview = { service, isNew: before === undefined, changes: changes.filter(isShown), warnings };
   const role = roleOf(after.package);

@@ -6,12 +6,12 @@ import { OBSERVE_MS_DEFAULT, type Settings, settingsAfter } from "../deployed/mo
 import { type ReleaseMarks, settingsOf, type StoredRelease, type StoredService } from "../state/mod.ts";
 import { assertSingle, hasSingleRelease, singleInstanceError } from "./single_instance.ts";
 
-/** A package that was built of a service. */
+/** A service's package and its properties. */
 export interface Code {
   readonly sha256: string;
   readonly species: string;
   readonly schema: Schema;
-  /** How it takes the place of the release before, if its cell.toml says it. */
+  /** The swap mode, if the package's cell.toml sets one. */
   readonly swap?: "beside" | "after" | undefined;
   /** Whether its cell.toml has `[cell.capsid]`. */
   readonly hasCapsid?: boolean;
@@ -19,40 +19,42 @@ export interface Code {
   readonly isSingle?: boolean;
 }
 
-/** What `deploy` and `deployCanary` ask for. */
+/** The request of `deploy` and `deployCanary`. */
 export interface ReleaseRequest extends ScaledDeployRequest {
   readonly canary?: number;
   /** Marks the release as installed from elsewhere. */
   readonly origin?: Origin;
-  /** The release becomes active at once, without an instance that proves it. */
+  /** Whether the release becomes active at once, without a trial. */
   readonly isUntried?: boolean;
 }
 
-/** What a deploy comes to. */
+/** The planned effect of a deploy. */
 export interface DeployPlan {
   readonly action: DeployAnswer["action"];
   readonly settings: Settings;
-  /** Of "created" and "swapping". */
+  /** The new release's variables. Used if `action` is "created" or "swapping". */
   readonly env: StoredRelease["env"];
   readonly marks: ReleaseMarks;
-  /** Of "swapping". */
+  /** Whether the old species keep running beside the new release. Used if `action` is "swapping". */
   readonly parallel: boolean;
   readonly observeMs: number;
-  /** The release that the deploy continues. */
+  /** The release that the new one succeeds. */
   readonly previous: StoredRelease | undefined;
-  /** The release whose variables go on: `previous`, unless that is another package on trial. */
+  /** The release whose variables are carried over: `previous`, unless that is another package on trial. */
   readonly tried: StoredRelease | undefined;
-  /** Of "configured" and "unchanged": what runs already. */
+  /** The release that already runs, if `action` is "configured" or "unchanged". */
   readonly release: StoredRelease | undefined;
 }
 
 /**
- * Decides what a deploy comes to: a new service, a new release of one that exists, other settings, or nothing. What a
- * process is given when it starts makes a release, so another environment is one, too: it has to prove itself like other
- * code, and is rolled back when it does not. Throws
- * INVALID_ARGUMENT for settings that cannot be, and FAILED_PRECONDITION, with `data.changes` and the `data.release` that
- * they are about, when the new schema breaks callers and neither `parallel` nor `force` is set. `schemaOf` reads the
- * schema of a package. `sealedAfter` gives the sealed settings that follow those of the release before, by default the same.
+ * Decides whether a deploy creates a service, adds a release, changes settings, or does nothing. A changed environment
+ * also makes a new release, which goes on trial and is rolled back like new code.
+ *
+ * `schemaOf` reads the schema of a package. `sealedAfter` maps the previous sealed settings to the new ones; by default
+ * they stay.
+ *
+ * Throws INVALID_ARGUMENT for invalid settings. Throws FAILED_PRECONDITION, with `data.changes` and the affected
+ * `data.release`, if the new schema breaks callers and neither `parallel` nor `force` is set.
  */
 export async function planDeploy(
   existing: StoredService | undefined,
@@ -65,12 +67,12 @@ export async function planDeploy(
   if (code.isSingle) assertSingle(`deploying ${request.service}`, settings);
   const { force = false, observeMs = OBSERVE_MS_DEFAULT } = request;
   const isBeside = request.parallel === true;
-  // What was stopped does not run again beside what is deployed.
+  // The releases of a stopped service do not start again beside the new one.
   const parallel = isBeside && existing?.stopped !== true;
   const previous = previousOf(existing?.releases ?? [], code);
   // A package stays marked as installed, whatever request deploys it again.
   const origin = request.origin ?? existing?.releases.find((one) => one.package === code.sha256)?.marks.origin;
-  // A rollback and a change of secrets repeat variables that have passed.
+  // A rollback or a change of secrets reuses variables that have already passed a trial.
   const isUntried = previous?.role === "candidate" && previous.package !== code.sha256 &&
     previous.marks.again === undefined;
   const active = existing?.releases.filter(({ role }) => role === "active") ?? [];
@@ -110,7 +112,7 @@ function refuseCanary({ service, parallel }: ScaledDeployRequest, canary: number
   if (why !== undefined) throw new CellError("INVALID_ARGUMENT", `deploying a canary of ${service}: ${why}`);
 }
 
-/** The release that a new one continues: where several species run side by side, that of its own, else the newest. */
+/** Returns the release that a new one succeeds: the release of the same species, or else the newest. */
 export function previousOf(
   releases: readonly StoredRelease[],
   { species }: Pick<Code, "species">,
@@ -120,7 +122,7 @@ export function previousOf(
   return releases.findLast((release) => release.species === species) ?? newest;
 }
 
-/** Two releases of one species cannot be told apart by callers, so keeping both would be of no use. */
+/** Throws if an active release has the same species, because callers could not choose between the two. */
 function refuseSameSpecies(service: string, active: readonly StoredRelease[], code: Code): void {
   const same = active.find(({ species }) => species === code.species);
   if (same === undefined) return;
@@ -131,7 +133,10 @@ function refuseSameSpecies(service: string, active: readonly StoredRelease[], co
   );
 }
 
-/** A release of a species that is active replaces that one alone. One of another species replaces all, so all count. */
+/**
+ * Throws if the new schema breaks callers. A new species replaces all active releases, so it is compared with each of
+ * them.
+ */
 async function refuseBreaking(
   service: string,
   active: readonly StoredRelease[],

@@ -31,9 +31,9 @@ import { assertNotNear, assertRulesFit } from "../autoscaler/mod.ts";
 import type { StateStore, StoredRelease, StoredService } from "../state/mod.ts";
 
 /**
- * The package of a request, whole. Throws INVALID_ARGUMENT when it is of another service, FAILED_PRECONDITION when no code
- * can be loaded from this home, and what `assertRunsHere` throws. A foreign program that is "kept" may be for other nodes.
- * A package with `[cell.data]` runs here only if its data is "copied".
+ * Opens and verifies the package of a request. With `use` "kept", a foreign program may be meant for other nodes. A
+ * package with `[cell.data]` runs here only with "copied". Throws INVALID_ARGUMENT if the package is of another
+ * service, FAILED_PRECONDITION if no code can be loaded from this home, and like `assertRunsHere`.
  */
 export async function codeOf(
   { service, package: sha256 }: DeployRequest,
@@ -59,7 +59,7 @@ export async function codeOf(
   return { sha256, species: schema.species, schema, swap, hasCapsid: capsid !== undefined, isSingle };
 }
 
-/** Plans a deploy, stores what it comes to, and has it done. */
+/** Plans a deploy, stores the plan, and has the supervisor carry it out. */
 export async function deploy(
   request: ReleaseRequest,
   code: Code,
@@ -71,7 +71,7 @@ export async function deploy(
   const { before, plan, sandboxWarnings } = await checkedPlan(request, code, local);
   const release = storePlan(store, request, code, plan, before);
   if (before === undefined && plan.marks.sealed !== undefined) local.sealed.endWaiting(service);
-  // Also where nothing has changed: how the deploy before ended says nothing about this one.
+  // Reload even if nothing has changed, to clear the failure of the previous deploy.
   supervisor.reload(service);
   if (request.replicas !== undefined) supervisor.rescale(service);
   // A deploy of the same release makes the agent start a crash-looping service at once.
@@ -85,7 +85,7 @@ export async function deploy(
   };
 }
 
-/** Says what `deploy` would change, and throws what it would refuse. */
+/** Returns the changes that `deploy` would make, and throws the errors that it would throw. */
 export async function previewDeploy(
   request: ReleaseRequest,
   code: Code,
@@ -135,7 +135,7 @@ async function checkedPlan(
   return { before, plan, sandboxWarnings };
 }
 
-/** Makes a plan durable; returns the number of the release that it is about. */
+/** Stores a plan, and returns the number of its release. */
 function storePlan(
   store: StateStore,
   { service, isUntried }: ReleaseRequest,
@@ -181,14 +181,14 @@ export function retryBeforeRelease(store: StateStore, service: string, { marks, 
 }
 
 /**
- * Whether what was stopped stays so when the service is asked to run: what was deployed since is on its way, and ends the
- * stop when it has come up.
+ * Whether a stopped service keeps its stop flag when it is asked to run. It does while a candidate is on trial, whose
+ * promotion clears the flag.
  */
 export function staysStopped(service: StoredService): boolean {
   return service.stopped && !isStopped(service);
 }
 
-/** Somebody who serves the whole name with `cell run` would keep every instance from starting. */
+/** Throws ALREADY_EXISTS if a `cell run` process serves the name, which would keep every instance from starting. */
 export function refuseTaken(service: string): void {
   const owner = nameOwners().find((other) => other.service === service && other.number === undefined);
   if (owner === undefined) return;

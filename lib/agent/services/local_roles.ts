@@ -6,27 +6,27 @@ import { findRole, type RoleEntry, roleSchema } from "../../service/role/mod.ts"
 import type { StoredService } from "../state/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
 
-/** With less memory a node has no headroom for a process per role. */
+/** The minimum memory for running each role in its own process. With less, roles run inside the agent. */
 export const APART_BYTES_MIN = 1024 * MIB;
 /** An adopted process answers the agent's first ping within this time, unless it hangs. */
 const ADOPTION_MS_MAX = 5 * SECOND;
 const POLL_MS = 10 * MS;
 
-/** What an agent is told about roles. */
+/** The agent's options for built-in roles. */
 export interface RolesOptions {
-  /** The roles that it plays when they are deployed; undefined for an agent that plays none. */
+  /** The roles that can be deployed; undefined for an agent that runs no roles. */
   readonly roles: readonly RoleEntry[] | undefined;
-  /** The memory that this node has for all that runs on it. */
+  /** The total memory of this node. */
   readonly memoryBytes: number;
 }
 
-/** Deploys like a call of the agent. */
+/** The agent's `deploy` method. */
 type Deploy = (request: DeployRequest) => Promise<unknown>;
 
 /** The roles that are, or may be, deployed on this node. */
 export class LocalRoles {
   readonly #table: readonly RoleEntry[] | undefined;
-  /** Those that are played in the agent's own process. */
+  /** The roles that run in the agent's own process. */
   readonly inProcess: readonly RoleEntry[];
 
   constructor({ roles, memoryBytes }: RolesOptions) {
@@ -40,14 +40,14 @@ export class LocalRoles {
     return isRole ? ` It is a role: \`cell deploy ${name}\` starts it.` : "";
   }
 
-  /** Whether a stored service is left alone because this agent plays no roles. */
+  /** Whether a stored service is ignored because it is a role and this agent runs no roles. */
   isOff({ releases }: StoredService): boolean {
     return this.#table === undefined && releases.some((release) => roleOf(release.package) !== undefined);
   }
 
   /**
-   * Throws FAILED_PRECONDITION when a package is a role that cannot be played here, and ALREADY_EXISTS when a role would take
-   * the name of a user's service, or a user's service that of a role.
+   * Throws FAILED_PRECONDITION if a package is a role that cannot run here, and ALREADY_EXISTS if a role and a user's
+   * service would share a name.
    */
   async assertFits({ service, package: sha256 }: DeployRequest, before: StoredService | undefined): Promise<void> {
     const role = roleOf(sha256);
@@ -76,8 +76,7 @@ export class LocalRoles {
   }
 
   /**
-   * Has the roles that run here run this program's code: after an update of cell their processes still have that of the old
-   * one. Each is replaced like a service that is deployed anew.
+   * Replaces the role processes that still run the old binary after an upgrade of Cell, like a new deploy of each role.
    */
   async renew(supervisor: Supervisor, deploy: Deploy, log: (line: string) => void): Promise<void> {
     if (this.#table === undefined || this.#table.length === 0) return;
@@ -88,9 +87,9 @@ export class LocalRoles {
       try {
         const entry = findRole(this.#table, role);
         const renewed = packRole({ role, schema: await roleSchema(entry, name), swap: entry.swap });
-        // The package of a kept role is the cluster's to change.
+        // Only the cluster may change the package of a kept role.
         const isNew = renewed.sha256 !== sha256 && releases.at(-1)!.marks.kept === undefined;
-        // The old types went with the old program: no process can answer their callers.
+        // Force the deploy: the old schema left with the old binary, so no process could serve it.
         if (isNew) await deploy({ service: name, package: renewed.sha256, mode: "deploy", force: true });
         else if (runsOtherProgram(name, supervisor)) await restartWhenUp(name, supervisor);
       } catch (error) {

@@ -9,13 +9,15 @@ import { endingError, type Supervisor } from "../supervisor/mod.ts";
 import type { SealedPort } from "./sealed_port.ts";
 import { instanceStatus, serviceStatus } from "./service_status.ts";
 
-/** The services that are deployed on this node: what is stored of them, what runs of them, and the order of changes. */
+/**
+ * The services that are deployed on this node. Bundles their stored state and their supervisor, and serializes changes.
+ */
 export class LocalServices {
-  /** Packages that stay although no release here needs them; undefined while that is not known. */
+  /** Returns the packages to keep although no local release needs them; undefined while that is not known. */
   sparedPackages: () => readonly string[] | undefined = () => [];
   /** Resolves when the other nodes know the event handlers that are deployed here. */
   announce: () => Promise<void> = () => Promise.resolve();
-  /** Set before the agent answers calls. */
+  /** Access to sealed settings. Set before the agent answers calls. */
   sealed!: SealedPort;
   readonly sites: LocalSites;
   readonly #changes = new KeyedMutex();
@@ -34,7 +36,7 @@ export class LocalServices {
     return this.#isEnding;
   }
 
-  /** Nothing new is begun from now on. */
+  /** Rejects all further changes. */
   close(): void {
     this.#isEnding = true;
   }
@@ -66,7 +68,7 @@ export class LocalServices {
     return deployed.all().flatMap((stored) => {
       const view = core.service(stored.name);
       if (view === undefined) return [];
-      // The number that the load has led to is the one that was asked for.
+      // For an autoscaled service, report the autoscaler's target as `replicas`.
       const target = scalingModeOf(stored) === "auto" ? core.scaling(stored.name, this.supervisor.now())!.target : 0;
       return [{ ...serviceStatus(stored, view), ...target > 0 && { replicas: target } }];
     });

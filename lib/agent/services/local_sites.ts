@@ -8,7 +8,7 @@ import type { StateStore, StoredService } from "../state/mod.ts";
 export interface ClusterSites {
   /** Resolves when this node has heard the other nodes' claims. */
   informed(): Promise<unknown>;
-  /** With this node's own; undefined for a single machine. */
+  /** Returns the claims of all nodes, including this one; undefined on a single machine. */
   claims(): readonly SiteClaim[] | undefined;
   /** Whether two services belong to one application. */
   areSiblings(one: string, other: string): boolean;
@@ -16,20 +16,20 @@ export interface ClusterSites {
 
 /** The hosts and paths that this node's services claim, and the check of a new claim. */
 export class LocalSites {
-  /** Set before the agent answers calls. */
+  /** Access to the cluster's claims. Set before the agent answers calls. */
   cluster: ClusterSites = { informed: () => Promise.resolve(), claims: () => undefined, areSiblings: () => false };
-  /** By service. Read at the first need, because that opens the manifest of every service. */
+  /** The claims by service. Read on first use, because that opens the manifest of every service. */
   #claims: Map<string, readonly SiteClaim[]> | undefined;
 
   constructor(private readonly store: StateStore) {}
 
-  /** Those of all releases that are active or on trial. */
+  /** Returns the claims of all releases that are active or on trial. */
   claims(): SiteClaim[] {
     this.#claims ??= new Map(this.store.services().map((service) => [service.name, claimsOfService(service)]));
     return [...this.#claims.values()].flat();
   }
 
-  /** Reads a service that has changed. Returns whether its claims may have. */
+  /** Reloads a service that has changed. Returns whether its claims may have changed. */
   reload(name: string): boolean {
     if (this.#claims === undefined) return true;
     const service = this.store.service(name);
@@ -74,7 +74,7 @@ export class LocalSites {
   }
 }
 
-/** Of two releases with the same host and path, the older one says where the methods are. */
+/** Returns a service's claims. If two releases claim the same host and path, the older one's `methods` applies. */
 function claimsOfService({ name, releases }: StoredService): SiteClaim[] {
   const claims = releases.flatMap(({ package: sha256, marks }) =>
     claimsOfPackage(name, sha256, marks.origin)
@@ -83,7 +83,10 @@ function claimsOfService({ name, releases }: StoredService): SiteClaim[] {
   return [...Map.groupBy(claims, ({ host, path }) => host + path).values()].map(([first]) => first!);
 }
 
-/** An installed service has the hosts that its operator has named, and not its author's. A damaged package claims nothing. */
+/**
+ * Returns a package's claims; none if it is damaged. An installed service gets the hosts that its operator named, not
+ * its author's.
+ */
 function claimsOfPackage(service: string, sha256: string, origin: Origin | undefined): Omit<SiteClaim, "isKept">[] {
   const http = orElse(() => programSettings(packageManifest(sha256)).http, undefined);
   if (http === undefined) return [];

@@ -1,11 +1,11 @@
 /**
  * Deploys services on this node and reports their status.
  *
- * `LocalServices` bundles `state.db`, the supervisor and the roles (`local_roles.ts`), and runs the changes of one service
- * one after the other. `deploy_plan.ts` decides what a deploy comes to, and `deploy_release.ts` stores that plan and then
- * tells the supervisor. `deploy_changes.ts` compares a service before and after a deploy.
- * `repeat_release.ts` makes the releases of a rollback and of a change of secrets.
- * `service_status.ts` turns the core's views into the answers that callers of the agent see.
+ * `LocalServices` bundles `state.db`, the supervisor and the roles (`local_roles.ts`), and serializes the changes of
+ * each service. `deploy_plan.ts` plans a deploy, and `deploy_release.ts` stores the plan and then notifies the
+ * supervisor. `deploy_changes.ts` compares a service before and after a deploy. `repeat_release.ts` creates the
+ * releases for a rollback and for a change of secrets. `service_status.ts` converts the core's views into the agent's
+ * replies.
  */
 export { type Code, previousOf, type ReleaseRequest } from "./deploy_plan.ts";
 export { type ComparedManifest, comparedManifest, previewOf, type ServiceDescription } from "./deploy_changes.ts";

@@ -37,7 +37,7 @@ export function rollBack(local: LocalServices, name: string, to: number | undefi
   });
 }
 
-/** Tries the code that runs with other secrets. Throws as `SealedPort.withSecrets` and `waitForTrial`. */
+/** Starts a trial of the running code with changed secrets. Throws like `SealedPort.withSecrets` and `waitForTrial`. */
 export function changeSecrets(local: LocalServices, name: string, secrets: SecretValues): Promise<KeepAnswer> {
   return local.withLock(name, async () => {
     await waitForTrial(local.supervisor, name);
@@ -77,7 +77,7 @@ export function earlierRelease(service: StoredService, to: number | undefined): 
   });
 }
 
-/** A service that is stopped stays so, and takes the release without a trial. */
+/** Deploys a remembered release again. A stopped service stays stopped, and gets the release without a trial. */
 async function repeat(
   local: LocalServices,
   name: string,

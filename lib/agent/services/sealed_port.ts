@@ -10,7 +10,7 @@ export type SecretValues = readonly { readonly name: string; readonly value: str
 export interface SealedPort {
   /** The secrets that wait for the first release of a service. */
   waiting(service: string): Promise<string | undefined>;
-  /** A first release has taken the secrets that waited. */
+  /** Clears the waiting secrets after a first release has received them. */
   endWaiting(service: string): void;
   /** The secrets of `sealed` with the variables of `variablesOf`. Throws UNAVAILABLE if their files are lost. */
   withVariables(
@@ -18,7 +18,10 @@ export interface SealedPort {
     sealed: string | undefined,
     variablesOf: string | undefined,
   ): Promise<string | undefined>;
-  /** Throws INVALID_ARGUMENT, and NOT_FOUND for the removal of an unknown secret. */
+  /**
+   * Returns `sealed` with `secrets` applied. Throws INVALID_ARGUMENT, or NOT_FOUND for the removal of an unknown
+   * secret.
+   */
   withSecrets(service: string, sealed: string | undefined, secrets: SecretValues): Promise<string | undefined>;
   /** The plain and the sealed variables of a release, without its secrets. */
   variablesOf(service: string, release: Pick<ReleaseCode, "env" | "marks">): Promise<ReleaseCode["env"]>;

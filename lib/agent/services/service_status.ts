@@ -10,7 +10,7 @@ import type { InstanceView, ServiceView } from "../core/mod.ts";
 import { headlineOf, programReason } from "../crash_log/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 
-/** What the core does not know of an instance. */
+/** The fields of an instance's status that do not come from the core. */
 export interface InstanceFacts {
   readonly load: InstanceLoad | null;
   readonly uptimeMs: number | null;
@@ -55,7 +55,7 @@ export function serviceStatus(stored: StoredService, view: ServiceView): Service
   };
 }
 
-/** An instance that has ended itself, with the headline of its error in the reason. */
+/** Adds the headline of an exited instance's last error to its `reason`. */
 export function withError(status: InstanceStatus): InstanceStatus {
   const { instance, reason } = status;
   if (reason === null) return status;
@@ -65,7 +65,10 @@ export function withError(status: InstanceStatus): InstanceStatus {
     : { ...status, reason: programReason(reason, headline) ?? `${reason}: ${headline}` };
 }
 
-/** What is not as it was asked for. That a node has left its cluster is as it was asked for. */
+/**
+ * Lists the services and network conditions that differ from the desired state. Having left the cluster is not a
+ * problem.
+ */
 export function healthOf(
   services: readonly ServiceStatus[],
   instances: readonly InstanceStatus[],

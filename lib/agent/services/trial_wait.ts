@@ -1,7 +1,7 @@
 import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
 
-/** Shorter than the 30 s after which the waiting call times out. */
+/** The maximum wait for a trial. It is shorter than the 30 s timeout of the waiting call. */
 const TRIAL_WAIT_MS_MAX = 20 * SECOND;
 
 /** Waits until a service has no candidate. Throws ABORTED if that takes too long. */

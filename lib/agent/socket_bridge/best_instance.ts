@@ -8,8 +8,8 @@ export interface DialedInstance {
 }
 
 /**
- * Instances in the order in which they are tried: by species (`species`, then the newest release's), well ones before unwell
- * or silent ones, near ones first. Equal ones are shuffled, so that clients spread over them.
+ * Sorts instances in dialing order: by species (`species`, then the newest release's), then healthy before unhealthy or
+ * silent, then by distance. Ties are shuffled to spread clients.
  */
 export function bestFirst(endpoints: readonly Endpoint[], species: string | undefined): Endpoint[] {
   const order = speciesInOrder(endpoints, species);
@@ -23,7 +23,10 @@ export function bestFirst(endpoints: readonly Endpoint[], species: string | unde
     .map(({ endpoint }) => endpoint);
 }
 
-/** Connects to the best instance that answers soon. There is at least one. Throws the best one's error when none is reached. */
+/**
+ * Connects to the best instance that answers quickly. `endpoints` must not be empty. Throws the best one's error if all
+ * fail.
+ */
 export function dialBest(endpoints: readonly Endpoint[], species: string | undefined): Promise<DialedInstance> {
   let isDecided = false;
   const dial = async (endpoint: Endpoint): Promise<DialedInstance> => {

@@ -4,7 +4,7 @@ import { home } from "../../host/home/mod.ts";
 import { DRAIN_GRACE_MS } from "../../service/mod.ts";
 import { bridgeArguments, bridgeSocket, type BridgeTarget, removeBridgeSockets } from "./bridge_target.ts";
 
-/** Bridges that one agent runs at once. Each is a process of its own. */
+/** The maximum number of bridges per agent. Each is a separate process. */
 export const BRIDGES_MAX = 64;
 
 /** A bridge ends by itself when its time for draining is up. One that takes longer than this hangs. */
@@ -22,8 +22,8 @@ export class BridgeProcesses {
   constructor(private readonly command: readonly string[], private readonly log: (line: string) => void) {}
 
   /**
-   * The socket of the bridge for `target`, which is started if none runs. Throws RESOURCE_EXHAUSTED beyond BRIDGES_MAX,
-   * UNAVAILABLE after `end`, and FAILED_PRECONDITION with the bridge's own words when it cannot start.
+   * Returns the socket of the bridge for `target`, and starts the bridge if necessary. Throws RESOURCE_EXHAUSTED beyond
+   * BRIDGES_MAX, UNAVAILABLE after `end`, and FAILED_PRECONDITION with the bridge's output if it cannot start.
    */
   async socketOf(target: BridgeTarget): Promise<string> {
     if (this.#hasEnded) throw new CellError("UNAVAILABLE", `reaching ${target.service}: the node agent is going down`);

@@ -2,12 +2,12 @@ import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { runDirectory } from "../../host/home/mod.ts";
 
-/** No service has a dot in its name, so no client takes these sockets for instances. */
+/** Matches the sockets of bridges. No service name has a dot, so clients cannot mistake them for instances. */
 const SOCKET_PATTERN = /^bridge\.\d+\.sock$/;
 
-/** Whom a bridge connects to whom. */
+/** The calling and the called service of a bridge. */
 export interface BridgeTarget {
-  /** The service that its clients speak for; "cell" for commands and scripts. */
+  /** The service that the bridge's clients call as; "cell" for commands and scripts. */
   readonly caller: string;
   readonly service: string;
   /** Instances of this species are preferred. */

@@ -3,7 +3,7 @@ import type { Link } from "../../net/mod.ts";
 import { DeadPeerDetector, DEFAULT_LIMITS, isNewerCall, writeError } from "../../rpc/mod.ts";
 import { beginFrame, endFrame, type Frame, type GoawayReason, Kind, writeGoaway } from "../../net/wire/mod.ts";
 
-/** In bytes 12 to 19 of the bridge's own pings, whose pongs the client does not get: "cellping". */
+/** The marker "cellping" in bytes 12 to 19 of the bridge's own pings. Their pongs are not forwarded to the client. */
 const OWN_PING = { low: 0x6c6c6563, high: 0x676e6970 };
 
 /** How long the bridge answers pings for a client that does not: as long as an instance waits for a caller over QUIC. */
@@ -13,8 +13,8 @@ const STAND_IN_MS = DEFAULT_LIMITS.keepAliveIntervalMs + DEFAULT_LIMITS.keepAliv
 const LAST_KINDS: ReadonlySet<number> = new Set([Kind.response, Kind.error, Kind.end]);
 
 /**
- * Copies frames between a client and an instance until one of them closes. A side that reads slowly stops the other one, so
- * the bridge holds little. The bridge speaks itself only where the instance cannot.
+ * Copies frames between a client and an instance until one of them closes. Backpressure passes through, so the bridge
+ * buffers little. The bridge sends its own frames only where the instance cannot.
  */
 export class BridgedConnection {
   /** Resolves when the client is gone. */
@@ -64,7 +64,7 @@ export class BridgedConnection {
     this.#closeIfDrained();
   }
 
-  /** The instance may be dead. It is pinged, and given up when nothing at all comes for `timeoutMs`. */
+  /** Pings an instance that may be dead, and closes the connection if nothing arrives for `timeoutMs`. */
   doubt(timeoutMs: number): void {
     if (this.#doubt !== undefined) return;
     const giveUp = (): void => {
@@ -91,7 +91,10 @@ export class BridgedConnection {
     this.instance.destroy(new CellError("UNAVAILABLE", `no sign of life for ${silentMs} ms`));
   }
 
-  /** Over TLS an instance waits 10 s for a pong. A client that computes or reads slowly must not lose its calls to that. */
+  /**
+   * Answers a ping on the client's behalf. Over TLS an instance waits only 10 s for a pong, which a busy or slow client
+   * could miss.
+   */
   #standIn({ callId, low, high }: Frame): void {
     this.#pingedAtMs ??= performance.now();
     if (performance.now() - this.#pingedAtMs > STAND_IN_MS) return;
@@ -157,7 +160,7 @@ export class BridgedConnection {
     this.client.close();
   }
 
-  /** The goaway tells the client why, and which of its requests never left this machine. */
+  /** Closes the client with a goaway that gives the reason and the last request that was forwarded. */
   #onInstanceGone(error: CellError | undefined): void {
     clearTimeout(this.#doubt);
     this.#deadPeerDetector?.stop();

@@ -3,8 +3,8 @@ import { type GoawayReason, writeGoaway } from "../../net/wire/mod.ts";
 import { DEFAULT_LIMITS } from "../../rpc/mod.ts";
 
 /**
- * The call id 0 tells the client that none of its calls has started. The link stays open until the client's first frame: a
- * client whose connect fails would never read the reason.
+ * Refuses a client with a goaway whose call id 0 means that no call has started. The link stays open until the client's
+ * first frame, because a client whose connect fails would never read the reason.
  */
 export function refuse(client: Link, reason: GoawayReason, message: string): void {
   writeGoaway(client.writer, 0, reason, message);

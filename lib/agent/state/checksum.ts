@@ -1,9 +1,9 @@
 import type { Checked } from "./tables.ts";
 
-/** Hexadecimal digits of a checksum: 64 bits. It is there against accidents, not against people. */
+/** The length of a checksum in hexadecimal digits (64 bits). It detects corruption, not tampering. */
 const LENGTH = 16;
 
-/** A row is not what was stored. */
+/** The error for a corrupt row. */
 export class DamagedRow extends Error {}
 
 /** A row with its checksum. */
@@ -11,7 +11,7 @@ export function withChecksum<Row extends object>(table: string, row: Row): Check
   return { ...row, checksum: checksumOf(table, row) };
 }
 
-/** A stored row without its checksum. Throws DamagedRow when they do not fit. */
+/** Verifies a row's checksum, and returns the row without it. Throws DamagedRow on a mismatch. */
 export function verified<Row extends object>(table: string, stored: Checked<Row>): Row {
   const { checksum, ...row } = stored;
   if (checksumOf(table, row) === checksum) return row as unknown as Row;
@@ -19,7 +19,7 @@ export function verified<Row extends object>(table: string, stored: Checked<Row>
 }
 
 function checksumOf(table: string, row: object): string {
-  // JSON has no -0, which is what 0 becomes when its sign flips.
+  // Encode -0 separately, because JSON would hide a flipped sign bit of 0.
   const values = Object.entries(row).map(([name, value]) => [name, Object.is(value, -0) ? "-0" : value])
     .sort(([a], [b]) => a < b ? -1 : 1);
   return new Bun.CryptoHasher("sha256").update(JSON.stringify([table, values])).digest("hex").slice(0, LENGTH);

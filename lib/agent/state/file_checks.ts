@@ -4,14 +4,14 @@ import { CellError } from "../../base/mod.ts";
 import { effectiveUserId } from "../../host/sys/mod.ts";
 import { notAState } from "./state_errors.ts";
 
-/** What a SQLite database begins with. */
+/** The first bytes of a SQLite database. */
 const MAGIC = "SQLite format 3\0";
 const OWNER_WRITES = 0o200;
 const OWNER_WRITES_AND_ENTERS = 0o300;
 
 /**
- * Looks at the file and its folder before SQLite does, since SQLite would take an empty file for a new database and an
- * unwritable one for one to read. Throws PERMISSION_DENIED, FAILED_PRECONDITION or DATA_LOSS, naming the path and what to do.
+ * Checks the folder of the state before SQLite opens it, since SQLite would silently open an unwritable database
+ * read-only. Throws PERMISSION_DENIED, FAILED_PRECONDITION or DATA_LOSS, with the path and advice.
  */
 export function checkFolder(path: string): void {
   const folder = dirname(path);
@@ -23,14 +23,14 @@ export function checkFolder(path: string): void {
   assertWritable(folder, found, OWNER_WRITES_AND_ENTERS, `chmod u+rwx ${folder}`);
 }
 
-/** Whether there is a state at `path`; throws when there is something that can be none. */
+/** Returns whether a state file exists at `path`. Throws if the file there cannot be a usable state. */
 export function checkFile(path: string): "present" | "missing" {
   const found = statIfPresent(path);
   if (found === undefined) return "missing";
   if (!found.isFile()) throw notAState(path, "it is not a file");
   assertOwn(path, found);
   assertWritable(path, found, OWNER_WRITES, `chmod u+w ${path}`);
-  // One that cell has made is never empty: it is put there whole.
+  // Cell creates the file atomically, so a valid one is never empty.
   if (found.size === 0) throw notAState(path, "it is empty");
   if (beginningOf(path) !== MAGIC) throw notAState(path, "it is no SQLite database");
   return "present";
@@ -54,7 +54,7 @@ function assertOwn(path: string, { uid }: Stats): void {
   );
 }
 
-/** Mode bits are looked at as well: they do not bind root, who should not write where they say no. */
+/** Throws unless `path` is writable. It also checks the mode bits, so that root respects them too. */
 function assertWritable(path: string, { mode }: Stats, bits: number, advice: string): void {
   try {
     accessSync(path, constants.R_OK | constants.W_OK);

@@ -16,7 +16,10 @@ import type { ReleaseRow } from "./tables.ts";
 /** The files beside a database of format 1. */
 export const SIDE_FILES = ["swaps.json", "scaling.json", "takeovers.json"] as const;
 
-/** The `user_version` of a copy that predates the sandbox. The logs of its home, which tell that, are in no backup. */
+/**
+ * The `user_version` that marks a copy as older than the sandbox. Otherwise the home's logs show that, but backups omit
+ * them.
+ */
 export const PREDATES_SANDBOX_MARK = 0x5e40779;
 
 interface ServiceRow {

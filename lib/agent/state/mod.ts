@@ -1,35 +1,35 @@
 /**
- * A node's desired state on disk: services, their settings, their releases. Running processes are not stored; the agent
- * finds them by their locks.
+ * A node's desired state on disk: services, their settings and their releases. Running processes are not stored; the
+ * agent finds them by their locks.
  *
- * **One SQLite database**, `state.db`, with a write-ahead log and a full sync of every commit. Once a method has
- * returned, its change survives a loss of power; a method that threw did nothing.
+ * **The state is one SQLite database**, `state.db`, with a write-ahead log and a full sync of every commit. Once a
+ * method has returned, its change survives a power loss; a method that throws changes nothing.
  * `docs/internals/decisions/0012-state-is-one-sqlite-file.md` has the alternatives.
  *
- * **A file is judged before it is touched** (`open_database.ts`).
- * - SQLite takes an empty file for a new database. So a new one is made beside its place and linked to its name when it
- *   is whole, and an empty file is a damaged one.
- * - SQLite opens a file that it may not write for reading only. So the permission is checked first.
- * - A connection that only reads looks at format, tables and structure. The error names the file and says what to do.
+ * **The file is validated before it is written** (`open_database.ts`).
+ * - SQLite treats an empty file as a new database. So Cell creates a database under a temporary name and links it into
+ *   place when it is complete, and treats an empty file as damaged.
+ * - SQLite silently opens an unwritable file read-only. So the permission is checked first.
+ * - A read-only connection checks the format, tables and structure. The error names the file and gives advice.
  * - Cell never deletes, repairs or replaces the file.
  *
- * **Values have checksums.** SQLite notices a damaged structure, but not a flipped bit in a value, and a wrong number
- * of instances is worse than an error. So every row has a checksum of its values, which is checked when the file is
- * opened and whenever the row is read.
+ * **Rows have checksums.** SQLite detects a damaged structure, but not a flipped bit in a value, and a wrong instance
+ * count is worse than an error. Each row's checksum is verified when the file is opened and whenever the row is read.
  *
- * **The log is emptied after every change**, into the database, before the method returns. SQLite takes a damaged log
- * for one that ends earlier, and an earlier state would pass for the newest.
+ * **The log is checkpointed after every change**, before the method returns. SQLite treats a damaged log as a shorter
+ * one, which would silently bring back an earlier state.
  *
- * **A log belongs to one state.** SQLite replays the log that it finds beside a database, even if it was written for
- * another file of that name. A backup that is put in place by itself would be damaged by it, or become the old state
- * again. So every change marks the first page (`wal_mismatch_check.ts`), and a log that does not continue the marks of its
+ * **The log must match the database.** SQLite replays any log that it finds beside a database, even one that was
+ * written for another file of that name. That would corrupt or revert a backup that was copied into place alone. So
+ * every change marks the first page (`wal_mismatch_check.ts`), and a log that does not continue the marks of its
  * database is an error.
  *
- * **Everything about a service is in this one file**, so a deploy is one transaction, and a release that fails takes
- * its settings back with it (`EarlierStates`). The agent migrates a state of format 1 when it opens it (`format_1.ts`).
+ * **Everything about a service is in this one file**, so a deploy is one transaction, and the settings of a failed
+ * release are reverted with it (`EarlierStates`). The agent migrates a state of format 1 when it opens it
+ * (`format_1.ts`).
  *
- * **Invariants.** A service has at least one active release, and at most one candidate. The numbers of its releases
- * only grow while it exists. Every method is one transaction; `atomically` makes one of several.
+ * **Invariants.** A service has at least one active release, and at most one candidate. Its release numbers only grow
+ * while it exists. Every method is one transaction; `atomically` combines several.
  */
 export { assertOwnLog } from "./wal_mismatch_check.ts";
 export { neededReleases, remembered, survivingReleases } from "./surviving_releases.ts";

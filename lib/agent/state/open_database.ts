@@ -9,28 +9,30 @@ import { damaged, notAState, stateError } from "./state_errors.ts";
 import { checkFile, checkFolder } from "./file_checks.ts";
 import { type Checked, CHECKED_TABLES, STATE_FORMAT, TABLES, TABLES_1 } from "./tables.ts";
 
-/** Whoever has the file locked gets this long: a backup, a second agent that is about to find out that it is one. */
+/**
+ * How long to wait for another process's lock on the file, such as a backup or a second agent that is about to exit.
+ */
 const BUSY_MS_MAX = 5 * SECOND;
 const PAGE_BYTES = 4 * KIB;
-/** No state is larger: more than ten thousand services with all their settings. */
+/** The maximum size of the state: enough for more than ten thousand services with all their settings. */
 const STATE_BYTES_MAX = 256 * MIB;
 const FILE_MODE = 0o600;
-/** SQLite's names for the database, its log, and the index of that. */
+/** The suffixes of the database, its write-ahead log, and the log's index. */
 const SUFFIXES = ["", "-wal", "-shm"];
 
 /** How a store is opened. */
 export interface OpenOptions {
-  /** The database takes no more pages of 4 KiB. @default 65_536 */
+  /** The maximum size of the database, in pages of 4 KiB. @default 65_536 */
   pagesMax?: number;
-  /** How long a lock of somebody else is waited for. @default 5_000 */
+  /** How long to wait for another process's lock. @default 5_000 */
   busyMs?: number;
   /** Gets a warning for each side file that a migration cannot read. */
   log?(line: string): void;
 }
 
 /**
- * Opens the database at `path`, or makes it. An existing one is looked through by a connection that only reads, before one
- * that may write is opened: what is damaged stays as it is.
+ * Opens or creates the database at `path`. An existing one is first validated over a read-only connection, so a damaged
+ * file is never modified.
  */
 export function openDatabase(path: string, options: OpenOptions = {}): Database {
   const attempt = "opening the state";
@@ -38,7 +40,7 @@ export function openDatabase(path: string, options: OpenOptions = {}): Database 
     checkFolder(path);
     if (checkFile(path) === "missing") createDatabase(path);
     assertOwnLog(path);
-    // Services' environments, with secrets, are in it; a copy that was put in its place may have come with another mode.
+    // The state holds environments with secrets, and a copy that was put in its place may have a wider mode.
     for (const suffix of SUFFIXES) restrictToOwner(path + suffix);
     const busyMs = options.busyMs ?? BUSY_MS_MAX;
     inspect(path, busyMs);
@@ -54,8 +56,8 @@ export function formatOf(database: Database): number {
 }
 
 /**
- * Moves what was committed from the log into the database, where damage is noticed; a damaged log is taken for one that
- * ends earlier. When somebody reads, or the disk is full, it stays in the log until the next time.
+ * Checkpoints the log into the database, where damage is detected; SQLite treats a damaged log as a shorter one. If a
+ * reader or a full disk prevents it, the next change tries again.
  */
 export function emptyLog(database: Database): void {
   try {
@@ -65,7 +67,7 @@ export function emptyLog(database: Database): void {
   }
 }
 
-/** Does something that fails at once when somebody else has the file locked. */
+/** Runs `work` with no busy timeout, so that it fails at once if another process has locked the file. */
 export function withoutWaiting(database: Database, work: () => void): void {
   const [before] = database.query<{ timeout: number }, []>("PRAGMA busy_timeout").all();
   try {
@@ -92,14 +94,14 @@ function connect(path: string, { pagesMax, busyMs }: Required<Omit<OpenOptions, 
   }
 }
 
-/** What was acknowledged survives a loss of power: on macOS only F_FULLFSYNC waits for the disk itself. */
+/** Makes commits survive a power loss. On macOS only F_FULLFSYNC waits for the disk itself. */
 function makeDurable(database: Database): void {
   database.run("PRAGMA synchronous = FULL");
   database.run("PRAGMA fullfsync = ON");
   database.run("PRAGMA checkpoint_fullfsync = ON");
 }
 
-/** Throws unless the file is a whole state of a version that is known. */
+/** Throws unless the file is an intact state with a known format. */
 function inspect(path: string, busyMs: number): void {
   const database = new Database(path, { readonly: true, strict: true });
   try {
@@ -140,7 +142,7 @@ function checkTables(path: string, database: Database, tables: typeof TABLES): v
   if (texts.size > Object.keys(tables).length) throw damaged(path, "it has tables that cell does not make");
 }
 
-/** Looks at every row, also at those that nothing leads to because their key is damaged. */
+/** Verifies the checksum of every row, including rows that a damaged key has made unreachable. */
 function checkRows(database: Database): void {
   for (const table of CHECKED_TABLES) {
     for (const row of database.query<Checked<object>, []>(`SELECT * FROM ${table}`).all()) verified(table, row);
@@ -148,8 +150,8 @@ function checkRows(database: Database): void {
 }
 
 /**
- * Makes an empty state beside its place and gives it its name when it is durable, so that a file of that name is never
- * empty. Who is second finds that the work is done.
+ * Creates an empty state under a temporary name and links it into place once it is durable, so `path` is never an empty
+ * file. If two processes race, the second uses the first one's file.
  */
 function createDatabase(path: string): void {
   const temporary = `${path}.new-${process.pid}`;

@@ -8,7 +8,7 @@ export function settingsOf(service: StoredSettings): StoredSettings {
   return { replicas, minReplicas, maxReplicas, idleMs, rules, fixedAfter, swap, stopped };
 }
 
-/** A service as it is stored. */
+/** Converts a service to its database row. */
 export function serviceRowOf(service: Omit<StoredService, "releases">, lastRelease: number): ServiceRow {
   return {
     name: service.name,
@@ -20,7 +20,7 @@ export function serviceRowOf(service: Omit<StoredService, "releases">, lastRelea
   };
 }
 
-/** A service from its row, whose checksum was right. */
+/** Converts a verified row to a service. */
 export function serviceOf(row: ServiceRow, releases: readonly StoredRelease[]): StoredService {
   return {
     name: row.name,
@@ -32,7 +32,7 @@ export function serviceOf(row: ServiceRow, releases: readonly StoredRelease[]): 
   };
 }
 
-/** A release as it is stored. */
+/** Converts a release to its database row. */
 export function releaseRowOf(service: string, release: StoredRelease): ReleaseRow {
   return {
     service,
@@ -48,7 +48,7 @@ export function releaseRowOf(service: string, release: StoredRelease): ReleaseRo
   };
 }
 
-/** A release from its row, whose checksum was right. */
+/** Converts a verified row to a release. */
 export function releaseOf(row: ReleaseRow): StoredRelease {
   const { role } = row;
   if (role !== "active" && role !== "candidate") {

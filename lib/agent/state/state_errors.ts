@@ -3,17 +3,17 @@ import { basename } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { DamagedRow } from "./checksum.ts";
 
-/** What to do about a file that cannot be used as it is. */
+/** Returns the advice for an unusable state file. */
 function restoreAdvice(path: string): string {
   const name = basename(path);
   return `Nothing was changed. Bring a backup back with cell restore FILE, or move ${name}, ${name}-wal and ${name}-shm ` +
     "away and deploy anew.";
 }
 
-/** What SQLite and the system say, beside SQLITE_FULL, when there is no space for a file. */
+/** The error codes other than SQLITE_FULL that mean a full disk. */
 const FULL_DISK: readonly string[] = ["SQLITE_IOERR_SHMSIZE", "ENOSPC", "EDQUOT"];
 
-/** Any failure while the store at `path` was used, as an error that names the file and says what to do. */
+/** Converts any failure of the store at `path` into an error that names the file and gives advice. */
 export function stateError(path: string, attempt: string, error: unknown): CellError {
   if (error instanceof CellError) return error;
   if (error instanceof DamagedRow) return damaged(path, error.message, error);
@@ -72,19 +72,19 @@ function full(path: string, attempt: string, cause: unknown): CellError {
   );
 }
 
-/** The error for a file that was ours and is damaged. */
+/** The error for a damaged state file. */
 export function damaged(path: string, why: string, cause?: unknown): CellError {
   return new CellError("DATA_LOSS", `reading ${path}: it is damaged: ${why}. ${restoreAdvice(path)}`, { cause });
 }
 
-/** The error for a file that never was ours. */
+/** The error for a file that is not a state of Cell. */
 export function notAState(path: string, why: string, cause?: unknown): CellError {
   return new CellError("DATA_LOSS", `reading ${path}: it is not a state of cell: ${why}. ${restoreAdvice(path)}`, {
     cause,
   });
 }
 
-/** The error for a file beside which lies a log that does not continue it. */
+/** The error for a database whose write-ahead log belongs to another state. */
 export function strayLog(path: string): CellError {
   const name = basename(path);
   return new CellError(

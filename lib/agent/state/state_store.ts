@@ -21,15 +21,16 @@ import type {
 } from "./stored_types.ts";
 import { type Checked, type InstanceRow, type ReleaseRow, type ServiceRow, STATE_FORMAT, TABLES } from "./tables.ts";
 
-/** A restart count does not grow beyond this: it is for people. */
+/** The cap on a restart count, which is only displayed. */
 const RESTARTS_MAX = 2 ** 31 - 1;
-/** More of a reason is cut off: it may hold lines of a log. */
+/** The maximum stored length of a failure reason, which may contain log lines. */
 const FAILURE_LENGTH_MAX = 8192;
 
 /**
- * What was deployed, durably: when a method returns, what it did survives a crash and a loss of power; when it throws,
- * nothing has changed. Methods throw NOT_FOUND with near names for a service that is not there, RESOURCE_EXHAUSTED when
- * the disk is full, UNAVAILABLE when another process has the file locked, DATA_LOSS when it is damaged.
+ * The durable store of the deployed services. When a method returns, its change survives a crash and a power loss; when
+ * it throws, nothing has changed. Methods throw NOT_FOUND, with similar names, for an unknown service,
+ * RESOURCE_EXHAUSTED if the disk is full, UNAVAILABLE if another process has locked the file, and DATA_LOSS if it is
+ * damaged.
  */
 export class StateStore implements Disposable {
   readonly path: string;
@@ -41,15 +42,15 @@ export class StateStore implements Disposable {
   }
 
   /**
-   * Opens the state at `path`, or makes an empty one, and migrates one of an earlier format. Only for the agent: an older
-   * agent that still ran could not go on. Throws, naming the file and what to do, when it is damaged, not a state, not
-   * writable, another user's, or written by a newer cell; then the file is as it was.
+   * Opens or creates the state at `path`, and migrates an earlier format. Only the agent may call it, because a
+   * migration would break an older agent that still runs. Throws with advice, and leaves the file unchanged, if it is
+   * damaged, not a state, not writable, another user's, or written by a newer Cell.
    */
   static open(path: string, options: OpenOptions = {}): StateStore {
     const store = new StateStore(path, openDatabase(path, options));
     try {
       if (formatOf(store.#database) === 1) store.#migrate(options.log ?? (() => {}));
-      // Also after a crash that followed the migration's commit.
+      // Always remove the side files, in case a crash followed the migration's commit.
       for (const name of SIDE_FILES) rmSync(join(dirname(path), name), { force: true });
       return store;
     } catch (error) {
@@ -58,20 +59,20 @@ export class StateStore implements Disposable {
     }
   }
 
-  /** The services of the state at `path`, whose format stays as it is. Throws like `open`. */
+  /** Reads the services of the state at `path` without migrating it. Throws like `open`. */
   static read(path: string): StoredService[] {
     using store = new StateStore(path, openDatabase(path));
     return formatOf(store.#database) === 1 ? readFormat1(store.#database, dirname(path), () => {}) : store.services();
   }
 
   /**
-   * Writes a copy of one moment to `target`, where no file is, while the agent goes on changing the state. No log of the original
-   * continues the copy. The format of both stays as it is.
+   * Writes a consistent snapshot to the new file `target` while the agent keeps writing. The copy gets its own mark, so
+   * no log of the original matches it. Neither file is migrated.
    */
   static copy(path: string, target: string): void {
     using original = new StateStore(path, openDatabase(path));
     try {
-      // SQLite would make it for everybody to read.
+      // Create the file first, because SQLite would make it world-readable.
       closeSync(openSync(target, "wx", 0o600));
       original.#database.run("VACUUM INTO ?", [target]);
     } catch (error) {
@@ -151,7 +152,7 @@ export class StateStore implements Disposable {
     );
   }
 
-  /** Adds a release that is to prove itself, and drops the candidate that is there already. Returns its number. */
+  /** Adds a candidate release, replacing any existing candidate. Returns its number. */
   addCandidate(name: string, candidate: NewCandidate): number {
     return this.#write(`deploying ${name}`, () => {
       const row = this.#known(name);
@@ -219,8 +220,8 @@ export class StateStore implements Disposable {
   }
 
   /**
-   * Forgets the releases of one species: with the last one the service goes; a candidate that is left alone becomes
-   * active. Throws NOT_FOUND when there is no such release.
+   * Removes the releases of one species, and the service with its last release. A candidate that remains alone becomes
+   * active. Throws NOT_FOUND if there is no such release.
    */
   removeSpecies(name: string, species: string): void {
     this.#write(`removing the species ${species} of ${name}`, () => {
@@ -273,8 +274,8 @@ export class StateStore implements Disposable {
   }
 
   /**
-   * Keeps how often an instance was started again; 0 forgets it. Throws at once when somebody has the file locked: the
-   * next count says it, too.
+   * Stores an instance's restart count; 0 deletes it. Throws at once if the file is locked, since the next count will
+   * supersede it.
    */
   setRestarts(name: string, number: number, count: number): void {
     withoutWaiting(this.#database, () =>
@@ -288,12 +289,12 @@ export class StateStore implements Disposable {
       }));
   }
 
-  /** Several changes that are made all or not at all. */
+  /** Runs `work` in one transaction. */
   atomically<T>(work: () => T): T {
     return this.#write("changing the state", work);
   }
 
-  /** Nothing can be done with the store afterwards. Closing it twice does no harm. */
+  /** Closes the store. It is safe to call twice. */
   close(): void {
     this.#database.close();
   }
@@ -302,7 +303,7 @@ export class StateStore implements Disposable {
     this.close();
   }
 
-  /** One transaction: after a crash the database is whole in one of the two formats. */
+  /** Migrates format 1 to the current format in one transaction, so a crash leaves one of the two intact. */
   #migrate(log: (line: string) => void): void {
     const services = readFormat1(this.#database, dirname(this.path), log);
     this.#write("migrating the state", () => {

@@ -2,14 +2,17 @@ import type { Origin } from "../../service/agent_api/mod.ts";
 import type { ScalingRules } from "../../service/scaling_rules/mod.ts";
 import type { SwapMode } from "../core/mod.ts";
 
-/** How a service is to run, whichever release. */
+/** The settings of a service that apply to all its releases. */
 export interface StoredSettings {
   readonly replicas: number;
   readonly minReplicas: number;
   readonly maxReplicas?: number | undefined;
   readonly idleMs: number;
   readonly rules: ScalingRules;
-  /** Present while `cell scale` has fixed the number of a service with rules: its `replicas` before that. */
+  /**
+   * The `replicas` from before `cell scale` fixed the count of an autoscaled service; undefined unless the count is
+   * fixed.
+   */
   readonly fixedAfter?: number | undefined;
   /** How its releases replace each other, as cell.toml has said or the supervisor has found out. */
   readonly swap: SwapMode;
@@ -20,16 +23,16 @@ export interface StoredSettings {
 export interface StoredService extends StoredSettings {
   readonly name: string;
   readonly createdAt: Date;
-  /** Active and candidate, by number. */
+  /** The active releases and the candidate, ordered by number. */
   readonly releases: readonly StoredRelease[];
-  /** Why the candidate before was given up; undefined once another one is there. */
+  /** Why the last candidate was aborted. A new candidate clears it. */
   readonly failure: string | undefined;
   readonly earlier: EarlierStates;
 }
 
 /** The states that a service may go back to. */
 export interface EarlierStates {
-  /** The settings that hold again if the candidate fails. */
+  /** The settings that are restored if the candidate fails. */
   readonly beforeTrial?: StoredSettings | undefined;
   /** The deployment by hand that a first kept release replaces, until that has passed on all nodes. */
   readonly beforeTakeover?: Deployment | undefined;
@@ -54,7 +57,7 @@ export interface ReleaseCode {
   /** The SHA-256 of the package. */
   readonly package: string;
   readonly species: string;
-  /** Is given up with the release: a wrong one must not outlive it. */
+  /** The environment variables. They belong to the release, so a wrong value is rolled back with it. */
   readonly env: { readonly [name: string]: string };
   readonly marks: ReleaseMarks;
 }
@@ -66,37 +69,46 @@ export interface ReleaseMarks {
    * undone release and after a take-over.
    */
   readonly kept?: { readonly number: number; readonly id: string } | undefined;
-  /** Its `before_release` has not succeeded: this node is to run it, another node is, or it has failed. No instance starts. */
+  /**
+   * Set until `before_release` has succeeded, and blocks all instances. It is "due" on this node, "awaited" from
+   * another, or has failed.
+   */
   readonly beforeRelease?: "due" | "awaited" | { readonly failure: string } | undefined;
-  /** It is kept as `exactly-one`: its worker runs only while the node has the lease. */
+  /** Set if the service is kept as `exactly-one`: its worker runs only while the node has the lease. */
   readonly isLeased?: true | undefined;
   /** The number of the release whose code and variables it repeats: after a rollback, or with other secrets. */
   readonly again?: number | undefined;
-  /** The order of swapping before this kept release came. It returns if the cluster undoes the release. */
+  /** The swap mode from before this kept release. It is restored if the cluster undoes the release. */
   readonly swapBefore?: SwapMode | undefined;
   /** The hash of its sealed settings. The agent opens them for each worker that it starts. */
   readonly sealed?: string | undefined;
-  /** It was installed from a registry. It sees only its own files, and its package cannot widen its sandbox. */
+  /**
+   * The origin of a release that was installed from a registry. It sees only its own files, and its package cannot
+   * widen its sandbox.
+   */
   readonly origin?: Origin | undefined;
   /** The share of calls that it gets as a canary, and the releases that it replaces. A kept one also names their species. */
   readonly canary?:
     | { readonly share: number; readonly replaces: readonly number[]; readonly species?: string }
     | undefined;
-  /** It is an old species of a kept service, and sleeps while nobody calls it. */
+  /** Set for an old species of a kept service that sleeps while it has no calls. */
   readonly maySleep?: true | undefined;
-  /** Its service was deployed before Cell had a sandbox. It runs without one until its package has `[cell.capsid]`. */
+  /**
+   * Set if the service was deployed before Cell had a sandbox. It runs without one until its package has
+   * `[cell.capsid]`.
+   */
   readonly predatesSandbox?: true | undefined;
 }
 
 /** One version of a service's code. */
 export interface StoredRelease extends ReleaseCode {
-  /** From 1; it only grows. */
+  /** The release number, which starts at 1 and only grows. */
   readonly number: number;
   /** A candidate becomes active when its instances have proved healthy. */
   readonly role: "active" | "candidate";
-  /** Of a candidate: all active releases stay beside it. */
+  /** For a candidate, whether all active releases keep running after its promotion. */
   readonly parallel: boolean;
-  /** Of a candidate: how long both run side by side. */
+  /** For a candidate, how long it runs side by side with the old release. */
   readonly observeMs: number;
   readonly createdAt: Date;
 }
@@ -107,7 +119,7 @@ export interface NewRelease extends ReleaseCode {
   readonly numberMin?: number;
 }
 
-/** The code of a release that is to prove itself. */
+/** The code and trial settings of a new candidate release. */
 export interface NewCandidate extends NewRelease {
   readonly parallel: boolean;
   readonly observeMs: number;

@@ -1,11 +1,12 @@
 import type { ReleaseCode, RememberedRelease, StoredRelease, StoredService } from "./stored_types.ts";
 
-/** With the running release, a node remembers five releases, as the cluster does. */
+/** The number of replaced releases kept for rollbacks. With the running one that makes five, as in the cluster. */
 const REPLACED_MAX = 4;
 
 /**
- * The active releases that stay when a candidate becomes active. All of them beside a parallel one. Where several species
- * run side by side, a candidate of one of them replaces that one alone: the callers of the others cannot use it.
+ * Returns the active releases that stay when a candidate is promoted. A parallel candidate keeps all of them. If
+ * several species run side by side, a candidate replaces only its own species, because the callers of the others cannot
+ * use it.
  */
 export function survivingReleases(
   releases: readonly StoredRelease[],
@@ -22,7 +23,9 @@ export function neededReleases({ releases, earlier }: StoredService): ReleaseCod
   return [...releases, ...earlier.beforeTakeover?.releases ?? [], ...earlier.replaced ?? []];
 }
 
-/** A release of a service, with the settings under which it runs. Those of a trial are the candidate's alone. */
+/**
+ * Returns a release with the settings under which it runs. Settings that came with a trial apply only to the candidate.
+ */
 export function remembered(service: StoredService, release: StoredRelease): RememberedRelease {
   const { number, package: sha256, species, env, marks, role, createdAt } = release;
   const { rules, swap } = role === "active" ? service.earlier.beforeTrial ?? service : service;

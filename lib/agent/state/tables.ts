@@ -2,8 +2,8 @@
 export const STATE_FORMAT = 2;
 
 /**
- * The tables as they are created, by name. Every row but that of `meta` ends with a checksum of the others: SQLite notices a damaged
- * structure, not a damaged value.
+ * The CREATE statement of each table. Every table but `meta` ends with a checksum of the other columns, because SQLite
+ * does not detect a damaged value.
  */
 export const TABLES: { readonly [name: string]: string } = {
   meta: "CREATE TABLE meta (format INTEGER NOT NULL)",
@@ -70,15 +70,15 @@ export const TABLES_1: typeof TABLES = {
 ) WITHOUT ROWID`,
 };
 
-/** Those whose rows have a checksum. */
+/** The tables whose rows have a checksum. */
 export const CHECKED_TABLES: readonly string[] = Object.keys(TABLES).filter((name) => name !== "meta");
 
-/** Of `services`, without the checksum. */
+/** A row of `services`, without the checksum. */
 export interface ServiceRow {
   name: string;
-  /** JSON */
+  /** `StoredSettings` as JSON. */
   settings: string;
-  /** JSON */
+  /** `EarlierStates` as JSON. */
   earlier: string;
   /** Milliseconds since 1970. */
   created_at: number;
@@ -86,15 +86,15 @@ export interface ServiceRow {
   failure: string | null;
 }
 
-/** Of `releases`, without the checksum. */
+/** A row of `releases`, without the checksum. */
 export interface ReleaseRow {
   service: string;
   number: number;
   package: string;
   species: string;
-  /** JSON */
+  /** The environment variables as JSON. */
   env: string;
-  /** JSON */
+  /** `ReleaseMarks` as JSON. */
   marks: string;
   role: string;
   parallel: number;
@@ -103,12 +103,12 @@ export interface ReleaseRow {
   created_at: number;
 }
 
-/** Of `instances`, without the checksum. */
+/** A row of `instances`, without the checksum. */
 export interface InstanceRow {
   service: string;
   number: number;
   restarts: number;
 }
 
-/** A row as it is stored. */
+/** A row with its checksum column. */
 export type Checked<Row> = Row & { checksum: string };

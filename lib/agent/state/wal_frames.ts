@@ -6,16 +6,16 @@ const HEADER_BYTES = 32;
 const FRAME_HEADER_BYTES = 24;
 const MAGIC = 0x377f0682;
 const PAGE_BYTES_MAX = 65_536;
-/** Salts and checksum stand behind what the checksum is over. */
+/** The offset of the header's checksum, which covers the bytes before it. */
 const HEADER_SUM_OFFSET = 24;
 const FRAME_SUMMED_BYTES = 8;
 const FRAME_SUM_OFFSET = 16;
 
-/** A page as a log has it. */
+/** One database page in a write-ahead log. */
 export interface WalFrame {
-  /** From 1. */
+  /** The page number, starting at 1. */
   readonly page: number;
-  /** Valid until the next frame is asked for. */
+  /** The page's bytes. Valid only until the next frame is read. */
   readonly content: Uint8Array;
 }
 
@@ -32,7 +32,7 @@ export function* framesOf(path: string): Generator<WalFrame, void, void> {
     if (!sum.isAt(header, HEADER_SUM_OFFSET) || pageBytes > PAGE_BYTES_MAX) return;
     const frame = new DataView(new ArrayBuffer(FRAME_HEADER_BYTES + pageBytes));
     for (let at = HEADER_BYTES; fill(fd, frame, at); at += frame.byteLength) {
-      // Other salts: it is left from the log before, which this one has not overwritten yet.
+      // A frame with different salts is left over from the previous log.
       if (frame.getBigUint64(8) !== header.getBigUint64(16)) return;
       sum.add(frame, 0, FRAME_SUMMED_BYTES);
       sum.add(frame, FRAME_HEADER_BYTES, pageBytes);
@@ -63,7 +63,7 @@ class LogSum {
   }
 }
 
-/** Whether the file goes on for as long as `target` from `at`. */
+/** Reads `target` from offset `at`. Returns false if the file ends first. */
 function fill(fd: number, target: DataView, at: number): boolean {
   return readSync(fd, target, 0, target.byteLength, at) === target.byteLength;
 }

@@ -9,35 +9,35 @@ import { framesOf } from "./wal_frames.ts";
 const MARK_OFFSET = 60;
 const PREVIOUS_OFFSET = 68;
 const HEADER_BYTES = 100;
-/** A process that uses the database changes both files between two reads, or is held up in the middle of a change. */
+/** How long a mismatch must persist to count. A concurrent writer can cause a brief one. */
 const STRAY_MS_MIN = 300 * MS;
 const POLL_MS = 5 * MS;
 /** Files that change for longer than this are in use, so the log belongs to its database. */
 const CHECK_MS_MAX = 5 * SECOND;
-/** A command that changes the owner or the mode of all files comes to both in this time. */
+/** Change times within this distance count as equal, since a `chown` or `chmod` reaches both files that quickly. */
 const SAME_TIME_MS = 20 * MS;
-/** Moving a log into its database takes less, also on a slow card. */
+/** The maximum duration of a checkpoint, even on a slow SD card. */
 const MOVING_MS_MAX = 10 * SECOND;
 
-/** What a change leaves in the first page: a random number, and that of the change before. */
+/** The mark that each change writes into the first page: a random number, and that of the previous change. */
 interface Mark {
   readonly own: number;
   readonly previous: number;
 }
 
-/** Marks a change of the database, in whose transaction this runs. */
+/** Writes a new mark. Call it inside the transaction of each change. */
 export function markChange(database: Database): void {
   const before = database.query<{ user_version: number }, []>("PRAGMA user_version").get()?.user_version ?? 0;
   const [random = 0] = crypto.getRandomValues(new Int32Array(1));
   database.run(`PRAGMA application_id = ${before}`);
-  // 0 is what a database has that was never marked.
+  // Avoid 0, which means that a database was never marked.
   database.run(`PRAGMA user_version = ${random || 1}`);
 }
 
 /**
- * Throws DATA_LOSS when the log beside the database at `path` continues another database, or another state of this one: SQLite
- * would replay it all the same. A log without any mark passes: 5e40779 wrote none. Only for a process that has not
- * opened the database yet: closing a file gives up SQLite's locks on it.
+ * Throws DATA_LOSS if the log beside the database at `path` belongs to another database or another state of this one,
+ * since SQLite would replay it anyway. A log without marks passes, because 5e40779 wrote none. Call it before this
+ * process opens the database: closing a file releases SQLite's locks on it.
  */
 export function assertOwnLog(path: string): void {
   let seen: string | undefined;
@@ -46,7 +46,7 @@ export function assertOwnLog(path: string): void {
     const stored = storedMark(path);
     const logged = marksIn(`${path}-wal`);
     const isNext = logged[0]?.previous === stored.own;
-    // Changes that were moved into the database stay in the log until it is begun anew.
+    // Checkpointed changes stay in the log until it is reset.
     const isOwn = logged.length === 0 || logged.some(({ own }) => own === stored.own);
     if (isOwn || (isNext && !isYoungerThanLog(path))) return;
     const now = JSON.stringify([stored, logged]);
@@ -57,9 +57,9 @@ export function assertOwnLog(path: string): void {
 }
 
 /**
- * Whether a database was put where it is after its log was written. A copy from just before the first change in the log cannot
- * be told by its marks, but nothing touches a database between the first change in a log and the move of that into the
- * database, which begins with the marks. Only a loss of power can undo these and leave the time.
+ * Whether the database was put in place after its log was written. The marks cannot reveal a copy from just before the
+ * log's first change, but the change time can: only a checkpoint touches the database, and it writes the marks first.
+ * Only a power loss can lose the marks and keep the time.
  */
 function isYoungerThanLog(path: string): boolean {
   const log = statSync(`${path}-wal`, { throwIfNoEntry: false });

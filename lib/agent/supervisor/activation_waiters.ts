@@ -1,15 +1,15 @@
 import { CellError } from "../../base/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 
-/** Callers that may wait for one service: each is a call that a client process holds open. */
+/** The maximum number of callers that wait for one service. Each holds a call open. */
 export const WAITERS_MAX = 10_000;
 
-/** What becomes of those who wait for a service. */
+/** Whether a service that callers wait for is available. */
 export type Availability =
   | { readonly kind: "up"; readonly instances: number }
   /** An instance is on its way. */
   | { readonly kind: "wait" }
-  /** It will not come. */
+  /** No instance will start. */
   | { readonly kind: "failed"; readonly error: CellError };
 
 interface Waiter {
@@ -17,7 +17,7 @@ interface Waiter {
   reject(error: CellError): void;
 }
 
-/** Those who wait until a service answers calls, per service. Decides nothing: `settle` is told what is the case. */
+/** The callers that wait for each service to come up. The supervisor passes the services' availability to `settle`. */
 export class ActivationWaiters {
   readonly #waiters = new Map<string, Set<Waiter>>();
 
@@ -31,7 +31,7 @@ export class ActivationWaiters {
     return this.#waiters.get(service)?.size ?? 0;
   }
 
-  /** Resolves to the number of instances; ends with `signal` too, and then nobody waits any more. */
+  /** Waits for a service, and resolves to its instance count. `signal` cancels the wait. */
   wait(service: string, signal: AbortSignal | undefined): Promise<number> {
     const waiters = this.#waiters.get(service) ?? new Set();
     if (waiters.size >= WAITERS_MAX) {
@@ -59,7 +59,7 @@ export class ActivationWaiters {
     });
   }
 
-  /** Answers those whose service has come up, or will not. */
+  /** Resolves or rejects the waiters of each service that has come up or failed. */
   settle(availability: (service: string) => Availability): void {
     for (const [service, waiters] of [...this.#waiters]) {
       const found = availability(service);
@@ -72,17 +72,17 @@ export class ActivationWaiters {
   }
 }
 
-/** The error for whoever begins something, or waits for it, while the agent goes down. */
+/** The error for a request that arrives or is still waiting while the agent shuts down. */
 export function endingError(what: string): CellError {
   return new CellError("FAILED_PRECONDITION", `${what}: the nucleus is going down`, { data: { started: false } });
 }
 
-/** Whether nothing of a service may run: one that was stopped and then deployed anew runs what was deployed. */
+/** Whether a service is stopped and has no candidate. A release that is deployed after a stop does run. */
 export function isStopped({ stopped, releases }: StoredService): boolean {
   return stopped && !releases.some(({ role }) => role === "candidate");
 }
 
-/** The error for whoever calls or wakes a service that `cell stop` has stopped. */
+/** The error for calling or waking a service that `cell stop` has stopped. */
 export function stoppedError(service: string): CellError {
   return new CellError("FAILED_PRECONDITION", `${service} is stopped: cell restart ${service} starts it again`, {
     data: { started: false },

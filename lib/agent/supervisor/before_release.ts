@@ -43,7 +43,10 @@ export function beforeReleaseRunsOf(supervisor: Supervision, store: StateStore):
   });
 }
 
-/** The runner reports a package that cannot be read. */
+/**
+ * Whether a release links its files into the working directory. False for an unreadable package, which the runner
+ * reports.
+ */
 function linksFiles(release: StoredRelease): boolean {
   return orElse(() => showsFiles(packageManifest(release.package)), false);
 }

@@ -6,7 +6,7 @@ import type { InstanceId } from "../core/mod.ts";
 /** With two readings in an interval, no heartbeat is overwritten before it was read. */
 const READINGS_PER_INTERVAL = 2;
 
-/** Hears of a heartbeat that was written `ageMs` ago. After "unknown" the worker's next heartbeat is a call. */
+/** Handles a heartbeat that was written `ageMs` ago. After "unknown", the worker sends its next heartbeat as a call. */
 export type OnIdleHeartbeat = (id: InstanceId, pid: number, load: IdleLoad, ageMs: number) => "known" | "unknown";
 
 interface OpenPage {
@@ -16,7 +16,7 @@ interface OpenPage {
   readonly page: HeartbeatPage;
 }
 
-/** The pages in which idle workers leave their heartbeats. One timer reads them all; it keeps no process alive. */
+/** The shared-memory pages to which idle workers write their heartbeats. One unreferenced timer reads them all. */
 export class HeartbeatPages {
   readonly #pages = new Map<string, OpenPage>();
   readonly #periodMs: number;
@@ -26,7 +26,7 @@ export class HeartbeatPages {
     this.#periodMs = heartbeatMs / READINGS_PER_INTERVAL;
   }
 
-  /** Reads the page that is the descriptor `fd` of a worker from now on. Throws like `openSharedMemory`. */
+  /** Maps the page behind a worker's descriptor `fd`, and starts reading it. Throws like `openSharedMemory`. */
   open(id: InstanceId, pid: number, fd: number): void {
     const instance = formatInstanceId(id);
     // A worker has one page for life, so offers cannot fill the agent with mappings.
@@ -47,14 +47,17 @@ export class HeartbeatPages {
     }
   }
 
-  /** The next heartbeat of the workers of a service, or of all, shall be a call: the answer tells them of a change. */
+  /**
+   * Makes the workers of a service, or all workers, send their next heartbeat as a call, so that the reply can announce
+   * a change.
+   */
   recall(service?: string): void {
     for (const { id, page } of this.#pages.values()) {
       if (service === undefined || id.service === service) page.isRead = false;
     }
   }
 
-  /** The worker has ended. */
+  /** Unmaps the page of a worker that has exited. */
   close(id: InstanceId): void {
     const instance = formatInstanceId(id);
     this.#pages.get(instance)?.memory.release();

@@ -9,10 +9,10 @@ import { ambiguousAmounts, unreadTomlFiles } from "../../../host/toml/mod.ts";
 /** Whether the settings of the node can be read. */
 export const NODE_FILE: Check = { name: "node.toml", run: () => examineNodeFile(nodeFile()) };
 
-/** Whether what was deployed can be read. */
+/** Checks that `state.db` can be read. */
 export const STATE: Check = { name: "state.db", run: () => examineState(join(home(), "state.db")) };
 
-/** Whether somebody looks after what was deployed. */
+/** Checks that the agent runs and answers. */
 export const AGENT: Check = {
   name: "nucleus",
   run: async () => {

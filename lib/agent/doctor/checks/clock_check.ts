@@ -1,6 +1,9 @@
 import { type Check, fail, ok } from "../finding.ts";
 
-/** Before this the clock was never set: this version of Cell did not exist. Boards without a battery start in 1970. */
+/**
+ * An earlier time means that the clock was never set, since this version of Cell did not exist. Boards without a
+ * battery start in 1970.
+ */
 const EARLIEST = Date.UTC(2026, 0, 1);
 const LATEST = Date.UTC(2100, 0, 1);
 

@@ -13,13 +13,13 @@ const FOREIGN_BITS = 0o077;
 /** Whether the home is there, belongs to this user and can be written. */
 export const HOME: Check = { name: "home", run: () => examineHome(home()) };
 
-/** Whether nobody else gets at the sockets. */
+/** Checks that other users cannot access the sockets. */
 export const RUN_FOLDER: Check = { name: "run folder", run: () => examineRunFolder(join(home(), "run")) };
 
 /** Whether there is free space in the home. */
 export const DISK: Check = { name: "disk", run: () => examineDisk(nearestFolder(home())) };
 
-/** Whether there is free space for what grows: each may lie on a disk of its own. */
+/** Checks the free space for logs, packages and data, each of which may be on its own disk. */
 export const GROWING: Check = {
   name: "logs, packages",
   run: () => {
@@ -52,7 +52,7 @@ export function examineRunFolder(path: string): Finding {
   return ok(`${path}, mode ${shown}, ${counted(sockets, "socket")}`);
 }
 
-/** What runs there needs it: taking it over comes last. */
+/** The finding for a folder of another user. It advises `chown` last, because that user's services need the folder. */
 function foreign(path: string, uid: number): Finding {
   return fail(
     `${path} belongs to user ${uid}`,

@@ -4,7 +4,10 @@ import { DAY } from "../../../base/mod.ts";
 import { home } from "../../../host/home/mod.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
 
-/** A certificate is made anew when 30 days of it are left: with less than this, that has failed for weeks. */
+/**
+ * The minimum remaining validity of the certificate. It is renewed at 30 days, so less means that renewal has failed
+ * for weeks.
+ */
 const DAYS_LEFT_MIN = 15;
 /** Nobody but their owner may read keys. */
 const FORBIDDEN_BITS = 0o077;
@@ -12,10 +15,10 @@ const FORBIDDEN_BITS = 0o077;
 /** Whether others can read the keys of this home. */
 export const KEY_FILES: Check = { name: "key files", run: () => examineKeyFiles(join(home(), "keys")) };
 
-/** Whether this machine can show other nodes who it is. */
+/** Checks that this node has a valid identity for authenticating to other nodes. */
 export const IDENTITY: Check = { name: "identity", run: () => examineIdentity(join(home(), "keys"), Date.now()) };
 
-/** The finding for a folder of keys. It is only looked at. */
+/** Returns the finding on the permissions of a key folder. Changes nothing. */
 export function examineKeyFiles(folder: string): Finding {
   if (!existsSync(folder)) return ok("none yet");
   const paths = [folder, ...readdirSync(folder).map((name) => join(folder, name))];
@@ -55,7 +58,7 @@ export async function examineIdentity(folder: string, nowMs: number): Promise<Fi
   );
 }
 
-/** Of a file that has just gone: as if nobody could read it. */
+/** Returns a file's mode; 0 if the file was just removed. */
 function modeOf(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.mode ?? 0;
 }

@@ -6,13 +6,13 @@ import { DEFAULT_MULTICAST, ownInterfaces } from "../../../cluster/gossip/lan_di
 import { nodeFile, readNodeFile } from "../../../host/home/mod.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
 
-/** An agent that takes longer is silent; the check of the agent says so. */
+/** The timeout for asking the agent. The agent's own check reports an agent that does not answer. */
 const AGENT_MS_MAX = 2 * SECOND;
-/** A connection to an address of this very machine takes less than a millisecond. */
+/** The timeout for connecting to one of this machine's own addresses, which normally takes under a millisecond. */
 const CONNECT_MS_MAX = 1 * SECOND;
-/** What is sent to oneself has arrived by then. */
+/** How long to wait for this machine's own multicast datagram to come back. */
 const ECHO_MS_MAX = 300 * MS;
-/** The group of the nodes; the port is another one, so none of them hears this. */
+/** The nodes' multicast group. The check uses a different port, so no node receives its datagrams. */
 const { group: GROUP } = DEFAULT_MULTICAST;
 
 /** Whether this node listens to others, and where. */
@@ -26,7 +26,7 @@ export const NETWORK: Check = {
   },
 };
 
-/** Whether the addresses that others are told lead here. */
+/** Checks that this node is reachable at its advertised addresses. */
 export const ADDRESSES: Check = {
   name: "addresses",
   run: async () => {
@@ -47,16 +47,16 @@ export const MULTICAST: Check = {
   },
 };
 
-/** Whether the other nodes are there. */
+/** Checks that the other nodes are alive. */
 export const CLUSTER: Check = { name: "cluster", run: async () => examineMembers((await askCluster())?.members ?? []) };
 
-/** The finding for a network that is not as it should be; undefined where there is nothing to say of that. */
+/** Returns the finding for a network problem or warning that the agent reports; undefined if it reports none. */
 export function examineCondition({ problem, warning }: NetworkCondition): Finding | undefined {
   if (problem !== null) return fail(...halves(problem));
   return warning === null ? undefined : warn(...halves(warning));
 }
 
-/** The finding for what the agent says of its network; undefined without an agent. */
+/** Returns the finding for the agent's network status. `status` is undefined if no agent answers. */
 export function examineNetwork(status: ClusterStatus | undefined): Finding {
   if (status === undefined) return ok("the agent does not run or does not answer");
   const { network, addresses, nodePort, gossipPort } = status;
@@ -81,7 +81,7 @@ export async function examineAddresses(addresses: readonly string[], port: numbe
   );
 }
 
-/** The finding for interfaces of which `heard` have carried a datagram to the group and back. */
+/** Returns the multicast finding. `heard` has the interfaces on which a test datagram came back. */
 export function examineMulticast(interfaces: readonly string[], heard: ReadonlySet<string>): Finding {
   const working = interfaces.filter((address) => heard.has(address));
   if (working.length > 0) return ok(`works on ${working.join(", ")}`);
@@ -105,7 +105,7 @@ export function examineMembers(members: readonly Member[]): Finding {
   );
 }
 
-/** What is so, and what to do: the last sentence. */
+/** Splits a message into the finding and the advice, which is its last sentence. */
 function halves(text: string): [found: string, advice: string] {
   const at = text.lastIndexOf(". ");
   return at === -1 ? [text, "`cell logs nucleus`"] : [text.slice(0, at), text.slice(at + 2)];
@@ -115,7 +115,10 @@ function spanText(spanMs: number): string {
   return spanMs < MINUTE ? `${Math.round(spanMs / SECOND)} s` : `${Math.round(spanMs / MINUTE)} min`;
 }
 
-/** Undefined without an agent that answers in time. An agent that cannot read who it is says nothing else of the cluster. */
+/**
+ * Returns the agent's network condition; undefined if no agent answers in time. Unlike `askCluster`, it works with an
+ * unreadable identity.
+ */
 async function askCondition(): Promise<NetworkCondition | undefined> {
   try {
     await using agent = await connectToAgent({ timeoutMs: AGENT_MS_MAX });
@@ -125,7 +128,7 @@ async function askCondition(): Promise<NetworkCondition | undefined> {
   }
 }
 
-/** Undefined without an agent that answers in time. */
+/** Returns the cluster's status and members; undefined if no agent answers in time. */
 async function askCluster(): Promise<{ status: ClusterStatus; members: Member[] } | undefined> {
   try {
     await using agent = await connectToAgent({ timeoutMs: AGENT_MS_MAX });
@@ -136,7 +139,7 @@ async function askCluster(): Promise<{ status: ClusterStatus; members: Member[] 
   }
 }
 
-/** Why nobody can be connected to there, or undefined. */
+/** Tries a TCP connection. Returns why it failed, or undefined on success. */
 async function connectFailure(hostname: string, port: number): Promise<string | undefined> {
   const connecting = Bun.connect({ hostname, port, socket: { data() {} } });
   try {
@@ -170,14 +173,14 @@ async function echoes(interfaces: readonly string[]): Promise<Set<string>> {
     for (const address of interfaces) await sendTo(socket, address, mark);
     await done;
   } catch {
-    // A system without IPv4: nothing is heard.
+    // The system has no IPv4, so the result is empty.
   } finally {
     socket.close();
   }
   return heard;
 }
 
-/** An interface that cannot do it is not heard. */
+/** Sends a test datagram to the group from one interface. Ignores errors. */
 async function sendTo(socket: Socket, address: string, mark: string): Promise<void> {
   try {
     socket.addMembership(GROUP, address);
@@ -186,6 +189,6 @@ async function sendTo(socket: Socket, address: string, mark: string): Promise<vo
       socket.send(`${mark} ${address}`, socket.address().port, GROUP, () => resolve())
     );
   } catch {
-    // It is not heard.
+    // The interface will be missing from the result.
   }
 }

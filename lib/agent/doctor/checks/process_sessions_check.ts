@@ -3,7 +3,7 @@ import { plainBunSpawnOptions } from "../plain_bun_spawn_options.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
 import { controlGroups, type ProcessEntry, processEntry } from "../../../host/sys/mod.ts";
 
-/** A node with a few dozens of instances, each a process with some threads. */
+/** The recommended minimum process limit: enough for a few dozen instances with several threads each. */
 const PROCESSES_MIN = 1024;
 
 /** Whether a process can be started that outlives this one's terminal, as `cell up` and every instance need. */
@@ -38,7 +38,7 @@ export const PROCESSES: Check = {
   },
 };
 
-/** The finding for a child with this entry; undefined where the kernel shows none. */
+/** Returns the finding on a detached child's session. `entry` is undefined if the kernel does not show it. */
 export function examineSession(pid: number, entry: Pick<ProcessEntry, "group" | "session"> | undefined): Finding {
   const { group, session } = entry ?? { group: pid, session: pid };
   if (group === pid && session === pid) return ok("processes start in a session of their own");

@@ -4,9 +4,9 @@ import { MIB } from "../../../base/mod.ts";
 import { type Check, type Finding, ok, warn } from "../finding.ts";
 import { headroomIn, type Memory, tightestMemory } from "../../../host/sys/mod.ts";
 
-/** A service and the type checker beside each other fit into this. */
+/** The minimum free memory: enough for a service and the type checker together. */
 const FREE_BYTES_MIN = 128 * MIB;
-/** A server's connections, and some files of its own. */
+/** The minimum descriptor limit: enough for a server's connections and some files. */
 const FILE_DESCRIPTORS_MIN = 1280;
 
 /** How many cores there are; one is enough. */

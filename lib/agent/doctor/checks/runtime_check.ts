@@ -20,7 +20,7 @@ export function examineKernel(name: string, release: string) {
     : ok(found);
 }
 
-/** Whether the C library can be called: names are its locks. */
+/** Checks that the C library can be called. Cell needs its file locks to claim service names. */
 export const LIBC: Check = {
   name: "libc",
   run: () => {

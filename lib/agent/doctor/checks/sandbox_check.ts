@@ -15,7 +15,7 @@ export interface SandboxFacts {
   readonly bwrap: string | null;
   /** Why a trial start has failed; undefined if it has worked. */
   readonly problem: string | undefined;
-  /** The same for a trial without a network. */
+  /** Why a trial start without a network has failed; undefined if it has worked. */
   readonly networkProblem: string | undefined;
   /** Whether bubblewrap has `--size`. */
   readonly hasSize: boolean;
@@ -38,7 +38,7 @@ const INSTALLERS: { readonly [distribution: string]: string } = {
   arch: "sudo pacman -S bubblewrap",
   suse: "sudo zypper install bubblewrap",
 };
-/** An agent tries bubblewrap once. */
+/** The advice to restart the agent, which probes bubblewrap only once. */
 const THEN = "then `cell down` and `cell up`";
 const USER_NAMESPACE_SYSCTLS = ["kernel.unprivileged_userns_clone=1", "user.max_user_namespaces=10000"];
 
@@ -57,7 +57,7 @@ export const SANDBOX: Check = {
 /** The things that this kernel's Landlock can restrict. */
 export const LANDLOCK: Check = { name: "Landlock", run: () => examineLandlock(sandboxFacts()) };
 
-/** The finding for the best level of a machine. */
+/** Returns the finding on the strongest sandbox that the machine supports. */
 export function examineSandbox(facts: SandboxFacts): Finding {
   if (facts.platform !== "linux") {
     return warn("none: macOS has no sandbox that Cell can use", "run services that you do not trust on Linux");
@@ -119,7 +119,10 @@ function appArmorAdvice(bwrap: string): string {
   ].join("\n");
 }
 
-/** None if the state cannot be read: another check reports that. */
+/**
+ * Returns the services that were deployed before Cell had a sandbox. Empty if the state cannot be read, which another
+ * check reports.
+ */
 async function servicesOlderThanSandbox(): Promise<string[]> {
   if (!existsSync(stateFile())) return [];
   const { StateStore } = await import("../../state/mod.ts");

@@ -7,7 +7,7 @@ import { chooseTransport, TRANSPORT_VARIABLE, type TransportChoice } from "../..
 import { dialLocal, listenLocal } from "../../../shm/mod.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
 
-/** What clients make of a transport that the environment chooses. */
+/** The note that the finding adds for each transport that the environment can select. */
 const CHOSEN: { readonly [choice in TransportChoice]: string } = {
   auto: "",
   uds: `; ${TRANSPORT_VARIABLE}=uds keeps connections on the socket`,
@@ -16,14 +16,14 @@ const CHOSEN: { readonly [choice in TransportChoice]: string } = {
   tls: `; ${TRANSPORT_VARIABLE}=tls keeps connections off it`,
 };
 
-/** A running service that takes longer has another problem, and the check of the services says so. */
+/** The timeout for connecting to a service. The check of the services reports a service that does not answer. */
 const DIAL_MS_MAX = 2 * SECOND;
-/** More of them tell nothing new. */
+/** The maximum number of services to connect to. */
 const DIALED_MAX = 32;
 
 /**
- * Whether two processes here can call each other through shared memory, and what keeps them from it: this one and
- * itself, then this one and each service that runs, which may have other rights or be in another container.
+ * Checks that local processes can call each other through shared memory. This process connects to itself, then to each
+ * running service, which may have other rights or be in another container.
  */
 export const SHARED_MEMORY: Check = {
   name: "shared memory",
@@ -68,7 +68,7 @@ export function examineRefusal(why: string, choice: TransportChoice): Finding {
   );
 }
 
-/** Of the services that run and share memory: why a connection from here does not move. */
+/** Returns why a connection is not upgraded to shared memory, for each running service that offers it. */
 async function refusalsOfServices(): Promise<string[]> {
   const sharing = nameOwners().filter(({ sharesMemory, socket }) => sharesMemory && existsSync(socket)).slice(
     0,

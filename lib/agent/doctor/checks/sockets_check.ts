@@ -39,7 +39,7 @@ export const STALE_SOCKETS: Check = {
   },
 };
 
-/** Whether every service that holds a name answers; of the agent there is a check of its own. */
+/** Checks that every running service answers. The agent has its own check. */
 export const SERVICES: Check = {
   name: "services",
   run: async () => {

@@ -8,7 +8,7 @@ import { type Check, type Finding, ok, warn } from "../finding.ts";
 /** The names that the guide has given to the agent's unit, the present one first. */
 const UNITS = ["cell-nucleus.service", "cell.service"];
 
-/** What there is of systemd for this user. */
+/** The state of systemd for this user. */
 export interface UserManager {
   user: string;
   isRoot: boolean;
@@ -25,7 +25,7 @@ export interface UserManager {
 /** Whether an agent that systemd runs for this user outlives the logout. */
 export const LINGER: Check = { name: "after logout", run: () => examineLinger(userManager()) };
 
-/** The finding for a user. What nobody asked systemd for is no fault. */
+/** Returns the finding on whether the agent survives a logout. Having no systemd unit is not a fault. */
 export function examineLinger({ user, isRoot, hasSystemd, hasUnit, lingers, isSystemService }: UserManager): Finding {
   if (!hasSystemd) return ok("no systemd here: whoever starts the agent decides how long it runs");
   if (isSystemService) return ok("the agent is a service of the machine");
