@@ -20,9 +20,9 @@ import type { Fleet } from "./fleet.ts";
 import type { DesiredStateEditor } from "./desired_state_editor.ts";
 import type { DeployPort } from "./agent_interfaces.ts";
 
-/** A stream polls again after this time at the latest: silence and lost nodes are a matter of time. */
+/** The maximum interval between a stream's polls. Timeouts of silent and lost nodes raise no event. */
 const POLL_MS_MAX = 500 * MS;
-/** Services that `fleet` describes before it lets the agent do something else. */
+/** The number of services that `fleet` describes before it yields to the event loop. */
 const SERVICES_PER_SLICE = 20;
 
 /** The dependencies of a `FleetService`. */
@@ -32,7 +32,7 @@ export interface FleetServiceOptions {
   readonly deploys: DeployPort;
   readonly merger: SecretMerger;
   members(): Promise<Member[]>;
-  /** See `KeptHolder.near`. By the id of the node. */
+  /** Returns the `KeptHolder.near` text for each node, by node id. */
   nearReasons(service: string): ReadonlyMap<string, string>;
   /** See `FleetApi.keptFailure`. */
   failureText(service: string, reason: string): string | undefined;
@@ -78,7 +78,7 @@ export class FleetService implements Omit<FleetApi, "releases"> {
   }
 
   async whereabouts(service: string): Promise<Whereabouts> {
-    // The name becomes a part of a path.
+    // Validate the name first, because it becomes part of a path.
     const hasFilesHere = isRecordSubject(service) && this.options.deploys.hasData(service);
     const core = (await this.options.fleet.loaded())?.core;
     if (core === undefined) return { absence: null, deployedOn: [], filesOn: [], hasFilesHere };
@@ -101,7 +101,7 @@ export class FleetService implements Omit<FleetApi, "releases"> {
 
   async move(service: string, from: string, to: string, leaveData: boolean): Promise<void> {
     const members = await this.options.members();
-    // Gossip forgets a node that has said goodbye, and the service may still wait for it.
+    // Look among the service's nodes first: gossip forgets a node that has left, but the service may still wait for it.
     const source = (await this.kept(service))?.holders.find(({ nodeId }) => nodeId === from)?.nodeId;
     await this.options.editor.move(
       service,
@@ -149,7 +149,7 @@ export class FleetService implements Omit<FleetApi, "releases"> {
     await session.commit("", [{ ...session.core.self.spec!, isDrained: false }]);
   }
 
-  /** The results of `poll` whenever they change, up to the last one. */
+  /** Yields the result of `poll` whenever it changes, until `isLast` is set. */
   async *#steps<Step>(
     what: string,
     signal: AbortSignal | undefined,

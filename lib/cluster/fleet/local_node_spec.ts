@@ -28,7 +28,10 @@ export function ownMachineLabels(programs: readonly string[]): Labels {
   return { arch: process.arch, ...machineLabels(`${process.platform}-${process.arch}`, lacking) };
 }
 
-/** The managers that fit into the node's record. Obeying fewer is safe, and all nodes have to know whom this one obeys. */
+/**
+ * Returns the managers that fit into the node's record. Dropping the rest is safe, and necessary because all nodes must
+ * know this node's effective list.
+ */
 function fittingManagers(managers: readonly string[], log: (line: string) => void): readonly string[] {
   let bytes = 0;
   const fitting = managers.filter((name) => (bytes += 1 + name.length) <= MANAGERS_BYTES_MAX);

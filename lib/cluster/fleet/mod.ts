@@ -1,51 +1,57 @@
 /**
- * The fleet is the scheduler of kept services. It has one desired state for the whole cluster: which
- * services it keeps, in which release, how often and where.
+ * The fleet is the scheduler of kept services: the services that the cluster keeps running on whichever nodes suit
+ * them. It has one desired state for the whole cluster: which services run, in which release, with how many replicas,
+ * and where.
  *
- * **No leader.** The state is a set of signed records, and every node has all of them. Every node computes the same placement
- * from them, and then does its own part only. Turned down: a scheduler led by Raft, which stops two boards exactly when one
- * dies (docs/internals/decisions/0062).
+ * **No leader.** The state is a set of signed records, and every node has all of them. Every node computes the same
+ * placement from them, and then applies only its own part. A scheduler led by Raft was rejected, because in a two-node
+ * cluster it stops exactly when a node dies (docs/internals/decisions/0062).
  *
- * **Records** (`core/record_types.ts`). A service has a *code* and a *size* record, so that a deploy and a scale on two sides
- * of a partition both survive. Any node may write them; the later one wins. Each node also has its own records: a *node
- * spec* with labels, capacity and managers, and a *node status* for each service that it has. A record goes out as a
- * gossip broadcast, and exchanges between two agents repair what that misses. Its writer's certificate travels with it.
+ * **Records** (`core/record_types.ts`). A service has a *code* and a *size* record, so that a deploy and a scale on two
+ * sides of a partition both survive. Any node may write them; the later write wins. Each node also has its own records:
+ * a *node spec* with labels, capacity and managers, and a *node status* for each service that it has. A record is
+ * broadcast by gossip, and anti-entropy exchanges between two agents repair any loss. The writer's certificate is sent
+ * with the record.
  *
- * **Placement** (`core/placement.ts`) is weighted rendezvous hashing, with regions and zones before it. A missing node keeps
- * its replicas for `replace_after`. Nodes with data are chosen first.
+ * **Placement** (`core/placement.ts`) spreads replicas over regions and zones, and then uses weighted rendezvous
+ * hashing. A missing node keeps its replicas for `replace_after`. Nodes with data are chosen first.
  *
- * **Files** (`core/data_placement.ts`). A node's status says whether it has files of a name, also of one that is not kept. A
- * service with one replica runs on the node with its files, or waits for that node.
+ * **Files** (`core/data_placement.ts`). A node's status reports whether the node has data files of a service, even of a
+ * service that is not kept. A service with one replica runs on the node with its files, or waits for that node.
  *
- * **Copies** (`core/copy_placement.ts`). A service with `[cell.data]` runs on a node whose status says that its copy may take over.
+ * **Copies** (`core/copy_placement.ts`). A service with `[cell.data]` runs on a node whose status reports that its copy
+ * may take over.
  *
- * **Secrets** (`core/secret_changes.ts`). Each change of a secret has a record of its own. A release that lacks one is
- * written again with it, so secrets merge apart from code.
+ * **Secrets** (`core/secret_changes.ts`). Each change of a secret has its own record. A release that lacks a change is
+ * republished with it, so secrets merge independently of code.
  *
- * **Hosts** (`core/site_claims.ts`). Each node signs the hosts and paths of its services, kept or not. The oldest claim wins.
+ * **Hosts** (`core/site_claims.ts`). Each node signs claims to the HTTP hosts and paths of its services, kept or not.
+ * The oldest claim wins.
  *
- * **Applications** (`core/app_journal.ts`). Records say which application has deployed a service, and what it was before.
+ * **Applications** (`core/app_journal.ts`). Records store which application deployed a service, and the service's
+ * previous state.
  *
- * **A roll-out** (`core/rollout_waves.ts`) goes through the chosen nodes in waves of 1, 2, 4. Each node reads the
- * statuses of the nodes before it. One status that says "failed" takes every node back to the release before. The
- * writer or its deputy then signs the outcome into the code record (`core/record_endorser.ts`), and later failures undo nothing.
+ * **A roll-out** (`core/rollout_waves.ts`) updates the chosen nodes in waves of 1, 2, 4. Each node reads the statuses
+ * of the nodes in earlier waves. A single "failed" status reverts every node to the previous release. The writer or its
+ * deputy then signs the outcome into the code record (`core/record_endorser.ts`), and later failures undo nothing.
  *
- * **Species and canaries** (`core/old_species.ts`, `core/canary.ts`). A release lists the old species that run beside it on its
- * nodes. A canary is a first wave that callers on all nodes give a fixed share.
+ * **Species and canaries** (`core/old_species.ts`, `core/canary.ts`). A release lists the old species that run beside
+ * it on its nodes. A canary is a first wave to which callers on all nodes send a fixed share of their calls.
  *
  * **Invariants**, checked in the simulation:
- * - A node carries out a record only if its author and its signer are among its managers. Otherwise it leaves the service
- *   as it is.
- * - An instance ends as surplus only after every chosen node has reported its own as up.
- * - A service with one replica starts on no node without its files, if that node has heard of them and no user has said so.
- * - No node starts a release with a secret of which it knows that it was changed or removed.
- * - A node that starts runs no release before it has listened for newer records.
- * - A change is on the writer's disk before any node or the caller hears of it.
- * - Nodes that can reach each other come to the same records, and then to exactly the planned instances.
+ * - A node applies a record only if the record's author and signer are among the node's managers. Otherwise it leaves
+ *   the service as it is.
+ * - A surplus instance stops only after every chosen node has reported its own instances as up.
+ * - A node does not start a single-replica service if it knows that the files are elsewhere, unless a user has asked
+ *   for that.
+ * - No node starts a release with a secret that it knows was changed or removed.
+ * - A starting node waits for newer records before it runs any release.
+ * - A change is on the writer's disk before the caller or any other node sees it.
+ * - Nodes that can reach each other converge on the same records, and then on exactly the planned instances.
  *
  * **The parts.** `core/` decides, without I/O. `Fleet` connects it to the network and the disk, `DesiredStateEditor`
- * makes changes, and `FleetService` answers the agent's methods. Packages, secrets, leases and processes stand behind
- * `agent_interfaces.ts`.
+ * makes changes, and `FleetService` implements the agent's methods. Packages, secrets, leases and processes are
+ * accessed through `agent_interfaces.ts`.
  */
 export {
   type Absence,

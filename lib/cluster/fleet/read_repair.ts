@@ -1,17 +1,17 @@
 import { answerWithin, MS } from "../../base/mod.ts";
 import type { FleetCore } from "./core/mod.ts";
 
-/** Nodes that are asked before a change. In a small cluster these are all. */
+/** The maximum number of nodes asked for their records before a change. In a small cluster, that is all nodes. */
 const ASKED_MAX = 4;
 /** A node that is cut off delays a change by no more than this. */
 const REPAIR_MS_MAX = 500 * MS;
-/** A node that has to be heard is waited for longer. */
+/** The longer timeout for the `source` node, whose records the change depends on. */
 const SOURCE_MS_MAX = 10 * REPAIR_MS_MAX;
 
 /**
- * Compares records with the last writers of a service and a few other nodes. A command may follow one on another node faster
- * than gossip: without this, a rollback could miss that the last release was undone. A move has to hear its `source`, which
- * may have written its first file a moment ago. Never throws.
+ * Syncs records with a service's last writers and a few other nodes. A command can follow a command on another node
+ * faster than gossip spreads; without this, a rollback could miss that the last release was undone. A move also syncs
+ * with its `source` node, which may have just written its first file. Never throws.
  */
 export async function readRepair(core: FleetCore, service: string, source?: string): Promise<void> {
   const isPeer = (id: string): boolean => {

@@ -8,14 +8,14 @@ import type { StoredEntry } from "./core/mod.ts";
 const MAGIC = "cell fleet records";
 const FORMAT = 1;
 const KINDS = ["record", "certificate"] as const;
-/** Checksum, kind and length. */
+/** The size of an entry's header: checksum, kind and length. */
 const ENTRY_HEAD_BYTES = 7;
 /** Records from others are written together after this time. */
 const WRITE_AFTER_MS = 200 * MS;
 /** The file is written anew when it has grown to twice its size, and by this much at least. */
 const GROWTH_BYTES_MIN = 64 * KIB;
 
-/** The content of a file. */
+/** The content of a record file. */
 export interface StoredRecords {
   readonly cluster: string;
   readonly entries: readonly StoredEntry[];
@@ -51,19 +51,22 @@ export function readRecordFile(path: string): StoredRecords | undefined {
 }
 
 /**
- * A node's records on its disk: a head with the cluster's id, then entries of CRC-32 (4), kind (1), length (2) and bytes. New
- * entries are appended off the event loop. It is a file of its own because binaries of 5e40779 refuse a `state.db` with
- * another table.
+ * Stores a node's fleet records on disk: a header with the cluster's id, then entries of CRC-32 (4), kind (1), length
+ * (2) and bytes. New entries are appended off the event loop. The records are not in `state.db` because version 5e40779
+ * rejects a database with an unknown table.
  */
 export class RecordFile {
   #pending: StoredEntry[] = [];
   #timer: ReturnType<typeof setTimeout> | undefined;
   #queue: Promise<unknown> = Promise.resolve();
-  /** Bytes that may be appended before the file is written anew. The first write, and the one after a failure, are whole. */
+  /**
+   * The bytes that may be appended before the file is rewritten. The first write, and any write after a failure,
+   * rewrite the file.
+   */
   #headroomBytes = 0;
   #hasFailed = false;
 
-  /** `all` gives every entry that counts now. */
+  /** `all` returns every current entry, for rewriting the file. */
   constructor(
     private readonly path: string,
     private readonly cluster: string,
@@ -77,7 +80,10 @@ export class RecordFile {
     this.#timer ??= setTimeout(() => void this.flush(), WRITE_AFTER_MS).unref();
   }
 
-  /** Writes what waits. A failure is logged once: a node with a full disk still has to follow the others. */
+  /**
+   * Writes the pending entries. A failure is logged once and not thrown, because a node with a full disk must keep
+   * working.
+   */
   async flush(): Promise<void> {
     try {
       await this.commit([], () => {});

@@ -8,7 +8,7 @@ const RETRY_MS = 3 * SECOND;
 
 /** Watches for releases that lack a change of a secret, and has them merged. See `core/secret_changes.ts`. */
 export class SecretMerger {
-  /** The services that are being looked at, and whether another look is due. */
+  /** The services that are being checked, and whether each needs another check. */
   readonly #reviews = new Map<string, { isDue: boolean }>();
   readonly #retries = new Map<string, Timer>();
   readonly #failures = new Map<string, string>();
@@ -19,7 +19,7 @@ export class SecretMerger {
     private readonly log: (line: string) => void,
   ) {}
 
-  /** The records of a service have changed; without a name, those of any service may have. */
+  /** Checks a service whose records have changed, or all services if none is given. */
   review(service?: string): void {
     for (const name of service === undefined ? this.fleet.session?.core.names() ?? [] : [service]) {
       const running = this.#reviews.get(name);
@@ -28,7 +28,7 @@ export class SecretMerger {
     }
   }
 
-  /** Why this node has failed to merge a service's secrets, as long as it does. */
+  /** Returns why this node currently fails to merge a service's secrets, or undefined if it does not fail. */
   failureOf(service: string): string | undefined {
     return this.#failures.get(service);
   }

@@ -6,15 +6,18 @@ import type { Fleet } from "./fleet.ts";
 import type { FleetSession } from "./core_io_session.ts";
 import type { ArtifactsPort, DeployPort } from "./agent_interfaces.ts";
 
-/** A new release waits this long for changes of secrets, counted from its call, which has 30 s. */
+/**
+ * How long a new release waits for a roll-out of secrets, counted from the start of its call, which times out after 30
+ * s.
+ */
 export const TRIAL_WAIT_MS_MAX = 20 * SECOND;
-/** A trial also ends by time alone. */
+/** The maximum poll interval. A trial can also end by a timeout, without an event. */
 const POLL_MS_MAX = 500 * MS;
 
 /**
- * Waits while a change of secrets is on trial. A new release would take its place, and its failure would bring the old secrets
- * back. A trial that every node has skipped is not waited for: the new release may be the cure. Returns warnings. Throws ABORTED
- * at `untilMs` of the steady clock.
+ * Waits while a change of secrets is on trial. A new release would replace that trial, and would restore the old
+ * secrets if it failed. Does not wait for a trial that every node has skipped, since the new release may be the fix.
+ * Returns warnings. Throws ABORTED at `untilMs`, by the monotonic clock.
  */
 export async function waitForSecretsRollout(
   fleet: Fleet,
@@ -39,9 +42,9 @@ export async function waitForSecretsRollout(
 }
 
 /**
- * The sealed settings that a first release takes over from this node's own release: one from another cluster, or one whose
- * records a node that is no manager has replaced. Those records had the conditions, so the request has to name them again.
- * Throws FAILED_PRECONDITION if it does not.
+ * Returns the sealed settings that a first release inherits from the locally running release. That release is from
+ * another cluster, or a non-manager has replaced its records. Replaced records lose the placement conditions, so the
+ * request must repeat them; throws FAILED_PRECONDITION if it does not.
  */
 export function inheritedSettings(
   { core }: FleetSession,

@@ -3,8 +3,8 @@ import { type NodeIdentity, nodeIdOf, readCertificate, verifyNodeSignature } fro
 import type { FleetKeys, RecordWriter } from "./core/mod.ts";
 
 /**
- * This node's key and its trust in other writers. Without a `link` the node cannot ask the cluster's trust. It hears no
- * records then, and goes on trusting the writers in its own file.
+ * Returns this node's signing key and its checks of other writers. Without a `link`, the node cannot check certificates
+ * against the cluster's roots. It then receives no records, and keeps trusting the writers in its own file.
  */
 export function signingKeysOf(identity: NodeIdentity, link: FleetTransport | undefined): FleetKeys {
   const identify = (certificate: Uint8Array): RecordWriter | undefined => {

@@ -2,10 +2,13 @@ import type { Keep, KeepRequest } from "../../service/agent_api/mod.ts";
 import { CellError, COPIES_TEXT, parseConditions, SECOND, TIMER_MS_MAX } from "../../base/mod.ts";
 import { REPLICAS_MAX, type Sizing } from "./core/mod.ts";
 
-/** A shorter time would replace a node that only restarts its agent. */
+/** The minimum `replace_after`. A shorter time would replace a node that only restarts its agent. */
 const REPLACE_AFTER_MS_MIN = 1 * SECOND;
 
-/** The settings that a request changes of a service that is `keptAs` now. Throws INVALID_ARGUMENT for one that cannot be. */
+/**
+ * Returns the size settings that a request changes. `keptAs` is the service's current mode. Throws INVALID_ARGUMENT for
+ * an invalid setting.
+ */
 export function sizingOf(request: KeepRequest, keptAs?: Keep): Partial<Sizing> {
   const keep = keepOf(request, keptAs);
   const { service, spread, where, replaceAfterMs, minReplicas, maxReplicas, idleMs } = request;
@@ -27,7 +30,7 @@ export function sizingOf(request: KeepRequest, keptAs?: Keep): Partial<Sizing> {
     minReplicas,
     maxReplicas,
     idleMs,
-    // A program may be unable to start before its data is pushed or restored.
+    // Allow deploying in the stopped state: a program may be unable to start before its data is pushed or restored.
     isStopped: keep === "exactly-one" && request.replicas === 0,
   };
   return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
@@ -42,7 +45,10 @@ export function asExactlyOne(request: KeepRequest): KeepRequest {
   return { ...request, keep };
 }
 
-/** A number of instances counts as `keep`. It never ends `exactly-one`, because an old deploy script may give one. */
+/**
+ * Returns the request's `keep`, defaulting to its instance count. A count never overrides `exactly-one`, because an old
+ * deploy script may pass one.
+ */
 function keepOf({ service, keep, replicas }: KeepRequest, keptAs: Keep | undefined): Keep | undefined {
   if (replicas === undefined || (keep ?? keptAs) !== "exactly-one") return keep ?? replicas;
   if (replicas === 1 || (replicas === 0 && keep !== undefined)) return "exactly-one";
@@ -53,8 +59,8 @@ function keepOf({ service, keep, replicas }: KeepRequest, keptAs: Keep | undefin
 }
 
 /**
- * Brings the number within the minimum and the maximum, as a deploy to one node does. Throws INVALID_ARGUMENT where the
- * bounds contradict each other, or a number that `isAsked`.
+ * Clamps the replica count to the minimum and maximum, as a single-node deploy does. Throws INVALID_ARGUMENT if the
+ * bounds contradict each other, or exclude a count that the user asked for (`isAsked`).
  */
 export function withinBounds(service: string, sizing: Sizing, isAsked: boolean): Sizing {
   const { keep, minReplicas = 0, maxReplicas = REPLICAS_MAX } = sizing;
@@ -70,7 +76,7 @@ export function withinBounds(service: string, sizing: Sizing, isAsked: boolean):
   );
 }
 
-/** Throws INVALID_ARGUMENT unless so many replicas can be asked for. */
+/** Throws INVALID_ARGUMENT unless `count` is an integer from `minimum` to `REPLICAS_MAX`. */
 export function assertReplicas(service: string, count: number, minimum: number): void {
   if (Number.isInteger(count) && count >= minimum && count <= REPLICAS_MAX) return;
   throw invalid(service, `expected a whole number of replicas from ${minimum} to ${REPLICAS_MAX}, found ${count}`);

@@ -12,7 +12,7 @@ import {
 import { OLD_SPECIES_MAX, type Release, runningSpeciesOf, type Sizing } from "./core/mod.ts";
 import type { DeployPort } from "./agent_interfaces.ts";
 
-/** The conditions of a release, and those under which the releases `others` can run on its nodes. */
+/** Returns a release's `own` placement conditions, plus those needed to run the `others` on the same nodes. */
 export async function conditionsBeside(
   service: string,
   own: readonly string[],
@@ -51,7 +51,10 @@ export function assertParallel(service: string, species: string, proved: readonl
   throw refusal(what, `it has ${running.length} species, and the cluster keeps no more of one service. ${advice}`);
 }
 
-/** Throws INVALID_ARGUMENT for a canary that no service can have. `swap` is that of the package. */
+/**
+ * Throws INVALID_ARGUMENT if the request's canary options are invalid for any service. `swap` is the package's `swap`
+ * setting.
+ */
 export function assertCanaryRequest({ service, canary, parallel }: KeepRequest, swap: string | undefined): void {
   if (canary === undefined) return;
   const why = !(canary > 0 && canary <= 1)

@@ -3,7 +3,7 @@ import type { ClusterKey } from "./encryption/mod.ts";
 
 const Kind = { CATALOG: 1, REVOCATION: 2, KEY: 3, SAMPLE: 4, COORDINATE: 5, RECORD: 6 } as const;
 
-/** What nodes tell everybody. */
+/** A decoded gossip broadcast. */
 export type BroadcastPayload =
   | { readonly kind: "catalog"; readonly record: Uint8Array }
   | { readonly kind: "revocation"; readonly bytes: Uint8Array }
@@ -13,40 +13,40 @@ export type BroadcastPayload =
   | { readonly kind: "coordinate"; readonly bytes: Uint8Array }
   /** A signed record of kept services. */
   | { readonly kind: "record"; readonly bytes: Uint8Array }
-  /** That there is a key, by its id and time; never the key. */
+  /** Announces a new cluster key by its id and creation time. Never contains the key itself. */
   | { readonly kind: "key"; readonly id: number; readonly createdAtMs: number };
 
-/** A record of the catalog. */
+/** Encodes the broadcast of a catalog record. */
 export function catalogPayload(record: Uint8Array): Uint8Array {
   return new ByteWriter(record.length + 1).uint8(Kind.CATALOG).raw(record).finish();
 }
 
-/** A revocation, as the authority signed it. */
+/** Encodes the broadcast of a revocation that an authority has signed. */
 export function revocationPayload(bytes: Uint8Array): Uint8Array {
   return new ByteWriter(bytes.length + 1).uint8(Kind.REVOCATION).raw(bytes).finish();
 }
 
-/** What goes with the answer to a ping. */
+/** Encodes the coordinate sample that is attached to the answer to a ping. */
 export function samplePayload(bytes: Uint8Array): Uint8Array {
   return new ByteWriter(bytes.length + 1).uint8(Kind.SAMPLE).raw(bytes).finish();
 }
 
-/** A published coordinate, as its node signed it. */
+/** Encodes the broadcast of a node's signed coordinate. */
 export function coordinatePayload(bytes: Uint8Array): Uint8Array {
   return new ByteWriter(bytes.length + 1).uint8(Kind.COORDINATE).raw(bytes).finish();
 }
 
-/** A record of kept services, as its writer signed it. */
+/** Encodes the broadcast of a signed fleet record. */
 export function recordPayload(bytes: Uint8Array): Uint8Array {
   return new ByteWriter(bytes.length + 1).uint8(Kind.RECORD).raw(bytes).finish();
 }
 
-/** That there is a new key. */
+/** Encodes the announcement of a new cluster key, without the key itself. */
 export function keyPayload({ id, createdAtMs }: ClusterKey): Uint8Array {
   return new ByteWriter(16).uint8(Kind.KEY).uint32(id).uint48(createdAtMs).finish();
 }
 
-/** Reads a broadcast; undefined for what no node of ours tells. */
+/** Decodes a broadcast. Returns undefined if it is malformed or of an unknown kind. */
 export function readPayload(payload: Uint8Array): BroadcastPayload | undefined {
   return ifWellFormed(() => {
     const reader = new ByteReader(payload);

@@ -1,17 +1,20 @@
-/** Tells which services have changed, each once after many changes at a time. */
+/** Coalesces a burst of catalog changes into one notification per service. */
 export class CatalogChangeBatcher {
   readonly #changed = new Set<string>();
   #isStopped = false;
 
   constructor(private readonly tell: (service: string) => void) {}
 
-  /** Told a moment later, outside of the catalog's own functions, so that who is told may ask it. */
+  /**
+   * Queues a notification. It is delivered in a microtask, after the catalog's call returns, so the listener may query
+   * the catalog.
+   */
   note(service: string): void {
     if (this.#changed.size === 0) queueMicrotask(() => this.#tellAll());
     this.#changed.add(service);
   }
 
-  /** Nothing is told any more. */
+  /** Stops all notifications. */
   stop(): void {
     this.#isStopped = true;
   }

@@ -3,9 +3,9 @@ import type { NodeId } from "../../../net/identity/mod.ts";
 import type { StreamTarget } from "../push_pull/stream_target.ts";
 import type { SocketAddress } from "../transport/socket_address.ts";
 
-/** At most so many members are looked for at a time. One that answers tells of all the others. */
+/** The maximum number of absent members dialed at a time. Any member that answers reports all the others. */
 export const ABSENT_DIALED_MAX = 8;
-/** Addresses of one member that are dialed. */
+/** The maximum number of addresses dialed for one member. */
 const ADDRESSES_DIALED_MAX = 4;
 /** The wait after the first try. It doubles up to `DIAL_MS`. */
 const FIRST_DIAL_MS = 1 * SECOND;
@@ -13,9 +13,14 @@ const FIRST_DIAL_MS = 1 * SECOND;
 export const DIAL_MS = 4 * SECOND;
 /** The wait grows with the cluster, so that about this many members dial in each `DIAL_MS`. */
 const DIALERS = 8;
-/** The wait is at least this share of the absence: 4 s after a day, 2 minutes after a month. The address may have a new owner. */
+/**
+ * The minimum wait as a fraction of the member's absence: 4 s after a day, 2 minutes after a month. The address may
+ * have been reassigned.
+ */
 const ABSENCE_SHARE = 1 / 20_000;
-/** Every so many tries also open a stream. A member that has missed a rotation of the keys cannot read a hello. */
+/**
+ * One in this many attempts also opens a stream, because a member that missed a key rotation cannot decrypt a hello.
+ */
 export const TRIES_PER_STREAM = 4;
 
 /** A member that has failed or said goodbye, and was not removed. */
@@ -36,27 +41,27 @@ export interface AbsentMemberDialerDependencies {
   /** Whether a living member, or this node itself, is at this address. */
   isMemberAt(address: string): boolean;
   sayHello(to: SocketAddress): void;
-  /** Exchanges everything over a stream. A failure is expected, and is not logged. */
+  /** Attempts a full state exchange over a stream. Failures are expected and not logged. */
   search(target: StreamTarget): void;
 }
 
 /**
- * Looks for the members that are away. A member that returns dials those it remembers, but it cannot reach one behind a router or
- * a firewall. So the first packet has to come from there.
+ * Periodically dials members that are away. A returning member dials the nodes that it remembers, but cannot reach a
+ * node behind NAT or a firewall, so that node has to send the first packet.
  */
 export class AbsentMemberDialer {
-  /** When `tick` wants to be called; Infinity while nobody is away. */
+  /** When `tick` should next be called; Infinity while no member is away. */
   nextAtMs = 0;
   #schedules = new Map<NodeId, { readonly tries: number; readonly atMs: number }>();
 
   constructor(private readonly deps: AbsentMemberDialerDependencies) {}
 
-  /** A member has come or gone. */
+  /** Schedules a `tick` because a member has joined or left. */
   onMembersChanged(nowMs: number): void {
     this.nextAtMs = Math.min(this.nextAtMs, nowMs + FIRST_DIAL_MS);
   }
 
-  /** Dials the members that are due. Those that went last come first. */
+  /** Dials the members that are due, preferring those that left most recently. */
   tick(nowMs: number): void {
     const absent = this.deps.absent().toSorted((a, b) => a.absentMs - b.absentMs).slice(0, ABSENT_DIALED_MAX);
     this.#schedules = new Map(absent.map((member) => {

@@ -6,13 +6,13 @@ import { parseAddress, type SocketAddress } from "../transport/socket_address.ts
 export interface Contact {
   /** Its gossip port. */
   readonly gossip: SocketAddress;
-  /** Of its agent, for streams; undefined where nobody said. */
+  /** The agent's port, for streams; undefined if unknown. */
   readonly nodePort: number | undefined;
 }
 
 const PORT = /^[1-9][0-9]{0,4}$/;
 
-/** Where the node with these facts may be found. */
+/** Returns a node's contact address: its first host and its ports. */
 export function contactOf({ addresses, gossipPort, nodePort }: NodeFacts): Contact {
   return { gossip: { host: addresses[0]!, port: gossipPort }, nodePort: nodePort === 0 ? undefined : nodePort };
 }

@@ -1,38 +1,38 @@
 import { backoffMs, formatAddress, MINUTE, SECOND, setBounded } from "../../../base/mod.ts";
 import { type Contact, formatContact, parseContact } from "./contact_address.ts";
 
-/** Nodes that are remembered for the next start. */
+/** The maximum number of nodes remembered for the next start. */
 export const REMEMBERED_MAX = 16;
-/** Contacts that are tried at all. */
+/** The maximum number of contacts, counting seeds and remembered nodes. */
 export const CONTACTS_MAX = 64;
 const FIRST_DIAL_MS = 500;
 const DIAL_ALONE_MS = 30 * SECOND;
 const DIAL_MS = MINUTE;
-/** Of the time, by chance. */
+/** The random variation of a dial delay, as a fraction of the delay. */
 const JITTER = 0.2;
 
 /**
- * How long after its `tries`th round of dialing (from 1) a node dials again: soon and then less often while it is alone, and
- * every minute for seeds that it does not see among the others.
+ * Returns the delay after dialing round `tries` (from 1). A node that is alone backs off exponentially. Otherwise it
+ * dials the seeds that are not live members once a minute.
  */
 export function dialDelayMs(tries: number, isAlone: boolean, chance: number): number {
   const delayMs = isAlone ? backoffMs(tries, FIRST_DIAL_MS, DIAL_ALONE_MS) : DIAL_MS;
   return delayMs * (1 - JITTER / 2 + JITTER * chance);
 }
 
-/** Where this node looks for others when it knows none: what it was told, and whom it met. */
+/** The addresses that this node dials to find its cluster: the configured seeds, and nodes that it has met before. */
 export class ContactList {
   readonly #seeds: readonly Contact[];
-  /** By their text; whoever was met last comes last. */
+  /** The nodes met before, by formatted address, most recent last. */
   readonly #met = new Map<string, Contact>();
 
-  /** What is no contact is passed over: it comes from a file that people edit, or from another node. */
+  /** Ignores malformed contacts, since they come from a user-edited file or from another node. */
   constructor(seeds: readonly string[], remembered: readonly string[]) {
     this.#seeds = seeds.flatMap((text) => parseContact(text) ?? []).slice(0, CONTACTS_MAX - REMEMBERED_MAX);
     this.add(remembered.slice(0, REMEMBERED_MAX));
   }
 
-  /** Remembers these as met just now. */
+  /** Adds `contacts` as the most recently met nodes. */
   add(contacts: readonly string[]): void {
     for (const text of contacts) {
       const contact = parseContact(text);
@@ -40,7 +40,7 @@ export class ContactList {
     }
   }
 
-  /** Remembers who is there now. Returns whether that changed the list. */
+  /** Records the contacts of the current members. Returns whether the list changed. */
   meet(contacts: readonly Contact[]): boolean {
     const before = this.remembered();
     for (const contact of contacts) this.#meet(contact);
@@ -55,12 +55,12 @@ export class ContactList {
     }
   }
 
-  /** For the next start, whoever was met last first. */
+  /** Returns the contacts to save for the next start, most recently met first. */
   remembered(): string[] {
     return [...this.#met.keys()].reverse();
   }
 
-  /** Whom to look for: seeds only, or all. */
+  /** Returns the contacts to dial: all of them if this node is alone, otherwise only the seeds. */
   contacts(isAlone: boolean): Contact[] {
     return isAlone ? [...this.#seeds, ...[...this.#met.values()].reverse()] : [...this.#seeds];
   }

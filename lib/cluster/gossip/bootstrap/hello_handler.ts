@@ -4,64 +4,71 @@ import type { SocketAddress } from "../transport/socket_address.ts";
 
 /** The most newcomers whose hellos are pending. Any further newcomer has to say hello again. */
 export const PENDING_HELLOS_MAX = 64;
-/** For each member that may answer, so that not all do. */
+/**
+ * The answer to a multicast hello is randomly delayed by up to this time per live member, so that not all members
+ * answer.
+ */
 const SPREAD_PER_MEMBER_MS = 20;
 const SPREAD_MS_MAX = 3 * SECOND;
-/** How long the newcomer has to come to us before we go to it. */
+/** How long to wait for a newcomer to connect before this node connects to it. */
 const PATIENCE_MS = 1 * SECOND;
-/** A node says hello every second to a sender that it does not know. Two hellos within this time count as that. */
+/**
+ * Two hellos within this time count as repeated. A node repeats its hello every second to a sender that it does not
+ * know.
+ */
 const REPEAT_MS_MAX = 5 * SECOND;
 
-/** A hello that was heard. */
+/** A hello datagram received from another node. */
 export interface ReceivedHello {
   readonly record: NodeRecord;
   /** Where its datagram came from. */
   readonly from: SocketAddress;
   readonly wantsAnswer: boolean;
-  /** Everybody on the network heard it, not only this node. */
+  /** Whether the hello was sent to the whole local network instead of only to this node. */
   readonly isMulticast: boolean;
 }
 
-/** What is to be done about a hello. */
+/** The response to a received hello. */
 export type HelloAction =
   /** Say hello back. */
   | { readonly kind: "answer"; readonly heard: ReceivedHello }
-  /** Exchange everything with it over a stream. */
+  /** Run a full state exchange with the sender over a stream. */
   | { readonly kind: "connect"; readonly heard: ReceivedHello };
 
 interface Pending {
   readonly heard: ReceivedHello;
   readonly kind: HelloAction["kind"];
   readonly atMs: number;
-  /** It is done even if the node is known. */
+  /** Whether to act even if the sender is a known member. */
   readonly isForced?: boolean;
 }
 
 /**
- * Decides who gets in touch with whom after a hello. The newcomer gets an answer, and connects to the first that it gets: a
- * newcomer among a hundred nodes makes one connection, not a hundred. Where it cannot reach us we connect to it, a second
- * later. A node that is known meanwhile is left alone, unless it repeats its hello: then it does not know us.
+ * Decides which side connects after a hello. Members answer the newcomer, which connects to the first member that
+ * answers, so it makes one connection even among a hundred nodes. If it has not connected after a second, this node
+ * connects to it. That is skipped if the newcomer has become known meanwhile, unless it repeats its hello, which shows
+ * that it does not know this node.
  */
 export class HelloHandler {
-  /** By node id. */
+  /** The scheduled actions, by node id. */
   readonly #pending = new Map<string, Pending>();
   /** When known nodes last said a hello that asks for no answer, by node id. */
   readonly #lastHelloMs = new Map<string, number>();
 
-  /** `isKnown` says whether this node or a later statement of it is among the live members. */
+  /** `isKnown` reports whether the record, or a newer record of the same node, belongs to a live member. */
   constructor(private readonly isKnown: (record: NodeRecord) => boolean, private readonly random: () => number) {}
 
-  /** When `take` has something. */
+  /** The next time at which `take` returns an action. */
   get nextAtMs(): number {
     return Math.min(...[...this.#pending.values()].map(({ atMs }) => atMs));
   }
 
-  /** A hello came; `live` members may have heard it. */
+  /** Schedules the response to a hello. `live` is the number of members that may have received it. */
   hear(heard: ReceivedHello, live: number, nowMs: number): void {
     const { nodeId } = heard.record;
     if (this.#pending.has(nodeId) || this.#pending.size >= PENDING_HELLOS_MAX) return;
     const isKnown = this.isKnown(heard.record);
-    // A node that dials this node directly does not know us, whatever we know of it.
+    // Ignore a known node only on multicast: a node that dials this node directly does not know this node.
     if (isKnown && heard.isMulticast) return;
     if (isKnown && !heard.wantsAnswer) return this.#connectIfRepeated(heard, nowMs);
     if (!heard.wantsAnswer) return this.#plan("connect", heard, nowMs);
@@ -69,7 +76,7 @@ export class HelloHandler {
     this.#plan("answer", heard, nowMs + this.random() * spreadMs);
   }
 
-  /** What is due. */
+  /** Removes and returns the actions that are due. */
   take(nowMs: number): HelloAction[] {
     const due = [...this.#pending.values()].filter(({ atMs }) => atMs <= nowMs);
     return due.flatMap(({ kind, heard, isForced }): HelloAction[] => {

@@ -8,21 +8,24 @@ import {
   SeekResponder,
 } from "../lan_discovery/mod.ts";
 
-/** The shortest time from one hello to the next, however many reasons there are to hurry. */
+/** The minimum interval between two hellos, however often `hurry` is called. */
 export const HURRIED_HELLO_MS = 250 * MS;
 
-/** What happens on the local network. */
+/** The settings and callbacks of `LanDiscovery`. */
 export interface LanDiscoveryOptions extends SeekKnowledge {
   readonly multicast: MulticastOptions;
-  /** A datagram to the group; false when it is no hello of this cluster. */
+  /** Handles a multicast datagram. Returns false if it is not a hello of this cluster. */
   onDatagram(datagram: Uint8Array, from: string): boolean;
-  /** Once, when nothing can be sent or heard. */
+  /** Called once if multicast cannot be sent or received. */
   onProblem(problem: string): void;
   random(): number;
   nowMs(): number;
 }
 
-/** This node on the local network: says hello to all, and hears and answers others. Where there is no multicast it does nothing. */
+/**
+ * Finds nodes on the local network by sending, receiving and answering multicast hellos. Does nothing without
+ * multicast.
+ */
 export class LanDiscovery {
   nextHelloAtMs: number;
   #sender: MulticastSender | undefined;
@@ -58,7 +61,7 @@ export class LanDiscovery {
     return lan;
   }
 
-  /** Says a hello to everybody, and plans the next. `hello` is undefined while there is no key. */
+  /** Multicasts a hello and schedules the next one. `hello` is undefined while the node has no cluster key. */
   sayHello(hello: Uint8Array | undefined, isAlone: boolean): void {
     if (this.#sender === undefined) return;
     this.#saidAtMs = this.options.nowMs();
@@ -67,7 +70,7 @@ export class LanDiscovery {
     if (hello !== undefined && this.#sender.send(hello) === 0) this.#report(`sending: ${this.#sender.problem}`);
   }
 
-  /** Nobody else is there any more: begins anew. */
+  /** Resets the hello backoff. Call it when this node finds itself alone. */
   hurry(): void {
     if (this.#sender === undefined) return;
     this.#sent = 0;

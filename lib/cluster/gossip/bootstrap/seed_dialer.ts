@@ -6,19 +6,22 @@ import type { DnsResolver } from "../transport/dns_resolver.ts";
 import type { SocketAddress } from "../transport/socket_address.ts";
 import type { StreamTarget } from "../push_pull/stream_target.ts";
 
-/** Addresses of one name that are dialed. */
+/** The maximum number of addresses dialed for one DNS name. */
 const DIALS_PER_NAME_MAX = 4;
-/** Rounds of dialing before a stream is tried where nobody answers a datagram: keys may have changed while we were away. */
+/**
+ * The number of unanswered datagram rounds before a stream is tried too. The keys may have rotated while this node was
+ * away.
+ */
 const DATAGRAM_ONLY_ROUNDS = 2;
 
-/** The shortest time from one round to the next, however many reasons there are to hurry. */
+/** The minimum interval between two rounds, however often `hurry` is called. */
 export const HURRY_MS = 500;
 
 /** The dependencies of `SeedDialer`. */
 export interface SeedDialerDependencies {
-  /** Nobody else is known. */
+  /** Reports whether this node knows no other member. */
   isAlone(): boolean;
-  /** Whether datagrams can be sealed. */
+  /** Reports whether this node has a key to encrypt datagrams. */
   hasKey(): boolean;
   /** Whether a living member, or this node itself, is at this address. */
   isMemberAt(address: string): boolean;
@@ -31,7 +34,7 @@ export interface SeedDialerDependencies {
 /** Dials the configured seeds, and the nodes that this node has met before, to find the cluster. */
 export class SeedDialer {
   readonly contactList: ContactList;
-  /** When `dialAll` wants to be called. */
+  /** When `dialAll` should next be called. */
   nextAtMs: number;
   #rounds = 0;
   #dialedAtMs = -Infinity;
@@ -56,7 +59,7 @@ export class SeedDialer {
     for (const contact of this.contactList.contacts(isAlone)) void this.#dial(contact);
   }
 
-  /** Nobody else is there any more: begins anew. */
+  /** Resets the dialing backoff. Call it when this node finds itself alone. */
   hurry(): void {
     this.#rounds = 0;
     this.nextAtMs = Math.max(this.deps.steadyMs(), this.#dialedAtMs + HURRY_MS);
@@ -66,7 +69,7 @@ export class SeedDialer {
     this.#isStopped = true;
   }
 
-  /** Says hello to a node of which an address is known, at what its name means now. */
+  /** Resolves a contact's host name afresh, and sends a hello to its addresses. */
   async #dial({ gossip, nodePort }: Contact): Promise<void> {
     const hosts = (await this.resolver.fresh(gossip.host)).slice(0, DIALS_PER_NAME_MAX);
     for (const host of hosts) {

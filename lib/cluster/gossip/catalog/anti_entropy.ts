@@ -9,21 +9,24 @@ import { SyncWriter } from "./sync_writer.ts";
 type Part = () => boolean;
 
 /**
- * Compares what two nodes hold, in at most four messages, each answered by what it makes necessary:
+ * Reconciles the catalogs of two nodes in at most four messages. The messages and their replies:
  *
- *     digest   what I have of each owner, as a hash        -> records of owners that you lack, outlines of those that differ
- *     outline  which versions I have of this owner         -> records that you have newer, wants for those that I do
- *     want     these I lack or have older                  -> records
+ *     digest   a hash of each owner's records        -> records of owners that are missing, outlines of owners that differ
+ *     outline  the versions of one owner's records   -> records that the receiver has newer, wants for the sender's newer ones
+ *     want     records that are missing or outdated  -> those records
  */
 export class AntiEntropy {
   /** Where the next digest begins. */
   #from = NO_NODE;
-  /** Answers that were cut so far: the next one begins elsewhere, so that what is refused over there starves nothing. */
+  /**
+   * The number of truncated answers so far. Each shifts where the next answer starts, so records that the peer rejects
+   * cannot starve the rest.
+   */
   #cuts = 0;
 
   constructor(private readonly store: RecordStore) {}
 
-  /** A digest of all owners with records, or of the next so many where there are too many for one. */
+  /** Returns a digest of all owners with records, or of the next `DIGEST_OWNERS_MAX` owners if there are more. */
   digest(): Uint8Array {
     const owners = [...this.store.owners.values()].filter(({ id, records }) => records.size > 0 && id >= this.#from);
     owners.sort((one, other) => one.id < other.id ? -1 : 1);
@@ -35,7 +38,7 @@ export class AntiEntropy {
     return writer.finish();
   }
 
-  /** What a message makes necessary; empty when that is nothing. */
+  /** Returns the reply to an anti-entropy message; empty if the catalogs agree. */
   answer({ digest, outlines, wants }: SyncMessage): Uint8Array {
     const writer = new SyncWriter();
     const parts = [

@@ -10,39 +10,45 @@ import { ExpirySweep } from "./expiry_sweep.ts";
 import { parseSync } from "./sync_message.ts";
 import { CatalogCounters, type CatalogReport, type CatalogStats } from "./catalog_counters.ts";
 
-/** Something to be broadcast; one with the same key that still waits for that is replaced by it. */
+/** A pending broadcast. It replaces any queued broadcast with the same key. */
 export interface Item {
   readonly key: string;
-  /** At most `ITEM_BYTES_MAX`. */
+  /** The bytes to broadcast, at most `ITEM_BYTES_MAX`. */
   readonly payload: Uint8Array;
 }
 
-/** What a catalog is made from. */
+/** The dependencies and options of a `Catalog`. */
 export interface CatalogSetup {
   readonly self: NodeId;
   readonly sign: Signer;
-  /** Does not throw, whatever it is given. */
+  /** Verifies a record's signature. Must not throw on any input. */
   readonly verify: Verifier;
-  /** Milliseconds since 1970 at this start: its versions are above those of the previous run. */
+  /**
+   * The first record version of this run: its start time in milliseconds since 1970, so that it exceeds the previous
+   * run's versions.
+   */
   readonly firstVersion: number;
   readonly options?: Partial<CatalogOptions>;
-  /** A service's visible entries have changed; told once per input, after it was taken. */
+  /** Called when a service's visible entries change: once per input, after the input has been processed. */
   readonly onChange?: (service: string) => void;
 }
 
 /**
- * The most new records of one merge that are rebroadcast: a few are what gossip lost, many are a node that joins or a
- * partition's end.
+ * A merge rebroadcasts its new records only up to this number. A few records mean lost gossip; many mean a join or a
+ * healed partition.
  */
 export const MERGE_REBROADCASTS_MAX = 16;
-/** What an owner and a record take in memory beside their bytes: measured by `testing/benchmark.ts`, rounded up. */
+/**
+ * The memory overhead of an owner and of a record, beyond the encoded bytes. Measured by `testing/benchmark.ts` and
+ * rounded up.
+ */
 const OWNER_BYTES = 1_000;
 const RECORD_BYTES = 1_000;
 
 /**
- * Which instances there are, on all nodes: this node's own entries, which it signs and spreads, and everybody else's as
- * they come. Every `nowMs` is the wall clock, in milliseconds since 1970. Bytes from outside may be anything: what is
- * refused is counted, and nothing is thrown.
+ * The replicated list of service instances on all nodes. It signs and publishes this node's entries, and merges the
+ * entries of other nodes. Every `nowMs` is wall-clock time in milliseconds since 1970. Input from the network is
+ * untrusted: invalid input is counted and never causes a throw.
  */
 export class Catalog {
   readonly #options: CatalogOptions;
@@ -66,9 +72,9 @@ export class Catalog {
   }
 
   /**
-   * Publishes an instance of this node, in place of what was published of it, and gives what to broadcast: nothing where
-   * that would say the same, or only another load that is not worth it yet (`LOAD_STEP`, `LOAD_INTERVAL_MS`). Throws
-   * INVALID_ARGUMENT for what is no entry and RESOURCE_EXHAUSTED where this node has too many.
+   * Publishes or updates an instance of this node, and returns the items to broadcast. Returns none if the entry is
+   * unchanged, or if only its load changed too little or too soon (`LOAD_STEP`, `LOAD_INTERVAL_MS`). Throws
+   * INVALID_ARGUMENT for an invalid entry, and RESOURCE_EXHAUSTED if this node has too many entries.
    */
   put(entry: OwnEntry, nowMs: number): Item[] {
     assertOwnEntry(entry);
@@ -86,32 +92,36 @@ export class Catalog {
     return this.#told([this.#state.publish(entry, entry, nowMs)]);
   }
 
-  /** Takes an instance of this node away and gives what to broadcast; nothing when there is none. */
+  /** Removes an instance of this node, and returns the items to broadcast; none if it was not published. */
   remove(service: string, instance: string, nowMs: number): Item[] {
     const held = this.#state.store.own.records.get(keyOf(service, instance));
     if (held?.entry === undefined) return [];
     return this.#told([this.#state.publish(held, undefined, nowMs)]);
   }
 
-  /** Takes a broadcast, and gives what to broadcast because of it: the same if it was new, or a correction of ours. */
+  /**
+   * Processes a broadcast, and returns the items to broadcast in turn: the record if it was new, or a correction of
+   * this node's own record.
+   */
   receive(payload: Uint8Array, nowMs: number): Item[] {
     const taken = this.#receiver.take(payload, nowMs);
     return this.#told(taken === undefined ? [] : [taken.record]);
   }
 
-  /** Begins a round of anti-entropy: what this node holds, for another one's `diff`. */
+  /** Starts a round of anti-entropy. Returns a digest of this catalog, for another node's `diff`. */
   digest(): Uint8Array {
     return this.#antiEntropy.digest();
   }
 
-  /** The answer to a message of anti-entropy, after its `merge`; empty when there is nothing to say and the round is over. */
+  /** Returns the reply to an anti-entropy message; call `merge` on the message first. An empty reply ends the round. */
   diff(message: Uint8Array): Uint8Array {
     const parsed = parseSync(message);
     return parsed === undefined ? new Uint8Array(0) : this.#antiEntropy.answer(parsed);
   }
 
   /**
-   * Takes the records in a message of anti-entropy and gives what to broadcast: corrections, and the new records if they are few.
+   * Merges the records of an anti-entropy message. Returns the items to broadcast: corrections, and the new records if
+   * they are few.
    */
   merge(message: Uint8Array, nowMs: number): Item[] {
     const parsed = parseSync(message);
@@ -122,26 +132,26 @@ export class Catalog {
     return this.#told(taken.filter(({ isCorrection }) => isFew || isCorrection).map(({ record }) => record));
   }
 
-  /** A node is a member and alive, for the first time or again: what is held of it is seen. */
+  /** Makes a node's entries visible, because it has joined or is alive again. */
   nodeJoined(node: NodeId, nowMs: number): void {
     const owner = this.#state.admit(node, nowMs);
     if (owner !== undefined) this.#state.show(owner);
     this.#told([]);
   }
 
-  /** A node has failed: what it has is hidden at once, and forgotten after `OWNER_GONE_MS`. */
+  /** Hides a failed node's entries at once. They are deleted after `OWNER_GONE_MS`. */
   nodeFailed(node: NodeId, nowMs: number): void {
     const owner = this.#state.store.owners.get(node);
     if (owner !== undefined) this.#state.hide(owner, nowMs);
     this.#told([]);
   }
 
-  /** A node has left: as if it had failed, for it may come back as it was. */
+  /** Treats a node that has left like a failed node, since it may come back unchanged. */
   nodeLeft(node: NodeId, nowMs: number): void {
     this.nodeFailed(node, nowMs);
   }
 
-  /** A node is no member any more and will not be one again: it is forgotten. `verify` has to refuse it from now on. */
+  /** Deletes the entries of a permanently removed node. `verify` must reject that node from now on. */
   nodeRemoved(node: NodeId, nowMs: number): void {
     this.nodeFailed(node, nowMs);
     const { owners, own } = this.#state.store;
@@ -149,12 +159,15 @@ export class Catalog {
     if (owner !== undefined && owner !== own) this.#state.store.drop(owner);
   }
 
-  /** When `tick` has something to do, at the latest. */
+  /** The latest time at which `tick` must be called. */
   get nextAtMs(): number {
     return Math.min(this.#sweep.nextAtMs, this.#publisher.nextAtMs);
   }
 
-  /** Forgets what is too old, and gives what was held back or has to be said again after the clock was set right. */
+  /**
+   * Deletes expired records. Returns the items to broadcast: delayed load updates, and records republished after a
+   * clock correction.
+   */
   tick(nowMs: number): Item[] {
     this.#sweep.run(nowMs);
     const due = this.#publisher.due(nowMs).map((entry) => this.#state.publish(entry, entry, nowMs));
@@ -166,12 +179,12 @@ export class Catalog {
     return this.#state.view.services();
   }
 
-  /** The visible entries of a service, in no order; takes as long as they are many. */
+  /** Returns the visible entries of a service, unordered, in time linear in their number. */
   entries(service: string): CatalogEntry[] {
     return this.#state.view.entries(service);
   }
 
-  /** The names of the services that a node has, visible or not; takes as long as its own entries are many. */
+  /** Returns the names of a node's services, visible or not, in time linear in that node's entries. */
   servicesOf(node: NodeId): Set<string> {
     const records = this.#state.store.owners.get(node)?.records.values() ?? [];
     return new Set([...records].flatMap(({ entry }) => entry?.service ?? []));
@@ -187,12 +200,14 @@ export class Catalog {
     return this.#state.view.all();
   }
 
-  /** 0 while a service has no visible entries; else a number that differs after every change and never comes again. */
+  /**
+   * Returns a number that changes whenever a service's visible entries change, and never repeats; 0 while it has none.
+   */
   revision(service: string): number {
     return this.#state.view.revision(service);
   }
 
-  /** What somebody should read, each thing of each owner once; at most `REPORTS_MAX` wait. */
+  /** Returns and clears the warnings for the log. Each occurs once per owner, and at most `REPORTS_MAX` are queued. */
   takeReports(): CatalogReport[] {
     return this.#counters.takeReports();
   }
@@ -210,7 +225,7 @@ export class Catalog {
     };
   }
 
-  /** Tells which services have changed, and gives what is to be broadcast. */
+  /** Calls `onChange` for the changed services, and converts `records` to broadcast items. */
   #told(records: readonly CatalogRecord[]): Item[] {
     for (const service of this.#state.view.takeChanged()) this.#onChange(service);
     return records.map(({ node, key, bytes }) => ({ key: `${node}/${key}`, payload: bytes }));

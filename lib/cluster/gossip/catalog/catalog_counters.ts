@@ -1,27 +1,27 @@
 import { assert } from "../../../base/mod.ts";
 import type { NodeId } from "./instance_entry.ts";
 
-/** Why something from outside was not taken. */
+/** The reasons for rejecting a record or message from another node. */
 export const REFUSALS = [
-  /** No record or message of ours: wrong bytes, lengths or names. */
+  /** The record or message has invalid bytes, lengths or names. */
   "malformed",
   /** Not signed by the owner that it names, or that owner is not known. */
   "forged",
-  /** Its version is further ahead of the clock than clocks differ. */
+  /** The record's version is further in the future than clock skew explains. */
   "future",
-  /** Its owner has too many, and this is its lowest. */
+  /** The record's owner is at its limit, and this record has its lowest version. */
   "owner_full",
-  /** There are too many altogether, and its owner has most. */
+  /** The catalog is full, and the record's owner has the most records. */
   "full",
   /** There are too many owners. */
   "owners_full",
-  /** Of this node itself, and to be corrected when fewer have been. */
+  /** The record is a wrong record of this node, and the rate limit on corrections has been reached. */
   "corrected_enough",
 ] as const;
-/** One of the reasons. */
+/** A reason for rejecting a record or message. */
 export type Refusal = (typeof REFUSALS)[number];
 
-/** What an operator should read once: which owner does it, and what it means. */
+/** A one-time warning for the operator about a node's catalog records. */
 export interface CatalogReport {
   readonly node: NodeId;
   readonly reason: "owner_full" | "equivocation" | "full" | "owners_full";
@@ -29,27 +29,27 @@ export interface CatalogReport {
   readonly message: string;
 }
 
-/** What a catalog holds and has seen since it began. */
+/** A catalog's current size, and its counters since it was created. */
 export interface CatalogStats {
   readonly owners: number;
-  /** Entries of this node. */
+  /** The number of this node's own entries. */
   readonly own: number;
-  /** Of all owners, hidden ones included. */
+  /** The number of entries of all owners, including hidden entries. */
   readonly entries: number;
   readonly tombstones: number;
-  /** Entries of nodes that are alive. */
+  /** The number of entries of live nodes. */
   readonly visible: number;
-  /** An estimate of the memory that all this takes, from above. */
+  /** An upper estimate of the catalog's memory use. */
   readonly bytes: number;
-  /** Records that were newer than what was held. */
+  /** The number of received records that were newer than the stored record. */
   readonly accepted: number;
-  /** Records that were not. */
+  /** The number of received records that were not newer than the stored record. */
   readonly stale: number;
-  /** Own records that had to be made again because others held something else. */
+  /** The number of this node's records that were republished because other nodes had a different version. */
   readonly corrections: number;
-  /** Records that had another one's version and other bytes: their owner signed both. */
+  /** The number of times that an owner signed two different records with the same version. */
   readonly equivocations: number;
-  /** Tombstones that had to make way before they were old enough. */
+  /** The number of tombstones evicted before they expired. */
   readonly tombstonesForgotten: number;
   readonly refused: Readonly<Record<Refusal, number>>;
 }
@@ -59,13 +59,13 @@ type Counts = Pick<
   "accepted" | "stale" | "corrections" | "equivocations" | "tombstonesForgotten" | "refused"
 >;
 
-/** Reports that nobody has taken; more are dropped. */
+/** The maximum number of unread reports. Further reports are dropped. */
 export const REPORTS_MAX = 64;
-/** Owners that were reported and are not again; beyond these the memory begins anew. */
+/** The maximum number of past reports remembered to suppress duplicates. At this limit the set is cleared. */
 export const REPORTED_MAX = 1_024;
 assert(REPORTED_MAX > REPORTS_MAX, "what was reported is known longer than until it is read");
 
-/** Counts what comes, and says once of each owner what somebody should know. */
+/** Counts incoming records, and queues one-time warnings about their owners. */
 export class CatalogCounters {
   accepted = 0;
   stale = 0;
@@ -76,7 +76,10 @@ export class CatalogCounters {
   readonly #reported = new Set<string>();
   #reports: CatalogReport[] = [];
 
-  /** Says something of an owner unless that was said; of the whole catalog it is said once, whoever was the cause. */
+  /**
+   * Queues a warning, once per owner and reason. A warning about the whole catalog is queued once, whichever owner
+   * caused it.
+   */
   report(node: NodeId, reason: CatalogReport["reason"], message: string): void {
     const isOfAll = reason === "full" || reason === "owners_full";
     const subject = isOfAll ? reason : `${reason} ${node}`;

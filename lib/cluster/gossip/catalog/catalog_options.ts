@@ -1,20 +1,20 @@
 import { HOUR, SECOND } from "../../../base/mod.ts";
 
 /**
- * How far, from 1 to 255, an instance's load has to be from what was published of it before that is worth a
- * broadcast. Smaller tells callers more and costs every node a message for every wave in a service's load; larger
- * leaves them with old figures. An eighth of the scale: what balances by it has fresher figures in every answer.
+ * The minimum change of an instance's load, from 1 to 255, that is broadcast. A smaller step informs callers better,
+ * but costs every node a message for each fluctuation; a larger step leaves them with stale values. An eighth of the
+ * scale suffices, because load balancers get fresher values with every response.
  */
 export const LOAD_STEP = 32;
 /**
- * How long after an instance was published its load alone may be again. 10,000 instances that change all the time cause
- * at most 10,000 / 10 s = 1,000 broadcasts per second in the whole cluster.
+ * The minimum time after publishing an instance before a load-only update is published. 10,000 constantly changing
+ * instances cause at most 10,000 / 10 s = 1,000 broadcasts per second in the whole cluster.
  */
 export const LOAD_INTERVAL_MS = 10 * SECOND;
 /**
- * How old a tombstone becomes, from the time in its version. Longer finds more of those who slept through the end of
- * an instance; what they bring back after that costs one correction by its owner. Not below `OWNER_GONE_MS`: who could
- * not hear of a tombstone then has dropped what it buries before everybody else forgets it.
+ * How long a tombstone is kept, counted from the time in its version. A longer time reaches more nodes that missed the
+ * removal; an entry that is resurrected later costs its owner one correction. Must be at least `OWNER_GONE_MS`, so that
+ * a partitioned node drops the entry before the other nodes drop its tombstone.
  */
 export const TOMBSTONE_MS = 2 * HOUR;
 /**
@@ -23,26 +23,26 @@ export const TOMBSTONE_MS = 2 * HOUR;
  */
 export const OWNER_GONE_MS = 1 * HOUR;
 /**
- * How far a version may be ahead of this node's clock. It has to exceed what clocks differ by; it bounds how long
- * versions that a wrong clock or a stolen key made can stand above those of a right one.
+ * How far a version may be ahead of this node's clock. It must exceed the clock skew between nodes. It also limits how
+ * long versions from a wrong clock or a stolen key can override correct versions.
  */
 export const VERSION_AHEAD_MS_MAX = 24 * HOUR;
 
 /** The bounds of a catalog. All nodes of a cluster should agree on the numbers of entries and tombstones per owner. */
 export interface CatalogOptions {
-  /** Entries of one owner; what it has beyond pushes out its own oldest. @default 1024 */
+  /** The maximum number of entries of one owner. Beyond it, that owner's oldest entries are evicted. @default 1024 */
   readonly entriesPerOwnerMax: number;
-  /** Tombstones of one owner; as many as entries, so that all can go at once. @default 1024 */
+  /** The maximum number of tombstones of one owner: enough to remove all its entries at once. @default 1024 */
   readonly tombstonesPerOwnerMax: number;
-  /** Nodes with entries, this one included. @default 10000 */
+  /** The maximum number of nodes with entries, including this node. @default 10000 */
   readonly ownersMax: number;
-  /** Entries of all owners; the owner with the most makes way. @default 100000 */
+  /** The maximum total number of entries. Beyond it, the owner with the most loses entries. @default 100000 */
   readonly entriesMax: number;
-  /** Tombstones of all owners; the owner with the most makes way. @default 50000 */
+  /** The maximum total number of tombstones. Beyond it, the owner with the most loses tombstones. @default 50000 */
   readonly tombstonesMax: number;
 }
 
-/** What holds unless told otherwise. */
+/** The default catalog limits. */
 export const DEFAULTS: CatalogOptions = {
   entriesPerOwnerMax: 1024,
   tombstonesPerOwnerMax: 1024,

@@ -7,7 +7,7 @@ import { RecordStore } from "./record_store.ts";
 import type { CatalogCounters } from "./catalog_counters.ts";
 import { CatalogView } from "./catalog_view.ts";
 
-/** The records and what is seen of them, which change together. */
+/** Keeps the stored records and the index of visible entries consistent with each other. */
 export class CatalogState {
   readonly store: RecordStore;
   readonly view = new CatalogView();
@@ -21,14 +21,17 @@ export class CatalogState {
     this.store = new RecordStore(self, options);
   }
 
-  /** Makes and files a record of this node; without an entry, a tombstone. */
+  /** Signs and stores a record of this node. The record is a tombstone if `entry` is undefined. */
   publish(names: { service: string; instance: string }, entry: OwnEntry | undefined, nowMs: number): CatalogRecord {
     const record = this.publisher.make(names, entry, nowMs);
     this.file(this.store.own, record);
     return record;
   }
 
-  /** Makes those records of this node again that nobody takes, and gives them. */
+  /**
+   * Republishes this node's records whose versions are too far in the future for other nodes to accept. Returns the new
+   * records.
+   */
   republishStranded(nowMs: number): CatalogRecord[] {
     const { own } = this.store;
     const stranded = [...own.records.values()].filter(({ version }) => this.publisher.isStranded(version, nowMs));
@@ -39,7 +42,7 @@ export class CatalogState {
     });
   }
 
-  /** Files a record and shows what changes by that; false when it was not kept and has ended nothing. */
+  /** Stores a record and updates the visible entries. Returns false if the record was not kept and replaced nothing. */
   file(owner: OwnerRecords, record: CatalogRecord): boolean {
     const { isKept, bound, dropped } = this.store.put(owner, record);
     for (const { entry } of dropped) if (entry !== undefined) this.view.remove(entry);
@@ -49,7 +52,7 @@ export class CatalogState {
     return isKept || dropped.length > 0;
   }
 
-  /** The owner with this id; undefined when there are too many to take another one. */
+  /** Returns the owner with this id, adding it if needed; undefined if the owner limit is reached. */
   admit(node: NodeId, nowMs: number): OwnerRecords | undefined {
     const owner = this.store.admit(node, nowMs);
     if (owner !== undefined) return owner;
@@ -60,14 +63,14 @@ export class CatalogState {
     return undefined;
   }
 
-  /** What an owner has is seen. */
+  /** Makes an owner's entries visible. */
   show(owner: OwnerRecords): void {
     if (owner.isAlive) return;
     owner.isAlive = true;
     for (const { entry } of owner.records.values()) if (entry !== undefined) this.view.add(entry);
   }
 
-  /** What an owner has is not seen any more, and kept for a while. This node itself is always seen. */
+  /** Hides an owner's entries, but keeps them for a while. This node's own entries are never hidden. */
   hide(owner: OwnerRecords, nowMs: number): void {
     if (!owner.isAlive || owner === this.store.own) return;
     owner.isAlive = false;

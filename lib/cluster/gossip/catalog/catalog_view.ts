@@ -3,17 +3,17 @@ import type { CatalogEntry } from "./instance_entry.ts";
 /** The visible entries of one service. */
 interface ServiceEntries {
   readonly entries: Set<CatalogEntry>;
-  /** Of its last change. */
+  /** The revision of the service's last change. */
   revision: number;
 }
 
-/** The entries that are to be seen, found by service and by species in the time that it takes to read the result. */
+/** An index of the visible entries by service and by species. A lookup is linear in the size of its result. */
 export class CatalogView {
   readonly #services = new Map<string, ServiceEntries>();
   readonly #species = new Map<string, Set<CatalogEntry>>();
   readonly #changed = new Set<string>();
   #revision = 0;
-  /** How many entries are seen. */
+  /** The number of visible entries. */
   size = 0;
 
   add(entry: CatalogEntry): void {
@@ -27,7 +27,7 @@ export class CatalogView {
     this.#touch(entry.service, group);
   }
 
-  /** Takes an entry away; one that is not seen is none to take. */
+  /** Removes an entry. Does nothing if the entry is not visible. */
   remove(entry: CatalogEntry): void {
     const group = this.#services.get(entry.service);
     if (group === undefined || !group.entries.delete(entry)) return;
@@ -55,7 +55,7 @@ export class CatalogView {
     return [...this.#services.values()].flatMap(({ entries }) => [...entries]);
   }
 
-  /** 0 while a service has no entries; else a number that is another one after every change, and never comes again. */
+  /** Returns a number that changes whenever a service's entries change, and never repeats; 0 while it has none. */
   revision(service: string): number {
     return this.#services.get(service)?.revision ?? 0;
   }

@@ -1,18 +1,22 @@
 import { mixBits } from "../../../base/mod.ts";
 
-/** 64 bits as two halves: numbers hold 53. */
+/** A 64-bit hash as two 32-bit halves, because a JavaScript number holds only 53 bits. */
 export interface Hash64 {
   readonly high: number;
   readonly low: number;
 }
 
-/** Odd, and far from each other in their bits: the golden ratio and the square root of 3, as fractions of 2^32. */
+/**
+ * The hash's multipliers, odd and with dissimilar bits: the golden ratio and the square root of 3, as fractions of
+ * 2^32.
+ */
 const HIGH_FACTOR = 0x9e3779b1;
 const LOW_FACTOR = 0xbb67ae85;
 
 /**
- * A hash of bytes in two lanes, each finished as MurmurHash3 does (Appleby, fmix32). It finds differences between honest
- * nodes and withstands nobody: whoever makes two records of his own collide keeps only his own from being compared.
+ * Returns a non-cryptographic hash of two 32-bit lanes, each finalized as in MurmurHash3 (Appleby, fmix32). It only has
+ * to detect differences between honest nodes: a node that makes its own records collide harms only the sync of its own
+ * records.
  */
 export function hash64(bytes: Uint8Array, start = 0, end = bytes.length): Hash64 {
   let high = end - start;

@@ -3,12 +3,12 @@ import { OWNER_GONE_MS, TOMBSTONE_MS } from "./catalog_options.ts";
 import type { OwnerRecords } from "./owner_records.ts";
 import type { RecordStore } from "./record_store.ts";
 
-/** How often everything is looked through for what is too old. What expires does so in hours. */
+/** The interval between scans for expired records. Records take hours to expire. */
 export const SWEEP_INTERVAL_MS = 10 * SECOND;
 
 /** Forgets tombstones, and nodes that did not come back. */
 export class ExpirySweep {
-  /** When there is something to do, at the latest. */
+  /** The time of the next sweep. */
   nextAtMs = 0;
 
   constructor(private readonly store: RecordStore) {}

@@ -1,25 +1,25 @@
 import { CellError, isInstanceOf, PORT_MAX, SERVICE_NAME, SPECIES_PATTERN } from "../../../base/mod.ts";
 
-/** A node, derived from its key: 32 lower-case hex digits. */
+/** A node's id, derived from its key: 32 lower-case hex digits. */
 export type NodeId = string;
 
-/** How well an instance does; in the order in which it is written. */
+/** The health states of an instance, in the order of their wire encoding. */
 export const HEALTHS = ["up", "degraded", "down"] as const;
-/** One of the healths. */
+/** The health of an instance. */
 export type Health = (typeof HEALTHS)[number];
 
-/** What a node says of one of its instances. */
+/** The data that a node publishes about one of its instances. */
 export interface OwnEntry {
   readonly service: string;
-  /** "hello@2", or "hello" where there is only one. */
+  /** The instance's name: "hello@2", or "hello" if it is the only instance. */
   readonly instance: string;
   /** The fingerprint of its schema: 16 lower-case hex digits. */
   readonly species: string;
-  /** Which deployment it runs; undefined for what was started by hand. */
+  /** The number of the release that the instance runs; undefined if it was started by hand. */
   readonly release: number | undefined;
-  /** UDP; 0 for none. */
+  /** The instance's UDP port for QUIC; 0 for none. */
   readonly quicPort: number;
-  /** TCP; 0 for none. */
+  /** The instance's TCP port for TLS; 0 for none. */
   readonly tlsPort: number;
   /** How busy it is, from 0 to `LOAD_MAX`. */
   readonly load: number;
@@ -30,42 +30,45 @@ export interface OwnEntry {
 
 /** One instance in the catalog. */
 export interface CatalogEntry extends OwnEntry {
-  /** Who owns it, and alone may change it. */
+  /** The node that owns the entry. Only that node may change it. */
   readonly node: NodeId;
-  /** Which of its owner's statements this is: later ones are greater. */
+  /** The entry's version. A later record from the same owner has a greater version. */
   readonly version: number;
 }
 
-/** As much as a service's name has, in ASCII characters. */
+/** The maximum length of a service's name, in ASCII characters. */
 export const SERVICE_LENGTH_MAX = 63;
-/** A service's name, "@" and a number of four digits. */
+/** The maximum length of an instance's name: the service's name, "@" and four digits. */
 export const INSTANCE_LENGTH_MAX = 68;
-/** The load of an instance that can take no more. */
+/** The load value of a saturated instance. */
 export const LOAD_MAX = 255;
 
 const NODE_PATTERN = /^[0-9a-f]{32}$/;
 
-/** Where an instance of a node is filed: no two of them share it, and neither name contains the separator. */
+/** Returns an instance's key among its node's records. It is unique, since neither name can contain "/". */
 export function keyOf(service: string, instance: string): string {
   return `${service}/${instance}`;
 }
 
-/** Whether `text` is written as a node's id is. */
+/** Reports whether `text` has the format of a node id. */
 export function isNodeId(text: string): boolean {
   return NODE_PATTERN.test(text);
 }
 
-/** Whether these can be the names of an instance: those that a certificate can have, since nobody reaches another. */
+/**
+ * Reports whether the service and instance names are valid in a certificate. An instance with other names would be
+ * unreachable.
+ */
 export function areNames(service: string, instance: string): boolean {
   return SERVICE_NAME.test(service) && isInstanceOf(service, instance);
 }
 
-/** Whether `value` is whole and from 0 to `max`. */
+/** Reports whether `value` is an integer from 0 to `max`. */
 export function isWhole(value: number, max: number): boolean {
   return Number.isInteger(value) && value >= 0 && value <= max;
 }
 
-/** Throws INVALID_ARGUMENT with what is wrong with an entry that this node wants to publish. */
+/** Validates an entry that this node wants to publish. Throws INVALID_ARGUMENT with the problem. */
 export function assertOwnEntry(entry: OwnEntry): void {
   const { service, instance, species, release, quicPort, tlsPort, load, health } = entry;
   const expect = (holds: boolean, expected: string, found: unknown): void => {
@@ -84,7 +87,7 @@ export function assertOwnEntry(entry: OwnEntry): void {
   expect(HEALTHS.includes(health), `a health of ${HEALTHS.join(", ")}`, health);
 }
 
-/** Whether two entries of one instance say the same, load apart. */
+/** Reports whether two entries of one instance are equal, ignoring their load. */
 export function sayTheSame(one: OwnEntry, other: OwnEntry): boolean {
   return one.species === other.species && one.release === other.release && one.quicPort === other.quicPort &&
     one.tlsPort === other.tlsPort && one.health === other.health && one.access === other.access;

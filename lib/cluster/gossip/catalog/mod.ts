@@ -1,61 +1,61 @@
 /**
- * The catalog: which instances there are on all nodes, known to every node. So finding one is a look-up in memory, and
- * works while half of the network is away. The catalog has no I/O, no clock and no keys of its own: time and bytes
- * come in, what is to be sent comes out, and signing and verifying are functions that it is given.
+ * The catalog lists the service instances of all nodes, and every node has a copy. So finding an instance is a lookup
+ * in memory, and works during a partition. The catalog has no I/O, clock or keys of its own: it receives the time and
+ * incoming bytes as arguments, returns the bytes to send, and is given functions to sign and verify.
  *
- * **Each node writes its own entries.** A node owns the entries of its instances and signs each. With one writer per
- * entry, merging needs no agreement, and a member that lies can lie about itself only. An old entry costs little: a
- * call to an instance that is gone has not been started and goes to the next one. A node cannot sign that another node
- * is dead; membership says that. The catalog hides the entries of a node that is gone, and forgets them an hour
- * later. A node that comes back unchanged is visible again at once.
+ * **Each node writes its own entries.** A node owns the entries of its instances and signs each entry. With one writer
+ * per entry, merging needs no consensus, and a dishonest member can lie only about itself. A stale entry costs little:
+ * a call to a vanished instance never starts, and is retried on the next instance. A node cannot sign that another node
+ * is dead; the membership protocol decides that. The catalog hides the entries of a node that is gone, and deletes them
+ * an hour later. A node that comes back unchanged is visible again at once.
  *
- * **Records.** A record says that an instance is there, or that there is none any more (a tombstone). Of two records
- * the one with the greater version is kept, and of two with the same version the one with the greater bytes. That is a
- * last-writer-wins register for each instance (Shapiro, Preguiça, Baquero, Zawirski 2011), in which order and
- * repetition do not matter.
+ * **Records.** A record states that an instance exists, or that it was removed (a tombstone). Of two records for an
+ * instance, the greater version wins; at equal versions, the greater bytes win. That is a last-writer-wins register for
+ * each instance (Shapiro, Preguiça, Baquero, Zawirski 2011), so the order and duplication of records do not matter.
  *
- * **Versions** are a hybrid logical clock (Kulkarni et al. 2014): the wall clock, or one more than the last version
- * where the clock is not above it. So an owner that restarts is above its previous run, and a tombstone's version says
- * how old it is. Versions more than a day ahead of the clock are refused, so the owner can always get above an accepted
- * one.
+ * **Versions** are a hybrid logical clock (Kulkarni et al. 2014): the wall clock, or the last version plus one if that
+ * is greater. So a restarted owner's versions exceed those of its previous run, and a tombstone's version gives its
+ * age. Versions more than a day ahead of the clock are rejected, so an owner can always supersede an accepted version.
  *
- * **An update travels in two ways.** `put` and `remove` give a broadcast, which each node passes on if it was new to it: that
- * takes seconds, with some loss. Now and then two nodes compare what they have (anti-entropy, Demers et al. 1987).
- * First come hashes of each owner's records, 25 bytes each; then, for owners that differ, the list of versions; then
- * only the records that one of the two lacks. Equal catalogs exchange one digest and nothing else. Nothing is sent of
- * owners that are gone, or two nodes would keep a dead node's entries alive between them. Each message has at most 128
- * KiB. A driver carries it in two requests:
+ * **An update spreads in two ways.** `put` and `remove` return a broadcast, which each node forwards if it is new to
+ * that node. That takes seconds, and some broadcasts are lost. So pairs of nodes also compare their catalogs
+ * periodically (anti-entropy, Demers et al. 1987). They exchange a hash of each owner's records, 25 bytes each; then
+ * the list of versions for the owners that differ; then only the records that either side lacks. Equal catalogs
+ * exchange one digest and nothing else. Records of owners that are gone are not sent, or two nodes would keep a dead
+ * node's entries alive between them. Each message has at most 128 KiB. A driver runs a round in two requests:
  *
  *     asks:    first = digest()                                  answers: merge(first), reply diff(first)
  *     asks:    merge(reply), second = diff(reply)                answers: merge(second), reply diff(second)
  *     asks:    merge(reply)                                      and again at once where hasMore(reply)
  *
- * An empty message ends the round. Both sides broadcast what `merge`, `receive` and `tick` return.
+ * An empty message ends the round. Both sides broadcast the items that `merge`, `receive` and `tick` return.
  *
- * **Removed entries stay removed** while their tombstone is known: two hours, by the time in its version, so that all
- * nodes forget it together and none hands it back. A node that slept longer may bring an old entry back. The entry
- * reaches its owner, which buries it again above that version. The same corrects entries that an owner does not know
- * from its run before a restart. Of a dead owner nothing can be corrected, and nothing is shown.
+ * **Removed entries stay removed** while their tombstone is kept: two hours from the time in its version, so that all
+ * nodes drop it together and none reintroduces it. A node that was away for longer may resurrect an old entry. When
+ * that entry reaches its owner, the owner publishes a tombstone with a higher version. The same mechanism removes
+ * entries left over from before an owner's restart. A dead owner's entries cannot be corrected, but they are hidden.
  *
- * **Load** is coarse and changes all the time. It is published when it is an eighth of the scale (`LOAD_STEP`) away from
- * the published value. That is a distance, not a border, so a wavering load says nothing. It is published at most every
- * ten seconds; a later `tick` publishes what was held back, as it is then.
+ * **Load** is coarse and changes constantly. It is published when it differs from the published value by an eighth of
+ * the scale (`LOAD_STEP`). There are no fixed thresholds, so a slightly fluctuating load causes no broadcasts. Load is
+ * published at most every ten seconds; a later `tick` publishes the latest delayed value.
  *
  * **Invariants**
- * - All nodes that have seen the same records see the same instances. All live nodes that push and pull agree, whatever
- *   was lost, doubled, reordered, parted or restarted (convergence.test.ts, with clocks that are minutes apart).
- * - Nothing from outside throws. Refusals are counted by reason, and what somebody should know is reported once.
- * - A node that floods the catalog pushes out its own oldest entries (`entriesPerOwnerMax`). When all is full, the
- *   owner with most entries makes way for the one with fewer, nodes that are gone first. All nodes keep the same
- *   entries, except that a node's own always have their place in its own catalog.
- * - A look-up takes as long as its result is long. A signature is verified only when every cheaper check has passed.
+ * - Nodes that have seen the same records see the same instances. All live nodes that run anti-entropy converge,
+ *   despite loss, duplication, reordering, partitions and restarts (convergence.test.ts, with clocks that are minutes
+ *   apart).
+ * - Input from other nodes never causes a throw. Rejections are counted by reason, and each warning is reported once.
+ * - A node that floods the catalog evicts its own oldest entries (`entriesPerOwnerMax`). When the whole catalog is
+ *   full, entries are evicted from nodes that are gone first, then from the owner with the most. All nodes keep the
+ *   same entries, except that a node always keeps its own.
+ * - A lookup is linear in the size of its result. A signature is verified only after every cheaper check has passed.
  *
  * `docs/internals/decisions/0028-each-node-writes-its-own-catalog-entries.md` has the alternatives.
  *
- * **Figures**, 1,000 nodes with 10 instances each, on two cores that other work kept busy five times over (`bun
- * lib/cluster/gossip/catalog/testing/benchmark.ts`): 9.3 MB; a digest of 25,037 bytes, made in 0.1 to 0.25 ms; a record taken in
- * 80 to 115 µs with its Ed25519 signature; a service's 1,000 instances found in 2 to 5 µs; a node without anything gets
- * all in 11 rounds, 1.5 MB and 0.8 to 2 s. A catalog of 100,000 entries (`benchmark.ts 100 1000`) has 96 MB of heap.
+ * **Figures** for 1,000 nodes with 10 instances each, on two cores that other work overloaded fivefold (`bun
+ * lib/cluster/gossip/catalog/testing/benchmark.ts`): the catalog uses 9.3 MB; a digest has 25,037 bytes and takes 0.1
+ * to 0.25 ms; accepting a record takes 80 to 115 µs, including its Ed25519 signature; finding a service's 1,000
+ * instances takes 2 to 5 µs; an empty node catches up in 11 rounds, 1.5 MB and 0.8 to 2 s. A catalog of 100,000 entries
+ * (`benchmark.ts 100 1000`) uses 96 MB of heap.
  */
 export { Catalog, type Item } from "./catalog.ts";
 export { type CatalogEntry, type Health, LOAD_MAX, type OwnEntry } from "./instance_entry.ts";

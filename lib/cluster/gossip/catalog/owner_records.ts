@@ -1,7 +1,7 @@
 import type { NodeId } from "./instance_entry.ts";
 import { type CatalogRecord, isAbove } from "./signed_record.ts";
 
-/** The two kinds of records, which are counted and bounded apart. */
+/** The two kinds of records, which have separate counts and limits. */
 export type RecordKind = "entries" | "tombstones";
 
 /** Which kind a record is. */
@@ -9,23 +9,23 @@ export function kindOf({ entry }: CatalogRecord): RecordKind {
   return entry === undefined ? "tombstones" : "entries";
 }
 
-/** All records of one node, with their sums. */
+/** All catalog records of one node, with their counts and combined hash. */
 export class OwnerRecords {
   readonly records = new Map<string, CatalogRecord>();
   entries = 0;
   tombstones = 0;
-  /** Of all records. */
+  /** The total encoded size of the records. */
   bytes = 0;
-  /** The sums of all records' hashes, in either half: two owners with the same records have the same, in any order. */
+  /** The sums of the high and low halves of all record hashes. Equal sets of records give equal sums, in any order. */
   hashHigh = 0;
   hashLow = 0;
-  /** A member that has neither failed nor left; only then its entries are seen. */
+  /** Whether the owner is a member that has neither failed nor left. Only then are its entries visible. */
   isAlive = false;
 
-  /** `goneAtMs`: since when it is not alive, or was heard of without being a member. */
+  /** `goneAtMs` is when the owner stopped being alive, or when it was first seen without being a member. */
   constructor(readonly id: NodeId, public goneAtMs: number) {}
 
-  /** Files a record and gives the one in whose place it is. */
+  /** Stores a record, and returns the record that it replaces. */
   put(record: CatalogRecord): CatalogRecord | undefined {
     const previous = this.records.get(record.key);
     if (previous !== undefined) this.remove(previous);
@@ -39,7 +39,7 @@ export class OwnerRecords {
     this.#count(record, -1);
   }
 
-  /** The record of a kind above which all others of the kind stand; there has to be one. */
+  /** Returns the record of this kind with the lowest version. At least one must exist. */
   lowest(kind: RecordKind): CatalogRecord {
     let lowest: CatalogRecord | undefined;
     for (const record of this.records.values()) {

@@ -3,20 +3,22 @@ import { keyOf, type NodeId, type OwnEntry, sayTheSame } from "./instance_entry.
 import { LOAD_INTERVAL_MS, LOAD_STEP, VERSION_AHEAD_MS_MAX } from "./catalog_options.ts";
 import { type CatalogRecord, makeRecord, type Signer } from "./signed_record.ts";
 
-/** Corrections in one window: an owner that restarts may find as many old entries as it may have. */
+/**
+ * The maximum number of corrections per window. A restarted owner may have to correct as many entries as it can have.
+ */
 export const CORRECTIONS_MAX = 1_024;
-/** Two nodes with one key correct each other without end: this is how fast. */
+/** The rate-limit window for corrections. Two nodes that share a key would correct each other endlessly. */
 export const CORRECTIONS_WINDOW_MS = 10 * SECOND;
 
-/** When an instance was published last, and what is held back since. */
+/** When an instance was last published, and the load update that has been delayed since. */
 interface LoadThrottle {
   publishedAtMs: number;
   heldBack: OwnEntry | undefined;
 }
 
-/** Makes this node's own records: gives versions, holds back what is not worth a broadcast, and bounds corrections. */
+/** Creates this node's catalog records. Assigns versions, throttles load updates, and rate-limits corrections. */
 export class Publisher {
-  /** By key; one for each own entry at most. */
+  /** The load throttle of each of this node's entries, by key. */
   readonly #throttles = new Map<string, LoadThrottle>();
   #heldBack = 0;
   #lastVersion: number;
@@ -38,14 +40,14 @@ export class Publisher {
     return this.#throttles.size;
   }
 
-  /** When `due` gives something; Infinity while nothing is held back. */
+  /** The next time at which `due` returns an entry; Infinity if no update is delayed. */
   get nextAtMs(): number {
     if (this.#heldBack === 0) return Infinity;
     const waiting = [...this.#throttles.values()].filter(({ heldBack }) => heldBack !== undefined);
     return Math.min(...waiting.map(({ publishedAtMs }) => publishedAtMs)) + LOAD_INTERVAL_MS;
   }
 
-  /** Whether an entry is to be published now, in place of `published`. What it says of the load may wait. */
+  /** Reports whether `entry` should replace `published` now. A change of load alone may be delayed or dropped. */
   isWorthIt(entry: OwnEntry, published: OwnEntry | undefined, nowMs: number): boolean {
     if (published === undefined || !sayTheSame(entry, published)) return true;
     const throttle = this.#throttles.get(keyOf(entry.service, entry.instance))!;
@@ -56,7 +58,7 @@ export class Publisher {
     return false;
   }
 
-  /** What was held back and may be published now. */
+  /** Returns the delayed entries that may be published now. */
   due(nowMs: number): OwnEntry[] {
     if (this.#heldBack === 0) return [];
     return [...this.#throttles.values()].flatMap((throttle) =>
@@ -64,7 +66,9 @@ export class Publisher {
     );
   }
 
-  /** A signed record with a version above all before; without an entry, a tombstone. */
+  /**
+   * Returns a signed record with a higher version than all earlier records. It is a tombstone if `entry` is undefined.
+   */
   make(names: { service: string; instance: string }, entry: OwnEntry | undefined, nowMs: number): CatalogRecord {
     if (this.isStranded(this.#lastVersion, nowMs)) this.#lastVersion = 0;
     const version = Math.max(this.#lastVersion + 1, Math.floor(nowMs));
@@ -74,12 +78,15 @@ export class Publisher {
     return record;
   }
 
-  /** Whether nobody takes this version: the clock was wrong when it was made, and has been set right since. */
+  /**
+   * Reports whether a version is too far in the future for other nodes to accept, because it came from a clock that has
+   * since been corrected.
+   */
   isStranded(version: number, nowMs: number): boolean {
     return version > nowMs + VERSION_AHEAD_MS_MAX;
   }
 
-  /** Somebody holds this version of a record of ours: the next ones are above it. */
+  /** Notes a version of this node's records that another node has, so that later versions exceed it. */
   sawVersion(version: number): void {
     this.#lastVersion = Math.max(this.#lastVersion, version);
   }
@@ -108,7 +115,10 @@ export class Publisher {
     throttle.heldBack = entry;
   }
 
-  /** A clock that was set back makes it due, or it would be silent until the old time comes again. */
+  /**
+   * Reports whether the load interval has passed. Also true if the clock was set back, or updates would stall until it
+   * caught up.
+   */
   #isDue({ publishedAtMs }: LoadThrottle, nowMs: number): boolean {
     const elapsedMs = nowMs - publishedAtMs;
     return elapsedMs >= LOAD_INTERVAL_MS || elapsedMs < 0;

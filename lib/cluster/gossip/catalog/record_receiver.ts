@@ -4,14 +4,14 @@ import type { Publisher } from "./publisher.ts";
 import { type CatalogRecord, decodeRecord, isAbove, isSigned, type Verifier } from "./signed_record.ts";
 import type { CatalogCounters, Refusal } from "./catalog_counters.ts";
 
-/** What came of a record that was taken. */
+/** The result of accepting a record. */
 export interface Taken {
-  /** To be broadcast: the record that was new, or the correction of one of ours. */
+  /** The record to broadcast: the new record, or a correction of this node's own record. */
   readonly record: CatalogRecord;
   readonly isCorrection: boolean;
 }
 
-/** Takes records from outside, each of which may be anything. */
+/** Validates and stores untrusted records from other nodes. */
 export class RecordReceiver {
   constructor(
     private readonly verify: Verifier,
@@ -20,7 +20,10 @@ export class RecordReceiver {
     private readonly counters: CatalogCounters,
   ) {}
 
-  /** Takes a record if it says something new. Looks first at what costs least: a signature takes longer than all the rest. */
+  /**
+   * Stores a record if it is valid and new. Runs the cheap checks first, since the signature costs more than all the
+   * rest.
+   */
   take(bytes: Uint8Array, nowMs: number): Taken | undefined {
     const { store } = this.state;
     const record = decodeRecord(bytes);
@@ -39,13 +42,16 @@ export class RecordReceiver {
     return { record, isCorrection: false };
   }
 
-  /** Counts something that was not taken. */
+  /** Counts a rejected record or message. */
   refuse(reason: Refusal): undefined {
     this.counters.refused[reason]++;
     return undefined;
   }
 
-  /** Whether a record changes nothing: older than what is held, the same, or a tombstone that everybody forgets now. */
+  /**
+   * Reports whether a record can be ignored: it is older than or equal to the stored record, or is an expired
+   * tombstone.
+   */
   #isStale(record: CatalogRecord, held: CatalogRecord | undefined, nowMs: number): boolean {
     if (held === undefined) return this.#isExpired(record, nowMs);
     if (held.version !== record.version) return held.version > record.version;
@@ -56,7 +62,10 @@ export class RecordReceiver {
     return entry === undefined && version < nowMs - TOMBSTONE_MS;
   }
 
-  /** Somebody holds a record of this node that it does not: says above its version what is true. */
+  /**
+   * Handles a record of this node that differs from the local state, by publishing the true state with a higher
+   * version.
+   */
   #correct(record: CatalogRecord, held: CatalogRecord | undefined, nowMs: number): Taken | undefined {
     this.publisher.sawVersion(record.version);
     if (record.entry === undefined && held?.entry === undefined) {

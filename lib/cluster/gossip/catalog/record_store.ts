@@ -3,17 +3,19 @@ import type { CatalogOptions } from "./catalog_options.ts";
 import { kindOf, OwnerRecords, type RecordKind } from "./owner_records.ts";
 import type { CatalogRecord } from "./signed_record.ts";
 
-/** What became of a record that was filed. */
+/** The result of storing a record. */
 export interface Filed {
-  /** False when it was itself what had to make way. */
+  /** False if the new record itself was evicted. */
   readonly isKept: boolean;
-  /** Which bound made something go. */
+  /** The limit that caused an eviction, if any. */
   readonly bound: "owner_full" | "full" | undefined;
-  /** Records that are no longer there: the previous one, and what made way. */
+  /** The records that were removed: the replaced record, and any evicted record. */
   readonly dropped: readonly CatalogRecord[];
 }
 
-/** The records of all owners, within their bounds. This node's own records never make way for others'. */
+/**
+ * Stores the records of all owners, within limits. This node's own records are never evicted for other nodes' records.
+ */
 export class RecordStore {
   readonly owners = new Map<NodeId, OwnerRecords>();
   readonly own: OwnerRecords;
@@ -27,7 +29,7 @@ export class RecordStore {
     this.owners.set(self, this.own);
   }
 
-  /** The owner with this id, a new one if need be; undefined when there are too many who are alive. */
+  /** Returns the owner with this id, adding it if needed; undefined if live owners already fill the limit. */
   admit(id: NodeId, nowMs: number): OwnerRecords | undefined {
     const known = this.owners.get(id);
     if (known !== undefined) return known;
@@ -37,7 +39,7 @@ export class RecordStore {
     return owner;
   }
 
-  /** Files a record of an owner that is in the store. */
+  /** Stores a record, evicting one if a limit is exceeded. `owner` must be in the store. */
   put(owner: OwnerRecords, record: CatalogRecord): Filed {
     const dropped: CatalogRecord[] = [];
     this.#count(owner, () => {
@@ -67,7 +69,9 @@ export class RecordStore {
     this.bytes -= owner.bytes;
   }
 
-  /** Who has to give up a record of this kind, now that `owner` has one more, and why. */
+  /**
+   * Returns the owner that must lose a record of this kind after `owner` gained one, and the limit that requires it.
+   */
   #victim(owner: OwnerRecords, kind: RecordKind): [OwnerRecords | undefined, Filed["bound"]] {
     const { entriesPerOwnerMax, tombstonesPerOwnerMax, entriesMax, tombstonesMax } = this.options;
     if (owner[kind] > (kind === "entries" ? entriesPerOwnerMax : tombstonesPerOwnerMax)) return [owner, "owner_full"];
@@ -75,7 +79,7 @@ export class RecordStore {
     return [this.#firstToMakeWay(kind), "full"];
   }
 
-  /** Whoever makes way before all others; this node only where there is nobody else. */
+  /** Returns the owner to evict a record from. That is this node only if no other owner has such records. */
   #firstToMakeWay(kind: RecordKind): OwnerRecords {
     let first: OwnerRecords | undefined;
     for (const owner of this.owners.values()) {
@@ -106,8 +110,8 @@ export class RecordStore {
 }
 
 /**
- * Who is gone before who is alive, for nobody can call it; then who has more. Equals are told apart by their ids, the same
- * everywhere: so all keep the same records, and no two push each other out in turns.
+ * Orders owners for eviction: gone owners first, since they cannot be called, then owners with more records. Ids break
+ * ties, so all nodes keep the same records and no two owners evict each other in turn.
  */
 function makesWayBefore(one: OwnerRecords, other: OwnerRecords, kind: RecordKind): boolean {
   if (one.isAlive !== other.isAlive) return !one.isAlive;

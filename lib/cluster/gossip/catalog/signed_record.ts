@@ -11,22 +11,22 @@ import {
   SERVICE_LENGTH_MAX,
 } from "./instance_entry.ts";
 
-/** What an owner has said of one instance: an entry, or that there is none any more. Never changed once it is made. */
+/** An owner's signed, immutable statement about one instance: an entry or a tombstone. */
 export interface CatalogRecord {
   readonly node: NodeId;
-  /** Where it is filed among its owner's records. */
+  /** The record's key among its owner's records. See `keyOf`. */
   readonly key: string;
   readonly service: string;
   readonly instance: string;
   readonly version: number;
-  /** Undefined for a tombstone. */
+  /** The instance's entry; undefined for a tombstone. */
   readonly entry: CatalogEntry | undefined;
-  /** As its owner signed it, signature included: what travels. */
+  /** The wire encoding, including the owner's signature. */
   readonly bytes: Uint8Array;
-  /** Of `bytes`. */
+  /** The two halves of the 64-bit hash of `bytes`. */
   readonly hashHigh: number;
   readonly hashLow: number;
-  /** Of `key`, below 2^53. */
+  /** The hash of `key`, below 2^53. */
   readonly keyHash: number;
 }
 
@@ -35,19 +35,19 @@ export type Signer = (bytes: Uint8Array) => Uint8Array;
 /** Whether `node` signed `bytes`; false for a node that is unknown, foreign or revoked. This node counts as known. */
 export type Verifier = (node: NodeId, bytes: Uint8Array, signature: Uint8Array) => boolean;
 
-/** Of an Ed25519 signature; RFC 8032 section 5.1.6. */
+/** The size of an Ed25519 signature (RFC 8032, section 5.1.6). */
 export const SIGNATURE_BYTES = 64;
-/** No payload of a broadcast is larger: gossip packs several into one datagram. */
+/** The maximum size of a broadcast's payload. Gossip packs several payloads into one datagram. */
 export const ITEM_BYTES_MAX = 900;
 
 const FORMAT = 1;
 const NODE_BYTES = 16;
 const SPECIES_BYTES = 8;
-/** Format, flags, node, version, and the lengths of two names. */
+/** The size of a record's header: format, flags, node, version, and the lengths of two names. */
 const HEAD_BYTES = 1 + 1 + NODE_BYTES + 8 + 1 + 1;
-/** Species, release, two ports, load. */
+/** The size of an entry's fields: species, release, two ports and load. */
 const ENTRY_BYTES = SPECIES_BYTES + 8 + 2 + 2 + 1;
-/** The longest record there is. */
+/** The maximum size of an encoded record. */
 export const RECORD_BYTES_MAX = HEAD_BYTES + SERVICE_LENGTH_MAX + INSTANCE_LENGTH_MAX + ENTRY_BYTES + SIGNATURE_BYTES;
 assert(RECORD_BYTES_MAX <= ITEM_BYTES_MAX, "a record fits into a broadcast");
 
@@ -58,7 +58,10 @@ const RELEASE_BIT = 0b1000;
 const ACCESS_BIT = 0b1_0000;
 const FLAGS_END = 0b10_0000;
 
-/** What is signed begins with this, so that no signature of the node's key over anything else is one of a record. */
+/**
+ * The domain separator that prefixes the signed bytes, so that no other signature by the node's key is valid for a
+ * record.
+ */
 const SIGNED_FOR = Uint8Array.from("cell catalogue record\n", (character) => character.charCodeAt(0));
 
 /**
@@ -93,7 +96,10 @@ function flagsOf({ health, release, access }: OwnEntry): number {
   return HEALTHS.indexOf(health) | ENTRY_BIT | (release === undefined ? 0 : RELEASE_BIT) | (access ? ACCESS_BIT : 0);
 }
 
-/** A record from outside, its signature not yet verified; undefined for what is none. Nothing of `bytes` is held on to. */
+/**
+ * Decodes an untrusted record without verifying its signature; undefined if it is malformed. Keeps no reference to
+ * `bytes`.
+ */
 export function decodeRecord(bytes: Uint8Array): CatalogRecord | undefined {
   return bytes.length > RECORD_BYTES_MAX ? undefined : ifWellFormed(() => readRecord(bytes));
 }
@@ -164,8 +170,8 @@ function signedBytes(body: Uint8Array): Uint8Array {
 }
 
 /**
- * Whether `record` stands above `other`: the greater version, or the greater bytes where an owner used one version
- * twice. A total order, so everybody who has seen both keeps the same one.
+ * Reports whether `record` supersedes `other`: by version, then by bytes if the owner reused a version. This is a total
+ * order, so all nodes keep the same record.
  */
 export function isAbove(record: CatalogRecord, other: CatalogRecord): boolean {
   if (record.version !== other.version) return record.version > other.version;

@@ -1,63 +1,63 @@
 import { ByteReader, ifWellFormed, KIB, MalformedError } from "../../../base/mod.ts";
 import type { NodeId } from "./instance_entry.ts";
 
-/** No message of anti-entropy is longer: some 600 records, whose signatures take 25 ms to verify. */
+/** The maximum size of an anti-entropy message: about 600 records, whose signatures take 25 ms to verify. */
 export const SYNC_BYTES_MAX = 128 * KIB;
-/** Owners in one digest; where there are more, digests take turns. */
+/** The maximum number of owners in one digest. With more owners, successive digests cover successive ranges. */
 export const DIGEST_OWNERS_MAX = 1_200;
 
 /** Every message begins with its format and its flags. */
 export const SYNC_FORMAT = 1;
-/** Flag: there was more to say than fitted. */
+/** The flag that marks a truncated message. */
 export const CUT_BIT = 1;
 export const SYNC_HEAD_BYTES = 2;
-/** Of an id. */
+/** The size of a node id. */
 export const NODE_BYTES = 16;
-/** What a message consists of; `SyncWriter` says how each is laid out. */
+/** The section types of a message. `SyncWriter` documents their layouts. */
 export const SECTION = { digest: 1, outline: 2, want: 3, record: 4 } as const;
 
-/** The id where every range of owners begins, and, as its end, the end of all. */
+/** The all-zero node id. As the start or the end of a range of owners, it means unbounded. */
 export const NO_NODE: NodeId = "0".repeat(2 * NODE_BYTES);
 
-/** What a digest says of one owner. */
+/** One owner's entry in a digest. */
 export interface OwnerDigest {
   readonly isAlive: boolean;
   readonly hashHigh: number;
   readonly hashLow: number;
 }
 
-/** What an outline says of one record. */
+/** One record's entry in an outline, the list of an owner's record versions. */
 export interface Outlined {
   readonly version: number;
   readonly hashHigh: number;
   readonly hashLow: number;
 }
 
-/** Owners from `from` to before `until`, all of those that the sender has records of. */
+/** The hashes of all owners that the sender has records of, with ids from `from` (inclusive) to `until` (exclusive). */
 export interface Digest {
   readonly from: NodeId;
   readonly until: NodeId;
   readonly owners: ReadonlyMap<NodeId, OwnerDigest>;
 }
 
-/** A message of anti-entropy as it was read. Records are views of its bytes, not yet looked at. */
+/** A parsed anti-entropy message. Its records are undecoded views of the message's bytes. */
 export interface SyncMessage {
-  /** There was more to say than fitted. */
+  /** Whether the sender truncated the message. */
   readonly isCut: boolean;
   digest: Digest | undefined;
-  /** By owner, what the sender has of it, by hash of the key. */
+  /** The record versions that the sender has, by owner and then by key hash. */
   readonly outlines: Map<NodeId, Map<number, Outlined>>;
-  /** By owner, what the sender wants of it, by hash of the key. */
+  /** The key hashes of the records that the sender requests, by owner. */
   readonly wants: Map<NodeId, Set<number>>;
   readonly records: Uint8Array[];
 }
 
-/** Whether the sender of a message had more to say than fitted, so that another round at once is worth its while. */
+/** Reports whether a message was truncated, so that another round should follow immediately. */
 export function hasMore(message: Uint8Array): boolean {
   return message.length >= SYNC_HEAD_BYTES && (message[1]! & CUT_BIT) !== 0;
 }
 
-/** Reads a message from outside; undefined for what is none. An empty one says nothing. */
+/** Parses an untrusted message, or returns undefined if it is malformed. Empty input is a valid, empty message. */
 export function parseSync(bytes: Uint8Array): SyncMessage | undefined {
   return bytes.length > SYNC_BYTES_MAX ? undefined : ifWellFormed(() => read(new ByteReader(bytes)));
 }
@@ -88,7 +88,7 @@ function readSection(reader: ByteReader, message: SyncMessage): void {
   else throw new MalformedError(`section ${section}`);
 }
 
-/** One owner is listed once: work on a message is then bounded by its length and what is held. */
+/** Adds an owner, and throws on a duplicate. This bounds the work per message by its length and the catalog's size. */
 function addOnce<T>(map: Map<NodeId, T>, id: NodeId, value: T): void {
   if (map.has(id)) throw new MalformedError("an owner twice");
   map.set(id, value);

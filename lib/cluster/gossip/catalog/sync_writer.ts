@@ -12,15 +12,15 @@ import {
   SYNC_HEAD_BYTES,
 } from "./sync_message.ts";
 
-/** Section and two ids and a count; id, flags and hash of each owner. */
+/** The sizes of a digest's header (section, two ids, count) and of each owner in it (id, flags, hash). */
 const DIGEST_HEAD_BYTES = 1 + 2 * NODE_BYTES + 2;
 const DIGEST_OWNER_BYTES = NODE_BYTES + 1 + 8;
-/** Section, id, count. */
+/** The size of the header of an outline or a want: section, id and count. */
 const LIST_HEAD_BYTES = 1 + NODE_BYTES + 2;
-/** Hash of the key, version, hash of the record. */
+/** The size of one record in an outline: key hash, version and record hash. */
 const OUTLINED_BYTES = 8 + 8 + 8;
 const KEY_HASH_BYTES = 8;
-/** Section and length. */
+/** The size of a record section's header: section and length. */
 const RECORD_HEAD_BYTES = 1 + 2;
 
 assert(
@@ -39,7 +39,7 @@ assert(
  */
 export class SyncWriter {
   readonly #writer = new ByteWriter(1024);
-  /** Something did not fit. */
+  /** Whether a section was left out because the message was full. */
   isCut = false;
 
   constructor() {
@@ -53,7 +53,7 @@ export class SyncWriter {
     }
   }
 
-  /** Says what is there of an owner; false when that did not fit. */
+  /** Appends the versions of an owner's records. Returns false if they did not fit. */
   outline(owner: NodeId, records: Iterable<CatalogRecord>, count: number): boolean {
     if (!this.#head(SECTION.outline, owner, count, OUTLINED_BYTES)) return false;
     for (const { keyHash, version, hashHigh, hashLow } of records) {
