@@ -12,23 +12,23 @@ import {
 } from "../home/mod.ts";
 
 const SUFFIX = ".log";
-/** No service has a dot in its name. */
+/** The suffix of an access log's name. It cannot collide with a service's name, which has no dot. */
 const ACCESS = ".access";
 /** More instances than this are not listed in an error. */
 const INSTANCES_SHOWN_MAX = 10;
 
-/** Readers take this in place of a service's name, for all services but the agent. */
+/** Pass this as the service name to read the logs of all services except the agent. */
 export const ALL_SERVICES = "*";
 
 /** The files of one log. */
 export interface LogPaths {
-  /** Is appended to. */
+  /** The file to which new lines are appended. */
   readonly current: string;
-  /** What was the current one before the last rotation. */
+  /** The file with the lines from before the last rotation. */
   readonly old: string;
 }
 
-/** Where the log of "hello@2" lies. Throws INVALID_ARGUMENT for what is no instance's id. */
+/** Returns the log paths of an instance such as "hello@2". Throws INVALID_ARGUMENT for an invalid id. */
 export function logPaths(instance: string): LogPaths {
   assertLogName(instance);
   const current = join(logsDirectory(), `${instance}${SUFFIX}`);
@@ -56,8 +56,8 @@ export function assertLogName(instance: string): void {
 }
 
 /**
- * The instances of a service that have a log, by number, whether they run or not; of all services without one, only the
- * one with that number with one.
+ * Returns the sorted ids of the instances that have a log, whether or not they run. `service` and `number` are optional
+ * filters.
  */
 export function loggedInstances(service?: string, number?: number): string[] {
   if (service !== undefined && isAccessLogName(service)) return existsSync(logPaths(service).current) ? [service] : [];

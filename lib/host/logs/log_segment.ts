@@ -3,8 +3,8 @@ import { closeSync, fstatSync, openSync, readSync, statSync } from "node:fs";
 import type { LogPaths } from "./log_paths.ts";
 
 /**
- * A file of a log up to where it reached when it was looked at. It is known by its inode, since a rotation renames it, and
- * by its birth, since the inode of a file that was removed is used again.
+ * A snapshot of one log file's identity and size. The file is identified by its inode, since a rotation renames it, and
+ * by its creation time, since inodes are reused.
  */
 export interface LogSegment {
   readonly paths: LogPaths;
@@ -14,7 +14,7 @@ export interface LogSegment {
   readonly modifiedMs: number;
 }
 
-/** The file that lies at a path of the log now; undefined when there is none. */
+/** Returns a snapshot of a log's current or old file; undefined if it does not exist. */
 export function segmentAt(paths: LogPaths, which: keyof LogPaths): LogSegment | undefined {
   const found = statSync(paths[which], { throwIfNoEntry: false });
   if (found === undefined || !found.isFile()) return undefined;
@@ -22,8 +22,8 @@ export function segmentAt(paths: LogPaths, which: keyof LogPaths): LogSegment | 
 }
 
 /**
- * Reads up to `length` bytes of a part, wherever it lies by now; fewer where it ends, undefined when it has gone. Opened
- * for each block, so that a thousand logs need no thousand descriptors.
+ * Reads up to `length` bytes of a segment, even if it has been rotated. Returns undefined if the file is gone. Each
+ * call reopens the file, so that reading many logs does not hold many descriptors.
  */
 export function readSegment(
   { paths, inode, bornMs }: LogSegment,

@@ -5,49 +5,49 @@ import { type LogLine, parseLine } from "./log_line.ts";
 import { type LogPaths, logPaths } from "./log_paths.ts";
 import { LineBuffer } from "./line_buffer.ts";
 
-/** So much of one log is read before it is the others' turn: there may be a thousand. */
+/** The maximum number of bytes read from one log per poll, so that the other logs get their turn. */
 const TURN_BYTES_MAX = 64 * KIB;
 const NEWLINE = 10;
 const HEAD_BYTES = 64;
 
-/** What is read goes through here, for all logs: nothing of it is kept. */
+/** The read buffer that all logs share. */
 const block = new Uint8Array(TURN_BYTES_MAX);
 
 /**
- * Reads what is added to one log. It keeps the file open, so that what was written before a rotation can be read after it,
- * and so that no other file gets its inode.
+ * Reads the lines appended to one log. It keeps the file open, so that it can finish reading after a rotation and the
+ * inode is not reused.
  */
 export class LogTail implements Disposable {
   readonly #paths: LogPaths;
   readonly #line = new LineBuffer();
   #file: { readonly fd: number; readonly inode: number } | undefined;
   #position = 0;
-  /** How the file begins: with the time of its first line. */
+  /** The file's first bytes. They include the first timestamp, and so identify the contents. */
   #head = "";
   #time: Date;
 
-  /** Begins behind what `part` holds; with none, at the beginning of the log. */
+  /** Starts reading at the end of `part`, or at the beginning of the log without it. */
   constructor(private readonly instance: string, part?: LogSegment) {
     this.#paths = logPaths(instance);
     this.#time = new Date(part?.modifiedMs ?? 0);
     if (part === undefined) return;
-    // It may have been rotated since it was looked at.
+    // The file may have been rotated since the snapshot.
     const which = (["current", "old"] as const).find((path) => statOf(this.#paths[path])?.ino === part.inode);
     if (which === undefined) return;
     this.#open(which);
     this.#position = part.sizeBytes;
   }
 
-  /** The lines that have been added since, in order, as far as they are complete. */
+  /** Returns the complete lines appended since the last call. */
   read(): LogLine[] {
     const lines: LogLine[] = [];
     for (let left = TURN_BYTES_MAX; left > 0;) {
       if (this.#file === undefined && !this.#open("current")) break;
       const file = this.#file!;
-      // Looked at before the read: what was written before the rotation is in what is read after it.
+      // Stat before reading, so that the read includes everything written before a rotation that the stat sees.
       const current = statOf(this.#paths.current);
       const length = readSync(file.fd, block, 0, left, this.#position);
-      // Looked at after the read, which may have met other lines at that position.
+      // Check after the read, which may have returned new contents at the old position.
       if (this.#wasEmptied(file.fd, length)) {
         this.#afterEmptying(lines);
         continue;
@@ -77,7 +77,7 @@ export class LogTail implements Disposable {
     return false;
   }
 
-  /** Goes on in the copy that a rotation has made, else at the beginning. */
+  /** After a truncation, continues in the copy that the rotation made, or else at the beginning of the file. */
   #afterEmptying(lines: LogLine[]): void {
     const [position, head] = [this.#position, this.#head];
     this[Symbol.dispose]();
@@ -94,7 +94,7 @@ export class LogTail implements Disposable {
     lines.push({ instance: this.instance, time: this.#time, stream: "system", text });
   }
 
-  /** The file was rotated or removed, and is read to its end: goes on with the one after it. */
+  /** Continues with the next file, after a rotated or removed file has been read to its end. */
   #next(inode: number, lines: LogLine[]): void {
     if (!this.#line.isEmpty) this.#add(lines);
     const old = statOf(this.#paths.old);

@@ -5,7 +5,7 @@ import { LineBuffer } from "./line_buffer.ts";
 const BLOCK_BYTES = 64 * KIB;
 const NEWLINE = 10;
 
-/** The lines of a file, the last first, also one that has no newline yet. Only what is asked for is read. */
+/** Lazily yields the lines of a file from last to first, including an unfinished last line. */
 export function* linesBackwards(part: LogSegment): Generator<string, void, void> {
   const line = new LineBuffer();
   let isAtEnd = true;
@@ -13,7 +13,7 @@ export function* linesBackwards(part: LogSegment): Generator<string, void, void>
     const length = Math.min(BLOCK_BYTES, position);
     position -= length;
     const block = readSegment(part, position, length);
-    // Removed, or truncated by somebody: what is gone was the oldest.
+    // The file was removed or truncated. Only the oldest lines are missed.
     if (block === undefined || block.length < length) return;
     let end = length;
     for (let newline = block.lastIndexOf(NEWLINE); newline !== -1; newline = lastNewlineBefore(block, newline)) {

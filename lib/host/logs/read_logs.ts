@@ -4,46 +4,49 @@ import type { LogLine } from "./log_line.ts";
 import { loggedInstances } from "./log_paths.ts";
 import { newestFirst, segmentsOf } from "./reverse_log_reader.ts";
 
-/** No answer has more lines than this, nor more text than `TEXT_LENGTH_MAX`: a note stands for the older ones. */
+/**
+ * The maximum number of lines in a result; `TEXT_LENGTH_MAX` limits their text. A note replaces the omitted older
+ * lines.
+ */
 export const LINES_MAX = 100_000;
 const TEXT_LENGTH_MAX = 64 * MIB;
 const CUT_NOTE = "earlier lines are left out: one listing has at most 100,000 lines or 64 MiB";
 /**
- * After so many lines in a row that are too old, older ones are not looked for: a clock that jumped may have put some that
- * are too old between others.
+ * The backward search stops after this many consecutive lines that are too old. One is not enough, because the clock
+ * may have jumped.
  */
 const OLDER_IN_A_ROW_MAX = 10_000;
 
 /** Which lines of a log are wanted. */
 export interface ReadLogsOptions {
-  /** The last ones of all instances together. @default LINES_MAX */
+  /** Return only this many of the newest lines, over all instances. @default LINES_MAX */
   readonly last?: number;
-  /** Those of this time (milliseconds since 1970) and later. @default all */
+  /** Return only the lines at or after this time, in milliseconds since 1970. @default all */
   readonly sinceMs?: number;
-  /** Those of the instance with this number. @default of all instances */
+  /** Return only the lines of the instance with this number. @default of all instances */
   readonly instance?: number;
 }
 
-/** The files of a log as they were when it was looked at. */
+/** A snapshot of the files of one instance's log. */
 export interface LogSnapshot {
   readonly instance: string;
   readonly parts: readonly LogSegment[];
 }
 
 /**
- * What the instances of a service have logged, merged by time, the oldest first; each instance's lines stay in order. Reads
- * no more of the files than is needed.
+ * Returns the log lines of a service's instances, merged by time, oldest first. Each instance's lines keep their order.
+ * Reads only the needed parts of the files.
  */
 export function readLogs(service: string, options: ReadLogsOptions = {}): LogLine[] {
   return mergeLast(snapshots(service, options.instance), options);
 }
 
-/** The text of the last lines of one instance: what it said before it ended. */
+/** Returns the text of an instance's last `count` lines, for example to show why it exited. */
 export function lastLines(instance: string, count: number): string[] {
   return mergeLast([{ instance, parts: segmentsOf(instance) }], { last: count }).map(({ text }) => text);
 }
 
-/** What the logs of a service's instances, or of one of them, are now. */
+/** Returns snapshots of the logs of a service's instances, or of the instance with this number. */
 export function snapshots(service: string, number?: number): LogSnapshot[] {
   return loggedInstances(service, number).map((instance) => ({ instance, parts: segmentsOf(instance) }));
 }
@@ -69,7 +72,7 @@ export function mergeLast(logs: readonly LogSnapshot[], { last, sinceMs }: ReadL
   return found.reverse();
 }
 
-/** Where the merge stands in one log. */
+/** The position of the merge in one log. */
 class Cursor {
   line: LogLine | undefined;
 
@@ -83,7 +86,10 @@ class Cursor {
   }
 }
 
-/** Of equal times that of the last instance, so that they come in the order of instances in the end. */
+/**
+ * Returns the cursor with the newest line. A tie goes to the last instance, so that the reversed result is in instance
+ * order.
+ */
 function newestOf(cursors: readonly Cursor[]): Cursor | undefined {
   let newest: Cursor | undefined;
   for (const cursor of cursors) {

@@ -4,20 +4,23 @@ import { linesBackwards } from "./read_lines_backwards.ts";
 import { type LogLine, parseLine } from "./log_line.ts";
 import { logPaths } from "./log_paths.ts";
 
-/** More native output than this in a row gets the time of what came after it, not of what came before. */
+/**
+ * The limits on buffered native output. A longer run gets the timestamp of the following line instead of the preceding
+ * one.
+ */
 const NATIVE_RUN_MAX = 10_000;
 const NATIVE_LENGTH_MAX = 8 * MIB;
 
-/** The files of an instance's log that there are, the newest first. */
+/** Returns the existing files of an instance's log, newest first. */
 export function segmentsOf(instance: string): LogSegment[] {
   const paths = logPaths(instance);
   const current = segmentAt(paths, "current");
   const old = segmentAt(paths, "old");
-  // Between the two checks it may have been rotated.
+  // The log may have been rotated between the two checks.
   return [current, old?.inode === current?.inode ? undefined : old].filter((part) => part !== undefined);
 }
 
-/** The lines of an instance's log, the newest first, in the order of the file whatever their times are. */
+/** Yields an instance's log lines in reverse file order, whatever their timestamps are. */
 export function* newestFirst(instance: string, parts: readonly LogSegment[]): Generator<LogLine, void, void> {
   let laterMs = parts[0]?.modifiedMs ?? 0;
   let native: string[] = [];
@@ -41,6 +44,6 @@ export function* newestFirst(instance: string, parts: readonly LogSegment[]): Ge
       yield { instance, time: new Date(timeMs), stream, text };
     }
   }
-  // No line before it tells when it was: a child may have emptied the file.
+  // No earlier line supplies a timestamp, for example because a child has truncated the file.
   yield* nativeAt(laterMs);
 }

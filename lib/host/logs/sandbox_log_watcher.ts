@@ -3,15 +3,19 @@ import { LOG_BYTES_MAX } from "./log_file.ts";
 import { type LogPaths, logPaths } from "./log_paths.ts";
 import { copyLog, copyTruncate, LOG_MODE } from "./copy_truncate.ts";
 
-/** The worker rotates at the bound itself. The agent waits for twice as much, because two at once would lose lines. */
+/**
+ * The size at which the agent rotates the log. It is twice the worker's own limit, because two concurrent rotations
+ * would lose lines.
+ */
 const WATCHED_BYTES_MAX = 2 * LOG_BYTES_MAX;
 
 /**
- * The agent's care for the log of a sandboxed worker. It rotates the log when a child or hostile code writes past the bound.
- * When somebody has removed or renamed the file, the worker cannot open another one, so its lines are copied into the new one.
+ * Watches a sandboxed worker's log from the agent. It rotates the log if a child or hostile code exceeds the size
+ * limit. If the file is removed or renamed, the worker cannot open a new one, so the watcher copies the worker's lines
+ * into the new file.
  */
 export class SandboxLogWatcher {
-  /** Asking for them again would make a home anew that was removed. */
+  /** Cached, because `logPaths` would recreate a home that was removed. */
   readonly #paths: LogPaths;
   /** The file that the worker writes. */
   readonly #fd: number;
@@ -19,7 +23,7 @@ export class SandboxLogWatcher {
   /** The lines up to here were in the log at the last check. */
   #position: number;
 
-  /** Throws what keeps the file from being opened. */
+  /** Throws if the log file cannot be opened. */
   constructor(instance: string) {
     this.#paths = logPaths(instance);
     this.#fd = openSync(this.#paths.current, "a+", LOG_MODE);

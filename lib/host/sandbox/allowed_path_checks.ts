@@ -3,30 +3,30 @@ import { basename, dirname, isAbsolute, join, resolve } from "node:path";
 import { home } from "../home/mod.ts";
 import type { CapsidSettings } from "./capsid_settings.ts";
 
-/** The kernel follows no more links in one path. */
+/** The maximum number of symlinks that the kernel follows in one path. */
 export const LINKS_MAX = 40;
 const MISSING = "does not exist on this machine";
 
-/** A path of `read` or `write` that no sandbox can open. */
+/** A problem with a path in `read` or `write` of `[cell.capsid]`. */
 export interface PathProblem {
   readonly key: "read" | "write";
-  /** Begins with the table and the key, and ends with what to do. */
+  /** The error message. It begins with the table and the key, and ends with advice. */
   readonly message: string;
 }
 
-/** Whether `path` is `folder` or lies below it. Both are absolute and normal. */
+/** Whether `path` is `folder` or lies below it. Both must be absolute and normalized. */
 export function isWithin(path: string, folder: string): boolean {
   return path === folder || path.startsWith(join(folder, "/"));
 }
 
-/** `path` without symbolic links, as far as it exists. */
+/** Resolves the symlinks in the existing part of `path`. */
 export function resolvedPath(path: string): string {
   return existsSync(path) ? realpathSync(path) : join(resolvedPath(dirname(path)), basename(path));
 }
 
 /**
- * The places of the cell home: the home itself, and the folders elsewhere that its links lead to. People move `data/`, or one
- * service's folder, to a larger disk in that way. The data of `service` is left out.
+ * Returns the real locations of the home: the home itself, and the outside folders that its symlinks point to. Users
+ * move `data/`, or one service's folder, to a larger disk that way. The data folder of `service` is omitted.
  */
 export function homePlaces(service?: string): string[] {
   const real = resolvedPath(home());
@@ -39,11 +39,11 @@ export function homePlaces(service?: string): string[] {
   return [real, ...linked];
 }
 
-/** The first path that is wrong on every machine. */
+/** Returns the problem with the first path that is invalid on any machine, such as a relative path. */
 export function writtenPathProblem(settings: Pick<CapsidSettings, "read" | "write">): PathProblem | undefined {
   return firstProblem(settings, (path) => {
     if (!isAbsolute(path)) return path.startsWith("~") ? "is not absolute: ~ is not expanded" : "is not absolute";
-    // The service could put a link in its place, and the next instance would get whatever that leads to.
+    // The service could replace such a path with a symlink, and the next instance would get access to its target.
     const above = settings.write.find((other) =>
       isAbsolute(other) && resolve(other) !== resolve(path) && isWithin(resolve(path), resolve(other))
     );
@@ -71,7 +71,10 @@ export function localPathProblem(settings: Pick<CapsidSettings, "read" | "write"
   });
 }
 
-/** Every entry that the kernel looks up to find `path`, links included, each by the real path of its folder. */
+/**
+ * Returns every directory entry that the kernel visits to resolve `path`, including symlinks, each under the real path
+ * of its folder.
+ */
 function entriesOnTheWay(path: string): string[] {
   const entries: string[] = [];
   const names = path.split("/");

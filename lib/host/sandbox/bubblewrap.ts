@@ -20,8 +20,8 @@ export type BubblewrapTrial = Partial<Pick<BubblewrapSetup, "network" | "limits"
 export const SIZE_TRIAL: BubblewrapTrial = { limits: { memoryBytes: 1 * MIB } };
 
 /**
- * Confines a worker by bubblewrap. Views and settings need different things of the kernel and of bubblewrap, so each has a
- * trial of its own. `launcher` is the command that calls `launchConfined`.
+ * Returns a `Confiner` that uses bubblewrap. Views and settings need different features of the kernel and of
+ * bubblewrap, so each is probed separately. `launcher` is the command that calls `launchConfined`.
  */
 export function bubblewrapConfiner(view: SandboxView, launcher: readonly string[]): Confiner {
   const problems = new Map<NetworkChoice, string | undefined>();
@@ -63,8 +63,8 @@ export function tryBubblewrap(view: SandboxView, settings: BubblewrapTrial = {})
 }
 
 /**
- * The options travel in a file. On the command line every user could read the worker's variables, and in bubblewrap's own
- * environment `LD_PRELOAD` would run code outside of the sandbox.
+ * Wraps a worker's command in bubblewrap. The options are passed in a file: on the command line every user could read
+ * the worker's variables, and in bubblewrap's own environment `LD_PRELOAD` would run code outside the sandbox.
  */
 function enclose(plan: BubblewrapSetup, worker: Launch): Launch {
   const optionsFd = FIRST_FILE + worker.files.length;
@@ -89,7 +89,7 @@ function enclose(plan: BubblewrapSetup, worker: Launch): Launch {
   };
 }
 
-/** Whether the sandbox has a file of the machine under its real path. */
+/** Whether a file of the machine is visible in the sandbox under its real path. */
 function shows({ view, hidden, read }: BubblewrapSetup, path: string): boolean {
   if (hidden.some((place) => isWithin(path, place))) return false;
   return view === "machine" || read.some((folder) => isWithin(path, folder) && resolvedPath(folder) === folder);

@@ -6,9 +6,12 @@ import { isWithin, resolvedPath } from "./allowed_path_checks.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
 import { aliasFolderOf } from "./running_sandbox_records.ts";
 
-/** With one of these root could undo a mount, look into another process, open a file by its inode or lift its seal. */
+/**
+ * The capabilities that a root worker loses. With them it could undo a mount, inspect another process, open a file by
+ * its inode or remove its sandbox mark.
+ */
 const ROOT_LOSES = ["SYS_ADMIN", "SYS_PTRACE", "PERFMON", "SYS_MODULE", "SYS_RESOURCE", "DAC_READ_SEARCH"];
-/** The folders of the home refuse to be used with a wider mode. */
+/** Cell refuses to use folders of the home that have a wider mode. */
 const CLOSED = ["--perms", "0700"];
 
 /** The parts of a plan that bubblewrap carries out. */
@@ -24,7 +27,10 @@ export function bubblewrapOptions(plan: BubblewrapSetup, isRoot: boolean): strin
   return plan.view === "machine" ? machineView(plan, isRoot) : ownView(plan);
 }
 
-/** Only the mounts differ from the machine's. Root gets no user namespace, which would cost it low ports and others' files. */
+/**
+ * Returns the options for the view "machine", which changes only mounts. Root gets no user namespace, in which it would
+ * lose low ports and access to other users' files.
+ */
 function machineView(plan: BubblewrapSetup, isRoot: boolean): string[] {
   const real = resolvedPath(home());
   return [
@@ -41,17 +47,17 @@ function machineView(plan: BubblewrapSetup, isRoot: boolean): string[] {
 
 function ownView(plan: BubblewrapSetup): string[] {
   const { memoryBytes } = plan.limits;
-  // Files in memory count for the limit only where a control group keeps it.
+  // Limit the size of each tmpfs: its files count towards the memory limit only under a control group.
   const size = memoryBytes === undefined ? [] : ["--size", String(memoryBytes)];
   const isInside = (path: string): boolean => isWithin(path, home());
   const isOutside = (path: string): boolean => !isInside(path);
-  // A place of the home may lie below a folder of the system, as in /usr/local/var.
+  // A part of the home may be inside a readable system folder, as in /usr/local/var.
   const exposed = plan.hidden.filter((place) => plan.read.some((path) => isWithin(place, path)));
   const covered = [...new Set([...exposed, ...plan.read.some(isInside) ? [home()] : []])];
   return [
     ...["--unshare-user", "--unshare-pid", "--unshare-ipc", "--unshare-uts", "--cap-drop", "ALL"],
     ...plan.network === "all" ? [] : ["--unshare-net"],
-    // Root of the machine writes there by its user id alone, without any capability.
+    // Make /proc/sys read-only: the machine's root could write there by its uid alone, without any capability.
     ...["--proc", "/proc", "--ro-bind", "/proc/sys", "/proc/sys"],
     ...["--dev", "/dev"],
     ...["/tmp", "/dev/shm"].flatMap((path) => [...size, "--tmpfs", path]),
@@ -77,14 +83,15 @@ function mounts({ read, write }: BubblewrapSetup, placeOf: (path: string) => str
 function machineMounts({ read, write, copies }: BubblewrapSetup): string[] {
   const paths = [...read, ...write];
   const points = mountPoints(paths);
-  // Of two paths with one place the later one counts, so `write` wins.
+  // If two paths have the same mount point, the later one is used, so `write` wins.
   const pathAt = new Map(paths.map((path) => [points.get(path)!, path]));
   const places = [...pathAt.keys()].sort();
   return places.flatMap((place) => {
     const path = pathAt.get(place)!;
     const real = resolvedPath(path);
     if (write.includes(path)) return [bindOption(place, true), real, place];
-    // A folder shows it already. A mount of its own would keep the old file when the machine replaces it.
+    // Skip a path that a mounted folder already shows. Its own mount would keep the old file when the machine replaces
+    // it.
     const above = places.findLast((folder) => folder !== place && isWithin(place, folder));
     if (above !== undefined && (!write.includes(pathAt.get(above)!) || !existsSync(path))) return [];
     if (place === path && staysLink(path, read)) return ["--symlink", readlinkSync(path), path];

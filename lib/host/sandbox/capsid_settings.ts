@@ -7,32 +7,37 @@ export const NETWORK_CHOICES = ["all", "cluster", "none"] as const;
 
 /** The sandbox that a service asks for. */
 export type SandboxChoice = typeof SANDBOX_CHOICES[number];
-/** How far a service reaches: every address, the services of the cluster, or the services of its own node. */
+/**
+ * The network access of a service: every address, the services of the cluster, or only the services of its own node.
+ */
 export type NetworkChoice = typeof NETWORK_CHOICES[number];
 
 /** The most that one instance may use, its children included. A missing field sets no limit. */
 export interface ResourceLimits {
   readonly memoryBytes?: number;
-  /** Of one core: 0.5 for "50%". */
+  /** The CPU limit as a fraction of one core: 0.5 for "50%". */
   readonly cpuShare?: number;
   readonly processes?: number;
 }
 
-/** `[cell.capsid]`, as the manifest of a package keeps it. */
+/** A service's sandbox settings, `[cell.capsid]`, as stored in its package's manifest. */
 export interface CapsidSettings {
   readonly sandbox: SandboxChoice;
   readonly network: NetworkChoice;
   /** Absolute paths that the service may read, beside its package and its data folder. */
   readonly read: readonly string[];
-  /** Absolute paths that it may read and write. */
+  /** Absolute paths that the service may read and write. */
   readonly write: readonly string[];
   readonly limits: ResourceLimits;
 }
 
-/** The settings of an empty table. */
+/** The settings of an empty `[cell.capsid]` table. */
 export const CAPSID_DEFAULTS: CapsidSettings = { sandbox: "auto", network: "all", read: [], write: [], limits: {} };
 
-/** The settings in a manifest. Throws INVALID_ARGUMENT for others: a sandbox that is not understood must not be left out. */
+/**
+ * Validates the sandbox settings in a manifest. Throws INVALID_ARGUMENT if they are not understood, so that the service
+ * does not run without its sandbox.
+ */
 export function parseCapsidSettings(value: unknown): CapsidSettings {
   const { sandbox, network, read, write, limits } = Object(value) as CapsidSettings;
   const { memoryBytes, cpuShare, processes } = Object(limits) as ResourceLimits;

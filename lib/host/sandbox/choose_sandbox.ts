@@ -4,7 +4,7 @@ import type { SandboxLevel, SandboxPlan, SandboxView } from "./sandbox_plan.ts";
 
 /** The things that decide a release's sandbox, apart from the machine. */
 export interface SandboxRequest {
-  /** Undefined without `[cell.capsid]`. */
+  /** The service's `[cell.capsid]` settings; undefined if it has no such table. */
   readonly settings: CapsidSettings | undefined;
   /** The release was installed from elsewhere, so a third party wrote its settings. */
   readonly isInstalled: boolean;
@@ -20,19 +20,22 @@ export interface ChosenSandbox {
   readonly level: SandboxLevel;
   readonly view: SandboxView;
   readonly isInstalled: boolean;
-  /** The settings that count. */
+  /** The effective settings. */
   readonly settings: CapsidSettings;
-  /** One line for each wish that is not met. */
+  /** One warning for each requested setting that is not applied. */
   readonly warnings: readonly string[];
 }
 
-/** How a service that is older than the sandbox gets one. */
+/** The advice on how to enable the sandbox for a service that was deployed before Cell had one. */
 export const SANDBOX_OPT_IN =
   'To turn it on, add [cell.capsid] to its cell.toml and deploy it; sandbox = "off" there keeps it off';
 
 const DOCTOR = "cell doctor says what adds it";
 
-/** Only a service of the node's owner that says nothing of a sandbox sees the machine. */
+/**
+ * Returns which files a service sees: the whole machine if it is the owner's own service without `[cell.capsid]`, or
+ * else only its own.
+ */
 export function viewOf({ settings, isInstalled }: SandboxRequest): SandboxView {
   return settings === undefined && !isInstalled ? "machine" : "own";
 }
@@ -44,7 +47,10 @@ export function isUntrusted(
   return isInstalled === true || (view === "own" && level !== "none");
 }
 
-/** Chooses level and view. Throws FAILED_PRECONDITION when the settings insist on something that the machine lacks. */
+/**
+ * Chooses the sandbox's level and view. Throws FAILED_PRECONDITION if the settings require a feature that the machine
+ * lacks.
+ */
 export function chooseSandbox(request: SandboxRequest, problemOf: LevelProblem): ChosenSandbox {
   const { isInstalled } = request;
   const view = viewOf(request);

@@ -1,11 +1,15 @@
 /**
- * A worker of root owns /dev/null and its like, and could close them to every program of the machine. bubblewrap cannot mount a
- * device read-only and keep it usable. So the launcher makes /dev read-only first, and bubblewrap's mounts inherit that.
+ * A worker that runs as root owns /dev/null and similar devices, and could make them unusable for the whole machine
+ * with chmod. bubblewrap cannot mount a device read-only and keep it usable. So the launcher makes /dev read-only
+ * first, and bubblewrap's mounts inherit that.
  */
 import { canMakeDevicesReadOnly, ownsDevices } from "../sys/mod.ts";
 import type { SandboxView } from "./sandbox_plan.ts";
 
-/** Whether the launcher makes /dev read-only for this view. The view of the machine has the devices as its owner has them. */
+/**
+ * Whether the launcher makes /dev read-only for this view. The view "machine" keeps the user's normal access to
+ * devices.
+ */
 export function guardsDevices(view: SandboxView): boolean {
   return view === "own" && ownsDevices() && canMakeDevicesReadOnly();
 }

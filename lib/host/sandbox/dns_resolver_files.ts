@@ -1,6 +1,7 @@
 /**
- * Network managers replace the resolver's files by renaming, while a mount and a Landlock rule both hold on to the old file. So
- * bubblewrap mounts copies, which the agent rewrites in place. Landlock has no such means: the agent can only tell the owner.
+ * Network managers replace the resolver's files by renaming, but a mount and a Landlock rule both keep referring to the
+ * old file. So bubblewrap mounts copies, which the agent rewrites in place. Landlock has no equivalent, so there the
+ * agent can only warn.
  */
 import {
   closeSync,
@@ -19,17 +20,26 @@ import { isWithin, resolvedPath } from "./allowed_path_checks.ts";
 
 /** The files that change with the machine's network. */
 export const RESOLVER_FILES = ["/etc/resolv.conf", "/etc/hosts"];
-/** The folders that a linked `resolv.conf` leads to. NetworkManager's stays out: it can hold the passwords of networks. */
+/**
+ * The folders into which a symlinked `resolv.conf` points. NetworkManager's is excluded, because it can contain network
+ * passwords.
+ */
 export const RESOLVER_FOLDERS = ["/run/systemd/resolve", "/run/resolvconf"];
 
-/** Brings the copies up to date, and returns them by the paths of their originals. Throws when the disk refuses. */
+/**
+ * Updates the copies of the resolver's files. Returns a map from each original's path to its copy. Throws on a disk
+ * error.
+ */
 export function renewResolverCopies(): Record<string, string> {
   const folder = join(home(), "cache", "resolver");
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   return Object.fromEntries(RESOLVER_FILES.map((path) => [path, renewCopy(path, join(folder, basename(path)))]));
 }
 
-/** The inodes of the resolver's files that are opened one by one, and not by a folder among `opened`. */
+/**
+ * Returns the inodes of the resolver's files that need a rule of their own, because no folder in `opened` contains
+ * them.
+ */
 export function resolverInodes(opened: readonly string[]): Record<string, number> {
   const isInFolder = (real: string): boolean =>
     opened.map(resolvedPath).some((folder) => folder !== real && isWithin(real, folder));
@@ -42,7 +52,7 @@ export function replacedFiles(inodes: Readonly<Record<string, number>>): string[
   return Object.keys(inodes).filter((path) => ![0, inodes[path]].includes(inodeOf(path)));
 }
 
-/** 0 for a missing file. */
+/** Returns a file's inode, or 0 if it is missing. */
 function inodeOf(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.ino ?? 0;
 }

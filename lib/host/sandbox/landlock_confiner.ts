@@ -15,7 +15,10 @@ const ADDITIONS = [
   { abi: SIGNALS_ABI, linux: "6.12", protects: "signals and abstract sockets" },
 ] as const;
 
-/** Bubblewrap makes these anew for the view "own". Landlock itself closes the private parts of other processes in /proc. */
+/**
+ * The extra rules of the view "own", for the paths that bubblewrap would mount afresh. Landlock itself hides the
+ * private parts of other processes in /proc.
+ */
 const OWN_VIEW: readonly PathRule[] = [
   ["/proc", "read"],
   ["/sys/devices/system/cpu", "read"],
@@ -25,7 +28,10 @@ const OWN_VIEW: readonly PathRule[] = [
 /** Control groups belong to the agent's user, so a worker could otherwise change the limits of the others. */
 const MACHINE_VIEW: readonly PathRule[] = [["/", "write"], ["/sys/fs/cgroup", "read"]];
 
-/** A service of root that sees the machine keeps its low ports and the files of other users. None of these opens a process. */
+/**
+ * The capabilities that a root service keeps in the view "machine", for low ports and other users' files. None lets it
+ * inspect another process.
+ */
 const ROOT_KEEPS: readonly Capability[] = [
   "chown",
   "dac_override",
@@ -48,22 +54,25 @@ export function landlockConfiner(launcher: readonly string[]): Confiner {
 }
 
 /**
- * `command` behind a launcher that keeps it from signalling other processes. It is unchanged where Landlock cannot do that, and
- * where the worker does it by `scopeOwnSignals`.
+ * Prefixes `command` with a launcher that keeps it from signalling other processes. Returns it unchanged if Landlock
+ * cannot do that, or if the worker can do it itself with `scopeOwnSignals`.
  */
 export function withSignalsScoped(launcher: readonly string[], command: readonly string[]): readonly string[] {
   const abi = landlockAbi();
   return abi >= SIGNALS_ABI && abi < LANDLOCK_ALL_THREADS_ABI ? [...launcher, SIGNALS_ONLY, ...command] : command;
 }
 
-/** The things that Landlock of this version leaves open, each with the Linux that closes it. */
+/** Returns the protections that this Landlock version lacks, each with the Linux version that adds it. */
 export function landlockGaps(abi: number = landlockAbi()): string[] {
   return ADDITIONS.filter((addition) => abi < addition.abi).map(({ protects, linux }) =>
     `${protects} (Linux ${linux})`
   );
 }
 
-/** The variables travel in a file: `LD_PRELOAD` or `BUN_OPTIONS` would run code in the launcher before it is confined. */
+/**
+ * Wraps a worker's command in the launcher. The variables are passed in a file, because `LD_PRELOAD` or `BUN_OPTIONS`
+ * would run code in the launcher before it is confined.
+ */
 function wrap(launcher: readonly string[], plan: SandboxPlan, worker: Launch): Launch {
   const seesMachine = plan.view === "machine";
   const temporary = temporaryFolder(plan, worker);
@@ -84,7 +93,10 @@ function wrap(launcher: readonly string[], plan: SandboxPlan, worker: Launch): L
   return { command: [...launcher, String(2 + files.length), ...worker.command], env: {}, files };
 }
 
-/** Landlock cannot give a worker a /tmp of its own, and takes no new files in one that is split. */
+/**
+ * Creates a private TMPDIR if needed. Landlock cannot give a worker its own /tmp, and allows no new files in a /tmp
+ * that contains a hidden path.
+ */
 function temporaryFolder({ view, hidden, ownFolder }: SandboxPlan, { env }: Launch): { TMPDIR?: string } {
   const shared = `${withoutLinks(env["TMPDIR"] ?? "/tmp")}/`;
   if (view === "machine" && !hidden.some((path) => withoutLinks(path).startsWith(shared))) return {};

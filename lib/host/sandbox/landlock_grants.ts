@@ -3,7 +3,7 @@ import { basename, dirname, join } from "node:path";
 import { tolerating } from "../../base/mod.ts";
 import type { LandlockAccess, LandlockRules } from "../sys/mod.ts";
 
-/** From the least to the most. */
+/** The access levels in ascending order. */
 const ACCESSES = ["none", "list", "read", "write"] as const;
 const UNREACHABLE = ["ENOENT", "ENOTDIR", "EACCES", "ELOOP"];
 
@@ -14,11 +14,12 @@ type Access = PathRule[1];
 type Grant = LandlockRules["grants"][number];
 
 /**
- * Landlock's grants for rules in which the deeper path wins, and the later of two for one path.
+ * Converts rules to Landlock grants. Among the rules, a deeper path overrides its parent, and a later rule overrides an
+ * earlier one for the same path.
  *
- * Landlock can only add rights on the way down. So a folder above a closed path is split: each of its present entries gets a
- * grant, and the folder itself gets only what the closed path may have, too. An entry made there later has no grant. Names can
- * still be listed in a split folder, and therefore in the closed one.
+ * Landlock can only add rights to deeper paths, not remove them. So a folder above a restricted path is split: each of
+ * its current entries gets a grant, and the folder itself gets only the rights of the restricted path. An entry created
+ * there later has no grant. Names can still be listed in a split folder, and therefore also in the restricted one.
  */
 export function landlockGrants(rules: readonly PathRule[]): Grant[] {
   const accessAt = new Map(rules.map(([path, access]) => [withoutLinks(path), access]));
@@ -39,7 +40,7 @@ export function landlockGrants(rules: readonly PathRule[]): Grant[] {
   return grantsAt("/", "none", "none");
 }
 
-/** The path as the kernel finds it, also when its last parts do not exist yet. */
+/** Resolves the symlinks in a path, even if its last components do not exist yet. */
 export function withoutLinks(path: string): string {
   return tolerating(UNREACHABLE, () => realpathSync(path)) ?? join(withoutLinks(dirname(path)), basename(path));
 }
@@ -48,7 +49,10 @@ function rank(access: Access): number {
   return ACCESSES.indexOf(access);
 }
 
-/** Links are left out: a grant would hold for the target, which may be the closed path. */
+/**
+ * Lists a folder without its symlinks. A grant on a symlink would apply to its target, which may be the restricted
+ * path.
+ */
 function entriesOf(folder: string): string[] {
   const entries = tolerating(UNREACHABLE, () => readdirSync(folder, { withFileTypes: true })) ?? [];
   return entries.filter((entry) => !entry.isSymbolicLink()).map(({ name }) => name);

@@ -26,13 +26,13 @@ export interface LaunchOrder extends LandlockRules {
 export const SIGNALS_ONLY = "signals";
 /** The launcher's first argument when it only makes /dev read-only for bubblewrap. The number of files to pass on follows. */
 export const DEVICES_ONLY = "devices";
-/** The first descriptor behind the standard ones. */
+/** The first file descriptor after stdin, stdout and stderr. */
 export const FIRST_FILE = 3;
 
 /**
- * Confines this process and makes it `command`, with the same pid. `how` is `SIGNALS_ONLY`, `DEVICES_ONLY` or the descriptor
- * of an order. Landlock restricts one thread, and the runtime has several before any of our code runs. Executing a program leaves
- * only the restricted one.
+ * Confines this process and then executes `command` in it. `how` is `SIGNALS_ONLY`, `DEVICES_ONLY` or the descriptor of
+ * a file with a `LaunchOrder`. The `exec` is needed because Landlock restricts only one thread, and the runtime starts
+ * several before any of our code runs.
  */
 export function launchConfined([how, ...command]: readonly string[]): never {
   // The runtime looks for a missing library in the working directory, which the service can write.

@@ -1,26 +1,31 @@
 /**
  * The capsid: the sandbox of a deployed service, without a container image or a daemon.
  *
- * **From settings to a command.** The settings of a service (`[cell.capsid]`) and the abilities of the machine give a level
- * and a view (`choose_sandbox.ts`). With the files of one instance they give a plan, which is plain data (`plan_sandbox.ts`). A
- * `Confiner` turns the plan and the worker's command into the command that the agent starts: `bubblewrap.ts`, else
- * `landlock_confiner.ts`. Both apply the same seccomp filter. `limits/` bounds memory, CPU and processes at every level.
+ * **From settings to a command.** A service's settings (`[cell.capsid]`) and the machine's features determine a level
+ * (the mechanism) and a view (the visible files): see `choose_sandbox.ts`. Together with an instance's files they form
+ * a plan, which is plain data (`plan_sandbox.ts`). A `Confiner` turns the plan and the worker's command into the
+ * command that the agent starts: `bubblewrap.ts`, or else `landlock_confiner.ts`. Both apply the same seccomp filter.
+ * `limits/` bounds memory, CPU and processes at every level.
  *
- * **Two views.** A service with settings, or from elsewhere, sees only its own files and has namespaces of its own. The
- * owner's service without settings sees the machine without the cell home, and keeps the machine's pids (decision 0083).
+ * **Two views.** A service with sandbox settings, or from a third party, sees only its own files and has its own
+ * namespaces. The owner's service without settings sees the whole machine except the cell home, and shares the
+ * machine's pid namespace (decision 0083).
  *
- * **The home is listed, never masked.** A sandbox gets the few paths of the home that a worker needs. A file that a later
- * version adds is hidden without anybody thinking of it.
+ * **Access to the home is an allowlist.** A sandbox gets only the few paths of the home that a worker needs, so a file
+ * that a later version adds is hidden by default.
  *
- * **The agent does for a worker what it may not**: it names its lock and socket (decision 0084), and watches its log (0085).
- * Each sandbox has a record in `run/` (`running_sandbox_records.ts`), so a later agent finds the worker behind its launcher.
+ * **The agent does the tasks that the sandbox forbids**: it publishes the worker's lock and socket (decision 0084), and
+ * watches its log (0085). Each sandbox has a record in `run/` (`running_sandbox_records.ts`), so a restarted agent can
+ * find the worker behind its launcher.
  *
- * **A deploy's trial start** loads npm packages under the same settings, in a sandbox of its own (`trial_sandbox.ts`).
+ * **A deploy's trial start** loads npm packages under the same settings, in a separate sandbox (`trial_sandbox.ts`).
  *
- * **Invariants.** The variables of a service reach no process outside of its sandbox. The paths of `read` and `write` are
- * checked before every start, since links change (`allowed_path_checks.ts`). A package from elsewhere cannot widen its sandbox.
+ * **Invariants.** A service's environment variables reach no process outside its sandbox. The paths of `read` and
+ * `write` are checked before every start, since symlinks can change (`allowed_path_checks.ts`). A third party's package
+ * cannot widen its sandbox.
  *
- * **Turned down.** Container images, which need a daemon and a build step. A user for each service, which needs root.
+ * **Turned down.** Container images, which need a daemon and a build step. A user account for each service, which needs
+ * root.
  */
 export {
   CAPSID_DEFAULTS,

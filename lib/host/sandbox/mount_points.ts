@@ -3,11 +3,12 @@ import { dirname, relative, resolve } from "node:path";
 import { isWithin, LINKS_MAX } from "./allowed_path_checks.ts";
 
 /**
- * The place at which each of `paths` is mounted in an empty root. That is the path itself, unless a mounted folder shows a
- * link on the way: nothing can be mounted on a link, so the path is mounted where the link leads.
+ * Returns the mount point of each of `paths` in an empty root. That is the path itself, unless it passes through a
+ * symlink inside a mounted folder. Nothing can be mounted on a symlink, so the path is then mounted at the link's
+ * target.
  */
 export function mountPoints(paths: readonly string[]): Map<string, string> {
-  // A folder that has moved shows links at its new place, too.
+  // A folder that is mounted at a link's target also exposes its own symlinks there.
   const folders = [...paths, ...paths.map((path) => behindLinks(path, paths))];
   return new Map(paths.map((path) => [path, behindLinks(path, folders)]));
 }
@@ -21,7 +22,7 @@ function behindLinks(path: string, folders: readonly string[], linksLeft = LINKS
   return behindLinks(resolve(dirname(link), readlinkSync(link), relative(link, path)), folders, linksLeft - 1);
 }
 
-/** /a and /a/b for /a/b. */
+/** Returns the prefixes of a path: /a and /a/b for /a/b. */
 function stepsTo(path: string): string[] {
   return path === "/" ? [] : [...stepsTo(dirname(path)), path];
 }

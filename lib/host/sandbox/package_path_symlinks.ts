@@ -10,7 +10,8 @@ import type { SandboxPlan } from "./sandbox_plan.ts";
 import { aliasFolderOf, storedSandboxes } from "./running_sandbox_records.ts";
 
 /**
- * Makes the alias folder of a new sandbox, if it has one. Tells it and the other sandboxes of `service` of each other's packages.
+ * Creates the alias folder of a new sandbox, if it needs one. Then gives it and the other sandboxes of `service` an
+ * alias for each other's package names.
  */
 export function linkPackageAliases(service: string, sha256: string, plan: SandboxPlan): void {
   if (plan.shelvedPackage !== undefined) {

@@ -8,7 +8,7 @@ import type { SandboxPlan } from "./sandbox_plan.ts";
 
 /** Programs and their libraries, on distributions with glibc and with musl. */
 const PROGRAMS = ["/usr", "/bin", "/sbin", "/lib", "/lib32", "/lib64", "/nix/store"];
-/** The files of /etc that the loader, the resolver and TLS read. `ssl/private` and its like stay out. */
+/** The files in /etc that the loader, the resolver and TLS read. Secrets such as `ssl/private` are excluded. */
 const SETTINGS = [
   ["ld.so.cache", "ld-musl-x86_64.path", "ld-musl-aarch64.path", "alternatives", "localtime", "passwd", "group"],
   ["nsswitch.conf", "protocols", "services", "timezone"],
@@ -19,9 +19,11 @@ const SETTINGS = [
 /** The files of one instance. */
 export interface InstanceFiles {
   readonly service: string;
-  /** SERVICE@NUMBER */
+  /** The instance id, SERVICE@NUMBER. */
   readonly instance: string;
-  /** The executable, the sources where it is not compiled, and the authorities of the trace collector. */
+  /**
+   * The paths of Cell's executable, of its sources if it is not compiled, and of the trace collector's CA certificates.
+   */
   readonly program: readonly string[];
   /** The folder of its release's package. */
   readonly package: string;
@@ -38,13 +40,16 @@ export function systemFiles(): string[] {
   return [...PROGRAMS, ...SETTINGS, ...RESOLVER_FILES, ...javaSettings()].filter(existsSync);
 }
 
-/** Debian's Java links into these folders. One with passwords for remote management stays out. */
+/** Returns the folders in /etc that Debian's Java links to, except any with passwords for remote management. */
 function javaSettings(): string[] {
   return readdirSync("/etc").filter((name) => name.startsWith("java-")).map((name) => `/etc/${name}`)
     .filter((folder) => !existsSync(`${folder}/management/jmxremote.password`));
 }
 
-/** The plan of one instance. Of the home it lists what the worker needs; a file that a later version adds stays hidden. */
+/**
+ * Builds the sandbox plan of one instance. It allows only the paths in the home that the worker needs, so files that a
+ * later version adds stay hidden.
+ */
 export function planSandbox({ level, view, isInstalled, settings }: ChosenSandbox, files: InstanceFiles): SandboxPlan {
   const hidden = homePlaces(files.service);
   const inHome = (...names: string[]): string => join(home(), ...names);

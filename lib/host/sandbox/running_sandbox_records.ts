@@ -16,7 +16,10 @@ import { home, ownLock, runDirectory } from "../home/mod.ts";
 import { jsonIfReadable, textIfReadable } from "../sys/mod.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
 
-/** In `run/`, because the socket in an own folder gets a hard link there. */
+/**
+ * The folder with the sandboxes' private folders and records. It is inside `run/`, because their sockets are
+ * hard-linked to there.
+ */
 export const SANDBOXES_FOLDER = ".sandboxes";
 const EXTENSION = ".json";
 
@@ -26,18 +29,23 @@ export interface StartedProcess {
   readonly startTicks: number | undefined;
 }
 
-/** A sandbox that was started, as a later agent finds it. The file lies beside the own folder, out of the worker's reach. */
+/**
+ * The record of a started sandbox, for a restarted agent. Its file is beside the worker's own folder, where the worker
+ * cannot write it.
+ */
 export interface StoredSandbox {
   readonly plan: SandboxPlan;
   /** The process that the agent has started: bubblewrap, else the worker itself. */
   readonly launcher: StartedProcess;
-  /** Under bubblewrap it is known once the worker has asked for its name. */
+  /** The worker process. Under bubblewrap it is known only after the worker has requested its name. */
   readonly worker?: StartedProcess;
-  /** The first process of the pid namespace, if there is one. Its end is the end of everything inside. */
+  /**
+   * The init process of the pid namespace, if there is one. When it exits, all processes in the namespace are killed.
+   */
   readonly init?: StartedProcess;
 }
 
-/** Makes an empty own folder, and the lock beside it, for one start of one instance. */
+/** Creates a worker's empty private folder and the lock file beside it, for one start of one instance. */
 export function makeOwnFolder(): string {
   const folder = join(runDirectory(), SANDBOXES_FOLDER);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
@@ -46,7 +54,7 @@ export function makeOwnFolder(): string {
   return own;
 }
 
-/** The folder that a sandbox has as `packages/`, if its plan says so. */
+/** Returns the folder that is mounted as `packages/` in a sandbox whose plan has `shelvedPackage`. */
 export function aliasFolderOf(ownFolder: string): string {
   return `${ownFolder}.packages`;
 }
@@ -56,14 +64,17 @@ export function temporaryFolderOf(ownFolder: string): string {
   return join(home(), "cache", SANDBOXES_FOLDER, basename(ownFolder));
 }
 
-/** Writes or replaces the record of a sandbox. It need not survive the machine, so nothing is synced. */
+/** Writes or replaces a sandbox's record. It need not survive a reboot, so it is not synced. */
 export function storeSandbox(sandbox: StoredSandbox): void {
   const draft = `${sandbox.plan.ownFolder}.draft`;
   writeFileSync(draft, JSON.stringify({ ...sandbox, boot: bootId() }), { mode: 0o600 });
   renameSync(draft, sandbox.plan.ownFolder + EXTENSION);
 }
 
-/** Removes all files of an instance's sandbox, and with the last one their folder in `run/`. Only the agent may. */
+/**
+ * Removes all files of an instance's sandbox and, after the last sandbox, their folder in `run/`. Only the agent may
+ * call it.
+ */
 export function removeSandbox(ownFolder: string): void {
   removeSandboxFiles(ownFolder);
   removeIfEmpty();
@@ -75,8 +86,8 @@ export function removeSandboxFiles(ownFolder: string): void {
 }
 
 /**
- * The sandboxes of this home that have a record, whether they still run or not. Records of an earlier boot are left out:
- * pids and start times begin anew with a boot, so theirs may fit another program.
+ * Returns this home's recorded sandboxes, whether or not they still run. Records from an earlier boot are omitted,
+ * because their pids and start times could match unrelated processes.
  */
 export function storedSandboxes(): StoredSandbox[] {
   const thisBoot = bootId();
@@ -105,7 +116,7 @@ export function removeSandboxesBut(kept: readonly StoredSandbox[]): void {
   removeIfEmpty();
 }
 
-/** Undefined where the kernel does not tell. */
+/** Returns the id of the current boot; undefined if the kernel provides none. */
 function bootId(): string | undefined {
   return textIfReadable("/proc/sys/kernel/random/boot_id")?.trim();
 }
@@ -120,7 +131,9 @@ function removeTree(path: string): void {
   }
 }
 
-/** Follows no link. Paths are bytes, because a name need not be UTF-8. */
+/**
+ * Makes all folders in a tree writable, without following symlinks. Paths are bytes, because a name need not be UTF-8.
+ */
 function openFolders(path: Buffer): void {
   if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return;
   chmodSync(path, 0o700);
@@ -129,7 +142,7 @@ function openFolders(path: Buffer): void {
   }
 }
 
-/** `run/` is empty when nothing runs. */
+/** Removes the sandboxes' folder if it is empty, so that `run/` is empty when nothing runs. */
 function removeIfEmpty(): void {
   tolerating(["ENOTEMPTY", "ENOENT", "EROFS"], () => rmdirSync(join(home(), "run", SANDBOXES_FOLDER)));
 }

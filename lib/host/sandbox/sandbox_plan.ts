@@ -8,15 +8,20 @@ export type SandboxView = "machine" | "own";
 
 /** The sandbox of one instance. It is plain data: the agent stores it as JSON for its successor. */
 export interface SandboxPlan {
-  /** SERVICE@NUMBER */
+  /** The instance id, SERVICE@NUMBER. */
   readonly instance: string;
   readonly level: SandboxLevel;
   readonly view: SandboxView;
-  /** Folders that are closed in both views, apart from the paths of `read` and `write` inside of them. */
+  /** The folders that are hidden in both views, except for the paths of `read` and `write` inside them. */
   readonly hidden: readonly string[];
-  /** Files and folders to read and execute. In the view "own" the system's are among them, but not /proc, /dev and /tmp. */
+  /**
+   * The files and folders that the instance may read and execute. In the view "own" this includes the system's files,
+   * but not /proc, /dev and /tmp.
+   */
   readonly read: readonly string[];
-  /** Under Landlock: folders whose names it may list. bubblewrap shows the way to each path of `read` anyway. */
+  /**
+   * Under Landlock: the folders that the instance may list. bubblewrap shows the parents of each path in `read` anyway.
+   */
   readonly list?: readonly string[];
   /** Files and folders to read, execute and change. */
   readonly write: readonly string[];
@@ -26,13 +31,15 @@ export interface SandboxPlan {
   readonly shelvedPackage?: string;
   /** Under bubblewrap: the agent's copies that stand in for paths of `read` (`dns_resolver_files.ts`). */
   readonly copies?: { readonly [path: string]: string };
-  /** Under Landlock: the inodes of the resolver's files at the start. The instance cannot read their successors. */
+  /**
+   * Under Landlock: the inodes of the resolver's files at the start. The instance cannot read files that replace them.
+   */
   readonly resolverInodes?: { readonly [path: string]: number };
   readonly network: NetworkChoice;
   readonly limits: ResourceLimits;
-  /** A limit that the machine cannot keep is an error, not a warning. */
+  /** Whether a limit that the machine cannot enforce is an error and not a warning. */
   readonly isRequired: boolean;
-  /** The release was installed from elsewhere. */
+  /** Whether the release was installed from a third party. */
   readonly isInstalled?: boolean;
 }
 
@@ -48,7 +55,10 @@ export interface Launch {
 
 /** One way to confine a worker. */
 export interface Confiner {
-  /** Why it does not work on this machine with this network; undefined if it does. Each answer is found once. */
+  /**
+   * Returns why this confiner does not work on this machine with this network setting; undefined if it works. Results
+   * are cached.
+   */
   problem(network: NetworkChoice): string | undefined;
   /** False if a worker gets a /tmp in memory whose size this machine cannot bound. */
   boundsTemporaryFiles(): boolean;

@@ -8,13 +8,13 @@ import { dirname, join, resolve } from "node:path";
 import { orElse } from "../../base/mod.ts";
 
 const SYSTEM_SETTINGS = "/etc/ssh/ssh_config";
-/** Each copy is a mount and an open file at the start. */
+/** The maximum number of copies. Each costs a mount, and an open file during the start. */
 const FILES_MAX = 64;
 const OTHERS_MAY_WRITE = 0o022;
 const INCLUDE = /^[ \t]*include(?:[ \t]*=|[ \t])(.*)$/gim;
 const WORD = /"([^"]*)"|#.*|(\S+)/g;
 
-/** The contents of root's files among `starts` and all that they include (ssh_config(5)), by their real paths. */
+/** Returns the contents of the root-owned files among `starts` and their includes (ssh_config(5)), by real path. */
 export function sshSettingsOfRoot(
   starts: readonly string[] = [SYSTEM_SETTINGS, join(homedir(), ".ssh", "config")],
 ): Map<string, Uint8Array> {
@@ -24,7 +24,7 @@ export function sshSettingsOfRoot(
     const file = orElse(() => readSettings(path), undefined);
     if (file === undefined || seen.has(file.real) || seen.size >= FILES_MAX) return;
     seen.add(file.real);
-    // ssh does not check the owner of the system's first file.
+    // ssh does not check the owner of the main system file, so that needs no copy.
     if (file.isOfRoot && path !== SYSTEM_SETTINGS) found.set(file.real, file.content);
     for (const included of includedBy(file.content.toString(), base)) visit(included, base);
   };

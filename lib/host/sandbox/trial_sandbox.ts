@@ -16,7 +16,7 @@ import type { Confiner, Launch, SandboxPlan } from "./sandbox_plan.ts";
 export interface TrialFiles {
   /** The code to load. */
   readonly read: readonly string[];
-  /** The only folder that the trial may write, if it sees only its own files. The caller ends it with `removeSandboxFiles`. */
+  /** The only folder that the trial may write in the view "own". The caller removes it with `removeSandboxFiles`. */
   readonly folder: string;
 }
 
@@ -31,7 +31,7 @@ export class TrialSandbox {
     this.#confiners = { bubblewrap, landlock: landlockConfiner(launcher) };
     const choose = (settings: CapsidSettings | undefined): ChosenSandbox =>
       chooseSandbox({ ...request, settings }, (level) => this.#confiners[level].problem(settings?.network ?? "all"));
-    // The service may be meant for another machine, so settings that this one cannot keep are no error.
+    // The service may be meant for another machine, so fall back if this machine cannot enforce its settings.
     const written = request.settings ?? CAPSID_DEFAULTS;
     this.#chosen = orElse(() => choose(request.settings), undefined) ??
       choose({ ...written, sandbox: "auto", network: written.network === "all" ? "all" : "cluster" });
@@ -78,7 +78,7 @@ export class TrialSandbox {
     const hidden = homePlaces().filter(existsSync);
     const [executable, script] = this.launcher.filter((word) => isAbsolute(word));
     const code = [executable!, ...script === undefined ? [] : [dirname(script)], ...read];
-    // A trial is no instance, so it changes none of the service's files.
+    // A trial gets only read access to the service's paths, because it must not change the service's files.
     const asked = [...settings.read, ...settings.write]
       .filter((path) => localPathProblem({ read: [path], write: [] }) === undefined).map((path) => resolve(path));
     return {

@@ -2,49 +2,49 @@
  * The system calls that the runtime does not offer. Everything else goes through the runtime.
  *
  * - The process at the other end of a Unix socket, and whether a pipe still has a reader.
- * - A lock that dies with its holder, and who holds it.
+ * - A lock that is released when its owner dies, and finding that owner.
  * - A process's ancestors, and the exit status of a child that the runtime did not start.
- * - All descendants of a process, and a watcher that ends them with it.
+ * - All descendants of a process, and a watcher that kills them when it ends.
  * - Replacing this process by another program (exec).
- * - A kernel timer that kills this process, whatever it does then.
+ * - A kernel timer that kills this process even if it hangs.
  * - Yielding the processor, and moving to another one.
  * - Confining this process: Landlock, seccomp, capabilities, a read-only /dev.
- * - Emptying the drive's cache on macOS, where fsync does not.
+ * - Flushing the drive's cache on macOS, where fsync does not.
  * - Shared memory, and passing a descriptor to another process.
- * - Not hearing of datagrams that did not arrive, nor of some that did.
- * - Losing a datagram that the kernel refuses to send.
- * - Abandoning a TCP connect that nobody answers, and resending lost segments sooner.
- * - Sending many datagrams as one, and receiving them through io_uring.
+ * - Suppressing ICMP errors on UDP sockets, and filtering incoming datagrams.
+ * - Dropping a datagram that the kernel refuses to send.
+ * - Aborting an unanswered TCP connect, and retransmitting lost segments sooner.
+ * - Sending many datagrams in one call, and receiving them through io_uring.
  *
- * The files stand in `files/`, `process/`, `memory/`, `sockets/` and `confinement/`; `ffi/` opens libc for all of them.
+ * The files are in `files/`, `process/`, `memory/`, `sockets/` and `confinement/`; `ffi/` loads libc for all of them.
  *
  * **Locks** are `flock`s. Such a lock belongs to the open file: it ends when the last descriptor is closed, and the
- * kernel closes the descriptors of a process that dies in any way. Turned down: lock files with a pid inside, because a
- * crash leaves them behind and pids are used again; `fcntl` locks, because any `close` of the same file in the process
- * drops them, and a library may do that behind our back.
+ * kernel closes a process's descriptors however it dies. Turned down: lock files with a pid inside, because a crash
+ * leaves them behind and pids are reused; `fcntl` locks, because any `close` of the same file in the process drops
+ * them, even one by a library.
  *
- * **The peer of a socket** is asked of the kernel. Turned down: `/proc/net/unix`, which is racy and exists on Linux
- * only.
+ * **The peer of a socket** comes from a socket option. Turned down: `/proc/net/unix`, which is racy and exists only on
+ * Linux.
  *
- * **Shared memory** is a memfd on Linux: a file without a name. A killed process leaves nothing behind, nobody can
- * guess a name, and a full file system is not in the way. The peer opens `/proc/PID/fd/N`, with the pid that the kernel
- * gives for the socket's other end. Where the kernel forbids that, as in a sandbox, the descriptor is sent. macOS has
- * no memfd: there the memory has a name, which is removed as soon as the peer has it.
+ * **Shared memory** is a memfd on Linux: a file without a name. A killed process leaves nothing behind, there is no
+ * name to guess, and a full file system does not matter. The peer opens `/proc/PID/fd/N`, with the pid that the kernel
+ * reports for the socket's other end. Where the kernel forbids that, as in a sandbox, the descriptor is sent over a
+ * socket. macOS has no memfd: there the memory has a name, which is removed as soon as the peer has mapped it.
  * `docs/internals/decisions/0016-segments-have-no-name.md` has the alternatives.
  *
- * **A mapping that goes wrong ends the process by a signal**, so every cause is ruled out before the first touch.
- * - Somebody cuts the file off (SIGBUS): the size of a memfd is sealed for ever, and one without the seals is refused.
- *   macOS sizes shared memory only once.
- * - The kernel has no room for a page (SIGBUS): pages are allocated first, by a call that can fail.
+ * **A bad mapping kills the process with a signal**, so every cause is ruled out before the first access.
+ * - The file is truncated (SIGBUS): the size of a memfd is sealed, and a memfd without the seals is refused. macOS
+ *   allows setting the size only once.
+ * - The kernel cannot allocate a page (SIGBUS): pages are allocated in advance, by a call that can return an error.
  * - The address is no longer mapped (SIGSEGV): only the garbage collector unmaps, because it knows whether a view is
- *   left. An owner that is done earlier has private zeros put there.
- * - The peer's handle may name any file at all. It is looked at before it is opened, because a pipe may wait and a
- *   device may do things, and once more afterwards.
+ *   left. An earlier release maps private zero pages over the range.
+ * - The peer's handle may name any file. The file is checked before it is opened, because opening a pipe may block and
+ *   opening a device may have side effects, and checked again afterwards.
  *
- * **libc** is reached through bun:ffi. The first call that needs it opens it, so a command that asks the kernel nothing
- * pays neither the start-up time (0.5 ms) nor the memory (200 KB). Differences between platforms stand in one table,
- * `ffi/platform_table.ts`; no struct layout and no constant appears anywhere else, except in the files that only Linux needs:
- * io_uring, confinement, shared listening sockets, and the passing of descriptors.
+ * **libc** is called through bun:ffi. It is loaded on first use, so a command that does not need it pays neither the
+ * start-up time (0.5 ms) nor the memory (200 KB). The differences between platforms are in one table,
+ * `ffi/platform_table.ts`; no struct layout and no constant appears anywhere else, except in the files that only Linux
+ * needs: io_uring, confinement, shared listening sockets, and the passing of descriptors.
  */
 export { anonymousFile } from "./files/anonymous_file.ts";
 export { restrictToOwner } from "./files/restrict_to_owner.ts";

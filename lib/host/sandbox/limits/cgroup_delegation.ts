@@ -3,27 +3,33 @@ import { basename, dirname, join } from "node:path";
 import { SECOND, succeeds, tolerating } from "../../../base/mod.ts";
 import { commandOf, environmentOf, processEntry } from "../../sys/mod.ts";
 
-/** The leaf of the agent and of everything without limits. A unit may name it in `DelegateSubgroup=`. */
+/**
+ * The leaf control group for the agent and all processes without limits. A systemd unit may name it in
+ * `DelegateSubgroup=`.
+ */
 export const AGENT_GROUP = "agent";
 const MOUNT = "sys/fs/cgroup";
 const SYSTEMCTL_MS_MAX = 5 * SECOND;
-/** The controllers that keep limits. */
+/** The cgroup controllers that enforce the limits. */
 export const CONTROLLERS = ["memory", "cpu", "pids"] as const;
 
-/** A controller of cgroup v2 that keeps one of the limits. */
+/** A cgroup v2 controller that enforces one of the limits. */
 export type Controller = typeof CONTROLLERS[number];
 
-/** The control group that an agent may divide, or why there is none. */
+/** The control group in which an agent may create subgroups, or the reason why there is none. */
 export type Delegation =
   | { readonly folder: string; readonly controllers: readonly Controller[]; readonly problem?: undefined }
   | { readonly folder?: undefined; readonly controllers: readonly Controller[]; readonly problem: DelegationProblem };
 
-/** "absent": the machine does not use cgroup v2. "shared": other programs run in the group. */
+/**
+ * Why the agent cannot use its control group. "absent": the machine does not use cgroup v2. "shared": other programs
+ * run in the group.
+ */
 export type DelegationProblem = "absent" | "read-only" | "shared" | "not delegated";
 
 /**
- * The delegation of the agent with this pid and home. Being able to write a group is not enough: root can write all of them, and
- * a user can write that of their terminal. `root` is the folder in which /proc, /sys and /run lie.
+ * Finds the control group delegated to the agent with this pid and home. Write access is not enough: root can write
+ * every group, and a user can write their terminal's group. `root` is the folder that contains /proc, /sys and /run.
  */
 export function delegationOf(pid: number, home: string, root = "/"): Delegation {
   const none = (problem: DelegationProblem): Delegation => ({ controllers: [], problem });
@@ -59,8 +65,8 @@ function isWritable(path: string): boolean {
 }
 
 /**
- * Allowed are the agent, its supervisor, the init of its container, and processes that carry its home, with their descendants.
- * Bubblewrap has no variables: after adoption only its name tells that it stands above a worker.
+ * Whether a group contains only the agent, its supervisor, its container's init, and processes with its CELL_HOME or
+ * their descendants. Bubblewrap has an empty environment, so it is recognized by its name.
  */
 function holdsOnlyAgent(group: string, agent: number, home: string): boolean {
   const isOurs = (pid: number): boolean => {
@@ -74,7 +80,7 @@ function holdsOnlyAgent(group: string, agent: number, home: string): boolean {
   return wordsOf(join(group, "cgroup.procs")).map(Number).every((pid) => above.includes(pid) || pid > 0 && isOurs(pid));
 }
 
-/** systemd takes back every change in a group that it has not delegated. */
+/** Whether systemd has delegated the group. It reverts all changes to other groups. */
 function isDelegatedUnit(folder: string): boolean {
   const manager = /\/user@\d+\.service\//.test(folder) ? "--user" : "--system";
   // The system's manager gives a group to a user only to delegate it. A user's manager owns all of its groups.

@@ -5,21 +5,24 @@ import { tolerating } from "../../../base/mod.ts";
 import type { ResourceLimits } from "../capsid_settings.ts";
 import { AGENT_GROUP, type Controller, CONTROLLERS, groupOf, textOf, wordsOf } from "./cgroup_delegation.ts";
 
-/** From this share of its limit on, an instance is slowed down and has to give its cached files back. */
+/** The fraction of the memory limit above which the kernel throttles an instance and reclaims its page cache. */
 const HIGH_SHARE = 0.9;
 const CPU_PERIOD_MICROS = 100_000;
 /** The kernel refuses a smaller quota. */
 const CPU_QUOTA_MICROS_MIN = 1000;
-/** A process may be born in a group while the others leave it. */
+/** The maximum number of rounds to empty a group, in which processes may still be forking. */
 const MOVES_MAX = 10;
 const GROUP_NAME = /@\d+\.[0-9a-f]{6}$/;
 
-/** `pids.max` counts threads. A worker has collectors, compilers, a pool with one for each core, and bubblewrap. */
+/**
+ * Returns the allowance for a worker's own threads, which `pids.max` counts: garbage collectors, compilers, one pool
+ * thread per core, and bubblewrap.
+ */
 export function workerThreadsMax(cores: number = availableParallelism()): number {
   return 16 + Math.min(cores, 8) * 2 + cores;
 }
 
-/** The files of a group that keep `limits`, with their texts. */
+/** Returns the cgroup files and values that enforce `limits`. */
 export function limitFiles(limits: ResourceLimits, controllers: readonly Controller[]): { [file: string]: string } {
   const { memoryBytes, cpuShare, processes } = limits;
   const quota = Math.max(CPU_QUOTA_MICROS_MIN, Math.round((cpuShare ?? 0) * CPU_PERIOD_MICROS));
@@ -37,7 +40,9 @@ export function limitFiles(limits: ResourceLimits, controllers: readonly Control
   };
 }
 
-/** Moves every process of a delegated group into the agent's leaf, and hands `controllers` on to the groups below. */
+/**
+ * Moves every process of a delegated group into the agent's leaf group, and enables `controllers` for the subgroups.
+ */
 export function divideGroup(folder: string, controllers: readonly Controller[]): void {
   mkdirSync(join(folder, AGENT_GROUP), { recursive: true });
   for (let move = 1;; move++) {
@@ -53,7 +58,10 @@ export function divideGroup(folder: string, controllers: readonly Controller[]):
   }
 }
 
-/** Removes the groups of instances that have ended, but the `spared` folders. The kernel refuses to remove one that has processes. */
+/**
+ * Removes the groups of ended instances, except the `spared` folders. The kernel refuses to remove a group that has
+ * processes.
+ */
 export function removeEmptyGroups(folder: string, spared: ReadonlySet<string | undefined>): void {
   if (!existsSync(folder)) return;
   for (const name of readdirSync(folder).filter((name) => GROUP_NAME.test(name) && !spared.has(join(folder, name)))) {
@@ -74,7 +82,7 @@ export class InstanceCgroup {
 
   private constructor(readonly folder: string) {}
 
-  /** A new group. Its name is new, too: the last worker's processes may still be dying in theirs. */
+  /** Creates a group with a unique name, because the previous worker's processes may still be exiting in theirs. */
   static create(parent: string, instance: string): InstanceCgroup {
     const folder = join(parent, `${instance}.${crypto.randomUUID().slice(0, 6)}`);
     mkdirSync(folder);
@@ -102,7 +110,7 @@ export class InstanceCgroup {
     return this.#events("oom") > 0 ? "limit" : "machine";
   }
 
-  /** Whether the group is above `memory.high`. It then has nothing left to give back. */
+  /** Whether the group is above `memory.high`, which means that the kernel has nothing left to reclaim from it. */
   isAboveHigh(): boolean {
     const [current, high] = ["current", "high"].map((name) => parseInt(textOf(join(this.folder, `memory.${name}`))));
     return current! > high!;

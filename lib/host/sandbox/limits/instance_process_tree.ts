@@ -2,15 +2,15 @@ import { KIB, tolerating } from "../../../base/mod.ts";
 import { allPids, hasMarkOf, markStart, type ProcessEntry, processEntry } from "../../sys/mod.ts";
 import { textOf } from "./cgroup_delegation.ts";
 
-/** Each round stops the processes that were born during the last one. */
+/** The maximum number of rounds of stopping processes. Each round stops those forked during the previous one. */
 const STOP_ROUNDS_MAX = 50;
 
 /**
- * The processes of one instance on a machine without control groups. A process belongs to it if its parent does, or the leader
- * of its session did, or if it carries the inherited mark of the first process. Each pid is judged once, so a poll costs little.
+ * Tracks an instance's processes on a machine without control groups. A process is a member if its parent is, if its
+ * session leader was, or if it has inherited the first process's mark. Each pid is classified once, so a poll is cheap.
  */
 export class InstanceProcessTree {
-  /** The start of each member, by its pid. */
+  /** The start time of each member, by pid. */
   readonly #members = new Map<number, number>();
   readonly #nonMembers = new Set<number>();
   readonly #first: ProcessEntry | undefined;
@@ -24,31 +24,34 @@ export class InstanceProcessTree {
     markStart(this.#first);
   }
 
-  /** Zombies count: they take a pid. */
+  /** The number of processes, including zombies, which still use a pid. */
   get size(): number {
     return this.#members.size;
   }
 
-  /** Brings the members up to date with `pids`, which are all of this machine. */
+  /** Updates the members. `pids` are all processes on this machine. */
   update(pids: ReadonlySet<number>): void {
-    // New ones first: a member that has just ended still speaks for its session.
+    // Classify new pids before removing old ones: a member that has just ended still identifies its session.
     for (const pid of pids) this.#isMember(pid);
     for (const known of [this.#members, this.#nonMembers]) {
       for (const pid of known.keys()) if (!pids.has(pid)) known.delete(pid);
     }
   }
 
-  /** The memory that the members have for themselves, in RAM or swap. Pages that they share count for each. */
+  /**
+   * Returns each member's anonymous and shared memory, in RAM or swap. A shared page counts for every member that maps
+   * it.
+   */
   roughBytes(): number[] {
     return this.#sums("status", /^(?:RssAnon|RssShmem|VmSwap):\s+(\d+) kB$/gm);
   }
 
-  /** The same with each shared page counted once. The kernel walks their page tables for it. */
+  /** Like `roughBytes`, but counts each shared page once. It is slower, because the kernel walks the page tables. */
   exactBytes(): number[] {
     return this.#sums("smaps_rollup", /^(?:Pss_Anon|Pss_Shmem|SwapPss):\s+(\d+) kB$/gm);
   }
 
-  /** Kills all members. They are stopped first, so that none is born unseen and loses its parent meanwhile. */
+  /** Kills all members. It stops them first, so that none can fork a child that would be orphaned unnoticed. */
   kill(): void {
     const stopped = new Set<number>();
     for (let round = 0; round < STOP_ROUNDS_MAX; round++) {
@@ -63,7 +66,9 @@ export class InstanceProcessTree {
     for (const pid of this.#members.keys()) this.#signal(pid, "SIGKILL");
   }
 
-  /** The leader of a group stands for the whole group: the kernel signals that at once, whatever is being born in it. */
+  /**
+   * Signals a member. For a group leader it signals the whole process group, which atomically includes new children.
+   */
   #signal(pid: number, signal: NodeJS.Signals): void {
     const entry = processEntry(pid);
     if (entry === undefined || entry.startTicks !== this.#members.get(pid)) return;

@@ -14,14 +14,14 @@ const THROTTLED_PERIOD_MS = 2.5 * SECOND;
 /** Bubblewrap stays as the parent outside of the sandbox, and as the init inside. */
 const BUBBLEWRAP_PROCESSES = 2;
 
-/** A running worker with limits: says when it is over one, and ends it with all that it has started. */
+/** A running worker with limits. It detects when the worker exceeds a limit, and kills it with all its descendants. */
 export class LimitedWorker {
   #reason: string | undefined;
   #wasOverTogether = false;
   #throttledPeriods = 0;
   #periodStartMs = 0;
 
-  /** `tree` is there if the agent keeps one of the limits. */
+  /** `tree` is given if the agent itself enforces one of the limits. */
   constructor(
     private readonly plan: Pick<SandboxPlan, "level" | "limits">,
     private readonly enforcers: Enforcers,
@@ -36,7 +36,10 @@ export class LimitedWorker {
     if (this.#reason !== undefined) this.#kill();
   }
 
-  /** The worker has ended: kills what is left, and returns the limit that it has died of, in words. */
+  /**
+   * Kills the remaining processes of a worker that has ended. If a limit caused its death, returns a description of
+   * that limit.
+   */
   end(wasKilled: boolean): string | undefined {
     const memoryKill = this.group?.memoryKill();
     this.#kill();

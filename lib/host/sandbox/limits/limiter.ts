@@ -9,23 +9,25 @@ import { LimitedWorker } from "./limited_worker.ts";
 import { PidListing } from "./pid_listing.ts";
 import { guardRestart } from "./systemd_restart_guard.ts";
 
-/** A program can take about 100 MiB, or start some hundred processes, between two polls. */
+/** The polling interval. A program can allocate about 100 MiB, or start a few hundred processes, in this time. */
 const POLL_MS = 100 * MS;
-/** The time between polls while the kernel keeps all limits, and for killed processes to leave their group. */
+/**
+ * The polling interval while the kernel enforces all limits. Killed processes also get this long to leave their group.
+ */
 const SLOW_POLL_MS = 1 * SECOND;
 
 /** The parts of a plan that limits depend on. */
 export type LimitsPlan = Pick<SandboxPlan, "instance" | "level" | "limits" | "isRequired">;
 
-/** The agent's side of a limiter. */
+/** The options of a `Limiter`. */
 export interface LimiterOptions {
   readonly home: string;
   log(line: string): void;
-  /** @default that of this process, found when the first limit needs it */
+  /** The control group to use. @default that of this process, found when the first limit needs it */
   readonly delegation?: Delegation;
 }
 
-/** Keeps the limits of a node's workers. */
+/** Enforces the resource limits of a node's workers. */
 export class Limiter {
   readonly #workers = new Map<string, LimitedWorker>();
   readonly #listing = new PidListing();
@@ -37,7 +39,10 @@ export class Limiter {
     this.#delegation = options.delegation;
   }
 
-  /** A warning for each limit that this machine cannot keep. Throws FAILED_PRECONDITION instead if they are required. */
+  /**
+   * Returns a warning for each limit that this machine cannot enforce. Throws FAILED_PRECONDITION instead if the limits
+   * are required.
+   */
   check({ limits, isRequired }: Pick<LimitsPlan, "limits" | "isRequired">): string[] {
     const unenforced = hasAny(limits) ? unenforcedLimits(limits, this.#enforcers()) : [];
     if (!isRequired || unenforced.length === 0) return unenforced;
@@ -72,12 +77,15 @@ export class Limiter {
     if (!hasAny(plan.limits)) return;
     const parent = this.#dividedGroup();
     const group = parent === undefined ? undefined : InstanceCgroup.of(pid, parent);
-    // The limits went with the controllers if `guardRestart` has switched those off.
+    // Set the limits again: they are lost if `guardRestart` has disabled the controllers.
     this.#attempt(`limiting ${plan.instance}`, () => group?.limit(plan.limits, this.#delegated().controllers));
     this.#watch(plan, pid, group);
   }
 
-  /** A worker has ended: kills all that it has left. Returns the limit that it has died of, in words. */
+  /**
+   * Kills the remaining processes of a worker that has ended. If a limit caused its death, returns a description of
+   * that limit.
+   */
   end(instance: string, wasKilled: boolean): string | undefined {
     const worker = this.#workers.get(instance);
     if (worker === undefined) return undefined;
@@ -94,7 +102,10 @@ export class Limiter {
     return enforcersOf(this.#delegated().controllers);
   }
 
-  /** The folder that takes the groups of instances. A group that cannot be divided counts as none from then on. */
+  /**
+   * Returns the parent folder for the instances' groups. If setting it up fails, control groups are not used from then
+   * on.
+   */
   #dividedGroup(): string | undefined {
     const { folder, controllers } = this.#delegated();
     if (folder === undefined || controllers.length === 0) return undefined;
@@ -116,7 +127,7 @@ export class Limiter {
   #removeEmptyGroups(): void {
     const { folder } = this.#delegated();
     if (!this.#isDivided || folder === undefined) return;
-    // The group of a worker that has just died still has to say why.
+    // Keep the groups of tracked workers: the cause of a recent death must still be read from them.
     const spared = new Set(this.#workers.values().map(({ group }) => group?.folder));
     this.#attempt("removing control groups", () => removeEmptyGroups(folder, spared));
   }

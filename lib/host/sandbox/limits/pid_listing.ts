@@ -2,7 +2,7 @@ import { SECOND } from "../../../base/mod.ts";
 import { allPids } from "../../sys/mod.ts";
 import { wordsOf } from "./cgroup_delegation.ts";
 
-/** Some containers show a /proc/loadavg that never changes. */
+/** The maximum age of a listing, because some containers show a /proc/loadavg that never changes. */
 const AGE_MS_MAX = 1 * SECOND;
 
 /** Lists the machine's pids only when the kernel has given out a new one: a listing is most of the cost of a poll. */
@@ -10,7 +10,7 @@ export class PidListing {
   #newestPid: string | undefined;
   #listedAtMs = -Infinity;
 
-  /** All pids; undefined if no process was born since the last listing. */
+  /** Returns all pids; undefined if no process has started since the last listing. */
   next(nowMs: number): ReadonlySet<number> | undefined {
     const newestPid = wordsOf("/proc/loadavg").at(-1);
     if (newestPid === this.#newestPid && nowMs - this.#listedAtMs < AGE_MS_MAX) return undefined;

@@ -2,8 +2,9 @@ import { join } from "node:path";
 import type { Controller } from "./cgroup_delegation.ts";
 
 /**
- * The pipe also closes when the agent executes its new binary. Its process then still has memory. The guard cannot look at
- * `exe` instead: the kernel hides that from a process with fewer capabilities.
+ * The guard waits for its pipe to close. That also happens when the agent executes a new binary, so the guard checks
+ * whether the agent's process still has memory. It cannot check `exe`, which the kernel hides from a process with fewer
+ * capabilities.
  */
 const SCRIPT = 'read line; read pages rest < "/proc/$1/statm"; [ "${pages:-0}" != 0 ] || echo "$2" > "$3"';
 
@@ -11,11 +12,11 @@ const SCRIPT = 'read line; read pages rest < "/proc/$1/statm"; [ "${pages:-0}" !
 const guards: Bun.Subprocess[] = [];
 
 /**
- * Leaves a shell behind that switches the controllers of a unit's group off when this process dies.
+ * Starts a shell that disables the controllers of the unit's group when this process dies.
  *
- * systemd starts the next agent in the unit's own group, which takes no process while it hands controllers on. Workers outlive
- * a crash and keep the group alive, so every restart would fail with 219/CGROUP. `DelegateSubgroup=` avoids that, but needs
- * systemd 254 and a change of the unit.
+ * systemd starts the next agent in the unit's own group, which accepts no process while controllers are enabled for its
+ * subgroups. Workers outlive a crash and keep the group alive, so every restart would fail with 219/CGROUP.
+ * `DelegateSubgroup=` avoids that, but needs systemd 254 and a change to the unit.
  */
 export function guardRestart(folder: string, controllers: readonly Controller[]): void {
   if (!folder.endsWith(".service")) return;

@@ -20,8 +20,8 @@ const LINUX_CAPABILITY_VERSION_3 = 0x20080522;
 const PR_SET_NO_NEW_PRIVS = 38;
 
 /**
- * Takes all capabilities but `kept` from this thread, for good: no program that it executes gains any, neither by running as
- * root nor by a set-user-ID bit. Landlock and seccomp require that second half.
+ * Permanently drops all of this thread's capabilities except `kept`. Also sets no_new_privs, which Landlock and seccomp
+ * require, so that no executed program gains privileges as root or through a set-user-ID bit.
  */
 export function dropPrivileges(kept: readonly Capability[]): void {
   systemCall("giving up new privileges", "prctl", PR_SET_NO_NEW_PRIVS, 1);
@@ -29,7 +29,10 @@ export function dropPrivileges(kept: readonly Capability[]): void {
   changeCapabilities((bits, index) => index < 3 ? bits & mask : 0);
 }
 
-/** Maps the six words of this thread's capabilities: the low bits of effective, permitted and inheritable, then the high bits. */
+/**
+ * Applies `change` to the six words of this thread's capability sets: the low words of effective, permitted and
+ * inheritable, then the high words.
+ */
 export function changeCapabilities(change: (bits: number, index: number) => number): void {
   // struct { u32 version; int pid; }
   const header = Uint32Array.of(LINUX_CAPABILITY_VERSION_3, 0);

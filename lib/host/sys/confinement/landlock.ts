@@ -83,7 +83,10 @@ export function restrictSignals(): void {
   restrict(0, 0, SCOPE_SIGNALS, []);
 }
 
-/** Does `restrictSignals` if the kernel applies it to all threads, which saves the start of a launcher. Else it does nothing. */
+/**
+ * Calls `restrictSignals` if the kernel applies it to all threads, which saves starting a launcher. Otherwise does
+ * nothing.
+ */
 export function scopeOwnSignals(): void {
   if (landlockAbi() >= LANDLOCK_ALL_THREADS_ABI) restrictSignals();
 }

@@ -10,10 +10,11 @@ const PR_CAP_AMBIENT_RAISE = 2;
 let isWithheld = false;
 
 /**
- * Keeps an ambient CAP_NET_BIND_SERVICE, the right to open ports below 1024, from the programs that this thread starts or
- * executes. This process keeps the right. Does nothing if the capability is not ambient.
+ * Stops the programs that this thread starts from inheriting an ambient CAP_NET_BIND_SERVICE, the right to bind ports
+ * below 1024. This process keeps the right.
  *
- * `CELL_LOW_PORTS` is "gateway" or "all". Without it, a node that is not public got the capability for its own services.
+ * Does nothing if the capability is not ambient, or if `CELL_LOW_PORTS` is "all". That variable defaults to "gateway"
+ * on a public node, and to "all" on other nodes, which have the capability for their own services.
  */
 export function withholdLowPorts(isPublic: boolean): void {
   if ((process.env["CELL_LOW_PORTS"] ?? (isPublic ? "gateway" : "all")) === "all") return;

@@ -40,7 +40,10 @@ export function makeDevicesReadOnly(): void {
   closeSync(fresh);
 }
 
-/** The flags of /dev, and of each device that is a mount of its own, as in a container. Of two at one place the later counts. */
+/**
+ * Returns the mount flags of /dev and of each separately mounted device, as in a container. Of two mounts at one point,
+ * the later wins.
+ */
 function deviceMounts(): Map<string, number> {
   const mounts = new Map([["/dev", 0]]);
   for (const line of readFileSync("/proc/self/mountinfo", "utf8").split("\n")) {

@@ -5,13 +5,17 @@ import { textIfReadable } from "../files/read_if_readable.ts";
 import { type Errno, openLibrary } from "../ffi/open_library.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 
-/** `RLIMIT_LOCKS` and `RLIMIT_RSS`. No kernel since Linux 2.4.30 looks at either. */
+/**
+ * The two resource limits that store the mark: `RLIMIT_LOCKS` and `RLIMIT_RSS`. Linux has ignored both since 2.4.30.
+ */
 const MARK_LIMIT = { resource: 10, line: /^Max file locks +\S+ +(\d+) /m };
 const COUNTER_LIMIT = { resource: 5, line: /^Max resident set +\S+ +(\d+) /m };
-/** The two limits add up to this. Both are far above any real number of locks or bytes, but for one mark in millions. */
+/**
+ * The sum of the two limits. For all but one mark in millions, both are far above any real number of locks or bytes.
+ */
 const SUM = 2n ** 63n;
 
-/** The limits of a process in a sandbox. */
+/** The mark of a sandboxed process, read from its resource limits. */
 export interface SandboxMark {
   /** Undefined if the process has changed a limit, or could not set it. */
   readonly mark: bigint | undefined;
@@ -21,9 +25,9 @@ let hasMarked = false;
 let isProcOwn: boolean | undefined;
 
 /**
- * Marks this process and all that it will start as sandboxed, with a number below 2^63. A process in a sandbox can lower a
- * limit but never raise it. So it cannot get rid of the mark, and it cannot turn it into another one: one limit is the mark,
- * the other one its difference to a fixed sum. Throws when the kernel refuses.
+ * Marks this process and its future descendants as sandboxed, with a number below 2^63. One resource limit stores the
+ * mark, and another its difference from a fixed sum. A sandboxed process can lower a limit but never raise it, so it
+ * can neither remove the mark nor forge another. Throws if the kernel refuses.
  */
 export function markAsSandboxed(mark: bigint): void {
   const { prlimit, errno } = openLibrary<Errno & { prlimit(...args: [number, number, BigUint64Array, null]): number }>(
@@ -32,10 +36,11 @@ export function markAsSandboxed(mark: bigint): void {
   );
   const lower = (pid: number, resource: number, value: bigint): boolean =>
     prlimit(pid, resource, BigUint64Array.of(value, value), null) === 0;
-  // The first process of a pid namespace is in the sandbox, too, and a worker can write into its memory.
+  // Also mark the init process of the pid namespace, because a worker can write into its memory.
   const pids = process.ppid === 1 && textIfReadable("/proc/1/comm") === "bwrap\n" ? [0, 1] : [0];
   for (const pid of pids) {
-    // A limit that is lower already stays. The process then counts as sandboxed, and its parents tell its service.
+    // A limit that is already lower stays. The process then counts as sandboxed, and its ancestors identify its
+    // service.
     lower(pid, MARK_LIMIT.resource, mark);
     if (lower(pid, COUNTER_LIMIT.resource, SUM - mark)) continue;
     const error = lastError("marking this process as sandboxed", errno());
@@ -49,18 +54,20 @@ export function isMarkedAsSandboxed(): boolean {
   return hasMarked;
 }
 
-/** Whether this process has the mark, its own or an inherited one. A child may have lost all variables that would tell. */
+/**
+ * Whether this process has set or inherited a sandbox mark. This works even in a child whose environment was cleared.
+ */
 export function carriesSandboxMark(): boolean {
   const { mark, counter } = limitsOf("self") ?? {};
   return mark !== undefined && counter !== undefined && mark + counter === SUM;
 }
 
 /**
- * The mark of a sandboxed process; undefined for any other. A process that has ended may have been anything, so it counts as
- * sandboxed without a mark.
+ * Returns the mark of a sandboxed process; undefined for any other process. A process that has ended cannot be checked,
+ * so it counts as sandboxed without a mark.
  *
- * `ulimit -m` alone makes no sandbox: the process must also be barred from gaining privileges, as every sandbox bars it. Nor
- * does a sandbox count that this process was started in.
+ * `ulimit -m` alone does not count as a sandbox: the process must also have no_new_privs, which every sandbox sets. A
+ * sandbox that this process was itself started in does not count either.
  */
 export function sandboxMarkOf(pid: number): SandboxMark | undefined {
   if (!(isProcOwn ??= showsOwnNamespace())) return undefined;
@@ -73,7 +80,7 @@ export function sandboxMarkOf(pid: number): SandboxMark | undefined {
   return { mark: mark !== undefined && mark + counter === SUM ? mark : undefined };
 }
 
-/** The hard limits; undefined stands for "unlimited". */
+/** Returns the two hard limits of a process; an undefined field means "unlimited". */
 function limitsOf(pid: number | "self"): { mark: bigint | undefined; counter: bigint | undefined } | undefined {
   const text = textIfReadable(`/proc/${pid}/limits`);
   // The file of a process that is being removed is empty.
@@ -85,7 +92,7 @@ function limitsOf(pid: number | "self"): { mark: bigint | undefined; counter: bi
   return { mark, counter };
 }
 
-/** False without /proc, and where it shows the pids of another namespace: it then says nothing of a peer. */
+/** Whether /proc exists and shows this process's pid namespace. Otherwise it cannot be used to look up a peer. */
 function showsOwnNamespace(): boolean {
   return orElse(() => hasMarked || readlinkSync("/proc/self") === String(process.pid), false);
 }

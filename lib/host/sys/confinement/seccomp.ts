@@ -1,25 +1,30 @@
 import { libc } from "../ffi/libc.ts";
 import { systemCall } from "../ffi/system_call.ts";
 
-/** A processor that a binary is built for. Each also runs programs of its 32-bit predecessor, with other call numbers. */
+/**
+ * A supported CPU architecture. Each also runs programs of its 32-bit predecessor, which has other system call numbers.
+ */
 export type Processor = "x64" | "arm64";
 
-/** The sandbox that a filter is for. */
+/** The options of `seccompFilter`. */
 export interface FilterOptions {
-  /** The sandbox has no pid namespace, so the filter also keeps it from the resource limits of other processes. @default false */
+  /**
+   * Whether the sandbox has no pid namespace. The filter then also blocks access to other processes' resource limits.
+   * @default false
+   */
   readonly sharesPids?: boolean;
   /** @default this machine's */
   readonly processor?: Processor;
 }
 
-/** Something that differs between x64, arm64, i386 and arm, in this order; null where one lacks it. */
+/** A number for each ABI: x64, arm64, i386 and arm, in this order; null if the ABI lacks it. */
 type PerAbi = readonly [number | null, number | null, number | null, number | null];
 
 /** `AUDIT_ARCH_*` of linux/audit.h. */
 const ARCHITECTURES = [0xc000003e, 0xc00000b7, 0x40000003, 0x40000028] as const;
 const ABIS_OF: { readonly [processor in Processor]: readonly (0 | 1 | 2 | 3)[] } = { x64: [0, 2], arm64: [1, 3] };
 
-/** Calls since Linux 5.1 have one number everywhere. */
+/** System calls added since Linux 5.1 have the same number in every ABI. */
 const everywhere = (number: number): PerAbi => [number, number, number, number];
 
 /** The calls that fail with EPERM whatever their arguments are. */
@@ -56,9 +61,11 @@ const REFUSED: { readonly [name: string]: PerAbi } = {
 /** `clone` and `unshare`: their first argument may ask for a user namespace. */
 const WITH_CLONE_FLAGS: readonly PerAbi[] = [[56, 220, 120, 120], [272, 97, 310, 337]];
 const CLONE_NEWUSER = 0x10000000;
-/** Its first argument may name any process of the same user. Landlock does not restrict that. */
+/** The first argument of `prlimit64` can name any process of the same user. Landlock does not restrict that. */
 const PRLIMIT64: PerAbi = [302, 261, 340, 369];
-/** Its flags lie in memory, which a filter cannot read. After ENOSYS every libc uses `clone`. */
+/**
+ * `clone3` passes its flags in memory, which a filter cannot read. It gets ENOSYS, so that libc falls back to `clone`.
+ */
 const CLONE3 = 435;
 /** x32 programs count as x64 and set this bit. No distribution ships them. */
 const X32_CALLS = 0x40000000;

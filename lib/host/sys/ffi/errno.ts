@@ -1,7 +1,7 @@
 import { CellError, type Code, errorCode } from "../../../base/mod.ts";
 import { libc } from "./libc.ts";
 
-/** What the errors of system calls mean in our vocabulary; the rest is INTERNAL. */
+/** Maps errno names to error codes. All others become INTERNAL. */
 const CODES: { [name: string]: Code } = {
   EACCES: "PERMISSION_DENIED",
   EPERM: "PERMISSION_DENIED",
@@ -23,17 +23,17 @@ export function errnoName(errno: number): string {
   return Object.keys(numbers).find((name) => numbers[name] === errno) ?? `errno ${errno}`;
 }
 
-/** The error of the system call that failed last, which was made in order to do `attempted`. */
+/** Returns a `CellError` for the errno of the last failed system call. Its message begins with `attempted`. */
 export function lastError(attempted: string, errno = libc().errno()): CellError {
   return systemError(attempted, errnoName(errno));
 }
 
-/** The error of a system call that failed with the error of that name, and was made in order to do `attempted`. */
+/** Returns a `CellError` for an errno name such as ENOENT. Its message begins with `attempted`. */
 export function systemError(attempted: string, name: string): CellError {
   return new CellError(CODES[name] ?? "INTERNAL", `${attempted}: ${name}`, { data: { errno: name } });
 }
 
-/** Calls the runtime's function for a system call; what it throws says what was attempted, too. */
+/** Runs a runtime function that makes a system call, and converts its error with `systemError`. */
 export function attempt<T>(attempted: string, systemCall: () => T): T {
   try {
     return systemCall();

@@ -1,7 +1,7 @@
 import { type Errno, openLibrary } from "./open_library.ts";
 import { currentPlatform, type Platform } from "./platform_table.ts";
 
-/** The functions of libc that are used, with the platform's own among them. */
+/** The libc functions that Cell uses, including platform-specific ones. */
 export interface Libc extends Errno {
   flock(fd: number, operation: number): number;
   getsockopt(fd: number, level: number, option: number, value: Uint8Array, length: Uint8Array): number;
@@ -25,9 +25,9 @@ export interface Libc extends Errno {
   sigaction(signal: number, action: Uint8Array | null, old: Uint8Array | null): number;
   pthread_sigmask(how: number, set: Uint8Array, old: null): number;
   signal(signal: number, handler: number): number | bigint;
-  /** Where a value lies in memory, for tables of pointers: only while somebody holds the value. */
+  /** Returns the address of an array, for tables of pointers. It is valid only while the array is referenced. */
   addressOf(bytes: Uint8Array): bigint;
-  /** Only where the platform's peer query asks for it. */
+  /** Available only on platforms whose `peerQuery` uses it. */
   getpeereid?(fd: number, uid: Uint8Array, gid: Uint8Array): number;
   /** Only where the platform has `fullSyncCommand`. A third argument cannot be passed: the function is variadic. */
   fcntl?(fd: number, command: number): number;
@@ -35,7 +35,7 @@ export interface Libc extends Errno {
 
 let opened: Libc | undefined;
 
-/** libc, opened when it is first asked for. */
+/** Returns the libc bindings, which are loaded on first use. */
 export function libc(): Libc {
   return opened ??= open(currentPlatform());
 }

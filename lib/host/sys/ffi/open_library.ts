@@ -6,21 +6,21 @@ type Signatures<Functions> = {
   readonly [name in Exclude<keyof Functions, keyof Errno>]?: import("bun:ffi").FFIFunction;
 };
 
-/** Which every opened library has beside its functions. */
+/** Access to errno, which `openLibrary` adds to every library. */
 export interface Errno {
-  /** Of the call that was made last. Read it at once: the runtime makes system calls of its own. */
+  /** Returns the errno of the last call. Read it immediately, because the runtime makes system calls of its own. */
   errno(): number;
 }
 
 /**
- * Opens C functions in the first of `libraries` that has them all. Ask only for what is going to be called together: one
- * that is missing makes them all fail.
+ * Loads C functions from the first of `libraries` that has them all. Request only functions that are used together,
+ * because one missing function fails the whole load.
  */
 export function openLibrary<Functions>(
   libraries: readonly string[],
   signatures: Signatures<Functions>,
 ): Functions & Errno {
-  // Required here and not imported above, so that nothing is loaded in a process that never asks.
+  // Loaded lazily, so that a process without FFI calls does not pay for it.
   const ffi = require("bun:ffi") as typeof import("bun:ffi");
   const { errnoLocation } = currentPlatform();
   const failures: string[] = [];

@@ -1,32 +1,32 @@
 import { CellError, KIB } from "../../../base/mod.ts";
 
-/** How a platform is asked who is at the other end of a Unix socket. */
+/** How a platform reports the credentials of a Unix socket's peer. */
 export type PeerQuery =
   /** `getsockopt(SO_PEERCRED)` fills `struct ucred { pid_t pid; uid_t uid; gid_t gid; }`, 32 bits each (unix(7)). */
   | { kind: "ucred"; level: number; option: number; pidfdOption: number }
   /** `getpeereid` gives the user and `getsockopt(LOCAL_PEERPID)` the process (unix(4), sys/un.h). */
   | { kind: "peereid"; level: number; pidOption: number };
 
-/** How two processes get the same memory. */
+/** The mechanism by which two processes share memory. */
 export type SharedMemoryKind =
   /** `memfd_create`: a file without a name, which the peer opens through `/proc` or is sent. */
   | "memfd"
-  /** `shm_open`: a name until both have mapped it. */
+  /** `shm_open`: a named object, which is unlinked once both processes have mapped it. */
   | "shm_open";
 
-/** What differs in sharing memory. */
+/** The platform-specific constants for shared memory. */
 export interface MemoryPlatform {
-  /** Which kinds there are; the first one is taken unless another one is asked for. */
+  /** The supported kinds of shared memory. The first is the default. */
   kinds: readonly [SharedMemoryKind, ...SharedMemoryKind[]];
-  /** Tried in order for `shm_open`, which has a library of its own in a glibc before 2.34. */
+  /** The libraries to try in order for `shm_open`, which glibc before 2.34 has in a separate library. */
   namedLibraries: readonly string[];
-  /** Whether `posix_fallocate` is there. Without it the kernel itself keeps room for shared memory. */
+  /** Whether `posix_fallocate` exists. Where it does not, the kernel itself reserves space for shared memory. */
   canAllocate: boolean;
-  /** The kernel rounds sizes up to a multiple of this: of a page, or of a larger one that another model has. */
+  /** The kernel rounds sizes up to a multiple of this: the largest page size among the platform's machines. */
   sizeMultipleBytes: number;
-  /** The file types that fstat(2) may tell of shared memory, of the bits `S_IFMT`. */
+  /** The file types (`S_IFMT` bits) that fstat(2) may report for shared memory. */
   fileTypes: readonly number[];
-  /** `O_RDWR`, and what keeps the opening of a file that is none from waiting or becoming our terminal. */
+  /** `O_RDWR`, plus the flags that keep a special file from blocking the open or becoming the controlling terminal. */
   openFlags: number;
   /** `O_RDWR | O_CREAT | O_EXCL`. */
   createFlags: number;
@@ -34,11 +34,11 @@ export interface MemoryPlatform {
   replaceFlags: number;
 }
 
-/** How the kernel is told which datagrams, and what of them, a process wants to hear of. */
+/** The platform-specific socket options and flags for UDP. */
 export interface DatagramPlatform {
   /** Where this process's descriptors are listed. */
   descriptors: string;
-  /** `getsockopt(SO_TYPE)`, and what it says of a datagram socket. */
+  /** `getsockopt(SO_TYPE)`, and its value for a datagram socket. */
   type: { level: number; option: number; datagram: number };
   /** `IP_RECVERR` and `IPV6_RECVERR` of ip(7) and ipv6(7). */
   errorReports: readonly { level: number; option: number }[];
@@ -66,7 +66,7 @@ export interface TcpPlatform {
 
 /** What differs between the platforms that a binary is built for. */
 export interface Platform {
-  /** Tried in order until one opens. */
+  /** The names of the C library, tried in order until one loads. */
   libraries: readonly string[];
   /** The function that gives the address of this thread's errno. */
   errnoLocation: "__errno_location" | "__error";
@@ -74,15 +74,17 @@ export interface Platform {
   /** `SIG_BLOCK` and `SIG_UNBLOCK` of pthread_sigmask(3). */
   signalMask: { block: number; unblock: number };
   memory: MemoryPlatform;
-  /** Undefined where the kernel does not report errors by sockets that are not connected, and has no filters. */
+  /**
+   * The UDP constants; undefined if the kernel neither reports errors on unconnected sockets nor has socket filters.
+   */
   datagrams: DatagramPlatform | undefined;
-  /** Undefined where the kernel has none of these options. */
+  /** The TCP socket options; undefined if the kernel has none of them. */
   tcp: TcpPlatform | undefined;
-  /** A resource of setrlimit(2) whose limit is inherited and has no effect; undefined where each of them has one. */
+  /** A setrlimit(2) resource whose limit is inherited but not enforced; undefined if the platform has none. */
   unusedLimit: number | undefined;
   /** The clock of clock_gettime(2) that goes on while the machine sleeps. */
   bootClock: number;
-  /** Tried in order for timer_create(2); undefined where there is none. */
+  /** The libraries to try in order for timer_create(2); undefined if the platform lacks it. */
   timerLibraries: readonly string[] | undefined;
   /** The command of fcntl(2) that empties the drive's own cache; undefined where fsync(2) does that. */
   fullSyncCommand: number | undefined;
@@ -172,7 +174,7 @@ export const WAIT_NOT = 1;
 
 /** `POLLIN`, `POLLERR` and `POLLHUP` of poll(2): the same on every platform. */
 export const POLL_READABLE = 0x01;
-/** POLLOUT */
+/** `POLLOUT` of poll(2). */
 export const POLL_WRITABLE = 0x4;
 export const POLL_FAILED = 0x08;
 export const POLL_HUNG_UP = 0x10;
@@ -202,17 +204,17 @@ export const GET_SEALS = 1034;
 export const SEAL_SEALS = 1;
 export const SEAL_SIZE = 2 | 4;
 
-/** Room for the `sigset_t` of any platform; signal n is bit n - 1, counted from the first byte's lowest. */
+/** A size that fits the `sigset_t` of any platform. Signal n is bit n - 1, counted from the first byte's lowest bit. */
 export const SIGNAL_SET_BYTES_MAX = 128;
 
-/** Room for the `struct sigaction` of any platform: the largest has 152 bytes. */
+/** A size that fits the `struct sigaction` of any platform. The largest has 152 bytes. */
 export const SIGNAL_ACTION_BYTES_MAX = 256;
 
 /** `struct sigevent` of Linux, in which zeros mean `SIGEV_SIGNAL`, and `TIMER_ABSTIME` of timer_settime(2). */
 export const SIGNAL_EVENT = { bytes: 64, signalAt: 8 };
 export const TIMER_ABSOLUTE = 1;
 
-/** This machine's row of the table. Throws UNIMPLEMENTED on a platform without one. */
+/** Returns the constants of this platform. Throws UNIMPLEMENTED on an unsupported platform. */
 export function currentPlatform(): Platform {
   const platform = PLATFORMS[process.platform];
   if (platform === undefined) {

@@ -30,7 +30,10 @@ interface Functions extends Errno {
 
 let opened: Functions | undefined;
 
-/** Makes a system call of Linux in order to do `attempted`. An array is passed by its address. Throws the call's error. */
+/**
+ * Makes a raw Linux system call; an array is passed by its address. On failure, throws an error whose message begins
+ * with `attempted`.
+ */
 export function systemCall(
   attempted: string,
   name: keyof typeof NUMBERS,

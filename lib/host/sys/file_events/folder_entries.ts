@@ -3,14 +3,14 @@ import { lastError } from "../ffi/errno.ts";
 import { fileFunctions } from "./libc_bindings.ts";
 
 const GETDENTS64 = process.arch === "arm64" ? 61 : 217;
-/** struct linux_dirent64 */
+/** The field offsets in `struct linux_dirent64`. */
 const [LENGTH_AT, TYPE_AT, NAME_AT] = [16, 18, 19];
 const [DT_UNKNOWN, DT_DIR] = [0, 4];
 
 /** A name in a folder. */
 export interface FolderEntry {
   readonly name: string;
-  /** Undefined if the file system does not tell. */
+  /** Whether the entry is a folder; undefined if the file system does not report types. */
   readonly isFolder: boolean | undefined;
 }
 

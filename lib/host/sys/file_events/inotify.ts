@@ -20,13 +20,19 @@ export const IN = {
 const CHANGES = IN.MODIFY | IN.ATTRIB | IN.CLOSE_WRITE | IN.MOVED_FROM | IN.MOVED_TO | IN.CREATE | IN.DELETE;
 const IN_ONLYDIR = 0x100_0000;
 const IN_CLOEXEC = 0o2000000;
-/** struct inotify_event */
+/** The field offsets in `struct inotify_event`. */
 const [MASK_AT, COOKIE_AT, LENGTH_AT, NAME_AT] = [4, 8, 12, 16];
 const EVENT_BYTES_MAX = NAME_AT + 256;
-/** More than the kernel's queue holds. It ends a drain beside a writer that is faster than the listener. */
+/**
+ * The maximum number of reads in one `drain`: enough to empty the kernel's queue, but a fast writer cannot keep it
+ * going forever.
+ */
 const READS_MAX = 512;
 
-/** Changes in folders. Unlike with `fs.watch`, an event can be read as soon as the system call that caused it has returned. */
+/**
+ * Watches folders with inotify. Unlike with `fs.watch`, an event can be read as soon as the system call that caused it
+ * has returned.
+ */
 export class Inotify implements Disposable {
   readonly #libc = fileFunctions();
   readonly #events = Buffer.allocUnsafeSlow(16 * KIB);
@@ -37,7 +43,7 @@ export class Inotify implements Disposable {
     if (this.#fd < 0) throw lastError("watching files (see fs.inotify.max_user_instances)", this.#libc.errno());
   }
 
-  /** The number of the folder's watch. Throws RESOURCE_EXHAUSTED at the system's limit. */
+  /** Watches a folder and returns the watch descriptor. Throws RESOURCE_EXHAUSTED at the system's limit. */
   add(folder: string): number {
     const watch = this.#libc.inotify_add_watch(this.#fd, Buffer.from(`${folder}\0`), CHANGES | IN_ONLYDIR);
     if (watch < 0) throw lastError("watching a folder (see fs.inotify.max_user_watches)", this.#libc.errno());

@@ -12,7 +12,10 @@ interface Functions extends Errno {
 
 let opened: Functions | undefined;
 
-/** The functions of libc for this folder. Failure is their usual result, and an exception would cost ten times the call. */
+/**
+ * Returns the libc bindings of this module. They do not throw, because failure is their usual result and an exception
+ * would cost ten times the call.
+ */
 export function fileFunctions(): Functions {
   return opened ??= openLibrary<Functions>(currentPlatform().libraries, {
     inotify_init1: { args: ["int"], returns: "int" },

@@ -1,4 +1,7 @@
-/** What other processes do to files, on Linux: their changes, their locks, and whether they have a file open for writing. */
+/**
+ * Observes how other processes use files on Linux: their changes, their locks, and whether they have a file open for
+ * writing.
+ */
 export { folderEntries, type FolderEntry } from "./folder_entries.ts";
 export { IN, Inotify } from "./inotify.ts";
 export {

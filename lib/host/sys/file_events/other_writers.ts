@@ -11,7 +11,7 @@ const SEEK_DATA = 3;
 /** The bytes that a lock covers. */
 export type ByteRange = readonly [start: number, length: number];
 
-/** The lock that somebody else has within the range. It takes none itself. */
+/** Returns the kind of lock that another open file holds within the range, without taking a lock. */
 export function lockOn(fd: number, range: ByteRange): "shared" | "exclusive" | undefined {
   const { fcntl, errno } = fileFunctions();
   const lock = flock(F_WRLCK, range);
@@ -33,9 +33,9 @@ export function tryLeaseShared(fd: number): boolean {
 }
 
 /**
- * Whether any process has the file open or mapped for writing; undefined if the kernel does not tell, as for another user's file.
- * If none has, this call holds a lease for a microsecond, in which an open for writing with O_NONBLOCK fails. So do not ask about
- * a file that is being opened again and again.
+ * Whether any process has the file open or mapped for writing; undefined if the kernel cannot answer, as for another
+ * user's file. The check holds a lease for a microsecond, during which an open for writing with O_NONBLOCK fails. So do
+ * not use it on a file that is opened frequently.
  */
 export function isOpenForWriting(fd: number): boolean | undefined {
   const { fcntl, errno } = fileFunctions();
@@ -49,7 +49,7 @@ export function awaitRunningWrite(fd: number): void {
   libc().lseek(fd, 0, SEEK_DATA);
 }
 
-/** struct flock */
+/** Encodes a `struct flock`. */
 function flock(type: number, [start, length]: ByteRange): Uint8Array {
   return new Uint8Array(Uint32Array.of(type, 0, start, 0, length, 0, 0, 0).buffer);
 }

@@ -4,18 +4,18 @@ import { join } from "node:path";
 import { newMemfd } from "../memory/memfd.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 
-/** What `/proc` shows for such a file: it is no memory that processes share. */
+/** The name that `/proc` shows for such a file, to distinguish it from shared memory. */
 const LABEL = "cell-text";
 const OWNER_READS_AND_WRITES = 0o600;
 
 /**
- * A file with this text and without a name, as a descriptor. No other user can put another text there. On macOS `/dev/fd/N` gives
- * the text only once: see `rereadableFile`.
+ * Creates an unnamed file with this text, and returns its descriptor. No other user can change it. On macOS,
+ * `/dev/fd/N` can be read only once: see `rereadableFile`.
  */
 export function anonymousFile(text: string | Uint8Array): number {
   const fd = currentPlatform().memory.kinds.includes("memfd") ? newMemfd(LABEL) : unlinkedFile();
   try {
-    // At a position, so that reading begins at the start also where /dev/fd shares it.
+    // A positioned write leaves the offset at 0, for platforms where /dev/fd shares the offset.
     const bytes = Buffer.from(text);
     writeSync(fd, bytes, 0, bytes.length, 0);
     return fd;

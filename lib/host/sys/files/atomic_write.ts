@@ -16,13 +16,13 @@ import { syncFile, syncPath } from "./sync_path.ts";
 
 const { O_CREAT, O_EXCL, O_WRONLY } = constants;
 const OWNER_READS_AND_WRITES = 0o600;
-/** A file that has been written for longer than this was left by a crash. */
+/** A temporary file older than this was left by a crash. */
 const ORPHAN_MS = 1 * MINUTE;
-/** The system's errors for a disk without room. */
 
 /**
- * Makes a file that only its owner may read, unless the name is taken. Returns whether it made it: of many processes that
- * try at once, one does. After a crash or a loss of power there is the whole file or none. Throws as `replaceFile`.
+ * Atomically creates a file that only its owner may read, unless it exists. Returns whether it did; of several racing
+ * processes exactly one succeeds. After a crash or power failure the file is complete or absent. Throws like
+ * `replaceFile`.
  */
 export function createFile(path: string, content: string | Uint8Array): boolean {
   return write(path, content, OWNER_READS_AND_WRITES, (temporary) => {
@@ -39,8 +39,9 @@ export function createFile(path: string, content: string | Uint8Array): boolean 
 }
 
 /**
- * Makes or replaces a file; only its owner may read it unless `mode` says otherwise. After a crash or a loss of power there
- * is the whole old file or the whole new one. Throws RESOURCE_EXHAUSTED when the disk is full, else FAILED_PRECONDITION.
+ * Atomically creates or replaces a file, by default readable only by its owner. After a crash or power failure, either
+ * the old or the new file is complete. Throws RESOURCE_EXHAUSTED if the disk is full, and FAILED_PRECONDITION for other
+ * errors.
  */
 export function replaceFile(path: string, content: string | Uint8Array, mode: number = OWNER_READS_AND_WRITES): void {
   write(path, content, mode, (temporary) => {
@@ -49,7 +50,10 @@ export function replaceFile(path: string, content: string | Uint8Array, mode: nu
   });
 }
 
-/** Writes the content beside its place; `publish` gives it its name and returns whether it did. */
+/**
+ * Writes the content to a temporary file in the same folder. `publish` moves that to `path`, and returns whether it
+ * did.
+ */
 function write(
   path: string,
   content: string | Uint8Array,
@@ -85,10 +89,10 @@ function removeOrphans(folder: string, prefix: string): void {
 function writeAndSync(path: string, bytes: Uint8Array, mode: number): void {
   const fd = openSync(path, O_WRONLY | O_CREAT | O_EXCL, mode);
   try {
-    // The umask may have taken from the mode.
+    // The umask may have cleared bits of the mode.
     fchmodSync(fd, mode);
     for (let written = 0; written < bytes.length;) written += writeSync(fd, bytes, written);
-    // A name that survives a loss of power has to come with its bytes.
+    // Sync before publishing, so that a power failure cannot leave the name without its contents.
     syncFile(fd);
   } finally {
     closeSync(fd);

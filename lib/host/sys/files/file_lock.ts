@@ -2,7 +2,7 @@ import { errnoName, lastError } from "../ffi/errno.ts";
 import { libc } from "../ffi/libc.ts";
 import { LOCK_EXCLUSIVE_NOW } from "../ffi/platform_table.ts";
 
-/** A signal may interrupt flock(2) even when it does not wait; more often than this in a row is no accident. */
+/** The maximum number of retries after EINTR, which even a non-blocking flock(2) can return. */
 const INTERRUPTIONS_MAX = 100;
 
 /**

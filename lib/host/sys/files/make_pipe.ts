@@ -3,7 +3,7 @@ import { lastError } from "../ffi/errno.ts";
 import { libc } from "../ffi/libc.ts";
 import { systemCall } from "../ffi/system_call.ts";
 
-/** Of Linux. Native code may start a child without closing the descriptors that it was not given. */
+/** Linux constants. Close-on-exec is needed because native code may start a child without closing other descriptors. */
 const O_CLOEXEC = 0o2000000;
 const F_SETPIPE_SZ = 1031;
 
@@ -21,7 +21,10 @@ export function makePipe(): Pipe {
   return { readFd: ends[0]!, writeFd: ends[1]! };
 }
 
-/** Lets a pipe hold so many bytes, where the system allows it. They count against the user's quota for all pipes. */
+/**
+ * Raises a pipe's capacity to `bytes`, if the system allows it. The capacity counts against the user's quota for all
+ * pipes.
+ */
 export function enlargePipe({ readFd }: Pipe, bytes: number): void {
   if (process.platform === "linux") {
     succeeds(() => systemCall("enlarging a pipe", "fcntl", readFd, F_SETPIPE_SZ, bytes));

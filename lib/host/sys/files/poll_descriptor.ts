@@ -1,17 +1,20 @@
 import { libc } from "../ffi/libc.ts";
 import { POLL_FAILED, POLL_HUNG_UP, POLL_READABLE, POLL_WRITABLE } from "../ffi/platform_table.ts";
 
-/** struct pollfd of poll(2), the same everywhere: the descriptor, then what is asked and what was found as 16 bits each. */
+/**
+ * The layout of `struct pollfd`, the same on every platform: the descriptor, then `events` and `revents` with 16 bits
+ * each.
+ */
 const ASKED_AT = 4;
 const FOUND_AT = 6;
 const POLLFD_BYTES = 8;
 
 /**
- * Whether the other end of a pipe or socket is closed, so that writing into it is of no use. A writer learns that otherwise
- * by writing only. False for files, and for what the kernel does not tell.
+ * Whether the other end of a pipe or socket is closed, tested without writing to it. False for files, and if the kernel
+ * does not report it.
  */
 export function isHungUp(fd: number): boolean {
-  // Nothing is asked for: these two are told in any case.
+  // No events are requested, because poll always reports these two.
   return (poll(fd, 0, 0) & (POLL_FAILED | POLL_HUNG_UP)) !== 0;
 }
 
@@ -30,7 +33,7 @@ export function isWritable(fd: number): boolean {
   return poll(fd, POLL_WRITABLE, 0) !== 0;
 }
 
-/** The events that were found. */
+/** Calls poll(2) for one descriptor and returns its `revents`. */
 function poll(fd: number, events: number, timeoutMs: number): number {
   const question = new DataView(new ArrayBuffer(POLLFD_BYTES));
   question.setInt32(0, fd, true);

@@ -4,7 +4,7 @@ import { systemCall } from "../ffi/system_call.ts";
 import { enlargePipe, makePipe } from "./make_pipe.ts";
 import { isHungUp, isReadableWithin, isWritable } from "./poll_descriptor.ts";
 
-/** Of Linux. */
+/** Linux constants. */
 const F_SETFL = 4;
 const O_NONBLOCK = 0o4000;
 const READ_BYTES_MAX = 64 * KIB;
@@ -12,14 +12,14 @@ const READ_BYTES_MAX = 64 * KIB;
 const WRITE_BYTES_MAX = process.platform === "linux" ? Infinity : 512;
 const PAUSE_MS_MAX = 20 * MS;
 
-/** Waits before the next poll of a pipe. The pause grows with the number of polls that were in vain. */
+/** Waits before the next poll of a pipe. The pause grows with the number of idle polls. */
 export function pauseAfter(idlePolls: number): Promise<void> {
   return Bun.sleep(Math.min(1 + idlePolls, PAUSE_MS_MAX));
 }
 
 /** A pipe to or from a child. This process buffers nothing and never blocks, so a slow reader holds up only the writer. */
 export class PolledPipe implements Disposable {
-  /** The caller closes it when the child has it. */
+  /** The child's end of the pipe. The caller closes it after starting the child. */
   readonly childFd: number;
   #fd: number | undefined;
 
@@ -40,7 +40,7 @@ export class PolledPipe implements Disposable {
     return count ? buffer.subarray(0, count) : undefined;
   }
 
-  /** Resolves when the pipe has all bytes; to false if one of its ends is closed. */
+  /** Writes all bytes and resolves to true, or to false if either end of the pipe is closed. */
   async write(bytes: Uint8Array): Promise<boolean> {
     for (let written = 0, idlePolls = 0; written < bytes.length;) {
       const [fd, rest] = [this.#fd, bytes.subarray(written, written + WRITE_BYTES_MAX)];

@@ -11,7 +11,7 @@ export function namesIfReadable(folder: string): string[] {
   return orElse(() => readdirSync(folder), []);
 }
 
-/** What `read` makes of a JSON file; undefined if the file is missing or damaged, or if `read` throws. */
+/** Parses a JSON file and converts it with `read`. Undefined if the file is missing or damaged, or if `read` throws. */
 export function jsonIfReadable<Json, T>(path: string, read: (json: Json) => T): T | undefined {
   return orElse(() => read(JSON.parse(readFileSync(path, "utf8"))), undefined);
 }

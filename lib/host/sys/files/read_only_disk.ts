@@ -6,8 +6,8 @@ import { errorCode, tolerating } from "../../../base/mod.ts";
 const NOBODY = ".no-such-file";
 
 /**
- * Whether a folder lies on a disk that takes no changes: it was mounted so, or it turned so after an error. A file is removed
- * there that does not exist, which changes nothing, and which a read-only disk refuses before it looks for the file.
+ * Whether a folder is on a read-only file system, by its mount options or after an error. The test unlinks a
+ * nonexistent file, which changes nothing but fails with EROFS on such a file system.
  */
 export function isReadOnly(folder: string): boolean {
   try {
@@ -18,7 +18,10 @@ export function isReadOnly(folder: string): boolean {
   }
 }
 
-/** Newer kernels leave an ext4 mounted for writing after an error, refuse every change, and say so among its options. */
+/**
+ * Whether an ext4 file system refuses writes after an error. Newer kernels leave it mounted read-write, and add the
+ * option `emergency_ro`.
+ */
 function hasGivenUp(folder: string): boolean {
   try {
     const path = `${realpathSync(folder)}/`;
@@ -39,8 +42,8 @@ function unescaped(path: string): string {
 }
 
 /**
- * Changes files that may as well stay as they are. A disk that has turned read-only, as a worn card does, is no reason to
- * fail: whatever it keeps was there for others, who find nobody behind it.
+ * Runs an optional cleanup of files, and ignores EROFS. On a disk that has turned read-only, such as a worn SD card,
+ * the stale files do no harm.
  */
 export function unlessReadOnly(change: () => void): void {
   tolerating(["EROFS"], change);

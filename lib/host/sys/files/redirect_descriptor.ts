@@ -2,8 +2,8 @@ import { lastError } from "../ffi/errno.ts";
 import { libc } from "../ffi/libc.ts";
 
 /**
- * Makes `target` another descriptor of what `fd` is open on (dup2(2)); what `target` was before is closed. Child processes
- * that are started from now on get it like before.
+ * Makes `target` a copy of the descriptor `fd` (dup2(2)), closing its previous file. New child processes inherit
+ * `target` as before.
  */
 export function redirect(fd: number, target: number): void {
   if (libc().dup2(fd, target) === -1) throw lastError(`making file descriptor ${target} a copy of ${fd}`);

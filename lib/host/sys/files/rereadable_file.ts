@@ -5,7 +5,7 @@ import { SEEK_FROM_CURRENT } from "../ffi/platform_table.ts";
 import { anonymousFile } from "./anonymous_file.ts";
 import { makeTemporaryFolder } from "./make_temporary_folder.ts";
 
-/** A text that has a path until it is disposed of. */
+/** A temporary text file, which can be read at `path` until it is disposed. */
 export interface RereadableFile extends Disposable {
   readonly path: string;
 }
@@ -24,7 +24,7 @@ export function isDevFdDup(): boolean {
   }
 }
 
-/** The number of bytes that have been read of an open file. */
+/** Returns the current offset of an open file. */
 export function positionOf(fd: number): number {
   return libc().lseek(fd, 0, SEEK_FROM_CURRENT);
 }

@@ -1,14 +1,14 @@
 import { chmodSync, statSync } from "node:fs";
 import { errorCode } from "../../../base/mod.ts";
 
-/** What a mode allows others than the owner, and to whom it gives the owner's or the group's rights. */
+/** The permission bits of the group and others, plus the setuid, setgid and sticky bits. */
 const OTHERS_BITS = 0o7077;
 const FOLDER_BITS = 0o700;
 const FILE_BITS = 0o600;
 
 /**
- * Takes from a file or folder what others than its owner may do. Whether it was open to them; false where there is none.
- * Throws what the system says when its mode cannot be changed.
+ * Removes all permissions of the group and others from a file or folder. Returns whether it had any; false if it does
+ * not exist. Throws if chmod fails.
  */
 export function restrictToOwner(path: string): boolean {
   const found = statSync(path, { throwIfNoEntry: false });
@@ -17,7 +17,7 @@ export function restrictToOwner(path: string): boolean {
     chmodSync(path, found.mode & (found.isDirectory() ? FOLDER_BITS : FILE_BITS));
     return true;
   } catch (error) {
-    // A log of a database goes with the last process that uses it.
+    // The file may have just been deleted, as a database's WAL file is by its last user.
     if (errorCode(error) === "ENOENT") return false;
     throw error;
   }

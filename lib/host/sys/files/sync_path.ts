@@ -3,10 +3,10 @@ import { errnoName } from "../ffi/errno.ts";
 import { libc } from "../ffi/libc.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 
-/** The answers of a file system that has no such command, such as a network share. */
+/** The errors of a file system that does not support a full sync, such as a network share. */
 const UNSUPPORTED: readonly string[] = ["ENOTSUP", "EOPNOTSUPP", "EINVAL", "ENOTTY"];
 
-/** Makes what a file holds, or which names a folder has, survive a loss of power. */
+/** Syncs a file's contents or a folder's entries to disk, so that they survive a power failure. */
 export function syncPath(path: string): void {
   const fd = openSync(path, "r");
   try {

@@ -4,7 +4,7 @@ import { KIB } from "../../../base/mod.ts";
 import { controlGroups } from "../process/own_cgroups.ts";
 import { textIfReadable } from "../files/read_if_readable.ts";
 
-/** Of a control group: the files with its limits and usage, and lines of `memory.stat`. */
+/** By cgroup version: the names of the files with memory limits and usage, and of the lines in `memory.stat`. */
 const MEMORY_FILES = {
   1: {
     limit: "memory.limit_in_bytes",
@@ -26,45 +26,48 @@ const MEMORY_FILES = {
     mapped: "file_mapped",
   },
 } as const;
-/** Where a group says how many processes the kernel has ended in it for want of memory. */
+/** By cgroup version: the file with the group's count of out-of-memory kills. */
 const KILLS_FILES = { 1: "memory.oom_control", 2: "memory.events" } as const;
 const UNLIMITED_BYTES = 2 ** 60;
 
-/** Memory, and what is left of it. */
+/** The total and available memory of a machine or control group. */
 export interface Memory {
   readonly bytes: number;
   readonly availableBytes: number;
-  /** Free swap space, which processes can have beside it. */
+  /** The free swap space, which is available in addition. */
   readonly swapBytes: number;
-  /** Whether it is a control group that has no more. */
+  /** Whether the figures come from a control group's limit and not from the machine. */
   readonly isLimited: boolean;
 }
 
-/** The memory that this process can still have: the machine's, or what a container or a unit allows. */
+/**
+ * Returns the memory figures that constrain this process most: the machine's, or those of its container or systemd
+ * unit.
+ */
 export function tightestMemory(): Memory {
   return tightestOf(machineMemory(), memoryLimits());
 }
 
-/** Of a machine and of the limits that hold in it, what has least left. */
+/** Returns whichever of the machine and its limits has the least headroom. */
 export function tightestOf(machine: Memory, limits: readonly Memory[]): Memory {
   return limits.reduce((least, one) => headroomIn(one) < headroomIn(least) ? one : least, machine);
 }
 
-/** What more processes can have of a memory, swap space included. */
+/** Returns the available memory plus the free swap space. */
 export function headroomIn({ availableBytes, swapBytes }: Memory): number {
   return availableBytes + swapBytes;
 }
 
 /**
- * The memory of the machine. Available is what the kernel could hand out without swapping. Only Linux says so. What others call
- * free leaves out nearly all that they would hand out, so all of it is taken for available there.
+ * Returns the machine's memory. Available memory is the amount that can be allocated without swapping, which only Linux
+ * reports. The "free" figure of other systems is far too low, so all memory counts as available there.
  */
 export function machineMemory(root = "/"): Memory {
   const bytes = totalmem();
   return { bytes, availableBytes: meminfo(root, "MemAvailable") ?? bytes, swapBytes: freeSwap(root), isLimited: false };
 }
 
-/** What control groups allow this process; none for those without a limit. */
+/** Returns the memory figures of each of this process's control groups that has a limit. */
 export function memoryLimits(root?: string): Memory[] {
   return controlGroups("memory", root).flatMap(({ version, read }) => {
     const files = MEMORY_FILES[version];
@@ -75,7 +78,7 @@ export function memoryLimits(root?: string): Memory[] {
     const stat = read("memory.stat");
     const [inactive = 0, active = 0, mapped = 0] = [files.inactive, files.active, files.mapped]
       .map((name) => figureIn(stat, name));
-    // The kernel gives back the files that it keeps. Those that are mapped are programs that run.
+    // The kernel can reclaim the page cache, except for mapped files, which belong to running programs.
     const cacheBytes = inactive + Math.max(0, active - mapped);
     const swapLeft = Number(read(files.swapLimit) ?? NaN) - Number(read(files.swapUsage) ?? 0) -
       (version === 1 ? bytes - usage : 0);
@@ -88,7 +91,7 @@ export function memoryLimits(root?: string): Memory[] {
   });
 }
 
-/** How many processes the kernel has ended for want of memory: in the control group of this one, or else on the machine. */
+/** Returns the number of out-of-memory kills in this process's control group, or else on the machine. */
 export function outOfMemoryKills(root?: string): number {
   for (const { version, read } of controlGroups("memory", root)) {
     const kills = figureIn(read(KILLS_FILES[version]), "oom_kill");

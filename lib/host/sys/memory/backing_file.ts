@@ -5,18 +5,18 @@ import { memoryFunctions } from "./libc_bindings.ts";
 import { currentPlatform, FILE_TYPE_MASK, OTHERS_MASK } from "../ffi/platform_table.ts";
 import { effectiveUserId } from "../process/effective_user.ts";
 
-/** Signals may interrupt an allocation; more often than this in a row is no accident. */
+/** The maximum number of retries of an allocation after EINTR. */
 const INTERRUPTIONS_MAX = 100;
 
-/** The size that a file for so many bytes has. */
+/** Rounds `byteCount` up to the size that the kernel gives a shared memory file. */
 export function fileBytes(byteCount: number): number {
   const { sizeMultipleBytes } = currentPlatform().memory;
   return Math.ceil(byteCount / sizeMultipleBytes) * sizeMultipleBytes;
 }
 
 /**
- * Makes sure that a range of a file has memory behind it. Without that, the first touch of a page that the kernel has no
- * room for ends the process with SIGBUS. Throws RESOURCE_EXHAUSTED.
+ * Reserves memory for a range of a file. Without that, the first access to a page kills the process with SIGBUS if
+ * memory is short. Throws RESOURCE_EXHAUSTED.
  */
 export function allocateFile(fd: number, offset: number, byteCount: number): void {
   if (!currentPlatform().memory.canAllocate) return;
@@ -31,12 +31,15 @@ export function allocateFile(fd: number, offset: number, byteCount: number): voi
   }
 }
 
-/** Throws unless an open file is memory of this user for exactly so many bytes, which nobody else may open. */
+/** Throws unless an open file is shared memory of exactly the expected size that only this user can open. */
 export function verifyOpen(fd: number, byteCount: number, what: string): void {
   verifyStats(attempt(`opening ${what}`, () => fstatSync(fd)), byteCount, what);
 }
 
-/** The same for what `stat` tells, before the file is opened: opening a device or a pipe may do things, or wait. */
+/**
+ * Like `verifyOpen`, for the result of `stat`. Use it before opening: a device or a pipe may have side effects or
+ * block.
+ */
 export function verifyStats({ mode, uid, size }: Stats, byteCount: number, what: string): void {
   const type = mode & FILE_TYPE_MASK;
   if (!currentPlatform().memory.fileTypes.includes(type)) {
@@ -51,7 +54,7 @@ export function verifyStats({ mode, uid, size }: Stats, byteCount: number, what:
   if (size !== fileBytes(byteCount)) throw refusal(what, `${fileBytes(byteCount)} bytes`, `${size}`);
 }
 
-/** The error of shared memory that the peer offers and that is not what it should be. */
+/** Returns the error for invalid shared memory offered by a peer. */
 export function refusal(
   what: string,
   expected: string,

@@ -1,9 +1,11 @@
 import { type Errno, openLibrary } from "../ffi/open_library.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 
-/** The functions for memory that has a descriptor. Opened apart from the others: few processes share memory. */
+/**
+ * The libc functions for memory with a file descriptor. They are loaded separately, because few processes share memory.
+ */
 export interface MemoryFunctions extends Errno {
-  /** Gives the address; a bigint beyond the safe integers is MAP_FAILED. */
+  /** Returns the address. A bigint beyond the safe integers is MAP_FAILED. */
   mmap(
     address: number | null,
     byteCount: number,
@@ -16,11 +18,11 @@ export interface MemoryFunctions extends Errno {
   memfd_create(name: Uint8Array, flags: number): number;
   /** Returns the error's number and does not set errno. */
   posix_fallocate(fd: number, offset: number, byteCount: number): number;
-  /** Takes a variable number of arguments; on Linux they are passed like others. */
+  /** This function is variadic, but Linux passes variadic arguments like fixed ones. */
   fcntl(fd: number, command: number, argument: number): number;
 }
 
-/** The functions for memory that has a name. */
+/** The libc functions for named shared memory. */
 export interface NamedMemoryFunctions extends Errno {
   shm_open(name: Uint8Array, flags: number, ...mode: readonly number[]): number;
   shm_unlink(name: Uint8Array): number;
@@ -29,7 +31,7 @@ export interface NamedMemoryFunctions extends Errno {
 let memory: MemoryFunctions | undefined;
 let named: NamedMemoryFunctions | undefined;
 
-/** Opened when they are first asked for. Those that the platform lacks are undefined. */
+/** Returns the memory functions, loading them on first use. Functions that the platform lacks are undefined. */
 export function memoryFunctions(): MemoryFunctions {
   const { libraries, memory: { kinds, canAllocate } } = currentPlatform();
   return memory ??= openLibrary<MemoryFunctions>(libraries, {
@@ -44,13 +46,12 @@ export function memoryFunctions(): MemoryFunctions {
 }
 
 /**
- * How often the mode is given to shm_open(3), which is declared with a variable number of arguments on macOS: on its ARM
- * machines those lie on the stack, behind the eight that registers hold. Elsewhere it is the third argument, and the
- * rest is not looked at.
+ * How many times the mode is passed to shm_open(3). On macOS the function is variadic, and on ARM it reads the mode
+ * from the stack, after eight register arguments. Other platforms read the third argument and ignore the rest.
  */
 const MODE_COPIES = 7;
 
-/** Opened when they are first asked for. */
+/** Returns the functions for named shared memory, loading them on first use. */
 export function namedMemoryFunctions(): NamedMemoryFunctions {
   if (named !== undefined) return named;
   const functions = openLibrary<NamedMemoryFunctions>(currentPlatform().memory.namedLibraries, {

@@ -4,10 +4,10 @@ import { map, type Mapping } from "./mmap.ts";
 import { allocateFile } from "./backing_file.ts";
 import type { SharedMemory, SharedMemoryHandle } from "./shared_memory.ts";
 
-/** What a kind of shared memory does in its own way. */
+/** The parameters of `MappedMemory`, which differ between the kinds of shared memory. */
 export interface MappedMemoryOptions {
   readonly handle: SharedMemoryHandle;
-  /** An open file of so many bytes, to be mapped; whose it is afterwards is said by `keepsFile`. */
+  /** The open file of `byteCount` bytes to map. `MappedMemory` takes ownership of it if `keepsFile` is set. */
   readonly fd: number;
   readonly byteCount: number;
   /** Whether the memory is allocated piece by piece, and so keeps the file open until it is released. */

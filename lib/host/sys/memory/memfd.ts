@@ -17,13 +17,19 @@ import {
 import { refusal, verifyOpen, verifyStats } from "./backing_file.ts";
 import type { SharedMemory } from "./shared_memory.ts";
 
-/** What `/proc` shows behind the descriptor of shared memory. */
+/** The name that `/proc` shows for a shared memory descriptor. */
 const SHARED_LABEL = "cell";
 const OWNER_READS_AND_WRITES = 0o600;
-/** With what to do about it: the client is told, and a reason is short. Only older clients do not send their descriptor. */
+/**
+ * Part of the refusal sent to a client in another pid namespace, so it is short. Only older clients do not send their
+ * descriptor.
+ */
 const OTHER_NAMESPACE = "one in another (a sandbox or container): update the client, or use the Unix socket";
 
-/** Memory without a name (memfd_create(2)): the kernel frees it with the last process that has it. Not allocated yet. */
+/**
+ * Creates unnamed shared memory (memfd_create(2)), which the kernel frees when no process uses it any more. Its pages
+ * are not allocated yet.
+ */
 export function createMemfd(byteCount: number, label = SHARED_LABEL): SharedMemory {
   const fd = newMemfd(label);
   return orClose(fd, () => {
@@ -35,9 +41,9 @@ export function createMemfd(byteCount: number, label = SHARED_LABEL): SharedMemo
   });
 }
 
-/** The memfd that another process of this user has as its descriptor `peerFd`. */
+/** Opens and maps the memfd that another process of this user has as its descriptor `peerFd`. */
 export function openMemfd(peerFd: number, byteCount: number, peer: Credentials): SharedMemory {
-  // Processes of another PID namespace have no number here; the kernel says 0.
+  // The kernel reports pid 0 for a process in another PID namespace.
   const isHere = peer.pid > 0;
   const what = `descriptor ${peerFd} of ${isHere ? `process ${peer.pid}` : "the client"} as shared memory`;
   if (!Number.isInteger(peerFd) || peerFd < 0) throw refusal(what, "the number of a descriptor", `${peerFd}`);
@@ -45,11 +51,11 @@ export function openMemfd(peerFd: number, byteCount: number, peer: Credentials):
   const path = `/proc/${peer.pid}/fd/${peerFd}`;
   verifyStats(reach(what, () => statSync(path)), byteCount, what);
   const fd = reach(what, () => openSync(path, currentPlatform().memory.openFlags));
-  // It is looked at again: the descriptor may be another file by now.
+  // Verify again after opening: the peer may have replaced the descriptor since the `stat`.
   return mapVerified(fd, peerFd, byteCount, what);
 }
 
-/** The memfd that a peer has sent, checked like one that is opened. `fd` stays the caller's. */
+/** Verifies and maps a memfd that a peer has sent. The caller keeps ownership of `fd`. */
 export function receiveMemfd(fd: number, byteCount: number): SharedMemory {
   const what = "the descriptor that the client sent as shared memory";
   const { fcntl, errno } = memoryFunctions();
@@ -76,13 +82,13 @@ export function newMemfd(label: string): number {
   const { memfd_create, errno } = memoryFunctions();
   const name = new TextEncoder().encode(`${label}\0`);
   let fd = memfd_create(name, MEMFD_FLAGS | MEMFD_NOT_EXECUTABLE);
-  // A kernel that does not know the second flag.
+  // Older kernels do not know the second flag.
   if (fd === -1 && errnoName(errno()) === "EINVAL") fd = memfd_create(name, MEMFD_FLAGS);
   if (fd === -1) throw lastError("creating shared memory", errno());
   return fd;
 }
 
-/** Calls what looks at the peer's files: that one of them is not there, or not for us, is the peer's mistake. */
+/** Runs a system call on the peer's files, and reports a failure as the peer's fault. */
 function reach<T>(what: string, systemCall: () => T): T {
   try {
     return systemCall();
@@ -103,7 +109,7 @@ function orClose<T>(fd: number, use: () => T): T {
 }
 
 /**
- * Fixes the size of a memfd for ever (fcntl(2), F_SEAL_SHRINK and F_SEAL_GROW). Whoever could cut the file off would end
+ * Permanently fixes the size of a memfd (fcntl(2), F_SEAL_SHRINK and F_SEAL_GROW). Otherwise truncating it would kill
  * every process that has it mapped with SIGBUS.
  */
 function sealSize(fd: number): void {

@@ -2,15 +2,18 @@ import { lastError } from "../ffi/errno.ts";
 import { type MemoryFunctions, memoryFunctions } from "./libc_bindings.ts";
 import { currentPlatform, MAP_SHARED, PROTECTION_READ_WRITE } from "../ffi/platform_table.ts";
 
-/** A file's bytes in this process's memory. */
+/** A memory-mapped file. */
 export interface Mapping {
-  /** The memory is unmapped when this and every view of it is garbage, and never before: touching it then is a crash. */
+  /**
+   * The mapped bytes. They are unmapped only when this buffer and all its views are garbage-collected, since a later
+   * access would crash.
+   */
   readonly buffer: ArrayBuffer;
-  /** Puts private zeros in the place of the file's bytes, so that this process no longer keeps them in memory. */
+  /** Replaces the mapping with private zero pages, so that this process no longer keeps the file in memory. */
   detach(): void;
 }
 
-/** toArrayBuffer with the two arguments that its declaration leaves out: what is called for garbage, and with what. */
+/** The type of `toArrayBuffer` with the two arguments that its declaration omits: a deallocator and its context. */
 type ToArrayBuffer = (
   address: number,
   offset: number,
@@ -27,13 +30,13 @@ export function map(fd: number, byteCount: number, offset = 0, flags: number = M
   const ffi = require("bun:ffi") as typeof import("bun:ffi");
   const toArrayBuffer = ffi.toArrayBuffer as unknown as ToArrayBuffer;
   return {
-    // Calls munmap(address, byteCount): the context, which stands for anything, is its second argument.
+    // The deallocator is called as munmap(address, context), so pass `byteCount` as the context.
     buffer: toArrayBuffer(address, 0, byteCount, byteCount, functions.munmap.ptr),
     detach: () => replace(functions, address, byteCount),
   };
 }
 
-/** Where the kernel has no room for another mapping, the old one stays until its buffer is garbage. */
+/** Maps zero pages over a range. If that fails, the old mapping stays until its buffer is garbage-collected. */
 function replace(functions: MemoryFunctions, address: number, byteCount: number): void {
   functions.mmap(address, byteCount, PROTECTION_READ_WRITE, currentPlatform().memory.replaceFlags, -1, 0);
 }

@@ -13,8 +13,8 @@ const NAME = /^\/cell-[A-Za-z0-9_-]{22}$/;
 const OWNER_READS_AND_WRITES = 0o600;
 
 /**
- * Memory with a name that only its user can open (shm_open(3)). Allocated whole at once, because what has a name lies
- * in a file system that others fill, too. Who is killed before `unlink` leaves the name behind.
+ * Creates named shared memory that only this user can open (shm_open(3)). It is fully allocated at once, because other
+ * programs can fill the same file system. If the process is killed before `unlink`, the name leaks.
  */
 export function createNamedMemory(byteCount: number): SharedMemory {
   const name = NAME_PREFIX + randomName();
@@ -34,7 +34,7 @@ export function createNamedMemory(byteCount: number): SharedMemory {
   }
 }
 
-/** The memory that a peer has created under a name. */
+/** Opens and maps the named shared memory that a peer has created. */
 export function openNamedMemory(name: string, byteCount: number): SharedMemory {
   if (!NAME.test(name)) throw refusal("named shared memory", `${NAME_PREFIX} and 22 characters`, "another name");
   const what = `${name} as shared memory`;
@@ -46,7 +46,8 @@ export function openNamedMemory(name: string, byteCount: number): SharedMemory {
   }
   try {
     verifyOpen(fd, byteCount, what);
-    // Nothing, where the creator did it; a first touch that ends this process, where it did not.
+    // This does nothing if the creator has allocated the pages. If it has not, the first access could kill this
+    // process.
     allocateFile(fd, 0, byteCount);
     return mapNamed(name, fd, byteCount);
   } finally {
@@ -63,7 +64,7 @@ function randomName(): string {
   return bytes.toBase64({ alphabet: "base64url", omitPadding: true });
 }
 
-/** That there is no such name (any more) is fine: the peer may have been faster. */
+/** Removes the name. A missing name is fine, because the peer may have removed it first. */
 function unlink(name: string): void {
   namedMemoryFunctions().shm_unlink(bytesOf(name));
 }

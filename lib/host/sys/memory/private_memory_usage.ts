@@ -1,7 +1,7 @@
 import { KIB } from "../../../base/mod.ts";
 import { textIfReadable } from "../files/read_if_readable.ts";
 
-/** The anonymous memory of this process; what is resident where there is no /proc. */
+/** Returns this process's anonymous memory, or its resident set size if there is no /proc. */
 export function privateMemoryBytes(): number {
   return privateMemoryBytesOf("self") ?? process.memoryUsage.rss();
 }

@@ -10,27 +10,30 @@ export type SharedMemoryHandle = { readonly fd: number } | { readonly name: stri
 
 /** Memory that another process can map too. */
 export interface SharedMemory {
-  /** All of it, zeros at first. It stays mapped as long as this or a view of it is reachable. */
+  /** The whole memory, initially zero. It stays mapped as long as this buffer or a view of it is reachable. */
   readonly buffer: ArrayBuffer;
-  /** How the peer finds it; no secret. */
+  /** The handle with which the peer opens the memory. It is not a secret. */
   readonly handle: SharedMemoryHandle;
   /**
-   * Makes sure that a range has memory behind it, before it is touched. Throws RESOURCE_EXHAUSTED when the kernel has no
-   * more, and FAILED_PRECONDITION after `release`.
+   * Reserves physical memory for a range; call it before the first access. Throws RESOURCE_EXHAUSTED if memory is
+   * short, and FAILED_PRECONDITION after `release`.
    */
   allocate(offset: number, byteCount: number): void;
-  /** The peer has it mapped, or never will: removes its name, where it has one. Either side may, any number of times. */
+  /**
+   * Removes the memory's name, if it has one. Either side calls it once the peer has mapped the memory or never will.
+   * Idempotent.
+   */
   unlink(): void;
   /**
-   * This process needs it no longer. Views stay readable and writable, but show zeros and are nobody else's; the peer
-   * keeps what it has, and when it has released it as well (or has ended) the kernel has the memory back. Idempotent.
+   * Releases this process's mapping. Existing views stay usable, but become private and zero. The peer is unaffected;
+   * the kernel frees the memory when the peer has also released it or exited. Idempotent.
    */
   release(): void;
 }
 
 /**
- * Creates memory that other processes of this user can open. `byteCount` is what `openSharedMemory` has to be called with.
- * Throws RESOURCE_EXHAUSTED and what else the kernel reports.
+ * Creates memory that other processes of this user can open by calling `openSharedMemory` with the same `byteCount`.
+ * Throws RESOURCE_EXHAUSTED and other kernel errors.
  */
 export function createSharedMemory(byteCount: number, kind?: SharedMemoryKind): SharedMemory {
   const chosen = kind ?? currentPlatform().memory.kinds[0];
@@ -39,10 +42,10 @@ export function createSharedMemory(byteCount: number, kind?: SharedMemoryKind): 
 }
 
 /**
- * Maps memory that a peer has created. The handle is the peer's word, so everything is looked at before a byte is: that
- * it is a file of memory of this user, which nobody else may open, of exactly `byteCount` bytes, and for a memfd that
- * nobody can ever cut it off. Throws PERMISSION_DENIED when it or the peer is another user's, FAILED_PRECONDITION when it
- * is something else, and what the kernel reports.
+ * Maps memory that a peer has created. The handle is untrusted, so this first verifies that the file is shared memory
+ * of exactly `byteCount` bytes, that only this user can open it, and that a memfd's size is sealed. Throws
+ * PERMISSION_DENIED if the file or the peer belongs to another user, FAILED_PRECONDITION if the file is invalid, and
+ * kernel errors.
  */
 export function openSharedMemory(handle: SharedMemoryHandle, byteCount: number, peer: Credentials): SharedMemory {
   const uid = effectiveUserId();

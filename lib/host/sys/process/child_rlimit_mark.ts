@@ -3,21 +3,22 @@ import { textIfReadable } from "../files/read_if_readable.ts";
 import type { ProcessEntry } from "./process_table_entry.ts";
 import { systemCall } from "../ffi/system_call.ts";
 
-/** The number of the limit of real-time CPU. */
+/** The setrlimit(2) resource number for real-time CPU time. */
 export const RLIMIT_RTTIME = 15;
 const LIMIT_LINE = /^Max realtime timeout +\S+ +(\d+) /m;
-/** Every pid of Linux fits into so many bits. */
+/** The number of bits that hold any Linux pid. */
 export const PID_BITS = 22n;
 
-/** A process, told from later ones with its pid. */
+/** Identifies a process by pid and start time, which stays unique when the pid is reused. */
 export type Start = Pick<ProcessEntry, "pid" | "startTicks">;
 
 /**
- * Marks a child of this process, and all that it starts from now on, whatever becomes of their parents, sessions and variables.
- * The mark is a limit of real-time CPU of many thousand years. False if the child has a lower limit, or has ended.
+ * Marks a child process and its future descendants. The mark survives changes of parent, session and environment,
+ * because it is stored as a real-time CPU limit of many thousand years. Returns false if the child has a lower limit or
+ * has ended.
  */
 export function markStart(start: Start): boolean {
-  // The soft limit may be the mark of a `ProcessTree` by now.
+  // Do not set the limits again: the soft limit may hold the mark of a `ProcessTree` by now.
   if (hasMarkOf(start, start.pid)) return true;
   const limits = BigUint64Array.of(markOf(start), markOf(start));
   try {

@@ -4,24 +4,24 @@ import { libc } from "../ffi/libc.ts";
 import { isMarkedAsSandboxed } from "../confinement/sandbox_mark.ts";
 import { systemCall } from "../ffi/system_call.ts";
 
-/** Of libc's `cpu_set_t`: a bit for each of 1,024 processors. */
+/** The size of libc's `cpu_set_t`: one bit for each of 1,024 processors. */
 const MASK_BYTES = 128;
 
-/** Lets other processes run that wait for this one's processor (sched_yield(2)); returns at once where none does. */
+/** Yields the processor to other runnable processes (sched_yield(2)). Returns immediately if there are none. */
 export function yieldProcessor(): void {
   libc().sched_yield();
 }
 
 /**
- * Moves this thread to another of the processors that it may use; it may use all of them again afterwards. False where that is
- * not possible: there is no other one, the system is not Linux, a seccomp filter might object, or the kernel refuses.
+ * Migrates this thread to another allowed processor, then restores its affinity. Returns false if there is no other
+ * processor, the system is not Linux, a seccomp filter might forbid it, or the kernel refuses.
  */
 export function leaveProcessor(): boolean {
   if (process.platform !== "linux" || mayHaveForeignFilter()) return false;
   const allowed = tolerating(CellError, affinity);
   const processor = tolerating(CellError, currentProcessor);
   if (allowed === undefined || processor === undefined || !trySetAffinity(without(allowed, processor))) return false;
-  // The kernel remembers a mask, and would keep the thread from processors that its control group is given later.
+  // Try the full mask first: a narrower one would keep the thread off processors that its control group gets later.
   trySetAffinity(new Uint8Array(MASK_BYTES).fill(0xff));
   const isRestored = tolerating(CellError, affinity)?.every((bits, index) => bits === allowed[index]);
   // The kernel refuses the old mask if the control group has lost all of its processors meanwhile.
@@ -60,7 +60,7 @@ function affinity(): Uint8Array {
   return mask;
 }
 
-/** False if the kernel refuses. */
+/** Sets this thread's CPU affinity. Returns false if the kernel refuses. */
 function trySetAffinity(mask: Uint8Array): boolean {
   const attempted = "choosing this thread's processors";
   return tolerating(CellError, () => systemCall(attempted, "sched_setaffinity", 0, MASK_BYTES, mask)) !== undefined;

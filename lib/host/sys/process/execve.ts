@@ -8,25 +8,25 @@ import {
   SIGNAL_SET_BYTES_MAX,
 } from "../ffi/platform_table.ts";
 
-/** How a program takes this process over. */
+/** The options of `execute`. */
 export interface ExecuteOptions {
   /** Program and arguments; the program is a path. */
   readonly command: readonly string[];
-  /** What `ps` shows in the program's place. @default its path */
+  /** The value of argv[0], which `ps` shows. @default its path */
   readonly title?: string;
   readonly env: { readonly [name: string]: string | undefined };
-  /** Are ignored until the new program handles them, instead of ending it. */
+  /** Signals that are ignored until the new program installs handlers, so that they do not kill it. */
   readonly ignoredSignals: readonly NodeJS.Signals[];
   /**
-   * Wait for the new program, until it calls `releaseSignals`. One that comes in the instant before the program is replaced
-   * is still taken by another thread of this one, and lost with it.
+   * Signals that stay pending until the new program calls `releaseSignals`. A signal that arrives just before the
+   * `exec` can still go to another thread of this program, and is then lost.
    */
   readonly heldSignals: readonly NodeJS.Signals[];
 }
 
 /**
- * Replaces this process's program (execve(2)): the pid, the parent and the children stay, memory and timers go, and so do
- * all open files but the standard ones and what `inheritable` gave. Returns only by throwing, and then nothing has
+ * Replaces this process's program (execve(2)). The pid, the parent and the children stay. Memory and timers are lost,
+ * and all files are closed except the standard ones and those from `inheritable`. On failure it throws, and nothing has
  * changed.
  */
 export function execute({ command, title, env, ignoredSignals, heldSignals }: ExecuteOptions): never {
@@ -45,8 +45,8 @@ export function execute({ command, title, env, ignoredSignals, heldSignals }: Ex
 }
 
 /**
- * Another descriptor of the same open file that a program executed by this process has, too. Children that the runtime
- * starts do not get it: it closes everything that it was not told to pass on.
+ * Duplicates a descriptor so that the copy survives `execute`. Children that the runtime spawns do not inherit it,
+ * because the runtime closes all descriptors that it is not asked to pass.
  */
 export function inheritable(fd: number): { readonly fd: number; close(): void } {
   // A copy, because dup(2) makes one without FD_CLOEXEC. fcntl(2) takes a variable number of arguments, which cannot be
@@ -56,12 +56,12 @@ export function inheritable(fd: number): { readonly fd: number; close(): void } 
   return { fd: copy, close: () => closeSync(copy) };
 }
 
-/** Lets signals come that the program before this one has held. Handle them first. */
+/** Unblocks the signals that were blocked before `exec`. Install their handlers first. */
 export function releaseSignals(signals: readonly NodeJS.Signals[]): void {
   maskSignals(signals, "unblock");
 }
 
-/** For this thread, and for the program that it executes. */
+/** Blocks or unblocks signals for this thread, and for the program that it executes. */
 function maskSignals(names: readonly NodeJS.Signals[], how: "block" | "unblock"): void {
   const set = new Uint8Array(SIGNAL_SET_BYTES_MAX);
   for (const name of names) {
@@ -75,7 +75,7 @@ function numberOf(name: NodeJS.Signals): number {
   return process.getBuiltinModule("node:os").constants.signals[name];
 }
 
-/** Returns how to put back what is done with a signal now. */
+/** Ignores a signal, and returns a function that restores its previous action. */
 function ignore(functions: Libc, name: NodeJS.Signals): () => void {
   const signal = numberOf(name);
   const action = new Uint8Array(SIGNAL_ACTION_BYTES_MAX);
@@ -86,7 +86,7 @@ function ignore(functions: Libc, name: NodeJS.Signals): () => void {
 
 /** `char *const []`: pointers to strings that end in a zero, and a null pointer. */
 class StringTable {
-  /** Kept, so that what the pointers point to stays. */
+  /** Keeps the strings alive that `pointers` points to. */
   readonly strings: readonly Uint8Array[];
   readonly pointers: BigUint64Array;
 

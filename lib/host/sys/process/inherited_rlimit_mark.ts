@@ -2,15 +2,15 @@ import { textIfReadable } from "../files/read_if_readable.ts";
 import { libc } from "../ffi/libc.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 
-/** How /proc/PID/limits names the limit: its soft and its hard value follow. */
+/** Matches the limit's line in /proc/PID/limits, and captures the hard limit. */
 const LIMIT_LINE = /^Max file locks +\d+ +(\d+) /m;
 
 /**
- * Marks this process and everything that it will start with a number below 2^63. It is kept as a resource limit that no kernel
- * since Linux 2.4.25 looks at: that of file locks. The kernel passes limits on to every child, whatever becomes of parents,
- * sessions, groups and environments, and lets nobody but root raise one again.
+ * Marks this process and its future descendants with a number below 2^63. The mark is stored as the resource limit for
+ * file locks, which Linux has ignored since 2.4.25. Limits survive changes of parent, session, group and environment,
+ * and only root can raise them.
  *
- * False where the platform has no such limit, or where this process has a lower one already.
+ * Returns false if the platform has no such limit, or if this process's limit is already lower.
  */
 export function markWithDescendants(mark: bigint): boolean {
   const { unusedLimit } = currentPlatform();

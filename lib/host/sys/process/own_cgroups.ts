@@ -1,21 +1,21 @@
 import { join } from "node:path";
 import { textIfReadable } from "../files/read_if_readable.ts";
 
-/** What limits a group of processes. */
+/** A cgroup controller. */
 export type Controller = "memory" | "pids";
 
 /** A control group that this process is in, directly or through another one. */
 export interface ControlGroup {
-  /** 1 has a tree of groups for each controller, 2 one for all (cgroups(7)). */
+  /** The cgroup version. Version 1 has a hierarchy for each controller, and version 2 has one for all (cgroups(7)). */
   readonly version: 1 | 2;
-  /** What one of its files says; undefined where there is none. */
+  /** Returns the contents of one of the group's files; undefined if it does not exist. */
   read(file: string): string | undefined;
 }
 
 /**
- * The control groups whose limits of `controller` hold for this process: its own and those above it, up to the root that is
- * seen from here. A container may be told the path that its group has outside, where nothing lies in here; its own limits
- * are then those of the root. `root` is the folder in which /proc and /sys lie.
+ * Returns the control groups whose `controller` limits apply to this process: its own group and its visible ancestors.
+ * In a container, the reported path may exist only on the host; the container's limits are then in the root group.
+ * `root` is the folder that contains /proc and /sys.
  */
 export function controlGroups(controller: Controller, root = "/"): ControlGroup[] {
   const lines = (textIfReadable(join(root, "proc/self/cgroup")) ?? "").split("\n").map((line) =>
@@ -29,7 +29,9 @@ export function controlGroups(controller: Controller, root = "/"): ControlGroup[
   });
 }
 
-/** The second version is mounted beside the trees of the first one where a system has both. */
+/**
+ * Returns a version 2 group at both possible mount points. A system with both versions mounts version 2 at `unified`.
+ */
 function unified(root: string, folder: string): ControlGroup[] {
   return ["sys/fs/cgroup", "sys/fs/cgroup/unified"].map((mount) => group(2, join(root, mount, folder)));
 }
@@ -38,7 +40,7 @@ function group(version: 1 | 2, folder: string): ControlGroup {
   return { version, read: (file) => textIfReadable(join(folder, file))?.trim() };
 }
 
-/** `/a/b`, `/a`, `/` */
+/** Returns a path and its ancestors: `/a/b`, `/a`, `/`. */
 function foldersAbove(path: string): string[] {
   const parts = path.split("/").filter((part) => part !== "" && part !== "..");
   return [...parts.keys(), parts.length].reverse().map((count) => `/${parts.slice(0, count).join("/")}`);

@@ -2,7 +2,7 @@ import { systemCall } from "../ffi/system_call.ts";
 
 const PR_SET_NAME = 15;
 
-/** The name of a worker that has been told to end. A new agent tells it by that from one that is starting. */
+/** The process name of a draining worker. A new agent uses it to tell such a worker from one that is starting. */
 export const DRAINING_NAME = "cell-draining";
 
 /** Sets the name that `processEntry` and `top` show for this process: 15 bytes at most. Linux only. */
