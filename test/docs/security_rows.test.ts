@@ -1,4 +1,4 @@
-/** Each row of the tables in docs/reference/security.md has tests. security_rows.toml names them. */
+/** Each row of the tables in docs/internals/threat-model.md has tests. security_rows.toml names them. */
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -23,7 +23,7 @@ function rowsOf(page: string): { heading: string; cells: string[] }[] {
   });
 }
 
-const ROWS = rowsOf(read("docs/reference/security.md"));
+const ROWS = rowsOf(read("docs/internals/threat-model.md"));
 const TESTS = Bun.TOML.parse(read("test/docs/security_rows.toml")) as Record<string, Record<string, string[]>>;
 const ENTRIES = Object.entries(TESTS).flatMap(([heading, rows]) =>
   Object.entries(rows).map(([row, tests]) => ({ name: `${heading}: ${row}`, tests }))

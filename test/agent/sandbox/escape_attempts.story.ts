@@ -203,7 +203,7 @@ for (const level of ["bubblewrap", "landlock"] as const) {
 }
 
 test("the manual names exactly the methods that are open to sandboxes", () => {
-  const manual = readFileSync(join(import.meta.dir, "../../../docs/reference/security.md"), "utf8");
+  const manual = readFileSync(join(import.meta.dir, "../../../docs/internals/threat-model.md"), "utf8");
   const rows = /^#### The agent's socket$[^#]*/m.exec(manual.replace(/\]\([^)]*\)/g, "]"))![0].match(/^\|.*/gm)!;
   const named = rows.flatMap((row) => [...row.matchAll(/`(\w+)`/g)].map(([, method]) => method!));
   expect(named.sort()).toEqual([...METHOD_LISTS.sandboxed].sort());

@@ -1,4 +1,4 @@
-/** A worker's rights under each sandbox. The results have the order of the columns in docs/reference/security.md. */
+/** A worker's rights under each sandbox. The results have the order of the columns in docs/internals/threat-model.md. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
