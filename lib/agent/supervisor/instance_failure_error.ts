@@ -14,23 +14,23 @@ import {
   readCrashLog,
 } from "../crash_log/mod.ts";
 
-/** How programs say that a lock, a device or a database is another process's. */
+/** Matches error messages that mean that another process holds a lock, a device or a database. */
 const LOCKED =
   /\b(?:EAGAIN|EBUSY|ELOCKED|EWOULDBLOCK|SQLITE_BUSY)\b|(?:database|file|port|device) is (?:already )?(?:locked|busy|being held|in use)|resource (?:busy|temporarily unavailable)|(?:cannot|could not) (?:get |acquire )?(?:the )?lock/i;
-/** How PostgreSQL, MySQL and others say that they do not run as root. */
+/** Matches the messages with which PostgreSQL, MySQL and others refuse to run as root. */
 const REFUSES_ROOT = /(?:not|n't|how to) (?:be )?run (?:\w+ )?as root\b|"root" execution/i;
 const ROOT_ADVICE =
   "A service runs as the user of its agent, and this agent runs as root. Run the agent as a normal user, " +
   "who then owns the data folder as well.";
-/** How runtimes and libraries say that an address is taken. */
+/** Matches the "address in use" messages of common runtimes and libraries. */
 export const ADDRESS_IN_USE =
   /EADDRINUSE|address (?:is )?already in use|\bport \S+ (?:is )?(?:already )?in use|bind: address in use/i;
-/** What to do about something that only one process can have. */
+/** The advice for a conflict over an exclusive resource. */
 export const SWAP_ADVICE =
   'If the instance before has what this one needs, write swap = "after" below [cell] in cell.toml: ' +
   "then that one ends first.";
 
-/** The error for those who wait for what has failed: why, and what the instance said last that it is about. */
+/** Returns the error for clients that wait for a failed instance: the reason, and the instance's last log lines. */
 export function failureError(
   code: Code,
   service: string,
@@ -57,7 +57,7 @@ function linesAbout(instance: string): string[] {
   return error.length > LINES_SHOWN_MAX ? error.slice(0, LINES_SHOWN_MAX) : lines.slice(-LINES_SHOWN_MAX);
 }
 
-/** Who has the port that an instance could not have, unless `lines` say it, or else how the instance before could free it. */
+/** Returns advice for a failure: not to run as root, which process has the port, or to use a stop-first swap. */
 function adviceFor(lines: readonly string[], error: readonly string[], hasOthers: boolean): string {
   if (effectiveUserId() === 0 && lines.some((line) => REFUSES_ROOT.test(line))) return `\n${ROOT_ADVICE}`;
   const taken = error.filter((line) => ADDRESS_IN_USE.test(line));
@@ -66,7 +66,10 @@ function adviceFor(lines: readonly string[], error: readonly string[], hasOthers
   return hasOthers && (taken.length > 0 || lines.some((line) => LOCKED.test(line))) ? `\n${SWAP_ADVICE}` : "";
 }
 
-/** The one that the reason names, else one that has a reason of its own: the log of any other says something else. */
+/**
+ * Returns the instance whose log explains a failure: the one that `reason` names, or else one that has a failure
+ * reason.
+ */
 function instanceOf(service: string, reason: string, instances: readonly InstanceView[]): string | undefined {
   const [named] = reason.match(/[a-z][a-z0-9-]*@\d+/) ?? [];
   if (named?.startsWith(`${service}@`)) return named;

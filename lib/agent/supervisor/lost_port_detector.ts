@@ -7,21 +7,21 @@ import { LINES_SEARCHED_MAX, readCrashLog } from "../crash_log/mod.ts";
 import { countProcesses, heldPorts } from "../process/mod.ts";
 import type { DeployedServices } from "../deployed/mod.ts";
 
-/** Servers that find their port taken usually try again after a second. */
+/** How long to wait for a port to reopen. Servers that find their port taken usually retry after a second. */
 const REOPENING_MS = 1.5 * SECOND;
 const POLL_MS = 100 * MS;
-/** Some programs do not say which port is taken. */
+/** Matches a message that names a port. Some programs do not say which port is taken. */
 const NAMES_PORT = /(?::|\bport )\d/i;
 
-/** What a restart or a new release does to the ports of a service. */
+/** Tracks the ports of a service during a restart or swap. */
 interface Change {
   /** Ports of the instances that were replaced. */
   readonly before: Set<number>;
-  /** Of how many processes the largest replaced instance consisted. */
+  /** The process count of the largest replaced instance. */
   processesMax: number;
   /** The instances were started again because of these ports. */
   readonly restartedFor: readonly number[];
-  /** Since when all instances are as they were asked for. */
+  /** When the instances reached the desired state. */
   settledAt: number | undefined;
   /** An instance has printed that a port was taken. */
   hasComplained: boolean;
@@ -30,13 +30,14 @@ interface Change {
 }
 
 /**
- * Finds ports that a service has lost because its new instances began beside the old ones. The agent sees no failure if a
- * child process owns the port: the child ends, the instance goes on without it, and then the old instance ends, too.
+ * Finds ports that a service has lost because its new instances started beside the old ones. The agent sees no failure
+ * if a child process owns the port: the child exits, the instance continues without it, and then the old instance exits
+ * too.
  *
- * A port that has closed proves little: a new release may not want it, or its server takes long to start.
- * - If the log of a new instance also says that an address was taken, the instances are replaced once more, after the end of
- *   the old ones. That is not done if somebody has said how they are replaced.
- * - If a new instance only has fewer processes than the old one had, people are told.
+ * A closed port proves little: a new release may not want it, or its server may start slowly.
+ * - If the log of a new instance also reports an address in use, the instances are restarted stop-first, unless the
+ *   swap mode was set explicitly.
+ * - If a new instance merely has fewer processes than the old one had, the user gets a warning.
  */
 export class LostPortDetector {
   readonly #changes = new Map<string, Change>();
@@ -48,7 +49,7 @@ export class LostPortDetector {
     private readonly apply: (effects: readonly Effect[]) => void,
   ) {}
 
-  /** An instance is about to be asked to end. Its ports are remembered if another instance takes its place. */
+  /** Records the ports of an instance that is about to be drained, if another instance replaces it. */
   ending({ service, number }: InstanceId): void {
     if (this.core.service(service)?.isChanging !== true) return;
     const all = this.#instancesOf(service);
@@ -85,7 +86,7 @@ export class LostPortDetector {
     return `${nameOf(lost)}, which the instance before had, is open no more. ${advice}`;
   }
 
-  /** What people should know about the ports of a service after its last change. */
+  /** Returns the warning about a service's ports after its last change, if any. */
   warningOf(service: string): string | undefined {
     const { restartedFor = [] } = this.#changes.get(service) ?? {};
     return this.lossOf(service) ?? (restartedFor.length === 0 ? undefined : restartMessage(restartedFor));
@@ -97,7 +98,7 @@ export class LostPortDetector {
       change.settledAt = undefined;
       return;
     }
-    // Stopped, removed or failed: that is told elsewhere.
+    // The service is stopped, removed or failed, which is reported elsewhere.
     if (!this.core.isUp(service)) return void this.#changes.delete(service);
     change.settledAt ??= now;
     const instances = this.#instancesOf(service);
@@ -145,8 +146,8 @@ function begin(restartedFor: readonly number[], processesMax: number): Change {
 }
 
 /**
- * Ports from before that nobody listens at, without those that have another port in their place: the system may choose
- * ports, from the highest ones, and an instance may derive its port from its number.
+ * Returns the previous ports that are now closed. Each newly opened port excuses one, highest first, because ports may
+ * be ephemeral or derived from the instance number.
  */
 function lostPorts(before: ReadonlySet<number>, instances: readonly InstanceView[]): number[] {
   const lost = closed([...before]).sort((a, b) => a - b);
@@ -162,7 +163,7 @@ function isClosing(before: ReadonlySet<number>, instances: readonly InstanceView
   return [...before].some((port) => !own.has(port) && !shut.includes(port));
 }
 
-/** Those of the ports that no process of this machine listens at. */
+/** Returns the `ports` on which no process of this machine listens. */
 function closed(ports: readonly number[]): number[] {
   if (ports.length === 0) return [];
   const open = new Set([...openPorts().values()].map(({ port }) => port));

@@ -2,34 +2,34 @@ import { MIB, SECOND } from "../../base/mod.ts";
 import { headroomIn, outOfMemoryKills, tightestMemory } from "../../host/sys/mod.ts";
 import type { ExitStatus } from "../core/mod.ts";
 
-/** What a worker may take until it is up: it loads the service's code, and collects what that left behind later. */
+/** The memory that a starting worker may need, including the garbage from loading the service's code. */
 const START_BYTES = 24 * MIB;
-/** What is left to the agent, to commands, and to what runs already. */
+/** The memory reserved for the agent, commands and running instances. */
 const SPARE_BYTES = 24 * MIB;
-/** The end of a worker is noticed much sooner. */
+/** How often unexplained OOM kills are discarded. A worker's exit is noticed much sooner. */
 const POLL_MS = 5 * SECOND;
 
 /**
- * Keeps workers from being started into a want of memory, in which the kernel would end one process after the other, and
- * knows whom it has ended.
+ * Prevents starts when memory is so short that the kernel would kill one process after another, and recognizes
+ * OOM-killed workers.
  */
 export class OomGuard {
   #kills: number;
-  /** Processes that the kernel has ended lately, and of which nobody has asked yet. */
+  /** The number of recent OOM kills that have not been attributed to a worker yet. */
   #unclaimed = 0;
   #polledAtMs = performance.now();
 
-  /** `root` is the folder in which /proc and /sys lie. */
+  /** `root` is the folder that contains /proc and /sys. */
   constructor(private readonly root?: string) {
     this.#kills = outOfMemoryKills(root);
   }
 
-  /** How many workers have headroom to start beside each other. */
+  /** Returns how many workers can start at once in the free memory. */
   startHeadroom(): number {
     return Math.floor((headroomIn(tightestMemory()) - SPARE_BYTES) / START_BYTES);
   }
 
-  /** Throws what is missing for one more worker. */
+  /** Throws if there is too little memory for one more worker. */
   assertHeadroom(): void {
     if (this.startHeadroom() > 0) return;
     const { bytes, availableBytes } = tightestMemory();
@@ -37,13 +37,13 @@ export class OomGuard {
     throw new Error(`memory is short: ${available} of ${all} MiB are left`);
   }
 
-  /** To be called now and then: what the kernel ended before was another program's process. */
+  /** Discards old unattributed OOM kills, which hit other programs. Call it regularly. */
   poll(): void {
     if (performance.now() - this.#polledAtMs < POLL_MS) return;
     this.#unclaimed = this.#count();
   }
 
-  /** Whether the kernel has ended a process for want of memory. Each is claimed once. */
+  /** Whether an exit was an OOM kill. Each kill is attributed to only one exit. */
   hasEnded({ signal }: ExitStatus): boolean {
     this.#unclaimed += this.#count();
     if (signal !== "SIGKILL" || this.#unclaimed === 0) return false;
@@ -51,7 +51,7 @@ export class OomGuard {
     return true;
   }
 
-  /** How many processes the kernel has ended since the last poll. */
+  /** Returns the number of OOM kills since the last poll. */
   #count(): number {
     const before = this.#kills;
     this.#kills = outOfMemoryKills(this.root);

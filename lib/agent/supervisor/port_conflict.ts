@@ -9,9 +9,9 @@ import { errorIn, LINES_SEARCHED_MAX, readCrashLog } from "../crash_log/mod.ts";
 import { type HeldPort, heldPorts } from "../process/mod.ts";
 
 /**
- * Why a process that has ended could not run beside another instance of its service: "hello@1 has port 8080, ...".
- * Undefined when it ended for another reason, as far as its log and the system's tables say. `upMs` is how long it had been
- * up, null for one that never was.
+ * Returns the port conflict with another instance of the service that made a process exit, such as "hello@1 has port
+ * 8080, ...". Undefined if its log and the system's port tables show none. `upMs` is how long it was up; null if it
+ * never was.
  */
 export function portConflictOf(
   id: InstanceId,
@@ -33,8 +33,8 @@ export function portConflictOf(
 }
 
 /**
- * Whether the old instances of a service end before the new ones begin because of a port: they have one, and no cell.toml
- * asks for this order.
+ * Whether a service swaps stop-first because of a port: its instances hold one, and its cell.toml does not set the
+ * mode.
  */
 export async function endsForPort(
   { name, releases }: StoredService,
@@ -48,8 +48,8 @@ export async function endsForPort(
 }
 
 /**
- * Which of the ports that others have is the one of a complaint. The complaint alone proves nothing, nor does the port. The
- * runtime does not say the number of a UDP port.
+ * Matches "address in use" messages against the ports that other instances hold. Only both together prove a conflict.
+ * The runtime's message omits the number of a UDP port.
  */
 export function conflictIn(complaints: readonly string[], held: readonly HeldPort[]): ResourceConflict | undefined {
   const found = held.find(({ port, isUdp }) =>

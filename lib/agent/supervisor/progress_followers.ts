@@ -1,17 +1,17 @@
 import { CellError } from "../../base/mod.ts";
 import type { Progress } from "../../service/agent_api/mod.ts";
 
-/** Streams that may be open at once: each is somebody who watches a deploy. */
+/** The maximum number of open progress streams. */
 export const FOLLOWERS_MAX = 256;
-/** What a follower that does not read keeps; older messages are dropped, the newest are what it needs. */
+/** The maximum number of messages buffered for a follower that does not read. The oldest are dropped. */
 export const BACKLOG_MAX = 256;
 
-/** What a service has come to, for those who follow it. */
+/** The current progress of a service, as sent to its followers. */
 export interface ServiceProgress {
   readonly progress: Omit<Progress, "message">;
-  /** Nothing more is to come: the last item tells so. */
+  /** Whether the change is complete, so that the stream ends after this item. */
   readonly isSettled: boolean;
-  /** What was asked for has failed: makes the error that says so. */
+  /** Creates the error of a failed change; undefined if it has not failed. */
   readonly failure: (() => CellError) | undefined;
 }
 
@@ -39,7 +39,7 @@ class Follower {
   }
 }
 
-/** The streams of those who watch what becomes of a service. */
+/** The progress streams of the clients that follow a deploy or another change of a service. */
 export class ProgressFollowers {
   readonly #followers = new Map<string, Set<Follower>>();
   #count = 0;
@@ -48,19 +48,19 @@ export class ProgressFollowers {
     return this.#count;
   }
 
-  /** Something has happened to a service. */
+  /** Sends a progress message to the followers of a service. */
   tell(service: string, progress: Progress): void {
     for (const follower of this.#followers.get(service) ?? []) follower.tell(progress);
   }
 
-  /** The state of services has changed: streams whose service has settled end. */
+  /** Wakes all followers after a state change, so that the streams of settled services end. */
   wake(): void {
     for (const followers of this.#followers.values()) {
       for (const follower of followers) follower.wake();
     }
   }
 
-  /** What happens from now on, until the service has settled. Throws its failure. */
+  /** Yields a service's progress until it has settled. Throws if the change fails. */
   async *follow(service: string, current: () => ServiceProgress): AsyncGenerator<Progress, void, void> {
     if (this.#count >= FOLLOWERS_MAX) {
       throw new CellError(
@@ -88,7 +88,7 @@ export class ProgressFollowers {
     }
   }
 
-  /** Resolves when something holds of a service. Whoever waits is no stream and takes nobody's place. */
+  /** Resolves when `holds` returns true. The wait does not count toward `FOLLOWERS_MAX`. */
   async until(service: string, holds: () => boolean): Promise<void> {
     const follower = this.#add(service);
     try {

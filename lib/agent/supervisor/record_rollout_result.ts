@@ -3,29 +3,29 @@ import type { Effect } from "../core/mod.ts";
 import type { StateStore } from "../state/mod.ts";
 
 type Limit = Extract<Effect, { kind: "limit" }>;
-/** What the core wants recorded of a candidate, or of the number of instances. */
+/** An effect that must be stored: the result of a trial, or a limit on the instance count. */
 export type ResultEffect = Extract<Effect, { kind: "promote" | "abort" }> | Limit;
 
-/** Makes a rollout result durable. False when something else was asked for meanwhile; throws what the store throws. */
+/** Stores a rollout result. Returns false if a later request has superseded it. Throws the store's errors. */
 export function recordRolloutResult(result: ResultEffect, deployed: DeployedServices, store: StateStore): boolean {
   if (result.kind === "limit") return recordLimit(result, store);
   const { kind, service, release } = result;
   if (!deployed.hasCandidate(service, release)) return false;
-  // It may have been stored the last time, and only not been read.
+  // An earlier attempt may have stored the result and then failed to reload the service.
   const stored = store.service(service);
   if (stored?.releases.find(({ number }) => number === release)?.role !== "candidate") return true;
   if (kind === "abort") store.abort(service, release, result.reason);
   else {
     store.atomically(() => {
       store.promote(service, release);
-      // A release that came after a stop has ended it.
+      // Promoting a release that was deployed after a stop ends the stop.
       if (stored.stopped) store.configure(service, { stopped: false });
     });
   }
   return true;
 }
 
-/** The minimum goes down with the number: the next deploy would raise that again. */
+/** Stores a lower instance count. The minimum is lowered too, or the next deploy would raise the count again. */
 function recordLimit({ service, replicas }: Limit, store: StateStore): boolean {
   const stored = store.service(service);
   if (stored === undefined || stored.replicas < replicas) return false;

@@ -3,9 +3,9 @@ import { formatInstanceId } from "../../host/home/mod.ts";
 import type { InstanceView } from "../core/mod.ts";
 import type { StateStore } from "../state/mod.ts";
 
-/** Keeps how often instances were started again across restarts of the agent. */
+/** Persists the restart counts of instances across restarts of the agent. */
 export class RestartCounts {
-  /** What is stored, by instance. */
+  /** The stored counts, by instance. */
   readonly #stored = new Map<string, number>();
 
   constructor(private readonly store: StateStore, private readonly log: (line: string) => void) {}
@@ -17,7 +17,7 @@ export class RestartCounts {
     return counts;
   }
 
-  /** Stores the counts that have changed. That it fails is no reason to stop what is counted. */
+  /** Stores the counts that have changed. Failures are only logged. */
   write(instances: readonly InstanceView[]): void {
     for (const { id, restarts } of instances) {
       const instance = formatInstanceId(id);

@@ -4,7 +4,9 @@ import { CellError } from "../../base/mod.ts";
 export class StartPermissionWaiters {
   readonly #waiting = new Map<number, () => void>();
 
-  /** Resolves with `proceed`. A worker that asks again waits once; one that has gone waits no more. */
+  /**
+   * Resolves when `proceed` is called for `pid`. A second request replaces the first, and `signal` cancels the wait.
+   */
   wait(pid: number, signal: AbortSignal | undefined): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const onAbort = () => {
@@ -16,7 +18,7 @@ export class StartPermissionWaiters {
     return promise.finally(() => signal?.removeEventListener("abort", onAbort));
   }
 
-  /** The worker with this pid may go on. */
+  /** Lets the worker with this pid run the service's code. */
   proceed(pid: number | undefined): void {
     if (pid === undefined) return;
     this.#waiting.get(pid)?.();

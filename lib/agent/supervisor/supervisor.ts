@@ -28,24 +28,24 @@ import { WorkerStats } from "./worker_stats.ts";
 import { type BeforeReleaseRuns, type TaskLeases, Tasks } from "../tasks/mod.ts";
 import { beforeReleaseRunsOf, blockOf } from "./before_release.ts";
 
-/** What could not be written, because the disk is full, is tried again after this time. */
+/** The retry delay after a rollout result could not be stored, as on a full disk. */
 const STORE_RETRY_MS = 5 * SECOND;
-/** What SIGKILL has not ended after this time waits in the kernel, and the agent does not wait for it. */
+/** How long the agent waits after SIGKILL. A process that is still there is blocked in the kernel. */
 const KILLED_MS_MAX = 2 * SECOND;
 
-/** What the supervisor works with. */
+/** The dependencies and options of `Supervisor`. */
 export interface SupervisorOptions {
   readonly store: StateStore;
-  /** Roles that are played in this process. */
+  /** The roles that run inside this process. */
   readonly inProcessRoles: readonly RoleEntry[];
-  /** Services that are left alone as if they were not deployed. */
+  /** Whether a service is to be ignored, as if it were not deployed. */
   readonly isOff: (service: StoredService) => boolean;
   /** The variables of a worker of a release. An error fails its start. */
   environmentOf?(service: string, release: ReleaseCode): Variables;
   leases?(): TaskLeases;
-  /** Something has happened to an instance of a service. */
+  /** Called after an event concerning an instance of the service. */
   onEvent?(service: string): void;
-  /** The services or their instances may have changed. */
+  /** Called after effects were applied, when services or instances may have changed. */
   onApplied?(): void;
   readonly workerCommand: readonly string[];
   readonly sandboxes: ReleaseSandboxes | undefined;
@@ -56,8 +56,8 @@ export interface SupervisorOptions {
 type EffectOf<Kind extends Effect["kind"]> = Extract<Effect, { kind: Kind }>;
 
 /**
- * Connects the core, which decides, with processes, clock and store: what happens goes in, what the core wants is done.
- * One timer, one queue of effects: nothing is done while the core is being asked.
+ * Connects the core to processes, the clock and the store: it passes events in and performs the resulting effects. It
+ * has one timer and one queue of effects, so the core is never re-entered.
  */
 export class Supervisor {
   readonly deployed: DeployedServices;
@@ -72,7 +72,7 @@ export class Supervisor {
   readonly lostPorts: LostPortDetector;
   readonly scaled: ScaledServices;
   readonly tasks: Tasks;
-  /** Services whose logs stay when they end here: nobody has removed them. */
+  /** Services whose logs are kept when they leave this node, because no user has removed them. */
   readonly sparedLogs = new Set<string>();
   #beforeRelease: BeforeReleaseRuns | undefined;
   readonly #restarts: RestartCounts;
@@ -110,12 +110,12 @@ export class Supervisor {
     });
   }
 
-  /** The monotonic clock: what the wall clock does is of no interest here. */
+  /** Returns the monotonic time. */
   now(): number {
     return performance.now();
   }
 
-  /** Looks after a worker that runs already; one that nobody wants is drained. */
+  /** Adopts a running worker. It is drained if the desired state has no place for it. */
   adopt({ id, release, species, pid }: FoundWorker, stored?: readonly StoredSandbox[]): void {
     this.workers.adopted(id, pid, this.now());
     this.processes.adopt(id, pid, stored);
@@ -124,7 +124,7 @@ export class Supervisor {
     this.apply(this.core.adopt({ id, release, species, pid, timeouts }, this.now()));
   }
 
-  /** Begins: what is wanted and does not run is started. */
+  /** Starts supervising, and starts the missing instances. */
   begin(): void {
     this.scaled.review();
     for (const service of this.deployed.all()) this.apply(this.core.setSpec(this.#specOf(service), this.now()));
@@ -132,7 +132,7 @@ export class Supervisor {
     this.tick();
   }
 
-  /** The settings of a service have just been stored, or it was removed. */
+  /** Passes a service's stored state to the core. Call it after the service was changed or removed. */
   reload(name: string): void {
     const service = this.deployed.reload(name);
     this.scaled.review(name);
@@ -143,17 +143,17 @@ export class Supervisor {
     this.#forget(name);
   }
 
-  /** As many instances shall run as were asked for, whatever calls and idleness have made of that. */
+  /** Resets the instance count to the requested one, undoing wake-ups and idle stops. */
   rescale(service: string): void {
     this.apply(this.core.rescale(service, this.now()));
   }
 
-  /** Every instance of a service shall be a fresh one. */
+  /** Replaces every instance of a service. */
   restart(service: string): void {
     this.apply(this.core.restart(service, this.now()));
   }
 
-  /** Somebody calls a service: resolves to the number of its instances when one answers. */
+  /** Wakes a service for a caller. Resolves to its instance count when an instance answers. */
   async wake(service: string, signal: AbortSignal | undefined): Promise<number> {
     const answer = this.activations.wait(service, signal);
     this.apply(this.core.demand(service, this.now()));
@@ -161,7 +161,7 @@ export class Supervisor {
     return await answer;
   }
 
-  /** A process is ready to run the code of its service: resolves when it may. */
+  /** Resolves when a held worker may run its service's code. */
   async awaitStartPermission(id: InstanceId, pid: number, signal: AbortSignal | undefined): Promise<void> {
     const permission = this.heldWorkers.wait(pid, signal);
     this.apply(this.core.onHeld(id, pid, this.now()));
@@ -174,7 +174,7 @@ export class Supervisor {
     this.apply(this.core.onRegistered(id, pid, species, this.now()));
   }
 
-  /** A worker has said `ageMs` ago how it is. "unknown": it shall register again. */
+  /** Handles a heartbeat that is `ageMs` old. Returns "unknown" if the worker must register again. */
   onHeartbeat(id: InstanceId, pid: number, load: InstanceLoad, ageMs = 0): "known" | "unknown" {
     const effects = this.core.onHeartbeat(id, pid, load, this.now(), ageMs);
     if (effects === "unknown") return "unknown";
@@ -186,19 +186,19 @@ export class Supervisor {
     return this.scaled.onHeartbeat(id.service, pid, load) === "known" ? "known" : "unknown";
   }
 
-  /** False for a service that fails to start and has never done otherwise, as far as this program knows. */
+  /** Whether a service may have callers. False if it is down and has never answered since this agent started. */
   mayHaveCallers(service: string): boolean {
     return this.deployed.isKnownToAnswer(service) || this.core.service(service)?.state !== "down";
   }
 
-  /** Why the last thing that was asked for has failed; what was undone has failed when all is as it was before. */
+  /** Returns the error of a service's last change. A rollback is reported only once the service has settled. */
   failureOf(service: string, isSettled: boolean): CellError | undefined {
     const undone = isSettled ? this.deployed.failureOf(service) ?? this.scaled.failureOf(service) : undefined;
     const blockage = this.#blockageOf(service);
     return undone ?? (blockage === undefined ? undefined : this.#failure("ABORTED", service, blockage));
   }
 
-  /** Does what the core wants, and what it wants because of that. */
+  /** Performs effects, and the further effects that they cause. */
   apply(effects: readonly Effect[]): void {
     this.#queue.push(...effects);
     if (this.#isApplying) return;
@@ -216,18 +216,18 @@ export class Supervisor {
     this.#timer.set(this.core.nextTickAt() - this.now());
   }
 
-  /** Time has passed. */
+  /** Reads the idle heartbeats, and lets the core handle its deadlines. */
   tick(): void {
     this.pages.read();
     this.apply(this.core.tick(this.now()));
   }
 
-  /** Drains one service of an agent that ends, ahead of the others. It stays deployed. */
+  /** Drains one service ahead of the others during a shutdown. It stays deployed. */
   endEarly(service: string): void {
     this.apply(this.core.removeService(service, this.now()));
   }
 
-  /** Drains everything; resolves when all have ended. What is left after `timeoutMs` is killed. */
+  /** Drains all instances, and resolves when they have exited. Kills those that remain after `timeoutMs`. */
   async end(timeoutMs: number): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#onAllEnded = resolve;
@@ -244,7 +244,7 @@ export class Supervisor {
     this.#timer.clear();
   }
 
-  /** The other figures are those of the worker's last call. */
+  /** Handles a heartbeat from shared memory. Its missing fields come from the worker's last full heartbeat. */
   #onIdleHeartbeat(id: InstanceId, pid: number, idle: IdleLoad, ageMs: number): "known" | "unknown" {
     const told = this.workers.loadOf({ id, pid });
     let answer: "known" | "unknown" = "unknown";
@@ -300,7 +300,7 @@ export class Supervisor {
   async #ping(id: InstanceId): Promise<void> {
     const pid = this.processes.pidOf(id);
     const pong = await pingInstance(id).catch(() => undefined);
-    // What a process that has ended meanwhile has said is nothing that the next one should answer for.
+    // Ignore the result if the process has exited meanwhile, so that it does not count for its successor.
     if (pid === undefined || this.processes.pidOf(id) !== pid) return;
     this.#attempt("ping", () => {
       if (pong?.hello.pid !== pid) return this.apply(this.core.onPingFailed(id, this.now()));
@@ -309,7 +309,7 @@ export class Supervisor {
     });
   }
 
-  /** Durable first: the core hears of it when the store has it. */
+  /** Stores a rollout result, and only then passes the new spec to the core. */
   #settle(effect: ResultEffect): void {
     const { service } = effect;
     try {
@@ -327,14 +327,14 @@ export class Supervisor {
     if (effect.kind !== "promote") this.#undone(service, effect.reason);
   }
 
-  /** The core knows it already. */
+  /** Stores a swap mode that the core already uses. */
   #remember({ service, swap }: EffectOf<"remember">): void {
     if (this.deployed.get(service) === undefined) return;
     this.options.store.configure(service, { swap });
     this.deployed.refresh(service);
   }
 
-  /** Its log is read now: the instance that failed may have a successor soon. */
+  /** Records a failed change. It reads the log now, because the failed instance may be restarted soon. */
   #undone(service: string, reason: string): void {
     this.deployed.failed(service, this.#failure("ABORTED", service, reason));
   }
@@ -373,13 +373,13 @@ export class Supervisor {
     if (this.processes.size === 0) this.#onAllEnded?.();
   }
 
-  /** Null for an instance that is not up. */
+  /** Returns an instance's uptime; null if it is not up. */
   #upMsOf({ service, number }: InstanceId): number | null {
     const view = this.core.instances().find(({ id }) => id.service === service && id.number === number);
     return view === undefined ? null : this.workers.uptimeMs(view, this.now());
   }
 
-  /** What the core wants to know of a service. */
+  /** Converts a stored service into the core's spec. */
   #specOf(service: StoredService): ServiceSpec {
     const newest = service.releases.findLast(({ role }) => role === "active");
     const releases = service.releases.map((release) => {
@@ -411,7 +411,7 @@ export class Supervisor {
     };
   }
 
-  /** Nothing is kept of a service that was removed and whose last instance has ended, but its data. */
+  /** Deletes the logs and stage of a removed service once its last instance has exited. Its data stays. */
   #forget(service: string): void {
     if (this.deployed.get(service) !== undefined || this.core.service(service) !== undefined) return;
     this.#attempt(`forgetting the stage of ${service}`, () => recordStage(service, undefined));
@@ -427,7 +427,7 @@ export class Supervisor {
     return error === undefined ? { kind: "wait" } : { kind: "failed", error };
   }
 
-  /** Why nothing of a service will come up. */
+  /** Returns the error for callers if no instance of a service will come up. */
   #refusal(service: string): CellError | undefined {
     const stored = this.deployed.get(service);
     if (stored === undefined) return new CellError("NOT_FOUND", `${service} was removed`);
@@ -437,12 +437,12 @@ export class Supervisor {
     return failure === undefined ? undefined : this.#failure("FAILED_PRECONDITION", service, failure);
   }
 
-  /** What ails the release that runs is in nobody's way while another one is coming to take its place. */
+  /** Returns the failure of the running release, unless a candidate is about to replace it. */
   #blockageOf(service: string): string | undefined {
     return this.deployed.hasCandidate(service) ? undefined : this.core.service(service)?.failure;
   }
 
-  /** What goes wrong with one thing is told, and ends neither the agent nor what else it does. */
+  /** Runs `work` and logs any error, so that one failure does not stop the agent. */
   #attempt(what: string, work: () => void): void {
     try {
       work();
@@ -452,7 +452,7 @@ export class Supervisor {
   }
 }
 
-/** Asks whoever listens where an instance should. */
+/** Pings the process that listens at an instance's socket. */
 async function pingInstance(id: InstanceId): Promise<Pong> {
   return await ping(join(runDirectory(), `${formatInstanceId(id)}.sock`));
 }

@@ -1,17 +1,17 @@
 import { MS, SECOND } from "../../base/mod.ts";
 
-/** The core is asked again after this time at the latest... */
+/** The maximum delay of a scheduled tick. */
 const DELAY_MS_MAX = 60 * SECOND;
-/** ...and at the earliest: whatever it wants can wait so long, and a time that never comes costs no core. */
+/** The minimum delay of a tick, which prevents a busy loop. */
 const DELAY_MS_MIN = 1 * MS;
 
-/** Calls the core when time alone changes something for it. */
+/** The timer that calls the core's `tick` at its next deadline. */
 export class TickTimer {
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(private readonly tick: () => void) {}
 
-  /** Takes the place of what was set before; Infinity when there is nothing to wait for. */
+  /** Schedules the next tick, replacing the previous one. Infinity cancels it. */
   set(delayMs: number): void {
     this.clear();
     if (delayMs === Infinity) return;
@@ -22,7 +22,7 @@ export class TickTimer {
     clearTimeout(this.#timer);
   }
 
-  /** A tick that goes wrong sets no time: then there is another one nevertheless. */
+  /** Schedules a fallback tick first, because a tick that throws schedules none. */
   #onTime(): void {
     this.set(DELAY_MS_MAX);
     this.tick();

@@ -3,23 +3,22 @@ import { DRAINING_NAME } from "../../host/sys/mod.ts";
 import { DEFAULT_TIMEOUTS, type FoundInstance, type InstanceId } from "../core/mod.ts";
 import { awaitDrain, findOrphans, killOrphans, mayBeWorkerOf } from "../process/mod.ts";
 
-/** A worker that runs and that nobody looks after. */
+/** A running worker that no agent supervises. */
 export interface FoundWorker extends FoundInstance {
   readonly id: InstanceId;
 }
 
-/** What runs of an agent that is gone. */
+/** The workers that a previous agent left running. */
 export interface FoundWorkers {
-  /** To be looked after. */
+  /** The workers to adopt. */
   readonly workers: readonly FoundWorker[];
-  /** The end of those that finish their last calls. */
+  /** One promise for each draining worker, which resolves when it has exited. */
   readonly leaving: readonly Promise<void>[];
 }
 
 /**
- * Finds the workers that an agent before this one has left running: those that hold an instance's name, and those that
- * are on their way to it. What has lost its worker is ended; workers that have given their name up and finish their calls
- * are left alone until they have had their time.
+ * Finds the workers that a previous agent left running: those that hold an instance's name or are about to claim it.
+ * Kills the processes of dead workers. Draining workers are left alone until their drain timeout.
  */
 export function findWorkers(home: string): FoundWorkers {
   const named = nameOwners().flatMap(workerOf);
@@ -30,8 +29,9 @@ export function findWorkers(home: string): FoundWorkers {
   for (const worker of workers) {
     const id = parseInstanceId(worker.instance);
     if (id?.number === undefined) continue;
-    // A worker without a name is young when it has yet to take it. An older one has given it up, as has one that says so.
-    // It takes the name before it loads the service's code, so a longer start of its release does not count here.
+    // A young worker without a name has yet to claim it. An older one has released it, as has one whose title shows
+    // that it drains. A worker claims its name before it loads the service's code, so a longer start timeout does not
+    // matter here.
     const isStarting = worker.ageMs < DEFAULT_TIMEOUTS.startTimeoutMs && !worker.hasLostName &&
       worker.name !== DRAINING_NAME && !found.has(worker.instance);
     if (!isStarting) leaving.push(awaitDrain(worker));
@@ -41,8 +41,8 @@ export function findWorkers(home: string): FoundWorkers {
 }
 
 /**
- * The worker that holds an instance's name; none for what `cell run` started, and for one that has yet to sign: until
- * then the lock tells the pid of its previous owner, which may be anybody's by now.
+ * Returns the worker that holds an instance's name. Empty for a `cell run` process, and for a lock that still has its
+ * previous owner's pid, which may have been reused.
  */
 export function workerOf({ service, instance, number, release, species, pid }: NameOwner): FoundWorker[] {
   if (number === undefined || release === undefined || pid === undefined || !mayBeWorkerOf(instance, pid)) return [];

@@ -3,7 +3,7 @@ import { formatInstanceId } from "../../host/home/mod.ts";
 import type { InstanceId, InstanceView } from "../core/mod.ts";
 import { processEntry } from "../process/mod.ts";
 
-/** What callers of the agent want to know of a worker and the core does not. */
+/** The load and uptime of workers, which status replies need and the core does not. */
 export class WorkerStats {
   /** Full reports of the last heartbeats. */
   readonly #loads = new Map<string, InstanceLoad>();
@@ -14,7 +14,7 @@ export class WorkerStats {
     this.#loads.set(keyOf(id, pid), load);
   }
 
-  /** A worker runs already, nobody here has seen since when. */
+  /** Records the start time of an adopted worker from the age of its process. */
   adopted(id: InstanceId, pid: number, now: number): void {
     this.#bornAtMs.set(keyOf(id, pid), now - (processEntry(pid)?.ageMs ?? 0));
   }
@@ -35,7 +35,7 @@ export class WorkerStats {
   }
 }
 
-/** Several instances may share the agent's process, and an instance may have another process soon. */
+/** The key has both parts, because instances may share the agent's process, and an instance may get a new process. */
 function keyOf(id: InstanceId, pid: number): string {
   return `${formatInstanceId(id)} ${pid}`;
 }

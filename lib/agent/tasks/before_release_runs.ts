@@ -9,9 +9,9 @@ import type { StoredRelease } from "../state/mod.ts";
 import type { Task } from "./task.ts";
 import type { StartedTask, Tasks } from "./task_table.ts";
 
-/** So many characters of the output are kept for the deploy's error. */
+/** The number of final output characters that are kept for the deploy's error. */
 const TAIL_LENGTH_MAX = 4000;
-/** An outcome that a full disk has refused is stored again after this time. */
+/** The retry delay after a result could not be stored, as on a full disk. */
 const STORE_RETRY_MS = 5 * SECOND;
 const INTERRUPTED = "was interrupted";
 
@@ -61,7 +61,7 @@ export class BeforeReleaseRuns {
     return release.marks.isLeased && this.tasks.fenceOf(service) === undefined ? undefined : release;
   }
 
-  /** Never throws. */
+  /** Runs one `before_release` command and stores its result. Never throws. */
   async #run(service: string, release: StoredRelease): Promise<void> {
     const { host } = this;
     const output = { tail: "" };
@@ -117,7 +117,10 @@ function lastLines(tail: string): string {
   return lines.length === 0 ? "" : `\nIts last lines:\n${lines.map((line) => `  ${line}`).join("\n")}`;
 }
 
-/** Numbers begin anew when a service is removed and deployed again. */
+/**
+ * Whether two releases are the same. It compares the creation time too, because numbers restart after a service is
+ * removed.
+ */
 function isSame(one: StoredRelease | undefined, other: StoredRelease): boolean {
   return one?.number === other.number && one.createdAt.getTime() === other.createdAt.getTime();
 }

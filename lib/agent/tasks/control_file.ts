@@ -7,7 +7,7 @@ import { KIB } from "../../base/mod.ts";
 import { tryLockExclusive } from "../../host/sys/mod.ts";
 import type { ExecControl, ExecRequest } from "../../service/agent_api/mod.ts";
 
-/** Holds a `TaskOrder` as JSON. */
+/** The environment variable that holds a `TaskOrder` as JSON. */
 export const TASK_VARIABLE = "CELL_TASK";
 
 /** The instructions for a runner. */
@@ -29,7 +29,9 @@ export function createControlFile(path: string): { send(control: ExecControl): v
   };
 }
 
-/** The result gives the messages since its last call, and SIGKILL once the agent is gone. */
+/**
+ * Returns a function that reads the messages since its last call. That function returns SIGKILL once the agent is gone.
+ */
 export function followControlFile(path: string): () => ExecControl[] {
   const [fd, buffer] = [openSync(path, "r"), Buffer.alloc(4 * KIB)];
   let rest = "";

@@ -7,7 +7,7 @@ import type { StoredRelease } from "../state/mod.ts";
 import type { Task } from "./task.ts";
 import type { Tasks } from "./task_table.ts";
 
-/** The command travels in one variable, which Linux limits to 128 KiB. */
+/** The maximum size of a command. It is passed in one environment variable, which Linux limits to 128 KiB. */
 const COMMAND_BYTES_MAX = 100 * KIB;
 
 /** Answers `cell exec`. */

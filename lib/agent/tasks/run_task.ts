@@ -18,7 +18,7 @@ import { enterPackage, openRelease, prepareTree, type WorkerOptions } from "../w
 import { followControlFile, TASK_VARIABLE, type TaskOrder } from "./control_file.ts";
 
 const POLL_MS = 50 * MS;
-/** The command is killed so long before the lease ends. */
+/** The command is killed this long before the lease ends. */
 const LEASE_MARGIN_MS = 500 * MS;
 /** A shell's exit code for a command that it cannot start. */
 const NOT_STARTED = 127;
@@ -109,7 +109,10 @@ function spawn(
   return { child, drained };
 }
 
-/** The result says whether the command may go on. Each call moves the kernel's timer that kills this process at the lease's end. */
+/**
+ * Returns a function that checks whether the lease still holds. Each call resets the kernel timer that kills this
+ * process at the lease's end.
+ */
 function followLease(service: string): () => boolean {
   const fence = process.env[FENCE_VARIABLE];
   if (fence === undefined) return () => true;

@@ -28,7 +28,7 @@ export type TaskCommand = Pick<TaskOrder, "command" | "terminal" | "isBeforeRele
 
 /** How runners are started. */
 export interface TaskLauncher {
-  /** With `--task`, it calls `runTask`. */
+  /** The worker command, which calls `runTask` if `--task` is appended. */
   readonly workerCommand: readonly string[];
   readonly sandboxes: ReleaseSandboxes | undefined;
 }
@@ -39,14 +39,14 @@ export class Task implements AsyncDisposable {
   readonly hasTerminal: boolean;
   /** Resolves to the exit code, when the sandbox is gone. */
   readonly ended: Promise<number>;
-  /** Why the agent has ended it, in words that follow "the command". */
+  /** Why the agent has stopped the task, as a phrase that follows "the command". */
   stopReason: string | undefined;
   readonly #outputs: { readonly stdout: PolledPipe; readonly stderr: PolledPipe };
   readonly #control: ReturnType<typeof createControlFile>;
   readonly #kill: () => void;
   #isOver = false;
 
-  /** Starts the runner. `code.env` has all variables. Throws what keeps it from being started. */
+  /** Starts the runner, or throws. `code.env` has all variables. */
   constructor(readonly id: InstanceId, code: ReleaseCode, asked: TaskCommand, launcher: TaskLauncher) {
     const { sandboxes, workerCommand } = launcher;
     const [{ service }, instance, cwd] = [id, formatInstanceId(id), dataDirectory(id.service)];
@@ -101,7 +101,7 @@ export class Task implements AsyncDisposable {
     });
   }
 
-  /** All that the command prints. Throws ABORTED at the end if the agent has ended it. */
+  /** Yields the command's output. Throws ABORTED at the end if the agent has stopped the command. */
   async *output(): AsyncGenerator<{ kind: "stdout" | "stderr"; bytes: Uint8Array }, void, void> {
     for (let idlePolls = 0;;) {
       const wasOver = this.#isOver;

@@ -4,10 +4,12 @@ import { dataSettings, packageManifest } from "../../project/package/mod.ts";
 import type { ReleaseCode } from "../state/mod.ts";
 import { Task, type TaskCommand, type TaskLauncher } from "./task.ts";
 
-/** Of `cell exec`, for one service on one node. */
+/** The maximum number of concurrent `cell exec` commands per service on a node. */
 const COMMANDS_MAX = 16;
 const POLL_MS = 50 * MS;
-/** A task may write far more than a call does, so the copies get longer than one sync waits. */
+/**
+ * How long to wait for a task's writes to be replicated. It exceeds one sync's timeout, because a task may write a lot.
+ */
 const COPY_MS_MAX = 1 * MINUTE;
 
 /** The leases of this node, as `DataLeases` has them. */
@@ -39,17 +41,20 @@ export class Tasks {
 
   constructor(private readonly options: TasksOptions) {}
 
-  /** Whether a task may write to the folder of a service. */
+  /** Whether a service has a running task, which may write to its folder. */
   has(service: string): boolean {
     return this.#running.values().some(({ id }) => id.service === service);
   }
 
-  /** Undefined unless this node has the lease of a service, and owns its data if that is copied. */
+  /** Returns a service's fence; undefined unless this node has its lease and owns its replicated data, if any. */
   fenceOf(service: string): number | undefined {
     return this.options.leases()?.fenceOf(service);
   }
 
-  /** Throws RESOURCE_EXHAUSTED for one command too many, and whatever would keep a worker of the release from starting. */
+  /**
+   * Starts a task. Throws RESOURCE_EXHAUSTED beyond `COMMANDS_MAX`, and any error that would keep a worker from
+   * starting.
+   */
   start(service: string, release: ReleaseCode, asked: TaskCommand): StartedTask {
     const { environmentOf, isDeployed } = this.options;
     if (this.isEnding) throw new CellError("FAILED_PRECONDITION", "the nucleus is going down");
@@ -96,7 +101,7 @@ export class Tasks {
     }
   }
 
-  /** Workers count from 1 upwards, and never get this far. */
+  /** Returns a free instance number from the top of the range, which workers never reach. */
   #freeNumber(service: string): number {
     for (let number = INSTANCE_NUMBER_MAX - COMMANDS_MAX; number < INSTANCE_NUMBER_MAX; number++) {
       if (!this.#running.values().some(({ id }) => id.service === service && id.number === number)) return number;

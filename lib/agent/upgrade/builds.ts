@@ -28,7 +28,7 @@ function isOlder(a: Build, b: Build): boolean {
   return order === 0 ? (a.committedAtMs ?? Infinity) < (b.committedAtMs ?? 0) : order < 0;
 }
 
-/** The build of a binary, or the reason why it does not tell. */
+/** Returns the build of a binary, or the reason why it could not be read. */
 async function buildOf(binary: string): Promise<Build | string> {
   const ended = await runChild([binary, "__upgrade", "build"], CHILD_OPTIONS).catch((error: Error) => error.message);
   if (typeof ended === "string") return ended;

@@ -23,13 +23,16 @@ interface Before extends Condition {
   readonly isDetached: boolean;
 }
 
-/** The path that the agent was started from, and the link to what it runs. Undefined if the kernel does not tell. */
+/** Returns the path that the agent was started from, and its `/proc/PID/exe` link. Undefined if that cannot be read. */
 export function agentBinary(): { path: string; running: string } | undefined {
   const running = `/proc/${agentPid()}/exe`;
   return orElse(() => ({ path: readlinkSync(running).replace(/ \(deleted\)$/, ""), running }), undefined);
 }
 
-/** Upgrades the node to the staged binary, or puts it back and throws. The caller holds the lock, and has called `keepPrevious`. */
+/**
+ * Upgrades the node to the staged binary, or rolls back and throws. The caller holds the lock, and has called
+ * `keepPrevious`.
+ */
 export async function upgradeNode(binary: string): Promise<void> {
   const [staged, previous] = [stagedPath(binary), previousPath(binary)];
   const sha256 = await hashOf(staged);
@@ -75,7 +78,10 @@ export async function switchOver(): Promise<void> {
   await renewWorkers();
 }
 
-/** The step after the old file is back at `binary`. It needs no help from the new agent. `tell` hears of undone changes. */
+/**
+ * Completes a rollback once the old file is back at `binary`, even if the new agent is broken. `tell` receives the
+ * changes that were undone.
+ */
 export async function putBack(binary: string, tell: (sentence: string) => void): Promise<void> {
   // An orderly restart cuts no call, so an agent that still works gets one chance.
   if (isStateMigrated() || agentPid() === undefined) await replaceAgent(binary, tell);
@@ -107,7 +113,7 @@ async function untilRestarted(replacedStartMs: number): Promise<void> {
   if (!await holdsWithin(RESTART_MS_MAX, isNew)) throw new CellError("ABORTED", "the agent has not restarted");
 }
 
-/** The workers outlive a killed agent, and the next one adopts them. */
+/** Kills the agent and has the old binary start. The workers survive, and the next agent adopts them. */
 async function replaceAgent(binary: string, tell: (sentence: string) => void): Promise<void> {
   const pid = agentPid();
   if (pid !== undefined) {
@@ -125,7 +131,7 @@ async function replaceAgent(binary: string, tell: (sentence: string) => void): P
   await waitForAgent(MINUTE, isStarted ? undefined : startDetached([binary, NUCLEUS, "--detached"]));
 }
 
-/** One service at a time, because a small board has no memory for all of them twice. */
+/** Restarts the workers one service at a time, because a small board cannot run all of them twice. */
 async function renewWorkers(): Promise<void> {
   await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
   for (const { name } of (await agent.status()).services) {

@@ -2,7 +2,7 @@
 import { MINUTE } from "../../base/mod.ts";
 import { type InstanceStatus, isClusterFault, type ServiceStatus } from "../../service/agent_api/mod.ts";
 
-/** An instance that has crashed so often, and is younger than `STABLE_MS`, is only between two crashes. */
+/** An instance with this many restarts that is younger than `STABLE_MS` counts as failing. */
 const CRASHES_MIN = 3;
 const STABLE_MS = 1 * MINUTE;
 /** A line of `cell health` about the state of a service or an instance. The group is the service. */

@@ -1,10 +1,10 @@
 /**
- * The upgrade of one node. The agent receives a binary (`upgrade_service.ts`), and starts a _guard_: a process of the old
- * binary, in a session of its own (`guard.ts`). The guard swaps the files, has the agent execute the new one, restarts the
- * workers and checks the node's health. If a step fails, it puts the node back.
+ * The upgrade of one node. The agent receives a binary (`upgrade_service.ts`), and starts a _guard_: a process of the
+ * old binary, in its own session (`guard.ts`). The guard swaps the files, has the agent execute the new one, restarts
+ * the workers and checks the node's health. If a step fails, it rolls the node back.
  *
- * Turned down: letting the command or the new agent put the node back. A broken agent is the command's only way to a node
- * behind NAT. Also turned down: restoring a whole backup, which would lose what users have written since.
+ * Rejected: letting the command or the new agent do the rollback, because the broken agent is the command's only route
+ * to a node behind NAT. Also rejected: restoring a whole backup, which would lose what users have written since.
  */
 export { type Build, checkBuild } from "./builds.ts";
 export { agentBinary, beginAttempt, failingBefore, putBack, switchOver, upgradeNode } from "./guard.ts";

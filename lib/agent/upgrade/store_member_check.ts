@@ -14,7 +14,7 @@ export class StoreMemberCheck {
   /** The length of the leader's log when it first answered. The log grows, so a member is measured against this. */
   #wantedIndex: number | undefined;
 
-  /** Undefined if the member is in touch with a leader, and has caught up. Never throws. */
+  /** Returns why the member has not rejoined; undefined if it has a leader and has caught up. Never throws. */
   async problem(instances: readonly InstanceStatus[]): Promise<string | undefined> {
     const own = instances.find(({ service, state }) => service === STORE && state === "up");
     if (own === undefined) return "its member of the store does not run";
@@ -25,7 +25,7 @@ export class StoreMemberCheck {
     }
   }
 
-  /** The same for one answer of the store's `members`. `id` is that of this node's member. */
+  /** Like `problem`, for one answer of the store's `members`. `id` identifies this node's member. */
   judge(id: string | undefined, members: readonly MemberStatus[]): string | undefined {
     const leader = members.find(({ role }) => role === "leader");
     const own = members.find(({ member }) => member === id);

@@ -1,4 +1,4 @@
-/** The units whose children are not their service: a login, a job of cron, a user's manager. */
+/** Matches units that only host other programs: a login, cron, or a user's service manager. */
 const HOSTING_UNIT = /^(?:user@|ssh|dropbear|cron|atd|getty@|serial-getty@|rc-local)/;
 
 /** The command that starts the systemd unit of a process, from its `/proc/PID/cgroup`. Undefined outside of a unit. */

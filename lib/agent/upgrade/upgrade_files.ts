@@ -16,7 +16,7 @@ import { home, writeJson } from "../../host/home/mod.ts";
 import { jsonIfReadable, tryLockExclusive } from "../../host/sys/mod.ts";
 import type { UpgradeStatus } from "../../service/agent_api/mod.ts";
 
-/** A path in the home's folder `upgrade`, which this creates. */
+/** Returns a path in the home's `upgrade` folder, and creates the folder. */
 export function upgradeFile(name: "lock" | "failure.json" | "before.json" | "backup"): string {
   const folder = join(home(), "upgrade");
   mkdirSync(folder, { recursive: true, mode: 0o700 });
@@ -33,7 +33,9 @@ export function previousPath(binary: string): string {
   return `${binary}.previous`;
 }
 
-/** Puts the program that the agent runs at `previousPath`. After `make install`, the file at `binary` is another one. */
+/**
+ * Saves the agent's running binary at `previousPath`. After `make install`, the file at `binary` is a different one.
+ */
 export function keepPrevious(binary: string, running: string): void {
   rmSync(previousPath(binary), { force: true });
   if (isSameFile(binary, running)) linkSync(binary, previousPath(binary));

@@ -16,21 +16,21 @@ import { createClient, type RpcClient } from "../../rpc/mod.ts";
 import { SharedMemoryHeartbeats } from "./shared_memory_heartbeats.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";
 
-/** An agent that takes longer to answer is as good as none until the next report. */
+/** The timeout for the agent's answers. After it, the agent counts as absent until the next report. */
 const ANSWER_MS_MAX = 5 * SECOND;
-/** Until an agent says otherwise. */
+/** The heartbeat interval until the agent sets another. */
 const HEARTBEAT_MS = 5 * SECOND;
-/** An agent that is away is looked for this often by a worker that must not begin without it. */
+/** The retry interval of a worker that cannot start without the agent. */
 const POLL_MS = 20 * MS;
-/** The agent is gone, going, or does not answer: no fault of what it was told. */
+/** The error codes that mean that the agent is absent, as opposed to rejecting the request. */
 const ABSENT: ReadonlySet<Code> = new Set(["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"]);
 
 /**
- * An instance's connection to the agent. One connection and not a `RemoteService`: whoever is not there now is looked for
- * at the next report, and nothing is to be made again.
+ * An instance's connection to the agent. It is a plain connection instead of a `RemoteService`, because reports need no
+ * retries: the next report reconnects.
  */
 export class AgentLink {
-  /** How often the agent wants to hear. */
+  /** The heartbeat interval that the agent has requested. */
   heartbeatMs = HEARTBEAT_MS;
   /** Whether the agent wants reports for the autoscaler, and with which metric. */
   sampling: Sampling | undefined;
@@ -44,14 +44,14 @@ export class AgentLink {
 
   constructor(private readonly worker: WorkerArguments, private readonly species: string) {}
 
-  /** Whether a report waits for its answer: there is one at a time. */
+  /** Whether a report is in flight. Only one may be. */
   get isReporting(): boolean {
     return this.#isReporting;
   }
 
   /**
-   * Tells the agent the load, and who this is if it does not know. Nothing happens when nobody answers; throws what the
-   * agent has against it.
+   * Sends a heartbeat, and registers first if necessary. Does nothing if the agent is absent; throws if the agent
+   * rejects it.
    */
   async report(load: InstanceLoad): Promise<void> {
     assert(!this.#isReporting, "a report waits for its answer already");
@@ -80,24 +80,27 @@ export class AgentLink {
   }
 
   /**
-   * Resolves when the agent says that this instance may run the code of its service, however often the agent is replaced
-   * meanwhile. Throws what the agent has against it.
+   * Resolves when the agent permits this instance to run its service's code, even across agent restarts. Throws if the
+   * agent refuses.
    */
   async awaitTurn(): Promise<void> {
     await this.#callWithRetries("awaitTurn", Infinity);
   }
 
-  /** Has the agent make the lock of a sandboxed instance; returns the machine's pid of this process. Throws like `#insist`. */
+  /**
+   * Has the agent take the lock of a sandboxed instance. Returns this process's pid outside the sandbox. Throws like
+   * `#callWithRetries`.
+   */
   async takeName(patienceMs: number): Promise<number> {
     return await this.#callWithRetries("takeName", patienceMs) as number;
   }
 
-  /** Says who this is, so that the agent shows the socket of a sandboxed instance. Throws like `#insist`. */
+  /** Registers, so that the agent makes a sandboxed instance's socket visible. Throws like `#callWithRetries`. */
   async register(): Promise<void> {
     await this.#callWithRetries("register", 0);
   }
 
-  /** False also without an answer, and from an agent of an earlier version. */
+  /** Asks whether this draining instance may keep serving its calls. False if the agent is absent or too old. */
   async mayFinish(): Promise<boolean> {
     const client = await this.#connect();
     return await client?.call("mayFinish", [this.worker.instance, process.pid]).catch(() => false) === true;
@@ -115,7 +118,7 @@ export class AgentLink {
     this.#idle.release();
   }
 
-  /** Throws what the agent has against the call, and UNAVAILABLE when none has answered within `patienceMs`. */
+  /** Calls the agent, retrying while it is absent. Throws the agent's error, or UNAVAILABLE after `patienceMs`. */
   async #callWithRetries(method: "awaitTurn" | "takeName" | "register", patienceMs: number): Promise<unknown> {
     for (const startedAt = performance.now();; await Bun.sleep(POLL_MS)) {
       const client = await this.#connect();
@@ -141,7 +144,7 @@ export class AgentLink {
       const options = { schema: PROCESS_SCHEMA, callerService: this.worker.service, timeoutMs: ANSWER_MS_MAX };
       return this.#client = createClient(link, options);
     } catch {
-      // A crashed agent's socket, or one that goes at this moment.
+      // The agent has crashed or is exiting.
       return undefined;
     }
   }
@@ -172,7 +175,7 @@ export class AgentLink {
   }
 }
 
-/** The instance before this one has something that only one process can have: nothing of the service runs before its end. */
+/** Waits until the previous instance, which holds an exclusive resource, has exited and the agent permits the start. */
 export async function awaitStartPermission(worker: WorkerArguments, species: string): Promise<void> {
   const agent = new AgentLink(worker, species);
   await agent.awaitTurn();

@@ -6,11 +6,11 @@ import { ownUsage } from "../../host/sys/mod.ts";
 
 /** A busy instance reports this often. */
 const REPORT_MS = 1 * SECOND;
-/** An idle instance repeats its report after so many intervals. */
+/** An idle instance repeats its report after this many intervals. */
 const QUIET_REPORTS = 5;
 /** A busy instance counts its calls in flight this often. */
 const IN_FLIGHT_POLL_MS = 100 * MS;
-/** The metric's method may take this long. A later result goes with a later report. */
+/** How long a report waits for the metric method. A later result is sent with a later report. */
 const METRIC_WAIT_MS = 250 * MS;
 /** The metric is unknown when its method has not returned for this long. */
 const METRIC_MS_MAX = 5 * SECOND;
@@ -88,7 +88,10 @@ export class LoadSampler {
     this.#polls.inFlight += this.service.inFlight;
   }
 
-  /** The method is called directly, so that it counts as no call and keeps no service awake. One call runs at a time. */
+  /**
+   * Reads the custom metric, one call at a time. It calls the method directly, so that this does not count as load or
+   * keep the service awake.
+   */
   async #readMetric(): Promise<LoadSample["custom"]> {
     if (this.metric === undefined) return null;
     const { since, done } = this.#asking ??= {
@@ -110,7 +113,7 @@ interface Counters {
   readonly cpuMicros: number;
   readonly calls: number;
   readonly busyMicros: number;
-  /** Calls by the longest duration of their bucket. */
+  /** The call count of each latency bucket, keyed by its upper bound. */
   readonly buckets: ReadonlyMap<number, number>;
 }
 
@@ -133,7 +136,7 @@ function countersOf(service: Pick<RunningService, "stats" | "totals">): Counters
   };
 }
 
-/** A number of 0 or more, or the reason why there is none. */
+/** Calls the metric method. Returns its non-negative value, or the reason why it has none. */
 async function resultOf({ fn, self }: Pick<Handler, "fn" | "self">): Promise<number | string> {
   try {
     const result: unknown = await fn.call(self);

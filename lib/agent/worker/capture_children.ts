@@ -14,15 +14,18 @@ interface SpawnOptions {
  * the worker's process group with the worker. Pipes and watcher are made for the first child.
  */
 export class WorkerChildren {
-  /** False where the watcher would count against a limit of processes that was set without it in mind. */
+  /** Whether to start the watcher. False if it would count against a process limit that does not allow for it. */
   isWatched = true;
-  /** Hears what the children print, after it is logged. */
+  /** Called with the children's output after it is logged. */
   onLines: ((text: string) => void) | undefined;
   #outputs: { readonly stdout: ChildOutput; readonly stderr: ChildOutput } | undefined;
   #watcher: TreeWatcher | undefined;
   #isPreparing = false;
 
-  /** Replaces `Bun.spawn`, which `node:child_process` calls too. A synchronous spawn would wait for ever at a full pipe. */
+  /**
+   * Wraps `Bun.spawn`, which `node:child_process` also calls. Synchronous spawns are left alone, since a full pipe
+   * would block them forever.
+   */
   constructor(private readonly log: LogFile) {
     const target = Bun as unknown as { spawn: (...args: unknown[]) => unknown };
     const { spawn } = target;
@@ -40,7 +43,7 @@ export class WorkerChildren {
     this.#isPreparing = true;
     this.#watcher = new TreeWatcher([stdout.pipe.readFd, stderr.pipe.readFd]);
     this.#isPreparing = false;
-    // In a pid namespace `process.pid` is the pid that the machine knows.
+    // Use the pid inside the namespace. `process.pid` holds the pid outside it.
     this.#watcher.addGroup(orElse(() => Number(readlinkSync("/proc/self")), process.pid));
     return this.#watcher;
   }

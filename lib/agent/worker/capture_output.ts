@@ -5,12 +5,12 @@ import { logConsole } from "./log_console.ts";
 const DESCRIPTORS = { stdout: 1, stderr: 2 } as const;
 
 /**
- * From now on what JavaScript prints in this process goes into the log: `console`, `process.stdout` and `process.stderr`.
- * What is written to descriptors 1 and 2 in other ways is in the file too, without a time.
+ * Redirects `console`, `process.stdout` and `process.stderr` to the log. Other writes to descriptors 1 and 2 also reach
+ * the file, without a timestamp.
  */
 export function captureOutput(log: LogFile): void {
   const decoder = new TextDecoder();
-  // The runtime's own method, which takes strings and bytes and adds nothing.
+  // Replaces Bun's `console.write`, which prints strings and bytes unchanged.
   const write = (...chunks: (string | Uint8Array | ArrayBuffer)[]): number => {
     const texts = chunks.map((chunk) => typeof chunk === "string" ? chunk : decoder.decode(chunk));
     for (const text of texts) log.output("stdout", text);
@@ -22,8 +22,8 @@ export function captureOutput(log: LogFile): void {
     const replace = (value: unknown): void => {
       Object.defineProperty(process, name, { value, configurable: true, enumerable: true, writable: true });
     };
-    // Made when it is asked for: streams cost memory that a worker which prints with `console` does not need. The runtime
-    // makes its own stream for `defineProperty`, unless the property has another value.
+    // Create the stream lazily, since it costs memory that a worker which only uses `console` does not need. Assign
+    // first, or `defineProperty` would make the runtime create its own stream.
     process[name] = undefined as never;
     Object.defineProperty(process, name, {
       configurable: true,
@@ -34,7 +34,7 @@ export function captureOutput(log: LogFile): void {
   }
 }
 
-/** A stream into a log, as `process.stdout` is one into a file. */
+/** Returns a replacement for `process.stdout` or `process.stderr` that writes to the log. */
 function logStream(log: LogFile, name: "stdout" | "stderr"): Writable {
   const { Writable } = process.getBuiltinModule("node:stream");
   const decoder = new TextDecoder();
@@ -45,7 +45,7 @@ function logStream(log: LogFile, name: "stdout" | "stderr"): Writable {
       done();
     },
   });
-  // Nobody ends the standard streams of a process: what others print would be lost.
+  // `end` and `destroy` leave the stream open, or the output of other code would be lost.
   const end = (...values: unknown[]): Writable => {
     const chunk = typeof values[0] === "function" ? undefined : values[0];
     const callback = values.find((value) => typeof value === "function");

@@ -5,18 +5,23 @@ import { bootMs, dieAt } from "../../host/sys/mod.ts";
 /** The worker reads its permit this often, and more often while it waits for the worker before it. */
 const POLL_MS = 250 * MS;
 const WAIT_MS = 20 * MS;
-/** So long before its permit ends the worker drains. An agent that runs has asked for that a second earlier. */
+/** The worker drains this long before its permit expires. A running agent requests the drain a second earlier. */
 const DRAIN_BEFORE_MS = 3 * SECOND;
-/** So long before the end a program gets its `stop_signal`. An idle connection would otherwise hold the drain until the kill. */
+/**
+ * A program gets its `stop_signal` this long before the permit expires. An idle connection would otherwise block the
+ * drain until the kill.
+ */
 const LAST_CHANCE_BEFORE_MS = 2500 * MS;
-/** So long before the end it kills itself and its children. The kernel's timer would leave those. */
+/**
+ * The worker kills its process group this long before the permit expires. The kernel's timer would spare the children.
+ */
 const KILL_BEFORE_MS = 2 * POLL_MS;
 
-/** The worker of an `exactly-one` service, as `enforceLease` needs it. */
+/** The options of `enforceLease`, for the worker of an `exactly-one` service. */
 export interface EnforceLeaseOptions {
   readonly service: string;
   readonly fence: number;
-  /** Whether it has been told to end. */
+  /** Whether the worker has been asked to stop. */
   isEnding(): boolean;
   /** Called, and again at each poll, when the kill is near. */
   onLastChance(): void;
@@ -25,9 +30,9 @@ export interface EnforceLeaseOptions {
 }
 
 /**
- * Resolves when this process is the only worker of the service on this node, and has arranged its own end before that of the
- * permit. It needs no agent for that, and no free event loop. Throws FAILED_PRECONDITION without a permit for this fence.
- * The result tells by the clock whether the permit still holds.
+ * Resolves when this process is the service's only worker on this node and is certain to die before its permit expires,
+ * even without an agent or with a blocked event loop. Returns a function that checks whether the permit still holds.
+ * Throws FAILED_PRECONDITION without a permit for this fence.
  */
 export async function enforceLease(
   { service, fence, isEnding, onLastChance, note }: EnforceLeaseOptions,
@@ -41,7 +46,7 @@ export async function enforceLease(
     return untilMs - bootMs();
   };
   while (!file.tryLock()) await Bun.sleep(WAIT_MS);
-  // The second check is for a read that met a write.
+  // Check twice, in case the first read overlapped a write.
   if (leftMs() <= DRAIN_BEFORE_MS && leftMs() <= DRAIN_BEFORE_MS) throw noLease(service);
   dieAt(untilMs);
   let isLapsing = false;
@@ -62,7 +67,7 @@ export async function enforceLease(
   return () => bootMs() < untilMs || leftMs() > 0;
 }
 
-/** A worker leads its process group. */
+/** Kills this worker and its children, which share its process group. */
 function killGroup(): void {
   process.kill(-process.pid, "SIGKILL");
 }

@@ -1,12 +1,12 @@
 import { errorText } from "../../service/mod.ts";
 
-/** As deep as the runtime's console looks into an object. */
+/** The depth to which objects are printed, as in the runtime's console. */
 const DEPTH = 2;
 const DIRECTIVE = /%[sdifjoOc%]/g;
 
 /**
- * The text of what `console.log` was given, as the runtime's own console writes it: objects through `Bun.inspect`,
- * directives (%s, %d, %j ...) in a first string with values behind it. Only errors have a form of their own. Never throws, whatever is in the values.
+ * Formats the arguments of `console.log` like the runtime's console: objects with `Bun.inspect`, and directives (%s,
+ * %d, %j ...) in a first string. Only errors are formatted differently. Never throws.
  */
 export function formatMessage(values: readonly unknown[]): string {
   const [first, ...rest] = values;

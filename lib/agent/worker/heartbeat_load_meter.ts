@@ -9,7 +9,7 @@ export class LoadMeter {
   #cpuMs = ownUsage().cpuMs;
   #calls = 0;
 
-  /** The load since the last time; `lateMs` is how late this measurement is. */
+  /** Returns the load since the last call. `lateMs` is the delay of this measurement. */
   measure({ inFlight, calls, errors, methods }: ServerStats, lateMs: number): InstanceLoad {
     const now = performance.now();
     const elapsedMs = Math.max(1, now - this.#at);

@@ -1,18 +1,25 @@
 import type { InstanceLoad } from "../../service/agent_api/mod.ts";
 import { MIB } from "../../base/mod.ts";
 
-/** After so many heartbeats the memory that they left is given back: 2 ms in 5 minutes. */
+/** An idle instance collects garbage after this many heartbeats. That costs 2 ms every 5 minutes. */
 const GC_BEATS = 60;
-/** At this one the start is over, which leaves more than hours of heartbeats do. */
+/**
+ * The heartbeat of the first collection. Start-up is over by then, and leaves more garbage than hours of heartbeats.
+ */
 const FIRST_GC_BEAT = 2;
-/** An instance with fewer calls is idle. Members of a store ask each other every second who they are. */
+/**
+ * An instance with fewer calls per second counts as idle. This allows for store members, which poll each other every
+ * second.
+ */
 const IDLE_CALLS_PER_SECOND_MAX = 10;
-/** Beside more than this, garbage of heartbeats is little, and calls wait longer for its collection: 0.3 s at 400 MB. */
+/**
+ * An instance with more memory skips the collection. It would gain little, and pause calls for long: 0.3 s at 400 MB.
+ */
 const GC_BYTES_MAX = 64 * MIB;
 
 /**
- * Whether an instance collects its garbage at this heartbeat, counted from 1. The runtime does so when there is much of it,
- * which takes hours with nothing but heartbeats: hundreds of idle instances would keep megabytes of it each.
+ * Whether an instance should collect garbage at this heartbeat, counted from 1. With only heartbeats, the runtime would
+ * wait for hours, and hundreds of idle instances would each hold megabytes of garbage.
  */
 export function isIdleGcDue(
   beat: number,

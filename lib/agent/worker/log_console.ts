@@ -2,15 +2,15 @@ import type { LogFile } from "../../host/logs/mod.ts";
 import { userFrames } from "../../service/mod.ts";
 import { formatMessage, formatValue, inspect } from "./format_console_message.ts";
 
-/** As deep as the runtime's console looks into an object. */
+/** The depth to which objects are printed, as in the runtime's console. */
 const DEPTH = 2;
 const INDENT = "  ";
 /** Deeper groups are not indented further. */
 const GROUPS_MAX = 100;
-/** Counters and timers with more labels than this are a leak of the user's code, which we need not join. */
+/** The maximum number of labels for `console.count` and `console.time`, which bounds a leak in the user's code. */
 const LABELS_MAX = 10_000;
 
-/** The printing methods of `console`, into a log. */
+/** Returns `console` methods that write to a log. */
 export function logConsole(log: LogFile): Partial<Console> {
   const counts = new Map<string, number>();
   const timers = new Map<string, number>();

@@ -6,16 +6,19 @@ import { type ServedProgram, serveProgram } from "../../service/program/mod.ts";
 import { isProxyMethod } from "../../service/proxy_protocol/mod.ts";
 import type { WorkerChildren } from "./capture_children.ts";
 
-/** The worker gives a start up so long before the agent would, because only the worker knows the reason. */
+/**
+ * The worker gives up a start at most this long before the agent's timeout, because only the worker can report the
+ * reason.
+ */
 const MARGIN_MS_MAX = 1 * SECOND;
-/** How programs report a write that was refused. */
+/** Matches the messages with which programs report a refused write. */
 const REFUSED_WRITE =
   /EROFS|[Rr]ead-only file system|readonly database|(?:EACCES|Permission denied).*\/packages\/[0-9a-f]{64}/;
 const WRITE_ADVICE =
   "warn: packed files and their folders are read-only. Write new files by a relative path, or into a folder " +
   "with a .gitkeep. To change a packed file there, write another file and rename it";
 
-/** What a worker has prepared for its program. */
+/** The resources that a worker has set up before it starts its program. */
 export interface PreparedWorker {
   readonly claim: Claim;
   readonly serving: ServeOptions;

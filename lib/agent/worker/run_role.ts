@@ -9,14 +9,17 @@ export interface RunRoleOptions {
   /** The roles that this program has. */
   readonly roles: readonly RoleEntry[];
   readonly env: RoleHost["env"];
-  /** The agent says when the role may begin: another process has what it needs until then. */
+  /**
+   * Whether the role must wait for the agent's permission, because another process still holds a resource that it
+   * needs.
+   */
   readonly isHeld: boolean;
-  /** See `Signals.onEarlyStart`. @default nobody is told */
+  /** See `Signals.onEarlyStart`. @default no callback */
   readonly onEarlyStart?: (stop: () => Promise<void>) => void;
   readonly log: (line: string) => void;
 }
 
-/** Runs `role` in this process as an instance of a deployed service. Throws what keeps it from beginning. */
+/** Runs `role` in this process as an instance of a deployed service. Throws if it fails to start. */
 export async function runRole(
   worker: WorkerArguments,
   role: string,
@@ -24,11 +27,11 @@ export async function runRole(
 ): Promise<RunningService> {
   const { service, number, release } = worker;
   const entry = findRole(roles, role);
-  // The code is this program's, so its types are too, whatever version of cell made the package.
+  // A role's code is in this binary, so use this binary's schema, whichever version of Cell made the package.
   const schema = await roleSchema(entry, service);
   const claim = await claimInstance(service, number, { species: schema.species, release });
   try {
-    // Its code is loaded while the process before it still serves: nobody does between that one's end and this start.
+    // Load the code while the previous process still serves, to shorten the downtime between the two.
     const loaded = await entry.load();
     if (isHeld && loaded.startsEarly) onEarlyStart?.(() => loaded.stop());
     const endPredecessor = isHeld ? () => awaitStartPermission(worker, schema.species) : undefined;

@@ -5,8 +5,8 @@ import { runRole, type RunRoleOptions } from "./run_role.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";
 
 /**
- * Runs `role` in a process that has other work too: the role has its own log and reports its own load, and its end does not
- * end the process. A failure to begin is also in the log.
+ * Runs `role` inside a process that has other work too. The role has its own log and heartbeat, and stopping it does
+ * not end the process. A failed start is also logged.
  */
 export async function runRoleInProcess(
   worker: WorkerArguments,

@@ -55,9 +55,9 @@ import { claimThroughAgent } from "./sandboxed_name_claim.ts";
 import { handleSignals, type Signals } from "./worker_signals.ts";
 import { parseWorkerArguments, type WorkerArguments } from "./worker_arguments.ts";
 
-/** What a worker is started with. */
+/** The options of `runWorker`. */
 export interface WorkerOptions {
-  /** SERVICE NUMBER RELEASE PACKAGE. */
+  /** The command-line arguments: SERVICE NUMBER RELEASE PACKAGE. */
   readonly args: readonly string[];
   /** The SDK's module namespace: what user code gets for `import ... from "cell"`. */
   readonly sdk: object;
@@ -70,8 +70,8 @@ export interface WorkerOptions {
 }
 
 /**
- * Serves one instance of a deployed service until it is told to stop, then ends the process. Throws only what is wrong with
- * the arguments: everything later is told in the log.
+ * Serves one instance of a deployed service until it is asked to stop, then exits the process. Throws only for invalid
+ * arguments; later errors go to the log.
  */
 export async function runWorker(options: WorkerOptions): Promise<void> {
   const worker = parseWorkerArguments(options.args);
@@ -141,7 +141,7 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
 interface StartCondition extends Pick<Signals, "onEarlyStart"> {
   readonly isHeld: boolean;
   untilAllowed(species: string, data: DataSettings | undefined): Promise<void>;
-  /** Aborts when the lease that allowed it is nearly over. */
+  /** Aborts when the worker's lease is about to expire. */
   readonly leaseEnding: AbortSignal;
 }
 
@@ -172,7 +172,7 @@ async function start(
     : await claimThroughAgent(worker, origin, folder, note);
   // The level Landlock scopes signals already, and a second layer would forbid moving files between folders.
   if (folder !== undefined && process.env[SANDBOX_VARIABLE] === "bubblewrap") scopeOwnSignals();
-  // Whoever ends this process, user code included, leaves nothing behind.
+  // Release the name however the process exits, even if user code ends it.
   process.on("exit", () => claim.release());
   enterPackage(opened, claim.instance, sdk);
   const [share, ...replaces] = process.env[CANARY_VARIABLE]?.split(" ").map(Number) ?? [];
@@ -258,8 +258,8 @@ export function prepareTree({ path, manifest }: Package, threadPreload: string):
 }
 
 /**
- * A package as it counts on this node. An installed one has the name that it was installed under, and is not public: only the
- * node's owner opens it to other clusters.
+ * Adapts an installed package to this node: it gets the name that it was installed under, and is not public, because
+ * only the node's owner may open it to other clusters.
  */
 function installedPackage(opened: Package, name: string, origin: Origin | undefined): Package {
   if (origin === undefined) return opened;

@@ -4,18 +4,18 @@ import { packageManifest } from "../../project/package/mod.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";
 
 const REFUSED = /\b(?:EROFS|EPERM|EACCES)\b/;
-/** SQLite hides the system's error. It makes its journal beside the database. */
+/** Matches SQLite's errors for an unwritable database or journal, which hide the system's error code. */
 const DATABASE = /\bSQLITE_(?:CANTOPEN|READONLY)|unable to open database file|attempt to write a readonly database/;
-/** The codes of sockets and of the resolver, and the words of `fetch`. */
+/** Matches the connection errors of sockets, the resolver and `fetch`. */
 const UNREACHED =
   /\b(?:ECONNREFUSED|ENETUNREACH|ENOTFOUND|EAI_AGAIN|ESERVFAIL|connect EACCES|Unable to connect|Failed to connect)\b|typo in the url/;
-/** ssh's words for a file of root that came or was replaced after the start. */
+/** The error of ssh for a root-owned file that was created or replaced after the sandbox started. */
 const SSH_REFUSAL = "Bad owner or permissions on /";
 const MISSING = /\bENOENT\b[^\n']*'(\/[^\n']*)'/;
 
 /**
- * `note`, with advice behind the first error that the sandbox may have caused. The system's own words, such as "no such file",
- * would send people looking in the wrong place.
+ * Wraps `note` to add advice after the first error that the sandbox may have caused. The system's own message, such as
+ * "no such file", would mislead the user.
  */
 export function withSandboxAdvice(worker: WorkerArguments, note: (line: string) => void): (line: string) => void {
   const level = process.env[SANDBOX_VARIABLE];

@@ -14,7 +14,7 @@ import { leadSession } from "../../host/sys/mod.ts";
 import { AgentLink } from "./agent_link.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";
 
-/** A worker whose agent has died before it gave the name waits so long for another one. */
+/** How long a worker waits for a new agent if its agent dies before granting the name. */
 const AGENT_MS_MAX = 30 * SECOND;
 
 /**
@@ -31,15 +31,16 @@ export async function claimThroughAgent(
   const lockFd = holdOwnLock(folder);
   const pid = await agent.takeName(AGENT_MS_MAX);
   agent.close();
-  // Not sooner: until the agent knows the worker, it ends it by the launcher's process group.
+  // Create the session only now: until the agent knows the worker, it can kill it only through the launcher's process
+  // group.
   leadSession();
   goByPid(pid);
   return new SandboxedClaim(worker, origin, ownSocket(folder), lockFd, note);
 }
 
 /**
- * In a pid namespace every worker is pid 2. Logs, traces and the names of temporary files need the pid that the machine
- * knows, so `process.pid` becomes that one, and `process.kill` understands it.
+ * Makes `process.pid` and `process.kill` use the pid outside the namespace. Inside, every worker is pid 2, which is
+ * useless for logs, traces and the names of temporary files.
  */
 function goByPid(pid: number): void {
   const inner = process.pid;
@@ -50,8 +51,9 @@ function goByPid(pid: number): void {
 }
 
 /**
- * A name whose files the agent makes (`lib/host/home/service_names/sandboxed_name_files.ts`). The agent shows the socket when
- * the worker registers.
+ * The name claim of a sandboxed worker, whose files the agent creates
+ * (`lib/host/home/service_names/sandboxed_name_files.ts`). The agent makes the socket visible when the worker
+ * registers.
  */
 class SandboxedClaim implements Claim {
   readonly name: string;
@@ -83,7 +85,10 @@ class SandboxedClaim implements Claim {
     throw new CellError("INTERNAL", "only the lock of cell run says that a file is broken");
   }
 
-  /** Files that were removed from `run/` are asked for again here, because the answer takes longer than `retake` may. */
+  /**
+   * Returns the claim's state. It also asks the agent to recreate files missing from `run/`, since `retake` cannot wait
+   * for that.
+   */
   state(): ClaimState {
     if (this.#isTaken) return "taken";
     // A sandbox sees the folders that it was started with, never new ones in their place.
@@ -120,7 +125,7 @@ class SandboxedClaim implements Claim {
   }
 }
 
-/** A mount keeps showing a folder that was removed, but without links to it. */
+/** Whether a folder was removed. A bind mount still shows it, with a link count of 0. */
 function isRemoved(folder: string): boolean {
   return !statSync(folder, { throwIfNoEntry: false })?.nlink;
 }

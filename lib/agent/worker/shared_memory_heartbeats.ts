@@ -7,7 +7,7 @@ const LABEL = "cell-heartbeats";
 /** A heartbeat that is later than this counts as a change. */
 const IDLE_LAG_MS_MAX = 100 * MS;
 
-/** Leaves the heartbeats that report no change in a `HeartbeatPage`, for one agent after the other. */
+/** Writes unchanged heartbeats to a shared `HeartbeatPage`, which successive agents read. */
 export class SharedMemoryHeartbeats {
   #memory: SharedMemory | undefined;
   #page: HeartbeatPage | undefined;
@@ -22,7 +22,10 @@ export class SharedMemoryHeartbeats {
     return true;
   }
 
-  /** The agent has answered a heartbeat. If that reported no change, `offer` asks it to read the page, which is a descriptor. */
+  /**
+   * Handles the answer to a heartbeat. If the load was unchanged, calls `offer` to ask the agent to read the page from
+   * now on.
+   */
   async onAnswered(load: InstanceLoad, offer: (fd: number) => Promise<unknown>): Promise<void> {
     const isAsTold = this.#isAsTold(load);
     this.#told = load;
@@ -39,14 +42,14 @@ export class SharedMemoryHeartbeats {
     }
   }
 
-  /** The agent is another one, or has forgotten this worker. */
+  /** Returns to heartbeat calls, because the agent was replaced or has forgotten this worker. */
   reset(): void {
     if (this.#page !== undefined) this.#page.isRead = false;
     this.#told = undefined;
     this.#isRefused = false;
   }
 
-  /** No further heartbeat comes. */
+  /** Frees the page after the last heartbeat. */
   release(): void {
     this.#memory?.release();
   }

@@ -1,14 +1,14 @@
 import { CellError } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 
-/** Which instance a worker is. */
+/** The command-line arguments of a worker, which identify its instance. */
 export interface WorkerArguments {
   readonly service: string;
   readonly number: number;
   readonly release: number;
   /** SHA-256 of the package. */
   readonly package: string;
-  /** SERVICE@NUMBER. */
+  /** The instance name, SERVICE@NUMBER. */
   readonly instance: string;
 }
 

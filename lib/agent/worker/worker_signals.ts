@@ -5,11 +5,14 @@ import { callHandlersAfter, type RunningService } from "../../service/mod.ts";
 /** A shell's exit code for a process that SIGTERM ended. */
 const EXIT_TERMINATED = 143;
 
-/** What a worker does about signals. */
+/** Controls a worker's signal handling. */
 export interface Signals {
   /** Whether SIGTERM has come. */
   isDraining(): boolean;
-  /** The worker has clients before it serves. Until then, SIGTERM awaits `stop` before it ends the process. */
+  /**
+   * Registers `stop` for a worker that has clients before it serves. Until it serves, SIGTERM awaits `stop` before
+   * exiting.
+   */
   onEarlyStart(stop: () => Promise<void>): void;
   /** From now on SIGTERM drains this service. */
   onServing(service: RunningService): void;

@@ -8,7 +8,10 @@ import { namesIfReadable } from "../../host/sys/mod.ts";
 import type { ClusterView, UserServices } from "../cluster/mod.ts";
 import { quoted, refusal } from "../http_mapping/mod.ts";
 
-/** The public DNS has no `.cell` and no `.consul`. A datacenter may stand before them. */
+/**
+ * Matches the catalog's DNS names, with an optional datacenter. They are safe, since the public DNS has no `.cell` or
+ * `.consul`.
+ */
 const CATALOG_NAME = /^(.+)\.(service|node)\.(?:[^.]+\.)?(?:cell|consul)$/;
 /** The labels before `.service`: `_NAME._TAG`, `TAG.NAME` or `NAME`. */
 const CATALOG_SERVICE = /^(?:_([^.]+)\._[^.]+|(?:.+\.)?([^.]+))$/;
@@ -19,7 +22,7 @@ const EXTENSION = ".service-host";
 
 /** The names that a gateway has beside those of its machine and node. */
 export interface HostOptions {
-  /** `[gateway] hosts` */
+  /** The names in `[gateway] hosts`. */
   readonly listed: readonly string[];
   /** `[network] addresses`, which the catalog of every gateway hands out for this node. */
   readonly addresses: readonly string[];
@@ -30,9 +33,12 @@ export interface HostOptions {
 /** The values of the header Host that the gateway answers. None of them is a name that an attacker can point at this machine. */
 export class AllowedHosts {
   readonly #machine = hostname().toLowerCase().split(".")[0]!;
-  /** Names of the gateway that a service has had. A proxy that published the service may still send them. */
+  /**
+   * The gateway's names that a service has ever had. They stay the service's, because a proxy that published it may
+   * still send them.
+   */
   readonly #ceded: Set<string>;
-  /** The last header that meant the gateway for good: most requests repeat it. */
+  /** Caches the last Host header that always means the gateway. Most requests repeat it. */
   #lastOwn: string | undefined;
 
   constructor(
@@ -44,7 +50,7 @@ export class AllowedHosts {
     this.#ceded = new Set(files.map((file) => file.slice(0, -EXTENSION.length)));
   }
 
-  /** Gives each name of the gateway that a service has now to this service for good. Call it when the view has changed. */
+  /** Permanently gives up each gateway name that is now also a service's name. Call it when the view has changed. */
   cedeNames(): void {
     const { listed, folder } = this.options;
     for (const name of [...this.#ownNames(), ...listed, ...this.#addresses()]) {

@@ -9,11 +9,11 @@ import { INSTALLED_VARIABLE } from "../../service/agent_api/mod.ts";
 import { refusal } from "../http_mapping/mod.ts";
 import { EMPTY_GRANT, type Grant } from "./request_permissions.ts";
 
-/** The times of files are coarse: a folder that has changed so recently may change again and keep its time. */
+/** A folder's mtime is trusted only after this long. Timestamps are coarse, so a second change may not alter it. */
 const SETTLED_MS = 50 * MS;
 /** The folder is checked at most this often. A worker needs far longer from its record to its first request. */
 const CHECK_EVERY_MS = 1 * MS;
-/** Connections whose process is remembered. */
+/** The maximum number of connections whose process is cached. */
 const CONNECTIONS_MAX = 4096;
 /** Before Linux 5.15, every socket reports the root control group once `net_cls` is in use. */
 const ROOT_GROUP_ID = 1n;
@@ -30,9 +30,9 @@ export class LocalServices {
   #checkedAtMs = -Infinity;
   /** The service of each connection's process, by the inode and port of the client's socket. */
   readonly #services = new Map<string, string>();
-  /** One for each service, because limits on streams count by grant. */
+  /** The grant of each service. It is shared, because stream limits count per grant. */
   readonly #grants = new Map<string, Grant>();
-  /** A client often makes one connection after the other. */
+  /** The process of the last connection. It is checked first, because a client often connects repeatedly. */
   #lastPid: number | undefined;
 
   /** The rights of a confined service; undefined for any other client. Throws UNAUTHENTICATED for a client that may be one. */
@@ -86,14 +86,16 @@ export class LocalServices {
     throw unknownClient();
   }
 
-  /** The youngest processes first. */
+  /** Yields the pids to check: the last client, then the highest pids first. */
   *#candidates(): Generator<number> {
     if (this.#lastPid !== undefined) yield this.#lastPid;
     yield* allPids().sort((one, other) => other - one);
   }
 }
 
-/** The owner's service with `sandbox = "off"` has the view "own" too, and all rights of its user. */
+/**
+ * Whether a service is confined. The owner's service with `sandbox = "off"` is not, although it has the view "own" too.
+ */
 function isConfined({ plan, launcher }: StoredSandbox): boolean {
   if (plan.view !== "own") return false;
   return plan.level !== "none" || environmentOf(launcher.pid).some((line) => line.startsWith(`${INSTALLED_VARIABLE}=`));

@@ -1,20 +1,21 @@
 /**
  * The gate decides which requests the gateway answers, and with which rights.
  *
- * **A loopback address keeps machines out, not web pages.** Any page that the user opens can send requests to localhost. So
- * the gate refuses an unknown Host (DNS rebinding), an Origin that is not listed, and requests that the browser marks as
- * coming from another site. A listed page may call, and may not read logs.
+ * **A loopback address keeps out other machines, but not web pages.** Any page that the user opens can send requests to
+ * localhost. So the gate refuses an unknown Host (DNS rebinding), an Origin that is not listed, and requests that the
+ * browser marks as cross-site. A page with a listed origin may call services, but may not read logs.
  *
- * **Other addresses need tokens.** A token names its services, and separately whether it observes. It is random, and the node
- * stores only its hash, in a file of its own. Commands write these files: the role has no method that makes tokens, because
- * every member of the cluster could call it. Turned down: cookies and Basic authentication, which a browser adds to a foreign
- * page's requests too; signed tokens, which need a list of revoked ones anyway.
+ * **Other addresses need tokens.** A token names the services that it may call, and separately whether it may read logs
+ * and metrics ("observe"). It is random, and the node stores only its hash, in one file per token. Commands write these
+ * files: the role has no method that creates tokens, because every member of the cluster could call it. Rejected:
+ * cookies and Basic authentication, which a browser also adds to a foreign page's requests; and signed tokens, which
+ * need a revocation list anyway.
  *
- * **Loopback is not always a user of the machine.** A service that sees only its own files, or was installed from elsewhere,
- * reaches loopback too. While one runs, the gate asks the kernel whose socket a request without a token comes from
- * (`local_services.ts`). Such a service observes nothing, and calls only where the access list admits it. Turned down: tokens
- * for everybody as soon as one is deployed, which breaks the owner's scripts; closing the port in the sandbox, which needs a
- * network namespace.
+ * **A loopback client is not always a user of the machine.** A service that sees only its own files, or was installed
+ * from elsewhere, reaches loopback too. While such a service runs, the gate asks the kernel which process owns the
+ * socket of each request without a token (`local_services.ts`). Such a service may not observe, and may call only
+ * services whose access list admits it. Rejected: requiring tokens from all clients once such a service is deployed,
+ * which breaks the owner's scripts; and closing the port in the sandbox, which needs a network namespace.
  */
 export { assertListAdmits } from "./access_list_check.ts";
 export { LocalServices } from "./local_services.ts";

@@ -5,7 +5,7 @@ const FORWARDING = ["x-forwarded-for", "x-forwarded-proto", "x-forwarded-host", 
 
 /** Notices a proxy that publishes the whole gateway without tokens. */
 export class ProxyWarning {
-  /** Empty until the first such request; then it stays for the life of the process. */
+  /** The warning, from the first proxied request until the process ends. */
   readonly warnings: string[] = [];
 
   constructor(private readonly log: (line: string) => void) {}
@@ -22,7 +22,10 @@ export class ProxyWarning {
   }
 }
 
-/** nginx adds no header by default. It does send `Connection: close`, which no browser does. */
+/**
+ * Whether a proxy forwarded a request. nginx adds no header by default, but sends `Connection: close`, which no browser
+ * does.
+ */
 function isForwarded(headers: Headers): boolean {
   return FORWARDING.some((name) => headers.has(name)) ||
     (headers.get("connection") === "close" && headers.get("user-agent")?.startsWith("Mozilla/") === true);

@@ -7,9 +7,12 @@ import type { LocalServices } from "./local_services.ts";
 import type { ProxyWarning } from "./proxy_warning.ts";
 import type { TokenGrants } from "./token_grants.ts";
 
-/** A listed page without a token calls, and reads no logs. */
+/** The rights of a page with a listed origin and no token: it may call, but not read logs. */
 const PAGE_GRANT: Grant = { ...OPEN_GRANT, observes: false, maySee: () => false };
-/** A link on another site may lead to the dashboard or the metrics: that site cannot read them. It must not start a call. */
+/**
+ * The rights of a link from another site: it may open the dashboard or metrics, which that site cannot read, but not
+ * call.
+ */
 const LINK_GRANT: Grant = {
   ...OPEN_GRANT,
   mayCall: () => false,
@@ -17,10 +20,10 @@ const LINK_GRANT: Grant = {
 };
 /** The URL or the origin of a page of this machine, such as a development server or another service. */
 const LOCAL_PAGE = /^https?:\/\/(?:(?:[\w.-]+\.)?localhost|127\.0\.0\.1|\[::1\])(?::\d+)?(?:\/|$)/;
-/** Every browser says Gecko. PowerShell and other programs say only Mozilla. */
+/** Matches a browser's User-Agent, which always contains "Gecko". PowerShell and other programs send only "Mozilla". */
 const BROWSER = /^Mozilla\/.*Gecko/;
 
-/** The parts of a gate. */
+/** The dependencies and options of `Gate`. */
 export interface GateOptions {
   readonly hosts: Pick<AllowedHosts, "serviceIn">;
   readonly tokens: Pick<TokenGrants, "use">;
@@ -33,7 +36,7 @@ export interface GateOptions {
 
 /** Decides which requests an HTTP listener answers. */
 export class Gate {
-  /** One for each site, because limits on streams count by grant. */
+  /** The grant for each site's visitors. It is shared, because stream limits count per grant. */
   readonly #visitorGrants = new Map<string, Grant>();
 
   constructor(private readonly options: GateOptions) {}
@@ -91,7 +94,10 @@ export class Gate {
     return origin !== null && origins.includes(origin) ? origin : undefined;
   }
 
-  /** A page on the internet could reach every service of the cluster through its user's browser. A link may still open one. */
+  /**
+   * Throws for a request from a page on the internet, which could otherwise reach every service through the user's
+   * browser. Links are allowed.
+   */
   #assertLocalPage(request: Request): void {
     const { headers } = request;
     const site = headers.get("sec-fetch-site");
@@ -108,7 +114,10 @@ export class Gate {
       grants.set(service, { ...EMPTY_GRANT, mayCall: (name) => name === service }).get(service)!;
   }
 
-  /** Browsers send no Origin with images, scripts and links; Sec-Fetch-Site tells where those come from. */
+  /**
+   * Returns the rights of the page that made a request. Images, scripts and links have no Origin, so it then uses
+   * Sec-Fetch-Site.
+   */
   #grantOfSource(request: Request): Grant {
     const { headers } = request;
     const origin = headers.get("origin");
@@ -128,7 +137,10 @@ export class Gate {
     );
   }
 
-  /** Browsers send Sec-Fetch-Site only to https and to the usual names of loopback. A page can omit Referer, and not forge it. */
+  /**
+   * Judges by Referer, which a page can omit but not forge. Browsers send Sec-Fetch-Site only to https and the usual
+   * loopback names.
+   */
   #grantOfReferrer(headers: Headers): Grant {
     const page = URL.parse(headers.get("referer") ?? "");
     if (page === null) return LINK_GRANT;
@@ -137,7 +149,10 @@ export class Gate {
   }
 }
 
-/** EventSource and WebSocket cannot set headers, so the query may have the token. Older Consul clients call it `token`. */
+/**
+ * Returns a request's token from a header, or from the query, since EventSource and WebSocket cannot set headers. Older
+ * Consul clients call it `token`.
+ */
 function tokenIn({ headers, url }: Request): string | undefined {
   const [, bearer] = /^bearer\s+(\S+)/i.exec(headers.get("authorization") ?? "") ?? [];
   const inHeader = bearer ?? (headers.get("x-consul-token") || undefined);
@@ -147,7 +162,7 @@ function tokenIn({ headers, url }: Request): string | undefined {
   return searchParams.get("access_token") || (isConsul && searchParams.get("token")) || undefined;
 }
 
-/** A head without the places where `tokenIn` looks: a service must not learn the gateway's token. */
+/** Removes the gateway's token from a request's headers and query, so that the service does not see it. */
 export function withoutToken(head: RequestHead): RequestHead {
   const isToken = (name: string | undefined): boolean => name === "authorization" || name === "x-consul-token";
   const headers = head.headers.filter((_, index) => !isToken(head.headers[index - index % 2]));

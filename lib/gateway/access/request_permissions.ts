@@ -2,12 +2,12 @@ import { CellError } from "../../base/mod.ts";
 
 /** The rights of a request that has passed the gate. */
 export interface Grant {
-  /** Whether it may read the dashboard, logs, metrics and the catalog. */
+  /** Whether the request may read the dashboard, logs, metrics and the catalog. */
   readonly observes: boolean;
-  /** Whether the service appears in these. */
+  /** Whether the service appears in the dashboard, logs, metrics and catalog for this request. */
   maySee(service: string): boolean;
   mayCall(service: string): boolean;
-  /** The reason that a refused call is told. */
+  /** The reason to give in the error for a refused call. */
   readonly callLimit?: string;
   /** The service that made a request without a token, if the access lists of the called services must admit it too. */
   readonly caller?: string;

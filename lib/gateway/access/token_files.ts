@@ -15,18 +15,18 @@ export interface TokenTerms {
   readonly services: readonly string[];
   /** Whether it may read the dashboard, logs, metrics and the catalog: of its services, or of all if it has none. */
   readonly observes: boolean;
-  /** Requests a second, and also the largest burst. */
+  /** The rate limit in requests per second, which is also the largest burst. */
   readonly rate: number;
-  /** Epoch milliseconds; null for never. */
+  /** When the token expires, in epoch milliseconds; null for never. */
   readonly expiresAtMs: number | null;
-  /** A note for people. */
+  /** The user's label for the token. */
   readonly name: string;
 }
 
 /** The content of `keys/gateway-ID.token`. */
 export interface TokenRecord extends TokenTerms {
   readonly id: string;
-  /** Of the whole token, in hexadecimal. */
+  /** The SHA-256 of the whole token, in hexadecimal. */
   readonly sha256: string;
 }
 
@@ -61,7 +61,7 @@ export function revokeToken(idOrToken: string): string {
   return id;
 }
 
-/** Undefined if the file is missing or damaged: such a token allows nothing. */
+/** Reads a token's record. Returns undefined if the file is missing or damaged, so the token allows nothing. */
 export function readToken(id: string): TokenRecord | undefined {
   return readJson(tokenPath(id), (record: TokenRecord) => {
     const { sha256, services, observes, rate, expiresAtMs, name } = record;
@@ -72,12 +72,15 @@ export function readToken(id: string): TokenRecord | undefined {
   });
 }
 
-/** Undefined for text that is no token. */
+/** Returns the id within a token; undefined if the text is not a token. */
 export function idOfToken(text: string): string | undefined {
   return TOKEN.exec(text)?.[1];
 }
 
-/** A token is random, so a fast hash is enough, and the time of comparing hashes tells nothing about it. */
+/**
+ * Returns a token's SHA-256. Tokens are random, so a fast hash is enough and comparing hashes leaks nothing through
+ * timing.
+ */
 export function hashOfToken(token: string): string {
   return hash("sha256", token);
 }

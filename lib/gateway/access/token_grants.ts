@@ -4,13 +4,13 @@ import { refusal } from "../http_mapping/mod.ts";
 import type { Grant } from "./request_permissions.ts";
 import { hashOfToken, idOfToken, readToken, tokenPath, type TokenRecord } from "./token_files.ts";
 
-/** Streams of a token end so long after it was revoked. New requests are refused at once. */
+/** How often tokens are checked in order to end the streams of revoked ones. New requests are refused at once. */
 const SWEEP_MS = 1 * SECOND;
 
 interface UsedToken {
   readonly record: TokenRecord;
   readonly path: string;
-  /** Of the file that `record` was read from. */
+  /** The `stampOf` of the file that `record` was read from. */
   readonly stamp: string | undefined;
   readonly grant: Grant;
   readonly bucket: TokenBucket;
@@ -64,7 +64,7 @@ export class TokenGrants {
   }
 }
 
-/** Tells a file from an earlier one of the same name: a revoked token may be added again with other terms. */
+/** Returns a value that changes when a file is replaced, since a revoked token may be added again with other terms. */
 function stampOf(path: string): string | undefined {
   const stats = orElse(() => statSync(path), undefined);
   return stats && `${stats.ino} ${stats.ctimeMs} ${stats.size}`;

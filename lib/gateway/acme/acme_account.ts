@@ -4,9 +4,9 @@ import { AcmeError } from "./acme_error.ts";
 import type { AcmeResponse, AcmeTransport } from "./acme_transport.ts";
 import { base64Url, ES256, importKey } from "./keys.ts";
 
-/** A refusal of a nonce carries a fresh one, so the request is repeated at once. */
+/** The maximum attempts after a rejected nonce. The rejection carries a fresh nonce, so the retry is immediate. */
 const NONCE_ATTEMPTS_MAX = 20;
-/** A refusal that passes within seconds is repeated so often, after pauses between these bounds. */
+/** The maximum number of retries after a transient refusal. The next two constants bound the pauses. */
 const PAUSES_MAX = 5;
 const PAUSE_MS_MIN = 200 * MS;
 const PAUSE_MS_MAX = 10 * SECOND;
@@ -16,7 +16,7 @@ export type Directory = Partial<Record<"newNonce" | "newAccount" | "newOrder" | 
 
 /** An account at an authority. It signs requests. */
 export class AcmeAccount {
-  /** Undefined until the authority knows the key. */
+  /** The account's URL; undefined until the key is registered. */
   #url: string | undefined;
 
   private constructor(
@@ -52,7 +52,7 @@ export class AcmeAccount {
     return `${token}.${Bun.SHA256.hash(JSON.stringify(this.key.jwk), "base64url")}`;
   }
 
-  /** Without a payload it only reads. Throws like `AcmeTransport.request`. */
+  /** Sends a signed request; without a payload, a POST-as-GET. Throws like `AcmeTransport.request`. */
   async post<Json>(url: unknown, payload?: object): Promise<AcmeResponse<Json>> {
     const { transport } = this;
     for (let attempt = 1, pauses = 0;; attempt++) {
@@ -78,7 +78,10 @@ export class AcmeAccount {
   }
 }
 
-/** Let's Encrypt reads from replicas, which may lack a new account, order or certificate. It also sheds load for seconds. */
+/**
+ * Whether a refusal may be transient. Let's Encrypt's read replicas may lack a new account, order or certificate, and
+ * it sheds load for seconds.
+ */
 function mayPassSoon({ status, type, isTemporary, retryAfterMs }: AcmeError): boolean {
   return status === 404 || type === "accountDoesNotExist" || (isTemporary && retryAfterMs !== undefined);
 }

@@ -9,7 +9,7 @@ import { renewalId, signingRequest } from "./keys.ts";
 /** The pauses between two polls of an order, unless the authority names one. */
 const POLL_MS_MIN = 200 * MS;
 const POLL_MS_MAX = 5 * SECOND;
-/** After so long the client gives up polling. The order can be resumed. */
+/** The maximum time for polling an order. The order can be resumed later. */
 const POLLING_MS_MAX = 2 * MINUTE;
 const ROOTS_BYTES_MAX = 1 * MIB;
 const TOKEN = /^[\w-]{1,256}$/;
@@ -31,7 +31,10 @@ export interface RenewalInfo {
 export interface Orders {
   /** Returns the URL of a new order. `replaces` is the chain that it renews. */
   create(host: string, replaces: string | undefined): Promise<string>;
-  /** Takes an order from any step to its chain in PEM. The authority validates a challenge after `publish` has resolved. */
+  /**
+   * Completes an order from any step, and returns its chain in PEM. The authority validates a challenge after `publish`
+   * has resolved.
+   */
   complete(host: string, order: PendingOrder, publish: (keyAuthorization: string) => Promise<void>): Promise<string>;
 }
 
@@ -39,7 +42,7 @@ export interface Orders {
 export interface CertificateAuthority {
   /** The authority's time; undefined before its first answer. */
   readonly nowMs: number | undefined;
-  /** Undefined if the authority gives none. */
+  /** Returns the authority's renewal window for a chain; undefined if it offers none. */
   renewalInfo(chain: string): Promise<RenewalInfo | undefined>;
   signIn(accountKey: string): Promise<Orders>;
 }
@@ -84,7 +87,7 @@ export class AcmeClient implements CertificateAuthority {
     return new AcmeOrders(account, directory, this.#transport.signal);
   }
 
-  /** The roots and the URLs are read anew each time, because weeks pass between two uses. */
+  /** Fetches the directory and reloads the roots. Neither is cached, because weeks pass between two uses. */
   async #directory(): Promise<Directory> {
     const { acmeUrl, acmeCa } = this.settings;
     if (acmeCa !== null) this.#transport.roots = await readRoots(acmeCa);

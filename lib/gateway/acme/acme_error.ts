@@ -1,7 +1,7 @@
 import { shortened } from "../../base/mod.ts";
 
 const DETAIL_LENGTH_MAX = 300;
-/** It is long, and tells a user nothing. */
+/** Matches a challenge's path, which is removed from messages because it is long and of no use to a user. */
 const CHALLENGE_PATH = /\/\.well-known\/acme-challenge\/[\w-]+/g;
 
 /** The authority has refused a request, or has declared an order invalid (RFC 8555, 6.7). The message is the authority's. */
@@ -17,7 +17,7 @@ export class AcmeError extends Error {
     this.type = typeof type === "string" ? type.split(":").at(-1)! : "";
   }
 
-  /** Let's Encrypt also says "rateLimited" when it is only busy. */
+  /** Whether a rate limit was hit. Excludes the 503 "rateLimited" that Let's Encrypt sends when it is only busy. */
   get isRateLimit(): boolean {
     return (this.type === "rateLimited" && this.status !== 503) || this.status === 429;
   }

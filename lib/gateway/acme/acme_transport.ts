@@ -3,7 +3,7 @@ import { AcmeError } from "./acme_error.ts";
 
 const REQUEST_MS_MAX = 20 * SECOND;
 const BODY_BYTES_MAX = 64 * KIB;
-/** The longest limit of Let's Encrypt lasts a week. A longer `Retry-After` is taken for a mistake. */
+/** The cap on `Retry-After`. The longest limit of Let's Encrypt lasts a week. */
 const RETRY_AFTER_MS_MAX = 7 * DAY;
 const NONCES_MAX = 8;
 
@@ -31,7 +31,10 @@ export class AcmeTransport {
     return this.#offsetMs === undefined ? undefined : Math.round(this.#offsetMs + performance.now());
   }
 
-  /** `url` may come from an earlier response. Throws AcmeError for a refusal, and the errors of `fetch`. */
+  /**
+   * Sends a request. `url` is validated, since it may come from a response. Throws AcmeError for a refusal, and the
+   * errors of `fetch`.
+   */
   async request<Json>(method: "GET" | "HEAD" | "POST", url: unknown, body?: string): Promise<AcmeResponse<Json>> {
     if (typeof url !== "string" || !url.startsWith("https://")) throw new Error("its answer lacks an https URL");
     const response = await fetch(url, {

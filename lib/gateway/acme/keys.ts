@@ -39,7 +39,7 @@ export async function renewalId(chain: string): Promise<string | undefined> {
   return keyId && [keyId, serial].map((hex) => Buffer.from(hex, "hex").toString("base64url")).join(".");
 }
 
-/** Base64 as JWS writes it. */
+/** Encodes data as unpadded base64url, as JWS requires. */
 export function base64Url(data: string | ArrayBuffer): string {
   return Buffer.from(typeof data === "string" ? data : new Uint8Array(data)).toString("base64url");
 }

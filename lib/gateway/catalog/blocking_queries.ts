@@ -1,8 +1,8 @@
 import { CellError, type Notifier } from "../../base/mod.ts";
 
-/** Answers whose index is remembered while nobody waits for them. */
+/** The maximum number of answers whose index is remembered while no client waits for them. */
 export const REMEMBERED_MAX = 4096;
-/** Answers are compared for so long before calls get a turn. */
+/** How long answers are compared before yielding to the event loop. */
 const SLICE_MS = 2;
 /** A pause between two slices, so that comparing takes a third of the processor at most. */
 const PAUSE_MS = 4;
@@ -30,7 +30,7 @@ interface Watch {
  * the clients that it concerns. Indexes follow the wall clock and rise across restarts too.
  */
 export class BlockingQueries {
-  /** The one that was used longest ago comes first. */
+  /** The marks of recent answers, least recently used first. */
   readonly #remembered = new Map<string, Mark>();
   readonly #watches = new Map<string, Watch>();
   #held = 0;
@@ -51,7 +51,7 @@ export class BlockingQueries {
     return this.#held;
   }
 
-  /** The answer of this moment. `key` names the answer that `render` makes. */
+  /** Returns the current answer with its index. `key` identifies the answer that `render` produces. */
   read(key: string, render: () => string): Indexed {
     const body = render();
     const digest = Bun.hash.wyhash(body);
@@ -136,7 +136,7 @@ export class BlockingQueries {
     return this.#lastIndex = Math.max(this.#lastIndex + 1, Date.now());
   }
 
-  /** A forgotten answer gets a new index, which costs its client one early answer. */
+  /** Caches a mark. An evicted answer gets a new index, which wakes its client once without a change. */
   #remember(key: string, mark: Mark): void {
     this.#remembered.delete(key);
     this.#remembered.set(key, mark);

@@ -10,11 +10,11 @@ import { readConsulQuery } from "./consul_query.ts";
 import type { LiveListing } from "./live_listing.ts";
 import { prometheusTargets, TARGETS_PATH } from "./prometheus_targets.ts";
 
-/** Blocking queries that are held at once. */
+/** The maximum number of blocking queries held at once. */
 const HELD_MAX = 4096;
-/** A connection ends when it is silent for so long and no query of it is held. */
+/** The idle timeout of a connection without a held query. */
 const IDLE_SECONDS = 30;
-/** Enough for the body of a write, which gets its 405. */
+/** The maximum request body. It is large enough for a write request to receive its 405. */
 const BODY_BYTES_MAX = 512 * KIB;
 const CLOSE_MS_MAX = 1 * SECOND;
 const LIMITS_FILE = "/proc/self/limits";
@@ -74,7 +74,9 @@ export function listenConsul(address: ListenAddress, gateway: Gateway, listing: 
   };
 }
 
-/** Each held query has a socket, and half of the process's descriptors are left for calls. */
+/**
+ * Returns the limit on held queries. Each needs a socket, and half of the process's descriptors are reserved for calls.
+ */
 export function heldMax(): number {
   const limits = existsSync(LIMITS_FILE) ? readFileSync(LIMITS_FILE, "utf8") : "";
   const [, descriptors = Infinity] = /^Max open files +(\d+)/m.exec(limits) ?? [];
@@ -84,13 +86,13 @@ export function heldMax(): number {
 const grantNumbers = new WeakMap<Grant, number>();
 let grantsSeen = 0;
 
-/** A short name for an answer. Tokens see different services, so they share no answers. */
+/** Returns the cache key of an answer. It includes the grant, because tokens see different services. */
 function keyOf(question: unknown, grant: Grant): string {
   if (!grantNumbers.has(grant)) grantNumbers.set(grant, ++grantsSeen);
   return Bun.SHA256.hash(JSON.stringify([question, grantNumbers.get(grant)]), "base64");
 }
 
-/** A request of HTTP/1.0 may have no Host. */
+/** Parses a request's URL, with a default host because HTTP/1.0 may omit Host. */
 function urlOf(request: Request): URL {
   const url = URL.parse(request.url, "http://localhost");
   if (url === null) throw new CellError("INVALID_ARGUMENT", "the request has no valid URL");

@@ -1,13 +1,13 @@
 import { CellError, MINUTE, parseDurationMs } from "../../base/mod.ts";
 import { DATACENTER } from "./service_listing.ts";
 
-/** As in Consul. */
+/** The default wait of a blocking query, as in Consul. */
 export const WAIT_MS_DEFAULT = 5 * MINUTE;
-/** As in Consul. */
+/** The maximum wait of a blocking query, as in Consul. */
 export const WAIT_MS_MAX = 10 * MINUTE;
-/** Of tags, and of pairs of node metadata. */
+/** The maximum number of tags, and of node metadata pairs, in a query. */
 const CONDITIONS_MAX = 64;
-/** To ignore one of these would give other data than the client asked for. */
+/** Parameters that are rejected, with advice. Ignoring them would return other data than the client asked for. */
 const UNSUPPORTED = {
   "filter": "Use tag, node-meta or passing.",
   "peer": "There are no peered clusters.",
@@ -17,9 +17,9 @@ const UNSUPPORTED = {
 /** The parameters that decide the content of an answer. */
 export interface Selection {
   readonly isPassingOnly: boolean;
-  /** An entry needs all of them. In lower case. */
+  /** The tags that an entry must all have, in lower case. */
   readonly tags: readonly string[];
-  /** A node needs all of them. */
+  /** The metadata pairs that a node must all have. */
   readonly nodeMeta: readonly (readonly [key: string, value: string])[];
 }
 
@@ -69,7 +69,7 @@ function isSet(parameters: URLSearchParams, name: string): boolean {
   throw wrong(name, "true or false", value);
 }
 
-/** Go writes a duration as `120000ms` or `5m0s`. Zero stands for the default. */
+/** Parses a Go duration such as `120000ms` or `5m0s`. Zero means the default. */
 function readWait(text: string): number {
   const ms = /^0+(?:\.0+)?(?:ms|s|m|h)?$/.test(text) ? WAIT_MS_DEFAULT : parseDurationMs(text);
   if (ms === undefined) throw wrong("wait", "a duration with its unit, such as 30s or 5m", text);

@@ -3,7 +3,7 @@ import { CellError, formatAddress } from "../../base/mod.ts";
 import type { Selection } from "./consul_query.ts";
 import { DATACENTER, type Entry, type ListedNode, type Listing, STATUSES, statusOf } from "./service_listing.ts";
 
-/** Clients choose their features by the version. This one has all that is answered here. */
+/** The reported Consul version. Clients choose features by it, and this version has all that is implemented here. */
 const CONSUL_VERSION = "1.4.0";
 const WEIGHTS = { Passing: 1, Warning: 1 };
 
@@ -36,7 +36,7 @@ export class SelectedListing {
     );
   }
 
-  /** Of all services, or of one node. */
+  /** Returns the entries of all services, optionally only those on `node`. */
   allEntries(node?: ListedNode): Entry[] {
     const all = [...this.listing.services.keys()].flatMap((service) => this.entries(service));
     return node === undefined ? all : all.filter((entry) => entry.node === node);
@@ -51,7 +51,7 @@ export class SelectedListing {
 /** Makes the JSON of one path. `name` is its last segment in lower case, `port` that of the Consul listener. */
 type Answerer = (selected: SelectedListing, name: string, port: number) => unknown;
 
-/** A path that ends in a slash is followed by a name. */
+/** The handler of each path. A path that ends in a slash is followed by a name. */
 const ANSWERERS: ReadonlyMap<string, Answerer> = new Map(
   Object.entries<Answerer>({
     "/v1/agent/self": ({ self }) => agentJson(self),
@@ -130,7 +130,7 @@ function nodeJson(node: ListedNode): object {
   };
 }
 
-/** A service's id is its name: a node has one entry for each. */
+/** Returns an entry as Consul's service JSON. The id is the name, since a node has one entry per service. */
 function serviceJson({ service, node, port, tags, instances }: Entry): Record<string, unknown> {
   const meta = { instances: String(instances) };
   return {
@@ -176,7 +176,7 @@ interface CheckJson {
   readonly [field: string]: unknown;
 }
 
-/** Clients know a node's own check by this id. */
+/** Returns a node's own health check, which clients recognize by the id "serfHealth". */
 function nodeCheck({ name, check }: ListedNode): CheckJson {
   return {
     Node: name,

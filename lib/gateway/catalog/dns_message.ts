@@ -1,7 +1,7 @@
 /** DNS on the wire: RFC 1035, with EDNS (RFC 6891), SRV (RFC 2782) and AAAA (RFC 3596). No I/O. */
 import { ifWellFormed, MalformedError, packIp } from "../../base/mod.ts";
 
-/** The types of records and questions that are told apart. */
+/** The record and question types that this server knows. */
 export const TYPE = { A: 1, NS: 2, CNAME: 5, SOA: 6, AAAA: 28, SRV: 33, OPT: 41, IXFR: 251, AXFR: 252, ANY: 255 };
 
 /** Response codes. BADVERS has its upper bits in the OPT record. */
@@ -43,7 +43,7 @@ export interface Question {
   readonly class: number;
 }
 
-/** A message that gets a reply. */
+/** A parsed DNS query. */
 export interface Query {
   readonly id: number;
   readonly flags: number;
@@ -61,7 +61,10 @@ export interface Reply {
   readonly authority?: DnsRecord;
 }
 
-/** Reads a query. Undefined for a response and for less than a header: replies to these could go back and forth for ever. */
+/**
+ * Parses a query. Returns undefined for a response or an incomplete header, because replying to those could cause an
+ * endless loop.
+ */
 export function readQuery(bytes: Uint8Array): Query | undefined {
   if (bytes.length < HEADER_BYTES) return undefined;
   const reader = new MessageReader(bytes);
@@ -109,7 +112,7 @@ class MessageReader {
     return this.#uint8() << 8 | this.#uint8();
   }
 
-  /** The first name of a message, which has nothing to point to. */
+  /** Reads the first name of a message, which cannot contain a compression pointer. */
   name(): Name {
     const labels: string[] = [];
     let total = 1;
@@ -122,7 +125,7 @@ class MessageReader {
     return labels;
   }
 
-  /** Passes over a name, and says whether it was the root. */
+  /** Skips a name. Returns whether it was the root. */
   skipName(): boolean {
     const start = this.#offset;
     let length = this.#uint8();
@@ -233,7 +236,7 @@ class MessageWriter {
   }
 }
 
-/** The name that a text with dots spells; undefined if DNS cannot hold it. */
+/** Splits a dotted name into labels. Returns undefined if it breaks DNS's length limits. */
 export function nameOf(text: string): Name | undefined {
   const labels = text.split(".");
   const fits = text.length + 2 <= NAME_BYTES_MAX &&

@@ -12,25 +12,28 @@ import {
   writeReply,
 } from "./dns_message.ts";
 
-/** More TCP connections close the one that has been quiet for longest. */
+/** The maximum number of TCP connections. A further one closes the connection that has been idle longest. */
 export const DNS_CONNECTIONS_MAX = 256;
-/** No real query comes near this length. */
+/** The maximum size of a query, far above that of any real one. */
 export const QUERY_BYTES_MAX = 4 * KIB;
-/** A connection ends when it has not completed a query for so long (RFC 7766, 6.2.3). */
+/** A connection is closed after this long without a complete query (RFC 7766, 6.2.3). */
 const IDLE_MS = 10 * SECOND;
 const TCP_BYTES_MAX = 0xffff;
-/** Datagrams to loopback are not fragmented and amplify nothing. HAProxy asks for this much and does not use TCP. */
+/**
+ * The maximum datagram on loopback, where fragmentation and amplification do not matter. HAProxy asks for this much and
+ * does not use TCP.
+ */
 const LOOPBACK_BYTES_MAX = 8 * KIB;
-/** Queries of one connection that are answered before other work gets a turn. */
+/** The number of queries of one connection that are answered before yielding to the event loop. */
 const QUERIES_PER_TURN = 32;
 /**
- * Datagrams that are answered in one turn. The runtime reads until the socket is empty, so a client that sends faster than
- * it is answered would keep calls waiting. The socket's usual buffer holds about as many.
+ * The number of datagrams answered per event-loop turn, about one socket buffer. The runtime reads until the socket is
+ * empty, so without a limit a fast client would starve calls.
  */
 export const DATAGRAMS_PER_TURN = 256;
 /** Further datagrams that wait for the next turn; the rest is dropped. A client that waits for its answers loses none. */
 const DATAGRAMS_WAITING_MAX = 128;
-/** Port 0 has to be free for UDP and for TCP. */
+/** The attempts to find an ephemeral port that is free for both UDP and TCP. */
 const PORT_TRIES = 16;
 
 type Resolve = (question: Question) => Reply;
@@ -89,7 +92,7 @@ async function listenUdp({ host, port }: ListenAddress, resolve: Resolve): Promi
 }
 
 function listenTcp({ host, port }: ListenAddress, resolve: Resolve): Listener {
-  /** The one that has been quiet for longest comes first. */
+  /** Ordered by last activity, oldest first. */
   const connections = new Set<DnsConnection>();
   const listener = Bun.listen<DnsConnection>({
     hostname: host,
@@ -110,7 +113,7 @@ function listenTcp({ host, port }: ListenAddress, resolve: Resolve): Listener {
   return { port: listener.port, close: () => listener.stop(true) };
 }
 
-/** Messages behind their length, in any number and cut anywhere (RFC 7766). */
+/** One DNS connection over TCP: a stream of length-prefixed messages, split at any point (RFC 7766). */
 class DnsConnection {
   #received: Buffer = Buffer.alloc(0);
   #unsent: Buffer = Buffer.alloc(0);
@@ -131,13 +134,13 @@ class DnsConnection {
     this.proceed();
   }
 
-  /** The client sends no more, and may still read. */
+  /** Handles the client's half-close. It may still read answers. */
   onEnd(): void {
     this.#hasEnded = true;
     this.proceed();
   }
 
-  /** Sends and answers as far as the client reads. Nothing more is read from it meanwhile. */
+  /** Answers buffered queries. Pauses reading while the client does not read its answers. */
   proceed(): void {
     if (this.#isResting) return;
     for (let answered = 0; this.open.has(this); answered++) {
@@ -168,7 +171,7 @@ class DnsConnection {
     });
   }
 
-  /** False if no whole query waits. */
+  /** Answers the next query. Returns false if no complete query is buffered. */
   #answerNext(): boolean {
     if (this.#received.length < 2) return false;
     const length = this.#received.readUInt16BE(0);

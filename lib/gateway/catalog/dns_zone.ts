@@ -20,7 +20,7 @@ type Records = readonly Answer[] | undefined;
 
 /** Answers questions about one listing. */
 export class DnsZone {
-  /** By id, and by name in lower case where DNS can spell the name and no other node has it. */
+  /** The nodes by id, and by lower-case name if that is a valid DNS name and unique. */
   readonly #nodes = new Map<string, ListedNode>();
   /** The records that were asked for. Only names that exist are kept, so the listing bounds their number. */
   readonly #ofServices = new Map<string, Records>();
@@ -48,7 +48,10 @@ export class DnsZone {
     return [this.#soa(zone), { type: "NS", ...this.#pointTo(this.listing.self, zone) }];
   }
 
-  /** Names that only have names below them exist too: resolvers that ask label by label stop at NXDOMAIN (RFC 8020). */
+  /**
+   * Returns the records of a name in a zone. Empty non-terminals exist, because resolvers that ask label by label stop
+   * at NXDOMAIN (RFC 8020).
+   */
   #below(labels: string[], isSrv: boolean, zone: string): Records {
     if (labels.at(-1) === DATACENTER) labels.pop();
     const kind = labels.pop();
@@ -109,7 +112,7 @@ function healthy(entries: readonly Entry[]): Entry[] {
   return passing.length > 0 ? passing : entries.filter((entry) => statusOf(entry) === "warning");
 }
 
-/** Each address once. If all hosts are names, an alias of the first one. */
+/** Returns one record per distinct address. If all hosts are names, returns a CNAME for the first. */
 function addressesOf(nodes: readonly ListedNode[]): RecordData[] {
   const addresses = [...new Set(nodes.map(({ host }) => host))].filter((host) => isIP(host) !== 0);
   if (addresses.length > 0) return addresses.map((address) => ({ type: isIP(address) === 4 ? "A" : "AAAA", address }));

@@ -3,7 +3,7 @@ import type { Gateway } from "../context/mod.ts";
 import { type Listing, listingOf } from "./service_listing.ts";
 import { PeerGateways } from "./peer_gateway_addresses.ts";
 
-/** The listing of this moment. It is computed when it is read, so a catalog that nobody asks costs little. */
+/** The current service listing. It is computed when it is read, so an unused catalog costs little. */
 export class LiveListing {
   /** Notifies when the listing may have changed. */
   readonly changed: Notifier = new Notifier();

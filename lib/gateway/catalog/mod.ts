@@ -3,20 +3,20 @@
  *
  * **An entry is a service at a gateway** (`service_listing.ts`). Instances speak Cell's protocol, which these tools do
  * not. So the address of an entry is that of its node's gateway, and a node has one entry for all its instances of a
- * service. A node may have no gateway that others can reach. Its instances are then listed under the gateway that
- * answers, which reaches them too.
+ * service. If a node has no reachable gateway, its instances are listed under the answering gateway, which can reach
+ * them.
  *
- * **Gateways ask each other for their addresses** (`peer_gateway_addresses.ts`), once for each process. Turned down: a
- * port in the gossip record, which nodes of 5e40779 would refuse.
+ * **Gateways ask each other for their addresses** (`peer_gateway_addresses.ts`), once for each process. A port in the
+ * gossip record was rejected, because nodes of 5e40779 would refuse that record.
  *
- * **Each answer has its own index** (`blocking_queries.ts`). A change of the cluster renders each awaited answer once, and
- * wakes the clients of those whose text differs. So no table says which change concerns which path, and none can be wrong.
- * Load, round trips and times are in no answer.
+ * **Each answer has its own index** (`blocking_queries.ts`). After a change in the cluster, each awaited answer is
+ * rendered once, and its clients are woken if the text differs. So no table has to map changes to paths. Answers
+ * contain no load, round trips or times.
  *
- * **DNS is authoritative for two zones and nothing else.** `dns_message.ts` has the wire, `dns_zone.ts` the names,
- * `dns_server.ts` the sockets. It never forwards and never sends a query.
+ * **DNS is authoritative for two zones and nothing else.** `dns_message.ts` has the wire format, `dns_zone.ts` the
+ * names, and `dns_server.ts` the sockets. It never forwards and never sends a query.
  *
- * **Bounds.** Held requests, remembered indexes, TCP connections and the sizes of queries and replies have one each.
+ * **Limits** apply to held requests, remembered indexes, TCP connections, and the sizes of queries and replies.
  *
  * Decisions 0078 and 0079 have the alternatives.
  */

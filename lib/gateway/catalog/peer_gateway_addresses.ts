@@ -10,11 +10,11 @@ import type { Status } from "../role_api.ts";
 
 const ASKED_AT_ONCE = 8;
 const ASK_MS_MAX = 5 * SECOND;
-/** The pause after a failure doubles from the first to the second. */
+/** The first retry delay. It doubles up to `RETRY_MS_MAX`. */
 const RETRY_MS_MIN = 100;
 const RETRY_MS_MAX = 1 * MINUTE;
 
-/** The gateway of another node, as one process. */
+/** One gateway process on another node. */
 interface Other {
   readonly instance: CatalogInstance;
   address?: ListenAddress | undefined;
@@ -26,7 +26,7 @@ interface Other {
  * address holds for the life of its process. So each process is asked for its `status` once, and nothing is gossiped.
  */
 export class PeerGateways {
-  /** By instance and endpoints: a new process has new ports. */
+  /** The known gateways, keyed by instance and endpoints, since a new process has new ports. */
   #known = new Map<string, Other>();
   readonly #due = new Set<string>();
   #asking = 0;
@@ -36,7 +36,7 @@ export class PeerGateways {
     gateway.stopping.addEventListener("abort", () => this.#directory?.close?.(), { once: true });
   }
 
-  /** By node id. */
+  /** Returns the known gateway addresses, by node id. */
   addresses(): Map<string, ListenAddress> {
     const known = [...this.#known.values()];
     return new Map(known.flatMap(({ instance, address }) => address === undefined ? [] : [[instance.nodeId, address]]));

@@ -10,7 +10,7 @@ export interface TargetGroup {
   readonly labels: Record<string, string>;
 }
 
-/** One group for each gateway, also for one in bad health: its `up` has to say so. */
+/** Returns one target group per gateway. Unhealthy gateways are included, so that Prometheus's `up` can report them. */
 export function prometheusTargets({ services }: Listing): TargetGroup[] {
   return (services.get(GATEWAYS_SERVICE) ?? []).map((entry) => ({
     targets: [formatAddress(entry.node.host, entry.port)],
