@@ -1,7 +1,10 @@
 import { MINUTE } from "../../base/mod.ts";
 import { CLOCK_TOLERANCE_MS, type NodeId } from "../../net/identity/mod.ts";
 
-/** For how long it is told that a node was ignored for its clock; one that is alone dials its seeds every 30 seconds. */
+/**
+ * How long a clock skew warning lasts after the last skewed datagram. An isolated node dials its seeds every 30
+ * seconds.
+ */
 export const SKEW_TOLD_MS = 2 * MINUTE;
 
 /** A node whose datagrams are ignored, since its clock and this one's differ by more than is tolerated. */
@@ -14,12 +17,15 @@ export interface ClockSkew {
 }
 
 interface Noted extends Omit<ClockSkew, "aheadMs"> {
-  /** What its clock shows when the steady clock here shows 0. */
+  /** The other node's clock minus this node's monotonic clock. */
   readonly originMs: number;
   readonly atMs: number;
 }
 
-/** Remembers the last node that was ignored for its clock, until it is heard, or this node's own clock is set. */
+/**
+ * Remembers the last node ignored for clock skew, until one of its datagrams is accepted or this node's clock is
+ * corrected.
+ */
 export class ClockSkewWarning {
   #last: Noted | undefined;
 
@@ -27,12 +33,15 @@ export class ClockSkewWarning {
     this.#last = { node, from, originMs: clockMs - steadyMs, atMs: steadyMs };
   }
 
-  /** A datagram of this node was taken. */
+  /** Clears the warning about `node`, because one of its datagrams was accepted. */
   heard(node: NodeId): void {
     if (this.#last?.node === node) this.#last = undefined;
   }
 
-  /** What is to be told of it. A node that is alone is ignored itself, and may hear of nobody for as long as that lasts. */
+  /**
+   * Returns the skew to warn about, if any. The warning does not expire while this node is alone: the others ignore it,
+   * so it may receive nothing more.
+   */
   current(wallMs: number, steadyMs: number, isAlone: boolean): ClockSkew | undefined {
     if (this.#last === undefined || (!isAlone && steadyMs - this.#last.atMs > SKEW_TOLD_MS)) return undefined;
     const { node, from, originMs } = this.#last;

@@ -9,23 +9,26 @@ import { type DatagramHeader, DatagramKind, type RefusedDatagram } from "./encry
 import { parseAddress, type SocketAddress } from "./transport/socket_address.ts";
 import type { StreamTarget } from "./push_pull/stream_target.ts";
 
-/** How often keys are fetched from one node that seals under an unknown one: its address may be forged. */
+/** The minimum interval between key fetches from a node that uses an unknown key. The source address may be forged. */
 const FETCH_KEYS_MS = 10 * SECOND;
 const FETCHES_KEPT_MAX = 1024;
-/** How often a node that was revoked is told so. */
+/** The minimum interval between notices to a revoked node. */
 const TELL_REVOKED_MS = 1 * SECOND;
 const TOLD_KEPT_MAX = 64;
-/** How often a node that looks for others and is ignored for its clock gets a hello, which shows it the skew. */
+/** The minimum interval between hellos to a node that is ignored for clock skew. The hello lets it detect the skew. */
 const TELL_SKEWED_MS = 30 * SECOND;
 const TOLD_SKEWED_KEPT_MAX = 256;
 /** How often an unknown member that sends packets gets a hello. */
 const INTRODUCE_MS = 1 * SECOND;
 const INTRODUCED_KEPT_MAX = 256;
-/** How often a member is believed that this node's mapping has changed. Each time costs new connections to that member. */
+/**
+ * The minimum interval between accepting a member's notices that this node's NAT mapping changed. Each causes a
+ * reconnect.
+ */
 const REMAPPED_MS = 3 * SECOND;
 const REMAPPED_KEPT_MAX = 256;
 
-/** The dependencies of `DatagramDispatcher`: they act on the datagrams that it has opened. */
+/** The callbacks through which `DatagramDispatcher` acts on decrypted datagrams. */
 export interface DispatcherDependencies {
   onHello(heard: ReceivedHello): void;
   exchange(target: StreamTarget): void;
@@ -33,13 +36,13 @@ export interface DispatcherDependencies {
   tellRevoked(revocation: Uint8Array, to: string): void;
   /** Tells a member that its datagrams come from another address than before. */
   tellRemapped(to: string): void;
-  /** A member has told this node so. */
+  /** Called when a member reports that this node's datagrams now come from a different address. */
   onRemapped(sender: NodeId): void;
   /** Sends a hello that asks for no answer. */
   introduce(to: SocketAddress): void;
 }
 
-/** Opens every datagram that comes, and gives what is in it to whom it is for. */
+/** Decrypts each incoming datagram and passes its payload to the matching handler. */
 export class DatagramDispatcher {
   readonly #fetches = new Cooldown(FETCH_KEYS_MS, FETCHES_KEPT_MAX);
   readonly #told = new Cooldown(TELL_REVOKED_MS, TOLD_KEPT_MAX);
@@ -53,7 +56,7 @@ export class DatagramDispatcher {
     private readonly deps: DispatcherDependencies,
   ) {}
 
-  /** A datagram to this node alone. */
+  /** Handles a unicast datagram. */
   onDatagram(datagram: Uint8Array, from: string): void {
     const opened = this.state.seal.open(datagram, this.clocks.wallMs());
     if ("refused" in opened) return this.#onRefused(opened, from);
@@ -76,7 +79,7 @@ export class DatagramDispatcher {
     }
   }
 
-  /** A datagram to everybody on the local network. False when it is not for this cluster's members. */
+  /** Handles a multicast datagram. Returns false if it is not meant for this cluster's members. */
   onMulticast(datagram: Uint8Array, from: string): boolean {
     const opened = this.state.seal.open(datagram, this.clocks.wallMs());
     if ("refused" in opened) {
@@ -97,7 +100,9 @@ export class DatagramDispatcher {
     if (source !== undefined && this.#introduced.pass(sender, this.clocks.steadyMs())) this.deps.introduce(source);
   }
 
-  /** It goes on as if nothing had happened, so it does not know yet. Whether it is the node or a thief with its key. */
+  /**
+   * Sends a revoked node its revocation. Since it still sends datagrams, it does not know yet, or its key was stolen.
+   */
   #onRevoked(sender: NodeId, from: string): void {
     const revocation = this.state.revocationOf(sender);
     if (revocation === undefined || !this.#told.pass(sender, this.clocks.steadyMs())) return;
@@ -111,12 +116,12 @@ export class DatagramDispatcher {
       ? undefined
       : this.state.verifier.read(sender, hello.record, this.clocks.wallMs());
     if (hello === undefined || source === undefined || record === undefined) return;
-    // When it is a member soon, it is known how it is reached.
+    // Record the route now, since the sender may become a member soon.
     const { addresses, gossipPort } = record;
     const { routes } = this.state;
     const steadyMs = this.clocks.steadyMs();
     routes.set(sender, addresses, gossipPort);
-    // A hello to all comes from a socket that only sends.
+    // A multicast hello comes from a send-only socket, so use the gossip port from the record.
     if (isMulticast) routes.heardNearby(sender, formatAddress(source.host, gossipPort), steadyMs);
     else routes.heard(sender, from, steadyMs);
     this.deps.onHello({ record, from: source, wantsAnswer: hello.wantsAnswer, isMulticast });
@@ -140,20 +145,26 @@ export class DatagramDispatcher {
   #onSkewed(header: DatagramHeader, from: string): void {
     const { sender, clockMs } = header;
     const [wallMs, steadyMs] = [this.clocks.wallMs(), this.clocks.steadyMs()];
-    // A member that was removed is none that anybody waits for.
+    // Do not warn about the clock of a removed member.
     if (this.state.isRevoked(sender)) return;
     this.state.skews.note(sender, from, clockMs, steadyMs);
     this.state.limitedLog.say("clock skew", steadyMs, () => skewLine(shortId(sender), from, header, wallMs));
   }
 
-  /** It looks for others, and would hear of nobody why it finds none. Whoever is told answers in turn, hence seldom. */
+  /**
+   * Answers a skewed node's hello, so that it can learn why it finds no members. Rate-limited, because that node
+   * answers in turn.
+   */
   #tellSkewed({ sender, kind }: DatagramHeader, from: string): void {
     const source = parseAddress(from);
     if (kind !== DatagramKind.HELLO || source === undefined || this.state.isRevoked(sender)) return;
     if (this.#toldSkewed.pass(sender, this.clocks.steadyMs())) this.deps.introduce(source);
   }
 
-  /** A member seals under a key that is not known here. Or somebody uses its address: hence seldom. */
+  /**
+   * Fetches keys from a member that encrypts with an unknown key. Rate-limited, because the source address may be
+   * forged.
+   */
   #fetchKeys(from: string): void {
     const id = this.state.routes.memberAt(from);
     const target = id === undefined ? undefined : this.state.target(id);

@@ -5,7 +5,7 @@ import { encodeHello } from "./bootstrap/hello_payload.ts";
 import { DatagramKind } from "./encryption/mod.ts";
 import type { SocketAddress } from "./transport/socket_address.ts";
 
-/** Seals what this node says, and sends it. Says nothing while there is no key. */
+/** Encrypts and sends this node's gossip datagrams. Sends nothing while the node has no cluster key. */
 export class DatagramSender {
   constructor(
     private readonly state: GossipState,
@@ -22,7 +22,7 @@ export class DatagramSender {
     this.send(formatAddress(to.host, to.port), DatagramKind.HELLO, this.#hello(wantsAnswer));
   }
 
-  /** A hello to everybody, sealed; undefined while there is no key. */
+  /** Returns an encrypted multicast hello, or undefined while the node has no cluster key. */
   helloToAll(): Uint8Array | undefined {
     return this.#seal(DatagramKind.HELLO, this.#hello(true));
   }

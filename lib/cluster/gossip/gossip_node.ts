@@ -26,19 +26,19 @@ import { StreamClient } from "./push_pull/stream_client.ts";
 import { type StreamTarget, targetOf } from "./push_pull/stream_target.ts";
 import { openGossipSocket, type UdpSocket } from "./transport/udp_socket.ts";
 
-/** Members are told of a departure for this long at most. */
+/** The maximum time that `leave` spends announcing this node's departure. */
 const LEAVE_MS_MAX = 3 * SECOND;
 
-/** What has been counted since the start. */
+/** Gossip counters since the node started. */
 export interface GossipStats {
   readonly membership: MembershipStats;
-  /** Datagrams that were not used, by reason. */
+  /** The number of rejected datagrams, by reason. */
   readonly refusals: Readonly<Record<Refusal, number>>;
-  /** Exchanges that this node began. */
+  /** The number of state exchanges that this node initiated. */
   readonly exchanges: number;
 }
 
-/** This machine as a member of a cluster: a UDP socket, one timer, and everything in this module behind them. */
+/** Runs the gossip protocol for this node. It drives the rest of this module from one UDP socket and one timer. */
 export class GossipNode {
   readonly #options: ValidGossipOptions;
   readonly #socket: UdpSocket;
@@ -109,7 +109,7 @@ export class GossipNode {
     const multicast = options.multicast === false ? undefined : validateMulticast(options.multicast);
     const resolver = new DnsResolver(options.clocks.steadyMs);
     let node: GossipNode | undefined;
-    // Until the node is there, what comes is lost, as it would have been before.
+    // Drop datagrams that arrive before the node is constructed.
     const onDatagram = (datagram: Uint8Array, from: string) => {
       if (node !== undefined) node.#onDatagram(datagram, from);
     };
@@ -135,12 +135,12 @@ export class GossipNode {
     return this.#state.self;
   }
 
-  /** UDP. */
+  /** The UDP port for gossip. */
   get port(): number {
     return this.#socket.port;
   }
 
-  /** Instances of all live nodes, to be read. */
+  /** A read-only view of the service instances on all live nodes. */
   get catalog(): Pick<Catalog, "services" | "servicesOf" | "entries" | "entriesOfSpecies" | "all" | "revision"> {
     return this.#state.catalog;
   }
@@ -154,19 +154,19 @@ export class GossipNode {
     return this.#state.member(id);
   }
 
-  /** A node that is ignored for its clock at present, as it ignores this one; undefined where there is none. */
+  /** A node whose clock is so skewed that it and this node currently ignore each other; undefined if there is none. */
   get clockSkew(): ClockSkew | undefined {
     const { wallMs, steadyMs } = this.#options.clocks;
     return this.#state.skews.current(wallMs(), steadyMs(), this.#isAlone);
   }
 
-  /** A node that was heard from two addresses at once lately; undefined where there is none. */
+  /** A node recently heard from two addresses at once, which suggests a copied key; undefined if there is none. */
   get copiedKey(): CopiedNodeKey | undefined {
     const last = this.#state.copiedKey;
     return last !== undefined && this.#options.clocks.steadyMs() - last.atMs <= COPIED_KEY_TOLD_MS ? last : undefined;
   }
 
-  /** Where this node and live members gossip, for a node that joins: at most `max`, this node first. */
+  /** Returns up to `max` gossip addresses of live members, this node first, for a joining node. */
   contacts(max: number): string[] {
     return [contactOf(this.#state.description.facts), ...this.#state.liveContacts(max)].slice(0, max).map(
       formatContact,
@@ -199,18 +199,18 @@ export class GossipNode {
     this.#schedule();
   }
 
-  /** Takes an instance of this node away. */
+  /** Removes an instance of this node from the catalog. */
   withdraw(service: string, instance: string): void {
     this.#state.withdraw(service, instance);
     this.#schedule();
   }
 
-  /** How many members are alive or suspect, with this node. */
+  /** The number of members that are alive or suspect, including this node. */
   get live(): number {
     return this.#state.membership.live;
   }
 
-  /** Pings a member beside the probes. Its answer comes to `onRoundTrip`. */
+  /** Sends a member an extra ping, outside the probe schedule. The answer is reported to `onRoundTrip`. */
   ping(node: NodeId): void {
     this.#state.ping(node);
     this.#schedule();
@@ -244,30 +244,35 @@ export class GossipNode {
     return this.#state.isSignedBy(node, bytes, signature);
   }
 
-  /** This node's addresses, its certificate or something else of its record have changed. Throws INVALID_ARGUMENT. */
+  /** Updates this node's record, such as its addresses or certificate. Throws INVALID_ARGUMENT. */
   describe(facts: Partial<Omit<NodeFacts, "gossipPort">>, identity?: NodeIdentity): void {
     this.#state.describe(facts, identity);
-    // The group is joined anew on interfaces that have another address.
+    // Rejoin the multicast group on interfaces whose address has changed.
     if (facts.addresses !== undefined) this.#lan?.hurry();
     this.#schedule();
   }
 
   /**
-   * Shuts a node out of the cluster, with what the authority signed (`Authority.revoke`): it is forgotten everywhere, and
-   * datagrams are sealed under a key that it does not know. Throws INVALID_ARGUMENT, RESOURCE_EXHAUSTED.
+   * Removes a node from the cluster with a signed revocation (`Authority.revoke`). All members forget the node, and the
+   * gossip key is rotated. Throws INVALID_ARGUMENT or RESOURCE_EXHAUSTED.
    */
   revoke(revocation: Uint8Array): void {
     this.#state.revoke(revocation);
     this.#schedule();
   }
 
-  /** Takes revocations as if another node had told them: they spread, and no key is made at once. */
+  /**
+   * Applies revocations as if they came from another node: they are forwarded, but the key is not rotated immediately.
+   */
   takeRevocations(revocations: Uint8Array): void {
     this.#state.takeRevocations(revocations);
     this.#schedule();
   }
 
-  /** Forgets a node whose root was demoted without it. Other nodes do so when they hear of the demotion. */
+  /**
+   * Forgets a node whose issuer was demoted and that the demotion does not list as a member. Other nodes do the same
+   * when they receive the demotion.
+   */
   evict(node: NodeId): void {
     this.#state.evict(node);
     this.#schedule();
@@ -296,7 +301,7 @@ export class GossipNode {
     await this.#left.promise;
   }
 
-  /** Stops at once: to the others this node has failed. Nothing of it is left in this process. */
+  /** Stops immediately and frees all resources. Without a goodbye, other nodes see this node as failed. */
   stop(): void {
     if (this.#isStopped) return;
     this.#isStopped = true;
@@ -341,7 +346,7 @@ export class GossipNode {
   #actOnHello({ kind, heard }: HelloAction): void {
     const { record, from, isMulticast } = heard;
     if (kind === "connect") return this.#calls.exchange(targetOf(record, from.host));
-    // What was sent to all came from a socket that only sends.
+    // A multicast hello comes from a send-only socket, so answer to the gossip port from the record.
     this.#datagramSender.sayHello(isMulticast ? { host: from.host, port: record.gossipPort } : from, false);
   }
 
@@ -356,7 +361,7 @@ export class GossipNode {
   #tick(): void {
     const steadyMs = this.#options.clocks.steadyMs();
     this.#state.tick();
-    // Whoever was told of something by that may have stopped this node.
+    // An event handler may have stopped this node during the tick.
     if (this.#isStopped) return;
     if (this.#left !== undefined) {
       if (steadyMs >= this.#leavesAtMs) return this.stop();
@@ -380,8 +385,8 @@ export class GossipNode {
   }
 
   /**
-   * When a node that has said goodbye ends. An answer to somebody may have been the last telling that was needed. Whoever is
-   * being met may know this node already, and hears of it when the exchange is over.
+   * When a leaving node stops: as soon as its goodbye has been sent often enough, or at the timeout. It also waits for
+   * running exchanges, whose peers may already know this node and get the goodbye afterwards.
    */
   get #leavesAtMs(): number {
     return this.#state.membership.hasLeft && !this.#calls.isExchanging ? -Infinity : this.#leaveUntilMs;
@@ -398,7 +403,7 @@ export class GossipNode {
     return addresses.some((host) => formatAddress(host, gossipPort) === address);
   }
 
-  /** Members have changed: once after many changes at a time. */
+  /** Schedules one `#rememberMembers` for a burst of membership changes. */
   #noteMembers(): void {
     if (this.#isNoting) return;
     this.#isNoting = true;

@@ -8,7 +8,7 @@ import type { NodeFacts, NodeRecord } from "./node_record/node_record.ts";
 import { DEFAULT_KEY_RING_OPTIONS, type KeyRingOptions } from "./encryption/mod.ts";
 import type { StreamTarget } from "./push_pull/stream_target.ts";
 
-/** A member as the owner of a node is shown it. */
+/** A cluster member, as `GossipNode` reports it. */
 export interface ClusterMember {
   readonly id: NodeId;
   readonly state: MemberState;
@@ -20,98 +20,109 @@ export interface ClusterMember {
   readonly forMs: number;
 }
 
-/** What needs a stream, which somebody else knows how to make. Both ends are authenticated as nodes of the cluster. */
+/** The stream operations that the user of `GossipNode` must provide. Both ends are authenticated as cluster nodes. */
 export interface GossipStreams {
   /**
-   * Brings a request to another node's `answerExchange` and returns its answer. Rejects when the node cannot be reached, is
-   * another one than `target.node`, or has been revoked. At most EXCHANGE_BYTES_MAX each way.
+   * Sends a request to another node's `answerExchange` and returns its answer. Rejects if the node is unreachable, is
+   * not `target.node`, or has been revoked. At most EXCHANGE_BYTES_MAX each way.
    */
   exchange(target: StreamTarget, request: Uint8Array, signal: AbortSignal): Promise<Uint8Array>;
-  /** Resolves when the node answers there. */
+  /** Resolves when the node at `target` answers. */
   probe(target: StreamTarget, signal: AbortSignal): Promise<void>;
 }
 
-/** What the owner is told. Nothing of this may throw. */
+/** The event callbacks of a `GossipNode`. They must not throw. */
 export interface GossipEvents {
   /** A member has joined, changed, failed, come back, left or been removed. */
   onMember?(change: Change, member: ClusterMember): void;
   /** The visible entries of this service have changed. */
   onCatalog?(service: string): void;
-  /** A node was revoked: connections to it are to be closed, and if it is this node itself, everything. */
+  /**
+   * Called when a node is revoked. The handler must close the connections to it, or all connections if it is this node.
+   */
   onRevoked?(node: NodeId): void;
-  /** A member has answered a ping itself. `sample` is what it gave to `answerPingsWith`; older versions send none. */
+  /**
+   * Called when a member answers a direct ping. `sample` is the member's `answerPingsWith` value; older versions send
+   * none.
+   */
   onRoundTrip?(node: NodeId, rttMs: number, sample: Uint8Array | undefined): void;
   /** A member has not answered a probe in time, so it is tried in other ways. */
   onUnanswered?(node: NodeId): void;
   /** A member hears this node from a new address. This node's router has restarted or moved, and has forgotten its connections. */
   onRemapped?(node: NodeId): void;
-  /** A broadcast of `tellCoordinate` has arrived, unchecked. The owner decides whether to pass it on. */
+  /** Called with an unverified broadcast from `tellCoordinate`. The handler decides whether to forward it. */
   onCoordinate?(statement: Uint8Array): void;
-  /** A broadcast of `tellRecord` has arrived, unchecked. The owner decides whether to pass it on. */
+  /** Called with an unverified broadcast from `tellRecord`. The handler decides whether to forward it. */
   onRecord?(record: Uint8Array): void;
-  /** To be kept for the next start, readable by this user only: what `keys` then is. */
+  /** Called with the cluster keys to save, readable only by this user. Pass them as `keys` at the next start. */
   onKeys?(keys: Uint8Array): void;
-  /** To be kept for the next start: what `RevocationSet.merge` then takes. */
+  /** Called with the revocations to save. Pass them to `RevocationSet.merge` at the next start. */
   onRevocations?(revocations: Uint8Array): void;
-  /** To be kept for the next start: what `remembered` then is. */
+  /** Called with the contacts to save. Pass them as `remembered` at the next start. */
   onContacts?(contacts: readonly string[]): void;
-  /** A line for people. */
+  /** Writes a line to the log. */
   log(line: string): void;
 }
 
-/** The time. */
+/** The clocks that gossip reads. */
 export interface Clocks {
-  /** Milliseconds since 1970, as the machine believes. */
+  /** Returns the wall-clock time in milliseconds since 1970. */
   wallMs(): number;
-  /** Milliseconds that never go back. */
+  /** Returns a monotonic time in milliseconds. */
   steadyMs(): number;
 }
 
-/** What a node of the gossip is made from. */
+/** The settings and dependencies of a `GossipNode`. */
 export interface GossipOptions {
   readonly identity: NodeIdentity;
-  /** What the node says of itself; its gossip port is known when it listens. */
+  /** The content of this node's record, except the gossip port, which is known only once it listens. */
   readonly facts: Omit<NodeFacts, "gossipPort">;
   readonly streams: GossipStreams;
   readonly events: GossipEvents;
-  /** Shared with whatever checks certificates; only this node adds to it. */
+  /** The revoked nodes. Shared with the code that checks certificates, but only the `GossipNode` adds to it. */
   readonly revocations: RevocationSet;
-  /** Shared in the same way. @default the roots of this node's own certificate */
+  /**
+   * The cluster's root keys, shared with the code that checks certificates. @default the roots of this node's own
+   * certificate
+   */
   readonly roots?: SignedRootList;
-  /** As `onKeys` gave them or a join answered; none makes the cluster's first key. @default none */
+  /**
+   * The cluster keys, from `onKeys` or a join answer. Without them, the node creates the cluster's first key. @default
+   * none
+   */
   readonly keys?: Uint8Array;
-  /** With no keys, whether to wait for those of another node instead. @default false */
+  /** Whether a node without `keys` waits for another node's keys instead of creating a key. @default false */
   readonly waitsForKeys?: boolean;
   /** The IP address to listen at. @default "::", which is all, of IPv4 too */
   readonly host?: string;
-  /** UDP; 0 lets the kernel choose. @default 9044, or one of the kernel's choice where that is taken */
+  /** The UDP port; 0 lets the kernel choose. @default 9044, or an ephemeral port if that is taken */
   readonly port?: number | undefined;
-  /** Gossip addresses HOST:PORT or HOST:PORT/NODEPORT that people gave. @default [] */
+  /** The configured gossip addresses to dial, as HOST:PORT or HOST:PORT/NODEPORT. @default [] */
   readonly seeds?: readonly string[];
-  /** What `onContacts` gave last, or a join answered. @default [] */
+  /** The contacts from the last `onContacts`, or from a join answer. @default [] */
   readonly remembered?: readonly string[];
-  /** The members to look for, also those of earlier runs of this node. @default none */
+  /** Returns the absent members to dial, including members known from this node's earlier runs. @default none */
   readonly absent?: () => readonly AbsentMember[];
   /** Whether and where nodes are looked for on the local network; false for nowhere. @default 239.255.42.1:9042 */
   readonly multicast?: Partial<MulticastOptions> | false;
-  /** `seekKeyOf` each token of this node that may be used. @default none */
+  /** Returns the `seekKeyOf` key of each valid join token of this node. @default none */
   readonly seekKeys?: () => readonly Uint8Array[];
-  /** HOST:PORT where nodes join, for who seeks. @default none */
+  /** Returns the HOST:PORT join addresses to send to a machine that searches the LAN for the cluster. @default none */
   readonly joinAddresses?: () => readonly string[];
-  /** @default LAN */
+  /** The tuning of the membership protocol. @default LAN */
   readonly membership?: Partial<MembershipOptions>;
   readonly catalog?: Partial<CatalogOptions>;
   readonly keyRing?: Partial<KeyRingOptions>;
-  /** @default those of the system */
+  /** @default the system's clocks */
   readonly clocks?: Clocks;
   /** @default Math.random */
   readonly random?: () => number;
 }
 
-/** Options of which each has a value, but for the port. */
+/** `GossipOptions` with all defaults filled in, except `port`. */
 export type ValidGossipOptions = GossipOptions & typeof GOSSIP_DEFAULTS;
 
-/** What holds unless told otherwise. */
+/** The defaults of `GossipOptions`. */
 export const GOSSIP_DEFAULTS = {
   keys: new Uint8Array(0),
   waitsForKeys: false,
@@ -129,7 +140,9 @@ export const GOSSIP_DEFAULTS = {
   random: Math.random,
 } satisfies Partial<GossipOptions>;
 
-/** The options with their defaults. Throws INVALID_ARGUMENT with the bound that was broken. */
+/**
+ * Returns the options with defaults filled in. Throws INVALID_ARGUMENT, naming the valid range, for an invalid port.
+ */
 export function validateGossip(options: GossipOptions): ValidGossipOptions {
   const { port } = options;
   if (port !== undefined && !(Number.isInteger(port) && port >= 0 && port <= PORT_MAX)) {
@@ -139,7 +152,7 @@ export function validateGossip(options: GossipOptions): ValidGossipOptions {
 }
 
 function systemClocks(): Clocks {
-  // Steady from where the wall clock is now, so that its times can be shown to people.
+  // Start the monotonic clock at the current wall-clock time, so that its values can be displayed.
   const startMs = Date.now() - performance.now();
   return { wallMs: Date.now, steadyMs: () => startMs + performance.now() };
 }

@@ -27,27 +27,27 @@ import { CatalogChangeBatcher } from "./catalog_change_batcher.ts";
 import { RevocationHandler } from "./keys/revocation_handler.ts";
 import { type StreamTarget, targetOf } from "./push_pull/stream_target.ts";
 
-/** How often a node that is held for gone, and speaks, is told so. */
+/** The minimum interval between notices to a node that is considered gone but still sends packets. */
 const TELL_GONE_MS = 1 * SECOND;
 const TOLD_GONE_KEPT_MAX = 256;
-/** How often the mappings of routers are looked at, while there are any. */
+/** The interval between checks of members' NAT mappings, while there are any. */
 const MAPPINGS_CHECK_MS = 5 * SECOND;
 
-/** What only the driver can do. */
+/** The I/O operations that `GossipState` needs. */
 export interface GossipDriver {
-  /** Sends a packet of membership to an address, sealed. */
+  /** Encrypts a membership packet and sends it to an address. */
   send(to: string, packet: Uint8Array): void;
-  /** Exchanges everything with this node. */
+  /** Starts a full state exchange with `target`. */
   exchange(target: StreamTarget): void;
-  /** Tries to reach a member over a stream, and tells `onProbed`. */
+  /** Probes a member over a stream, and reports the result to `onProbed`. */
   probe(id: NodeId, target: StreamTarget, timeoutMs: number): void;
-  /** Members have changed. */
+  /** Called when the membership changes. */
   onChanged(): void;
 }
 
 /**
- * All that a node knows, and what it makes of what comes: membership, catalog, keys, revocations and records, each of which
- * has its own file or module, tied together. Does no I/O but through `GossipDriver`, `events` and the clocks.
+ * A node's whole gossip state. It connects the membership, catalog, keys, revocations and node records, which each have
+ * their own file or module. Does no I/O except through `GossipDriver`, `events` and the clocks.
  */
 export class GossipState implements ExchangeState {
   readonly self: NodeId;
@@ -60,11 +60,11 @@ export class GossipState implements ExchangeState {
   readonly routes = new RouteTable();
   readonly skews = new ClockSkewWarning();
   readonly limitedLog: RateLimitedLog;
-  /** The last one that was noticed. */
+  /** The most recently detected case of two machines that use the same node key. */
   copiedKey: CopiedNodeKey | undefined;
-  /** Whose packet is being looked at. */
+  /** The sender of the packet that is being processed. */
   #sender: NodeId | undefined;
-  /** The sample in that packet. */
+  /** The coordinate sample in the packet that is being processed. */
   #sample: Uint8Array | undefined;
   #mappingsAtMs = 0;
   readonly #catalogChanges: CatalogChangeBatcher;
@@ -119,7 +119,7 @@ export class GossipState implements ExchangeState {
     });
   }
 
-  /** When `tick` wants to be called, by the steady clock. */
+  /** When `tick` should next be called, by the monotonic clock. */
   get nextAtMs(): number {
     const [wallMs, steadyMs] = this.#now();
     const catalogAtMs = steadyMs + Math.max(this.catalog.nextAtMs - wallMs, 0);
@@ -137,7 +137,7 @@ export class GossipState implements ExchangeState {
     if (steadyMs >= this.#mappingsAtMs) this.#refreshMappings(steadyMs);
   }
 
-  /** A packet of membership that `sender` has sealed. */
+  /** Processes a decrypted membership packet from `sender`. */
   receive(sender: NodeId, from: string, packet: Uint8Array): void {
     this.#sender = sender;
     this.#apply(this.membership.receive(from, packet, this.options.clocks.steadyMs()));
@@ -161,7 +161,7 @@ export class GossipState implements ExchangeState {
     this.#tell(this.catalog.remove(service, instance, this.options.clocks.wallMs()));
   }
 
-  /** This node has something else to say of itself. Throws INVALID_ARGUMENT for what others would not take. */
+  /** Updates and announces this node's record. Throws INVALID_ARGUMENT for facts that other nodes would reject. */
   describe(facts: Partial<NodeFacts>, identity?: NodeIdentity): void {
     this.description.change(facts, identity);
     this.#apply(this.membership.updateSelf(this.options.clocks.steadyMs()));
@@ -179,7 +179,7 @@ export class GossipState implements ExchangeState {
     this.#apply(this.membership.touch(node, this.options.clocks.steadyMs()));
   }
 
-  /** The owner is told of no service any more. */
+  /** Stops the notifications about catalog changes. */
   stop(): void {
     this.#catalogChanges.stop();
   }
@@ -188,12 +188,14 @@ export class GossipState implements ExchangeState {
     this.#apply(this.membership.leave(this.options.clocks.steadyMs()));
   }
 
-  /** Shuts a node out, with a revocation that was decided here. Throws INVALID_ARGUMENT, RESOURCE_EXHAUSTED. */
+  /** Removes a node with a revocation issued on this node. Throws INVALID_ARGUMENT or RESOURCE_EXHAUSTED. */
   revoke(bytes: Uint8Array): void {
     this.#revocationHandler.revoke(bytes, this.options.clocks.wallMs());
   }
 
-  /** Forgets a node whose certificate counts no more. It knows the keys, so another one will follow. */
+  /**
+   * Forgets a node whose certificate is no longer trusted, and retires the keys that it knows, which causes a rotation.
+   */
   evict(node: NodeId): void {
     const [wallMs] = this.#now();
     this.keyring.ring.retire(wallMs, wallMs);
@@ -210,7 +212,7 @@ export class GossipState implements ExchangeState {
     return view === undefined ? undefined : this.#memberOf(view);
   }
 
-  /** Where live members gossip, at most `max`: those that were met last, the last one at the end. */
+  /** Returns the contacts of up to `max` most recently met live members, newest last. */
   liveContacts(max: number): Contact[] {
     return this.membership.newestLive(max).reverse().flatMap((id) => {
       const record = this.verifier.of(id);
@@ -226,7 +228,7 @@ export class GossipState implements ExchangeState {
     return decodeRecord(new ByteReader(member.record), member.record).facts.startedAtMs === startedAtMs;
   }
 
-  /** How another node is reached over a stream; undefined for one of which no record was read. */
+  /** Returns the stream address of another node; undefined if its record is unknown. */
   target(id: NodeId): StreamTarget | undefined {
     const record = this.verifier.of(id);
     return record === undefined || id === this.self ? undefined : targetOf(record);
@@ -297,7 +299,7 @@ export class GossipState implements ExchangeState {
   }
 
   #readRecord(id: NodeId, incarnation: number, bytes: Uint8Array): RecordFacts | undefined {
-    // Not even an expired certificate keeps this node from knowing itself.
+    // Always accept this node's own record, even if its certificate has expired.
     if (id === this.self && bytes === this.description.record) return addressOf(this.description.facts);
     const record = this.verifier.read(id, bytes, this.options.clocks.wallMs());
     if (record?.incarnation === incarnation) return addressOf(record);
@@ -354,7 +356,7 @@ export class GossipState implements ExchangeState {
     return member === undefined ? undefined : this.routes.resolve(member);
   }
 
-  /** Keeps the routers of members from forgetting the way to them. */
+  /** Pings members behind NAT, to keep their routers' mappings alive. */
   #refreshMappings(steadyMs: number): void {
     this.#mappingsAtMs = steadyMs + MAPPINGS_CHECK_MS;
     for (const id of this.routes.sweepMappings(steadyMs)) this.ping(id);
@@ -375,7 +377,7 @@ export class GossipState implements ExchangeState {
     this.driver.onChanged();
   }
 
-  /** What a change of a member means for the rest. */
+  /** Applies a membership change to the rest of the gossip state, such as the catalog. */
   #follow(change: Change, id: NodeId, isMemberLive: boolean): void {
     const [wallMs] = this.#now();
     switch (change) {
@@ -409,7 +411,7 @@ export class GossipState implements ExchangeState {
     if (read?.kind === "coordinate") this.options.events.onCoordinate?.(read.bytes);
     if (read?.kind === "record") this.options.events.onRecord?.(read.bytes);
     const isNewKey = read?.kind === "key" && this.keyring.ring.lacks(read, wallMs);
-    // Who tells of a key has it, and is nearer than whoever made it.
+    // Fetch the key from the packet's sender, which has it and is nearer than the key's creator.
     if (isNewKey) this.#withTarget(this.#sender, (target) => this.driver.exchange(target));
   }
 

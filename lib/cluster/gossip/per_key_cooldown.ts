@@ -1,13 +1,16 @@
 import { setBounded } from "../../base/mod.ts";
 
-/** Something that may be done for each key once in a while. What is remembered is bounded. */
+/** Limits an action to once per interval for each key. The number of keys remembered is bounded. */
 export class Cooldown {
-  /** The one done longest ago comes first. */
+  /** When the action last ran for each key, oldest first. */
   readonly #doneAtMs = new Map<string, number>();
 
   constructor(private readonly intervalMs: number, private readonly keysMax: number) {}
 
-  /** Whether it may be done for this key now; then it counts as done. A clock that was set back forbids nothing for long. */
+  /**
+   * Reports whether the action may run for `key` now, and if so starts its cooldown. A clock that is set back does not
+   * block it for long.
+   */
   pass(key: string, nowMs: number): boolean {
     const doneAtMs = this.#doneAtMs.get(key);
     if (doneAtMs !== undefined && Math.abs(nowMs - doneAtMs) < this.intervalMs) return false;

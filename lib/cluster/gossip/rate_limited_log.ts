@@ -1,14 +1,19 @@
 import { LineQuota, MINUTE } from "../../base/mod.ts";
 import { Cooldown } from "./per_key_cooldown.ts";
 
-/** The same is said again after this. */
+/** The minimum interval between two log lines on the same subject. */
 export const LOG_INTERVAL_MS = MINUTE;
-/** Subjects that are remembered. */
+/** The maximum number of subjects tracked. */
 const SUBJECTS_MAX = 256;
-/** Lines in `LOG_INTERVAL_MS`, of all subjects together: a hostile member thinks up as many of those as it likes. */
+/**
+ * The maximum number of lines per `LOG_INTERVAL_MS` over all subjects, since a hostile member can invent any number of
+ * subjects.
+ */
 export const LINES_MAX = 60;
 
-/** A log that others could fill: one line a minute about each subject, and a bounded number about all. */
+/**
+ * A log for events that other nodes can trigger. It writes one line per subject and minute, with a limit on the total.
+ */
 export class RateLimitedLog {
   readonly #cooldown = new Cooldown(LOG_INTERVAL_MS, SUBJECTS_MAX);
   readonly #lines = new LineQuota(LINES_MAX, LOG_INTERVAL_MS);

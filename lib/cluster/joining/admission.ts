@@ -6,18 +6,18 @@ import type { JoinAnswer, JoinRequest } from "../peer_api/mod.ts";
 import { renewCertificate } from "./grant_certificate_renewal.ts";
 
 /**
- * A node that was let in is a member for the others when gossip has brought its record: nobody else gets its name until then. No
- * longer than this, for the answer may have been lost, and the same machine asks again with another key.
+ * How long an admitted node's name is reserved until gossip brings its record. It is short because the join answer may
+ * have been lost, and the same machine may retry with a new key.
  */
 export const ARRIVAL_MS_MAX = 10 * SECOND;
-/** More nodes do not join within that time by one node. */
+/** The maximum number of name reservations on one node. */
 export const ARRIVING_MAX = 1024;
 
-/** The facts that an `Admission` decides by. */
+/** The dependencies of `Admission`. */
 export interface AdmissionOptions extends Omit<AdmissionContext, "authority"> {
-  /** Undefined where this node is no authority. */
+  /** Returns this node's authority key, or undefined if it is not an authority. */
   authority(): Authority | undefined;
-  /** As its certificate says; undefined of a node that is not known. */
+  /** Returns the name in a node's certificate, or undefined for an unknown node. */
   nameOf(node: string): string | undefined;
   /** Names or ids of nodes whose agents may manage this one. */
   readonly managers: readonly string[];
@@ -30,7 +30,9 @@ export class Admission {
 
   constructor(private readonly options: AdmissionOptions) {}
 
-  /** Throws as `admit` does, FAILED_PRECONDITION on a node that is no authority. */
+  /**
+   * Handles a join request. Throws like the function `admit`, or FAILED_PRECONDITION if this node is not an authority.
+   */
   async admit(request: JoinRequest, address: string): Promise<JoinAnswer> {
     const authority = this.#authority(
       "joining",
@@ -41,7 +43,10 @@ export class Admission {
     return await admit(request, address, { ...this.options, authority, ownerOfName, onAdmitted });
   }
 
-  /** Throws as `renewCertificate` does, FAILED_PRECONDITION on a node that is no authority. */
+  /**
+   * Renews the caller's certificate. Throws like `renewCertificate`, or FAILED_PRECONDITION if this node is not an
+   * authority.
+   */
   async renew(request: Uint8Array, caller: string): Promise<string> {
     const authority = this.#authority("renewing a certificate", "ask one that does");
     return await renewCertificate(authority, request, { id: caller, name: this.options.nameOf(caller) });
@@ -51,7 +56,7 @@ export class Admission {
     const { managers } = this.options;
     if (managers.includes(EVERY_NODE) || managers.includes(node)) return true;
     const name = this.options.nameOf(node);
-    // A node whose name is another node's id is no manager.
+    // A name that looks like a node id never matches, so a node cannot pose as a manager by its name.
     return name !== undefined && !isNodeId(name) && managers.includes(name);
   }
 
@@ -64,7 +69,7 @@ export class Admission {
   #arrivingAs(name: string): string | undefined {
     const arriving = this.#arriving.get(name);
     if (arriving === undefined || performance.now() >= arriving.untilMs) return undefined;
-    // A node that has arrived is known by its record; one that was removed meanwhile does not come.
+    // The reservation ends once the node's record has arrived, or if the node has been removed.
     const { nameOf, isRevoked } = this.options;
     return nameOf(arriving.id) === undefined && !isRevoked(arriving.id) ? arriving.id : undefined;
   }

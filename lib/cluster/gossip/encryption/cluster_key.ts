@@ -2,32 +2,32 @@ import { randomBytes } from "node:crypto";
 import { type ByteReader, type ByteWriter, MalformedError } from "../../../base/mod.ts";
 import { SECRET_BYTES } from "./sealing_key.ts";
 
-/** A secret that all nodes of a cluster share for a while. */
+/** A symmetric key for gossip, shared by all nodes of a cluster until it is rotated. */
 export interface ClusterKey {
-  /** 32 random bits: what a datagram under this key begins with. */
+  /** The key's id: 32 random bits, with which every datagram encrypted under the key begins. */
   readonly id: number;
   readonly createdAtMs: number;
-  /** 32 random bytes. Never printed, never sent but over an authenticated stream. */
+  /** The key's 32 random bytes. Never printed, and sent only over authenticated streams. */
   readonly secret: Uint8Array;
 }
 
 const TIME_MS_MAX = 2 ** 48 - 1;
 
-/** Makes a key by chance. */
+/** Generates a random cluster key. */
 export function createClusterKey(createdAtMs: number): ClusterKey {
   const bytes = randomBytes(4 + SECRET_BYTES);
   return { id: bytes.readUInt32LE(0), createdAtMs, secret: new Uint8Array(bytes.subarray(4)) };
 }
 
 /**
- * Which of two keys is sealed under: the later one, and of two of one millisecond the one with the greater bytes, so that
- * nodes that rotated at once agree. Positive when `left` wins.
+ * Orders keys by creation time, then by their bytes, so that nodes that rotate simultaneously agree on which key to
+ * use. Positive if `left` wins.
  */
 export function compareKeys(left: ClusterKey, right: ClusterKey): number {
   return left.createdAtMs - right.createdAtMs || left.id - right.id || Buffer.compare(left.secret, right.secret);
 }
 
-/** Appends keys behind their number (8 bits). */
+/** Writes the number of keys (8 bits), then the keys. */
 export function writeKeys(writer: ByteWriter, keys: readonly ClusterKey[]): void {
   writer.uint8(keys.length);
   for (const { id, createdAtMs, secret } of keys) {
@@ -35,7 +35,9 @@ export function writeKeys(writer: ByteWriter, keys: readonly ClusterKey[]): void
   }
 }
 
-/** Reads what `writeKeys` wrote, at most `keysMax`: copies. Throws INVALID_ARGUMENT for anything else. */
+/**
+ * Reads up to `keysMax` keys written by `writeKeys`, copying their bytes. Throws INVALID_ARGUMENT for malformed input.
+ */
 export function readKeys(reader: ByteReader, keysMax: number): ClusterKey[] {
   const count = reader.uint8("the number of keys");
   if (count > keysMax) throw new MalformedError(`${count} keys, expected at most ${keysMax}`);

@@ -1,17 +1,17 @@
 import { ByteReader, ByteWriter } from "../../../base/mod.ts";
 import { SEAL_OVERHEAD_BYTES } from "./sealing_key.ts";
 
-/** What a datagram carries. */
+/** The kinds of gossip datagrams. */
 export const DatagramKind = { MEMBERSHIP: 1, HELLO: 2, REVOCATION: 3, REMAPPED: 4 } as const;
-/** One of the kinds. */
+/** The kind of a gossip datagram. */
 export type DatagramKind = (typeof DatagramKind)[keyof typeof DatagramKind];
 
-/** What stands in front of the payload, sealed with it. */
+/** The header before a datagram's payload. It is encrypted with the payload. */
 export interface DatagramHeader {
   readonly kind: DatagramKind;
   /** The id of the node that sent it. */
   readonly sender: string;
-  /** When the sender's sequence numbers began with 1: the start of its process, by its own clock. */
+  /** The sender's start time, by its own clock. Sequence numbers restart at 1 for each boot. */
   readonly bootMs: number;
   readonly sequence: number;
   /** The sender's clock when it sent this. */
@@ -22,14 +22,17 @@ const VERSION = 1;
 const SENDER_BYTES = 16;
 /** version (1), kind (1), sender (16), boot (6), sequence (6), clock (6). */
 const HEADER_BYTES = 1 + 1 + SENDER_BYTES + 6 + 6 + 6;
-/** What a datagram has beside its payload. */
+/** The bytes that the header and encryption add to a payload. */
 export const DATAGRAM_OVERHEAD_BYTES = SEAL_OVERHEAD_BYTES + HEADER_BYTES;
-/** IPv6 carries 1,280 bytes over any link in one piece (RFC 8200, section 5); 48 of them are its header and UDP's. */
+/**
+ * The maximum datagram size. IPv6 carries 1,280 bytes unfragmented on any link (RFC 8200, section 5), of which 48 are
+ * the IP and UDP headers.
+ */
 export const DATAGRAM_BYTES_MAX = 1280 - 48;
 /** The longest payload of a datagram. */
 export const PAYLOAD_BYTES_MAX = DATAGRAM_BYTES_MAX - DATAGRAM_OVERHEAD_BYTES;
 
-/** Lays a datagram's text out. */
+/** Encodes a datagram's plaintext: the header, then the payload. */
 export function encodeDatagram(header: DatagramHeader, payload: Uint8Array): Uint8Array {
   return new ByteWriter(HEADER_BYTES + payload.length)
     .uint8(VERSION).uint8(header.kind).hex(header.sender)
@@ -37,7 +40,7 @@ export function encodeDatagram(header: DatagramHeader, payload: Uint8Array): Uin
     .raw(payload).finish();
 }
 
-/** Reads a datagram's text, which has been authenticated; undefined for another version or an unknown kind. */
+/** Decodes a datagram's authenticated plaintext. Returns undefined for another version or an unknown kind. */
 export function decodeDatagram(text: Uint8Array): { header: DatagramHeader; payload: Uint8Array } | undefined {
   if (text.length < HEADER_BYTES) return undefined;
   const reader = new ByteReader(text);

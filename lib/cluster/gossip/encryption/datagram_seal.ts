@@ -29,22 +29,22 @@ export interface OpenedDatagram {
   readonly payload: Uint8Array;
 }
 
-/** A datagram that is not used. */
+/** A rejected datagram, with the reason. */
 export interface RefusedDatagram {
   readonly refused: Refusal;
-  /** Who sent it, where that much is authenticated. */
+  /** The datagram's header, if it could be authenticated. */
   readonly header: DatagramHeader | undefined;
 }
 
 /**
- * After a jump this far ahead the clock was set, or the machine slept: sequence numbers begin anew, under the new time. So they
- * do when it was set back so far that others would take the boot for one in the future.
+ * A forward clock jump of this size means that the clock was set or the machine slept, and starts a new boot with new
+ * sequence numbers. So does a backward jump after which other nodes would see the boot time as in the future.
  */
 const CLOCK_JUMP_MS = 60 * SECOND;
 
 /**
- * Seals what this node sends and opens what comes. Refusing is ordered by cost: a length and a table look-up first, then the
- * tag, then what only a holder of the key can have written.
+ * Encrypts outgoing and decrypts incoming gossip datagrams. Checks run cheapest first: the length and key id, then the
+ * authentication tag, then the authenticated header.
  */
 export class DatagramSeal {
   /** Refused datagrams by reason. */
@@ -60,7 +60,7 @@ export class DatagramSeal {
     flood: 0,
   };
   readonly senders = new SenderTable();
-  /** Datagrams sealed under the key with the id `sealedUnder`. */
+  /** The number of datagrams encrypted with the key whose id is `sealedUnder`. */
   sealed = 0;
   sealedUnder: number | undefined;
   #bootMs: number;
@@ -72,7 +72,7 @@ export class DatagramSeal {
     this.#clockMs = bootMs;
   }
 
-  /** A datagram with this payload; undefined while this node has no key. */
+  /** Encrypts `payload` into a datagram. Returns undefined while this node has no key. */
   seal(kind: DatagramKind, payload: Uint8Array, nowMs: number): Uint8Array | undefined {
     assert(
       payload.length <= PAYLOAD_BYTES_MAX,
@@ -92,7 +92,7 @@ export class DatagramSeal {
     return key.seal(encodeDatagram(header, payload));
   }
 
-  /** What a datagram says, or why it is refused. Never throws. */
+  /** Decrypts and checks a datagram. Returns its content or the reason for rejecting it. Never throws. */
   open(datagram: Uint8Array, nowMs: number): OpenedDatagram | RefusedDatagram {
     if (datagram.length < DATAGRAM_OVERHEAD_BYTES || datagram.length > DATAGRAM_BYTES_MAX) {
       return this.#refuse("length");

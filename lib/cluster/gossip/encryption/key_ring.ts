@@ -12,18 +12,18 @@ interface HeldKey {
   readonly key: ClusterKey;
   readonly sealing: SealingKey;
   readonly learnedAtMs: number;
-  /** Others seal under it, so this node may. */
+  /** Whether another node already encrypts with this key, so that this node may too. */
   isInUse: boolean;
-  /** A revoked node knows it. */
+  /** Whether a revoked node knows this key. */
   isRetired: boolean;
   /** When the next newer key came to this ring. */
   supersededAtMs: number | undefined;
 }
 
 /**
- * The keys of a cluster as one node knows them. The newest key is sealed under, once it had time to get around; those before
- * it still open what comes, for a grace. A ring forgets by the keys' own times, so a key that has expired everywhere cannot
- * go round again between nodes that forget at different moments.
+ * One node's copy of the cluster's gossip keys. The newest key is used for encryption once it has had time to spread;
+ * older keys still decrypt during a grace period. Expiry follows the keys' creation times, so nodes do not keep passing
+ * an expired key back to each other.
  */
 export class KeyRing {
   readonly #options: KeyRingOptions;
@@ -31,7 +31,7 @@ export class KeyRing {
   #held: HeldKey[] = [];
   /** Keys up to this time are known to a node that was revoked. */
   #retiredUpToMs = 0;
-  /** When that was heard of the newest key. */
+  /** When this node learned that a revoked node knows the newest key. */
   #exposedSinceMs = 0;
 
   constructor(options: Partial<KeyRingOptions> = {}) {
@@ -42,17 +42,20 @@ export class KeyRing {
     return this.#held.length === 0;
   }
 
-  /** When the newest key was made that others would take as well; undefined while there is none. */
+  /** Returns the creation time of the newest key that other nodes would accept; undefined if the ring is empty. */
   newestAtMs(nowMs: number): number | undefined {
     return this.#newest(nowMs)?.key.createdAtMs;
   }
 
-  /** Since when a removed node is known to know the newest key, so that another has to follow; undefined when none does. */
+  /**
+   * Returns when this node learned that a removed node knows the newest key, which must then be rotated; otherwise
+   * undefined.
+   */
   exposedSinceMs(nowMs: number): number | undefined {
     return this.#newest(nowMs)?.isRetired === true ? this.#exposedSinceMs : undefined;
   }
 
-  /** Makes a key that is newer than all that others would take. */
+  /** Adds and returns a new key, newer than every key that other nodes would accept. */
   rotate(nowMs: number): ClusterKey {
     this.#retiredUpToMs = Math.min(this.#retiredUpToMs, timesEnd(nowMs) - 1);
     const createdAtMs = Math.max(nowMs, (this.newestAtMs(nowMs) ?? 0) + 1, this.#retiredUpToMs + 1);
@@ -68,48 +71,54 @@ export class KeyRing {
     return added.filter((key) => this.#add(key, nowMs));
   }
 
-  /** Takes back keys that this node has kept itself: a clock that is wrong at the start must not cost them. */
+  /**
+   * Loads this node's saved keys. It accepts them regardless of their times, so a wrong clock at startup does not lose
+   * them.
+   */
   restore(keys: readonly ClusterKey[], nowMs: number): void {
     for (const key of [...keys].sort(compareKeys).slice(-KEYS_MAX)) this.#add(key, nowMs);
     this.#forget(nowMs);
   }
 
-  /** What to seal under; undefined while this node has no key. */
+  /** Returns the key to encrypt with; undefined while this node has no key. */
   sealing(nowMs: number): SealingKey | undefined {
     const adopted = this.#held.filter((held) => this.#isAdopted(held, nowMs));
-    // A ring in which every key is fresh has nothing better than its oldest.
+    // If no key has had time to spread yet, use the oldest.
     return (adopted.find((held) => !isFuture(held, nowMs)) ?? adopted[0] ?? this.#held.at(-1))?.sealing;
   }
 
-  /** The key with this id, while what is sealed under it may be opened. */
+  /** Returns the key with this id, if it is still valid for decryption. */
   opening(id: number, nowMs: number): SealingKey | undefined {
     const held = this.#held.find((candidate) => candidate.key.id === id);
     return held !== undefined && this.#isOpen(held, nowMs) ? held.sealing : undefined;
   }
 
-  /** Whether a key that somebody tells of would be welcome here. */
+  /** Reports whether an announced key is missing from this ring and would be accepted. */
   lacks({ id, createdAtMs }: Pick<ClusterKey, "id" | "createdAtMs">, nowMs: number): boolean {
     return this.#isWelcome({ id, createdAtMs, secret: NO_SECRET }, nowMs);
   }
 
-  /** A datagram was opened under this key: its sender has begun to seal under it. */
+  /** Records that another node has encrypted a datagram with this key. */
   noteUse(id: number): void {
     for (const held of this.#held) if (held.key.id === id) held.isInUse = true;
   }
 
-  /** Somebody who knows every key up to `revokedAtMs`, and all that are here, is no member any more. */
+  /** Marks all keys in the ring, and any key created up to `revokedAtMs`, as known to a removed node. */
   retire(revokedAtMs: number, nowMs: number): void {
     this.#retireUpTo(revokedAtMs, nowMs);
     for (const held of this.#held) held.isRetired = true;
   }
 
-  /** What `retire` was told before this ring was made, whose keys may be of before and of after it. */
+  /**
+   * Replays a removal from before this ring was created. Unlike `retire`, marks only the keys created up to
+   * `revokedAtMs`.
+   */
   recallRemoval(revokedAtMs: number, nowMs: number): void {
     this.#retireUpTo(revokedAtMs, nowMs);
     for (const held of this.#held) held.isRetired ||= held.key.createdAtMs <= this.#retiredUpToMs;
   }
 
-  /** What may be handed to another node of the cluster, newest first. */
+  /** Returns the unexpired keys, newest first, for sharing with another member. */
   keys(nowMs: number): ClusterKey[] {
     this.#forget(nowMs);
     return this.#held.map(({ key }) => key);
@@ -120,7 +129,10 @@ export class KeyRing {
     this.#retiredUpToMs = Math.max(this.#retiredUpToMs, Math.min(revokedAtMs, timesEnd(nowMs) - 1));
   }
 
-  /** One from the future was made by a clock that was wrong, and others refuse it; unless it is this clock that is. */
+  /**
+   * Returns the newest key not dated in the future, since other nodes reject those. If all are, the local clock is
+   * probably wrong, so returns the newest.
+   */
   #newest(nowMs: number): HeldKey | undefined {
     return this.#held.find((held) => !isFuture(held, nowMs)) ?? this.#held[0];
   }
@@ -136,9 +148,9 @@ export class KeyRing {
   }
 
   #isWelcome(key: ClusterKey, nowMs: number): boolean {
-    // It would win for ever.
+    // A key dated in the future would outrank every new key.
     if (isFuture({ key }, nowMs)) return false;
-    // An id names one key: whoever claims another secret for it is wrong or hostile.
+    // An id identifies one key, so reject a second secret for the same id.
     if (this.#held.some((held) => held.key.id === key.id)) return false;
     const successor = this.#held.findLast((held) => compareKeys(held.key, key) > 0);
     const isRetired = key.createdAtMs <= this.#retiredUpToMs;
@@ -149,7 +161,10 @@ export class KeyRing {
     return isInUse || nowMs >= Math.min(learnedAtMs, key.createdAtMs) + this.#options.adoptMs;
   }
 
-  /** Clocks differ, so a key that was superseded here just now opens for the short grace whatever the times say. */
+  /**
+   * Reports whether a key may still decrypt. To allow for clock skew, a superseded key gets at least the short grace
+   * period by the local clock.
+   */
   #isOpen(held: HeldKey, nowMs: number): boolean {
     if (held.supersededAtMs === undefined) return true;
     const successor = this.#held[this.#held.indexOf(held) - 1]!;

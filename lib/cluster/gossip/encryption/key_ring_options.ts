@@ -1,16 +1,16 @@
 import { MINUTE, SECOND } from "../../../base/mod.ts";
 
-/** How keys follow each other. */
+/** The timing of gossip key rotation. */
 export interface KeyRingOptions {
   /**
-   * How long a new key is only handed on before this node seals under it, unless others do so earlier. Larger: fewer
-   * datagrams meet a node that has not heard of the key; smaller: a revoked node is shut out earlier.
+   * How long a new key spreads before this node encrypts with it, unless other nodes do so earlier. Larger: fewer
+   * datagrams reach a node that lacks the key. Smaller: a revoked node is locked out sooner.
    * @default 5_000
    */
   adoptMs: number;
-  /** How long a key still opens after a newer one was made. @default 3_600_000 */
+  /** How long a key still decrypts after a newer key was created. @default 3_600_000 */
   graceMs: number;
-  /** The same for keys that a revoked node knows. @default 60_000 */
+  /** Like `graceMs`, for keys that a revoked node knows. @default 60_000 */
   revokedGraceMs: number;
 }
 

@@ -1,38 +1,40 @@
 /**
- * Sealing: the nodes of a cluster share a secret and seal gossip datagrams under it, so that nobody else can read,
+ * Encrypts ("seals") gossip datagrams with a key that all nodes of the cluster share, so that outsiders cannot read,
  * forge or replay them.
  *
- * **A datagram**: key id (4), nonce (12), then sealed with AES-256-GCM: version (1), kind (1), sender (16), boot (6),
- * sequence (6), clock (6), payload; then the tag (16). Numbers are little-endian. It has at most 1,232 bytes, which
- * every link carries in one piece. An outsider sees a key's id, how long datagrams are, and when they are sent.
+ * **A datagram**: key id (4), nonce (12), then encrypted with AES-256-GCM: version (1), kind (1), sender (16), boot
+ * (6), sequence (6), clock (6), payload; then the tag (16). Numbers are little-endian. A datagram has at most 1,232
+ * bytes, which every link carries without fragmentation. An outsider sees only the key id, and the size and timing of
+ * datagrams.
  *
- * **Nonces** are random, so 2^32 datagrams may be sealed under one key (`MESSAGES_PER_KEY_MAX`). 1,000 nodes that send
- * 30 a second make 2.6 billion of them in a day. Keys rotate daily, and earlier when more are sealed.
+ * **Nonces** are random, so one key may encrypt 2^32 datagrams (`MESSAGES_PER_KEY_MAX`). 1,000 nodes that each send 30
+ * a second produce 2.6 billion a day. Keys rotate daily, or earlier under more traffic.
  *
- * **Keys** travel over authenticated streams only. A new key is handed on for `adoptMs` before any node seals under it,
- * or until one does. Then the others still open datagrams under the old key for an hour, or for a minute when a revoked
- * node knows it. The later of two keys wins, so nodes that rotate at once end up with one. A key whose time is still to
- * come was made while a clock was wrong: others refuse it, and it waits. Expiry follows the times inside the keys, not
- * the moment at which each node heard of them. Otherwise a key that one node has forgotten would be new again to it.
+ * **Keys** are sent only over authenticated streams. A node starts to encrypt with a new key after `adoptMs`, or as
+ * soon as another node does. The old key still decrypts for an hour, or for a minute if a revoked node knows it. The
+ * later of two keys wins, so nodes that rotate simultaneously converge on one key. A key dated in the future comes from
+ * a wrong clock: other nodes reject it, and it stays unused until its time. Expiry follows the keys' creation times,
+ * not the time at which each node received them. Otherwise a node could receive a key that it has dropped, and take it
+ * for new.
  *
- * **Replay.** Each start of a node is an epoch (its boot) with sequence numbers from 1. A receiver remembers a sender's
- * newest boot and a window of 992 numbers (RFC 6479). Clocks may be 10 minutes off.
- * - A receiver that restarts remembers nothing. So datagrams of the last 10 minutes can be played to it once.
- *   Membership and catalog take no harm, because their owners signed the versions that order them.
- * - A node that steps its clock by more than a minute begins a new boot. So a machine whose clock was wrong at its
- *   start is heard as soon as the clock is set.
- * - A boot looks older than the one before when the clock was set back in between. It is accepted from the moment at
- *   which its clock has passed everything that was heard.
+ * **Replay.** Each start of a node begins an epoch (its boot) with sequence numbers from 1. A receiver remembers each
+ * sender's newest boot and a window of 992 sequence numbers (RFC 6479). Clocks may differ by 10 minutes.
+ * - A restarted receiver remembers nothing, so datagrams from the last 10 minutes can be replayed to it once. That does
+ *   not harm the membership or the catalog, whose updates are ordered by signed versions.
+ * - A node whose clock steps by more than a minute begins a new boot. So a machine that started with a wrong clock is
+ *   accepted as soon as the clock is corrected.
+ * - If a clock is set back between two boots, the new boot looks older than the previous boot. It is accepted once its
+ *   clock has passed the latest time received from that sender.
  *
- * **A hostile member.** The secret is shared. So a member can send datagrams as another, and make others refuse that
- * one's datagrams or suspect it. It cannot change what another node says of itself. It has a certificate of the
- * authority; the remedy is to revoke it.
+ * **A hostile member.** Because the key is shared, a member can impersonate another member in datagrams, and make other
+ * nodes reject or suspect the victim. It cannot change the victim's signed records. The remedy is to revoke the hostile
+ * member's certificate.
  *
  * `docs/internals/decisions/0023-gossip-is-sealed.md` has the alternatives and their figures.
  *
- * **Invariants.** Nothing is opened twice within the memory of a process. A datagram that has not been authenticated
- * changes nothing but a counter. Refusing one costs a look-up when its key id is unknown, and else the check of a tag.
- * Every table has a bound.
+ * **Invariants.** A process never accepts the same datagram twice, as far as it remembers. An unauthenticated datagram
+ * changes nothing but a counter. Rejecting it costs one lookup if its key id is unknown, and otherwise one tag check.
+ * Every table is bounded.
  */
 export { type ClusterKey, createClusterKey, readKeys, writeKeys } from "./cluster_key.ts";
 export {

@@ -1,5 +1,5 @@
 const WORD_BITS = 32;
-/** A power of two. */
+/** The number of words in the ring; a power of two. */
 const WORDS = 32;
 /**
  * How far a datagram may be behind the newest one of its sender: one word is always being cleared. At 500 datagrams a
@@ -15,7 +15,7 @@ export class ReplayWindow {
   #newest = 0;
   readonly #seen = new Uint32Array(WORDS);
 
-  /** Takes note of a number. False when it was seen before, or is too old to tell. */
+  /** Records a sequence number. Returns false if it was seen before or is older than the window. */
   accept(sequence: number): boolean {
     if (sequence < 1 || sequence + REPLAY_WINDOW <= this.#newest) return false;
     const word = Math.floor(sequence / WORD_BITS);

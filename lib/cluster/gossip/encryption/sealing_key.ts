@@ -1,14 +1,14 @@
 import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject, randomFillSync } from "node:crypto";
 import { assert } from "../../../base/mod.ts";
 
-/** Which key a datagram is sealed under: its first four bytes, chosen by chance with the key. */
+/** The size of the random key id with which each datagram begins. */
 export const KEY_ID_BYTES = 4;
-/** AES-256. */
+/** The size of an AES-256 key. */
 export const SECRET_BYTES = 32;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 const TEXT_AT = KEY_ID_BYTES + NONCE_BYTES;
-/** What sealing adds to the bytes that are sealed. */
+/** The bytes that encryption adds to a plaintext: key id, nonce and tag. */
 export const SEAL_OVERHEAD_BYTES = TEXT_AT + TAG_BYTES;
 /**
  * How many datagrams may be sealed under one key: nonces are random, and with 96 bits of them NIST SP 800-38D (8.3) allows
@@ -17,7 +17,7 @@ export const SEAL_OVERHEAD_BYTES = TEXT_AT + TAG_BYTES;
 export const MESSAGES_PER_KEY_MAX = 2 ** 32;
 
 const ALGORITHM = "aes-256-gcm";
-/** Asking for random bytes costs half of what sealing costs; so they are fetched for many datagrams at once. */
+/** The number of nonces generated in one batch. A call for random bytes costs half as much as encrypting a datagram. */
 const NONCES_AT_ONCE = 256;
 const nonces = new Uint8Array(NONCES_AT_ONCE * NONCE_BYTES);
 let nonceAt = nonces.length;
@@ -50,7 +50,7 @@ export class SealingKey {
     return datagram;
   }
 
-  /** What was sealed; undefined for bytes that were not sealed under this key or have been changed since. */
+  /** Returns the plaintext, or undefined if the datagram was encrypted with another key or was modified. */
   open(datagram: Uint8Array): Uint8Array | undefined {
     const tagAt = datagram.length - TAG_BYTES;
     if (tagAt < TEXT_AT || keyIdOf(datagram) !== this.id) return undefined;

@@ -4,23 +4,23 @@ import type { DatagramHeader } from "./datagram_format.ts";
 import { ReplayWindow } from "./replay_window.ts";
 
 /**
- * Senders whose sequence numbers are remembered: more than a cluster has members. When one more comes, who was heard least
- * recently is forgotten. Only who knows a key of the cluster gets in here at all.
+ * The maximum number of senders tracked, which exceeds any cluster's size. Beyond it, the least recently heard sender
+ * is evicted. Only authenticated datagrams add a sender.
  */
 export const SENDERS_MAX = 16 * 1024;
-/** Datagrams of one sender per second: a member of a small cluster that is busy sends some 50. */
+/** The maximum datagrams per second from one sender. A busy member of a small cluster sends about 50. */
 export const SENDER_RATE_MAX = 500;
-/** Datagrams of one sender at once. */
+/** The maximum burst of datagrams from one sender. */
 export const SENDER_BURST_MAX = 1000;
 
 /** Why a datagram of a known sender is refused. */
 export type SenderRefusal = "old_boot" | "replayed" | "flood";
 
 interface Sender {
-  /** Whose numbers the window is about. */
+  /** The boot whose sequence numbers `window` tracks. */
   bootMs: number;
   window: ReplayWindow;
-  /** The latest that were heard. */
+  /** The highest boot time and clock time received from the sender. */
   bootMsMax: number;
   clockMsMax: number;
 }
@@ -29,7 +29,7 @@ type SenderHeader = Pick<DatagramHeader, "sender" | "bootMs" | "sequence" | "clo
 
 /** Remembers what each sender has sent, and refuses repeated datagrams, those from before its restart, and floods. */
 export class SenderTable {
-  /** The one heard least recently comes first. */
+  /** The senders by node id, least recently heard first. */
   readonly #senders = new Map<string, Sender>();
   readonly #rates = new KeyedBuckets(SENDER_RATE_MAX, SENDER_BURST_MAX, SENDERS_MAX);
 
@@ -37,7 +37,7 @@ export class SenderTable {
     return this.#senders.size;
   }
 
-  /** Takes note of a datagram. Undefined when it may be used. */
+  /** Records a datagram. Returns the reason to reject it, or undefined to accept it. */
   accept({ sender: id, bootMs, sequence, clockMs }: SenderHeader, nowMs: number): SenderRefusal | undefined {
     const known = this.#known(id, nowMs);
     if (known !== undefined && !mayBegin(known, bootMs, clockMs)) return "old_boot";
@@ -54,7 +54,7 @@ export class SenderTable {
     return this.#rates.of(id, nowMs).take(nowMs) ? undefined : "flood";
   }
 
-  /** What was heard when the clock here was far ahead says nothing about now. */
+  /** Returns a sender's state, unless it was recorded while the local clock was far ahead. */
   #known(id: string, nowMs: number): Sender | undefined {
     const known = this.#senders.get(id);
     if (known === undefined) return undefined;
@@ -63,8 +63,9 @@ export class SenderTable {
 }
 
 /**
- * Whether a datagram is of the boot that is heard, or of a later one. A boot that is earlier by its own time, because its clock
- * was set back before it, may begin once that clock has passed all that was heard: no record of before has such a time.
+ * Reports whether a datagram is from the sender's current boot or a later one. A boot with an earlier time, after the
+ * clock was set back, is accepted once its clock exceeds every time received so far, since no replay can have such a
+ * time.
  */
 function mayBegin({ bootMs, bootMsMax, clockMsMax }: Sender, otherBootMs: number, clockMs: number): boolean {
   return otherBootMs === bootMs || otherBootMs > bootMsMax || clockMs > clockMsMax;

@@ -1,24 +1,24 @@
 import { encodeKeys, KEY_CHECK_MS, KeyRotationPolicy, type KeyUse } from "./key_rotation_policy.ts";
 import { type ClusterKey, KeyRing, type KeyRingOptions } from "../encryption/mod.ts";
 
-/** What keys a node begins with, and whom it tells of new ones. */
+/** The initial keys and the callbacks of a `KeyManager`. */
 export interface KeyManagerOptions {
-  /** Kept from before; with none this node makes the first key. */
+  /** The keys saved by an earlier run. If there are none, this node creates the first key. */
   readonly kept: readonly ClusterKey[];
-  /** With none, waits for those of another node instead. */
+  /** Whether a node without keys waits for another node's keys instead of creating a key. */
   readonly waits: boolean;
   readonly keyRing: Partial<KeyRingOptions>;
   random(): number;
-  /** Everybody is to know that there is this key; not what it is. */
+  /** Announces to all members that this key exists, without revealing its secret. */
   announce(key: ClusterKey): void;
-  /** All keys, to be kept. */
+  /** Called with all keys, encoded, so that they can be saved. */
   onKeys(keys: Uint8Array): void;
 }
 
-/** The cluster's keys on this node: told on, kept, and renewed when it is time. */
+/** Announces, saves and rotates the cluster's gossip keys on this node. */
 export class KeyManager {
   readonly ring: KeyRing;
-  /** When `check` wants to be called, by the steady clock. */
+  /** When `check` should next be called, by the monotonic clock. */
   checkAtMs: number;
   readonly #policy: KeyRotationPolicy;
 

@@ -8,24 +8,30 @@ import {
   writeKeys,
 } from "../encryption/mod.ts";
 
-/** How old the newest key becomes. */
+/** The age at which the newest key is rotated. */
 export const KEY_LIFETIME_MS = 24 * 60 * MINUTE;
-/** Nodes other than the first wait up to this much longer, at random: some node rotates, and few rotate at once. */
+/**
+ * The maximum random extra wait of all nodes but the one with the smallest id. Some node always rotates, but few do so
+ * at once.
+ */
 const OTHERS_WAIT_MS = 60 * MINUTE;
-/** How often age is looked at. */
+/** The interval between checks of the key's age. */
 export const KEY_CHECK_MS = MINUTE;
-/** How long after a removal the key that follows is waited for; it comes within seconds, unless whoever makes it is gone. */
+/**
+ * How long after a removal a node waits for the new key before it rotates itself. The key arrives within seconds,
+ * unless the removing node is gone.
+ */
 export const EXPOSED_KEY_MS = MINUTE;
-/** The same as OTHERS_WAIT_MS, where somebody who must not may listen. */
+/** Like `OTHERS_WAIT_MS`, but for when a removed node knows the key. */
 const OTHERS_HURRY_MS = 5 * MINUTE;
 
-/** What the need for a new key depends on. */
+/** The inputs of the decision to rotate the key. */
 export interface KeyUse {
-  /** Datagrams that this node has sealed under the newest key. */
+  /** The number of datagrams that this node has encrypted with the newest key. */
   readonly sealed: number;
-  /** Members that are alive, this one too. */
+  /** The number of live members, including this node. */
   readonly live: number;
-  /** This node's id is the smallest among them. */
+  /** Whether this node has the smallest id among the live members. */
   readonly isFirst: boolean;
 }
 
@@ -38,7 +44,7 @@ export class KeyRotationPolicy {
     this.#delayShare = random();
   }
 
-  /** Whether it is time. Others are taken to send as much as this node. */
+  /** Reports whether to rotate the key now. Assumes that every member sends as many datagrams as this node. */
   isDue({ sealed, live, isFirst }: KeyUse, nowMs: number): boolean {
     const newestAtMs = this.ring.newestAtMs(nowMs);
     if (newestAtMs === undefined) return false;
@@ -50,14 +56,14 @@ export class KeyRotationPolicy {
   }
 }
 
-/** Keys as they are kept in a file, and given to a node that joins. */
+/** Encodes keys for the key file, or for a joining node. */
 export function encodeKeys(keys: readonly ClusterKey[]): Uint8Array {
   const writer = new ByteWriter(256);
   writeKeys(writer, keys);
   return writer.finish();
 }
 
-/** Reads what `encodeKeys` wrote; nothing is no key. Throws INVALID_ARGUMENT for anything else. */
+/** Decodes the output of `encodeKeys`; empty input gives no keys. Throws INVALID_ARGUMENT for malformed input. */
 export function decodeKeys(bytes: Uint8Array): ClusterKey[] {
   if (bytes.length === 0) return [];
   const reader = new ByteReader(bytes);

@@ -9,9 +9,9 @@ const REVOCATIONS_TOLD_MAX = 16;
 
 /** The dependencies of `RevocationHandler`. */
 export interface RevocationHandlerDependencies {
-  /** Nothing of this node is to be left. */
+  /** Removes all state about `node`. */
   forget(node: NodeId): void;
-  /** Tells everybody. */
+  /** Broadcasts a payload to all members. */
   broadcast(key: string, payload: Uint8Array): void;
 }
 
@@ -24,7 +24,7 @@ export class RevocationHandler {
     private readonly deps: RevocationHandlerDependencies,
     wallMs: number,
   ) {
-    // What was removed before this start knows keys that were kept, too.
+    // Nodes removed before this start may also know the saved keys.
     for (const node of set.nodes()) keyring.ring.recallRemoval(set.get(node)!.revokedAtMs, wallMs);
   }
 
@@ -42,7 +42,7 @@ export class RevocationHandler {
     this.keyring.rotate(wallMs);
   }
 
-  /** Takes what another node says; what the authority did not sign is passed over. */
+  /** Applies revocations from another node, ignoring any that no authority has signed. */
   take(bytes: Uint8Array, wallMs: number): void {
     const added = this.set.merge(bytes, wallMs);
     if (added.length > 0) this.#shutOut(added, wallMs);

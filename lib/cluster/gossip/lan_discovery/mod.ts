@@ -1,33 +1,34 @@
 /**
- * Discovery: nodes on one network find each other, and their cluster, without anybody typing an address.
+ * LAN discovery: nodes on one network find each other and their cluster without a configured address.
  *
- * Every message is a datagram to one multicast group that stays on the link (TTL 1). It is sealed, so a listener learns
- * that Cell runs there, and nothing else. There are two kinds:
+ * Every message is a datagram to one multicast group, limited to the local link (TTL 1). It is encrypted, so a listener
+ * learns only that Cell runs there. There are two kinds:
  *
- * - **hello** (`helloDelayMs` says when): a member shows its record, sealed under the cluster's key. A node that does
- *   not know it gets in touch with it over an authenticated stream. A lost hello costs only time, and a false one is
- *   impossible without the key.
- * - **seek** (`seekCluster`): a machine that has nothing but a token asks where to join. It seals the question under a
- *   key made from the token's secret. Nodes that know the token (`SeekResponder`) answer to the asking socket alone,
- *   under the same key. The key's id is made from the secret too, so a recorded question does not even say which token
- *   it was.
+ * - **hello** (scheduled by `helloDelayMs`): a member sends its record, encrypted with the cluster's key. A node that
+ *   does not know the sender contacts it over an authenticated stream. A lost hello costs only time, and a hello cannot
+ *   be forged without the key.
+ * - **seek** (`seekCluster`): a machine that has only a join token asks where to join. It encrypts the question with a
+ *   key derived from the token's secret. Nodes that know the token (`SeekResponder`) answer by unicast, with the same
+ *   key. The key's id is derived from the secret too, so a recorded question does not reveal which token was used.
  *
- * Both only hint where to connect. The stream that follows checks certificates, and a joining machine checks the
- * fingerprint in its token.
+ * Both kinds are only hints about where to connect. The stream that follows checks certificates, and a joining machine
+ * checks the fingerprint in its token.
  *
- * **Turned down.**
- * - mDNS/DNS-SD: it names every node and its services to the whole network, and one responder per machine owns port
+ * **Rejected alternatives.**
+ * - mDNS/DNS-SD: it reveals every node and its services to the whole network, and one responder per machine owns port
  *   5353.
- * - Broadcast: it wakes every machine, and IPv6 has none.
- * - An answer by multicast: every node would hear it.
- * - Clocks in seek: a joining machine may not have its time yet, and a challenge does the same.
+ * - Broadcast: it wakes every machine, and IPv6 does not have it.
+ * - Answering by multicast: every node would receive the answer.
+ * - Timestamps in seek messages: a joining machine's clock may not be set yet, and a challenge prevents replays just as
+ *   well.
  *
- * **Sockets.** Several nodes of one machine share the port. The receiving socket is node:dgram's with `reuseAddr`,
- * because Bun.udpSocket can share a port only by an undocumented flag. The sending socket is Bun's: node:dgram sends
- * later than it is called, so when an interface was chosen before each send, all copies left on the last one.
+ * **Sockets.** Several nodes on one machine share the port. The receiving socket is from node:dgram with `reuseAddr`,
+ * because Bun.udpSocket can share a port only by an undocumented flag. The sending socket is Bun's, because node:dgram
+ * sends asynchronously: if an interface is selected before each send, all copies leave on the last interface.
  *
- * **Bounds.** 64 tokens are tried, and looked up once a second. Nodes give 10 answers a second, 20 at once, and 3 to
- * one question. An answer is never longer than its question. Interfaces that come later are joined with the next hello.
+ * **Bounds.** A node tries up to 64 tokens, and reloads them once a second. It sends at most 10 answers a second, in
+ * bursts of 20, and 3 per question. An answer is never longer than its question. A new interface joins the group with
+ * the next hello.
  */
 export { helloDelayMs } from "./hello_schedule.ts";
 export { ownInterfaces } from "./network_interfaces.ts";

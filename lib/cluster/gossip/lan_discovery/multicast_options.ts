@@ -5,7 +5,7 @@ import { type CellError, optionError } from "../../../base/mod.ts";
 export interface MulticastOptions {
   /** An IPv4 multicast group; the default is of the range that stays within a site (RFC 2365). @default "239.255.42.1" */
   group: string;
-  /** @default 9042 */
+  /** The UDP port of the multicast group. @default 9042 */
   port: number;
   /** The IPv4 addresses of the interfaces to speak and listen on. @default those that the machine has at the moment */
   interfaces: readonly string[] | undefined;
@@ -13,7 +13,7 @@ export interface MulticastOptions {
 
 export const DEFAULT_MULTICAST: MulticastOptions = { group: "239.255.42.1", port: 9042, interfaces: undefined };
 
-/** The defaults with `given` in their place. Throws INVALID_ARGUMENT naming the option. */
+/** Returns the defaults overridden by `given`. Throws INVALID_ARGUMENT, naming the invalid option. */
 export function validateMulticast(given: Partial<MulticastOptions> = {}): MulticastOptions {
   const options = { ...DEFAULT_MULTICAST, ...given };
   const { group, port, interfaces } = options;

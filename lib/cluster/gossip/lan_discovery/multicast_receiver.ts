@@ -6,15 +6,19 @@ import { ownInterfaces } from "./network_interfaces.ts";
 import type { MulticastOptions } from "./multicast_options.ts";
 
 /**
- * Hears what is sent to a multicast group. Several processes of one machine may listen at once: `reuseAddr`, which of the
- * runtime's two UDP sockets only node:dgram documents. It is bound to the group's address, so that it hears nothing else.
+ * Receives the datagrams of a multicast group. It uses node:dgram, the only UDP socket with a documented `reuseAddr`,
+ * so that several processes on one machine can listen. The socket is bound to the group's address, so it receives
+ * nothing else.
  */
 export class MulticastReceiver {
   readonly #joined = new Set<string>();
 
   private constructor(private readonly socket: Socket, private readonly options: MulticastOptions) {}
 
-  /** Throws what the system says when the port cannot be shared or no interface takes part. */
+  /**
+   * Opens the socket and joins the group. Throws the system's error if the port cannot be shared or no interface can
+   * join.
+   */
   static async open(options: MulticastOptions, onDatagram: DatagramReceiver): Promise<MulticastReceiver> {
     const socket = createSocket({ type: "udp4", reuseAddr: true });
     const gate = new FloodGate(() => options.port, "all");
@@ -27,7 +31,7 @@ export class MulticastReceiver {
     socket.bind(options.port, options.group, bound.resolve);
     try {
       await bound.promise;
-      // An error later on is a send's, and nothing is sent from here.
+      // Later errors can only come from sending, and this socket never sends.
       socket.on("error", () => {});
       const receiver = new MulticastReceiver(socket, options);
       const problems = receiver.join();
@@ -39,7 +43,7 @@ export class MulticastReceiver {
     }
   }
 
-  /** Joins the group on interfaces that are new; returns what kept it from that. */
+  /** Joins the group on new interfaces. Returns an error message for each interface that failed. */
   join(): string[] {
     const wanted = this.options.interfaces ?? ownInterfaces();
     // An interface that went and comes back has to be joined again.
@@ -48,7 +52,7 @@ export class MulticastReceiver {
       try {
         this.socket.addMembership(this.options.group, address);
       } catch (error) {
-        // Two addresses of one interface, or one that is still joined.
+        // EADDRINUSE is harmless: the interface has two addresses, or has already joined.
         if (errorCode(error) !== "EADDRINUSE") return [`${address}: ${errorCode(error) ?? (error as Error).message}`];
       }
       this.#joined.add(address);

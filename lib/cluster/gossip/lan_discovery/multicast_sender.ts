@@ -4,12 +4,12 @@ import type { DatagramReceiver } from "../transport/udp_socket.ts";
 import { ownInterfaces } from "./network_interfaces.ts";
 import type { MulticastOptions } from "./multicast_options.ts";
 
-/** Stays on the links of this machine. */
+/** The multicast hop limit, which keeps datagrams on this machine's own links. */
 const TTL = 1;
 
-/** Sends datagrams to a multicast group, on every interface, and takes what is answered to it alone. */
+/** Sends datagrams to a multicast group on every interface, and receives the unicast answers. */
 export class MulticastSender {
-  /** Why the last datagram left on no interface; undefined when it left on one. */
+  /** Why the last datagram could not be sent on any interface; undefined if it was sent. */
   problem: string | undefined;
 
   private constructor(
@@ -17,7 +17,7 @@ export class MulticastSender {
     private readonly options: MulticastOptions,
   ) {}
 
-  /** Throws what the system says when there is no IPv4 here at all. */
+  /** Opens the socket. Throws the system's error if the machine has no IPv4. */
   static async open(options: MulticastOptions, onAnswer: DatagramReceiver): Promise<MulticastSender> {
     const socket = await Bun.udpSocket({
       hostname: "0.0.0.0",
@@ -31,7 +31,7 @@ export class MulticastSender {
     return new MulticastSender(socket, options);
   }
 
-  /** Sends on every interface; returns on how many. */
+  /** Sends a datagram on every interface. Returns the number of interfaces that succeeded. */
   send(datagram: Uint8Array): number {
     const { group, port, interfaces } = this.options;
     const problems: string[] = [];
@@ -50,13 +50,13 @@ export class MulticastSender {
     return used.length;
   }
 
-  /** Sends to who has sent something, alone; what cannot be sent is lost, as it may be on the way. */
+  /** Sends a unicast answer. Ignores send errors, as if the datagram had been lost. */
   answer(to: string, datagram: Uint8Array): void {
     const address = parseAddress(to);
     try {
       if (address !== undefined) this.socket.send(datagram, address.port, address.host);
     } catch {
-      // Lost: the question is repeated.
+      // Treat it as a lost datagram. The asker repeats its question.
     }
   }
 

@@ -1,6 +1,6 @@
 import { networkInterfaces } from "node:os";
 
-/** Interfaces that are used at most; a machine with more has most of them for containers. */
+/** The maximum number of interfaces used. On a machine with more, most belong to containers. */
 export const INTERFACES_MAX = 16;
 
 /** The IPv4 addresses of this machine's interfaces, loopback last; none when the system does not say. */
@@ -12,7 +12,7 @@ export function ownInterfaces(): string[] {
   return [...new Set([...outer.slice(0, INTERFACES_MAX), ...inner.slice(0, 1)].map(({ address }) => address))];
 }
 
-/** The system needs a file descriptor to answer, and throws where there is none left. */
+/** Returns the network interfaces, or none if the call fails, as when the process is out of file descriptors. */
 function askSystem(): ReturnType<typeof networkInterfaces> {
   try {
     return networkInterfaces();

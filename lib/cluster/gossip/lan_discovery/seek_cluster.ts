@@ -4,7 +4,7 @@ import { MulticastSender } from "./multicast_sender.ts";
 import { sealingKeyOf, seekKeyOf } from "./token_derived_key.ts";
 import { createQuestion, readAnswer } from "./seek_message.ts";
 
-/** The question is repeated with this gap, and doubled gaps after it. */
+/** The delay before the question is first repeated. It doubles each time. */
 const FIRST_GAP_MS = 250;
 
 /** How a joining node looks for its cluster. */
@@ -16,9 +16,9 @@ export interface SeekOptions {
 }
 
 /**
- * Asks on the local network where the cluster that a token is for takes new nodes; nobody learns the token from it. Returns
- * HOST:PORT of the first node that answers, none when nobody did within the time. That they belong to the cluster has
- * still to be checked, as the token says. Throws UNAVAILABLE when this machine cannot send multicast.
+ * Asks the local network for the join address of a token's cluster, without revealing the token. Returns the HOST:PORT
+ * addresses of the first node that answers, or none after the timeout. The caller must still verify the cluster against
+ * the token. Throws UNAVAILABLE if this machine cannot send multicast.
  */
 export async function seekCluster({ tokenSecret, multicast, timeoutMs }: SeekOptions): Promise<string[]> {
   const key = sealingKeyOf(seekKeyOf(tokenSecret));

@@ -2,24 +2,24 @@ import { randomBytes } from "node:crypto";
 import { ByteReader, ByteWriter, ifWellFormed, MalformedError } from "../../../base/mod.ts";
 import { parseAddress } from "../transport/socket_address.ts";
 
-/** Join addresses in one answer. */
+/** The maximum number of join addresses in one answer. */
 export const SEEK_ADDRESSES_MAX = 8;
 const ADDRESS_BYTES_MAX = 64;
 const CHALLENGE_BYTES = 16;
 const VERSION = 1;
 const Kind = { QUESTION: 1, ANSWER: 2 } as const;
 const HEAD_BYTES = 2 + CHALLENGE_BYTES;
-/** As long as the longest answer: whoever gets an answer sent to somebody else makes no more traffic than it has itself. */
+/** The size of a question. It is padded to the size of the longest answer, to prevent traffic amplification. */
 export const QUESTION_BYTES = HEAD_BYTES + 1 + SEEK_ADDRESSES_MAX * (1 + ADDRESS_BYTES_MAX);
 
-/** "Where does my cluster take new nodes?": version (1), kind (1), challenge (16), zeros. */
+/** A multicast request for the cluster's join addresses: version (1), kind (1), challenge (16), zeros. */
 export interface Question {
-  /** The answer has to repeat it. */
+  /** A random value that the answer must repeat. */
   readonly challenge: Uint8Array;
   readonly text: Uint8Array;
 }
 
-/** A new question. */
+/** Creates a question with a random challenge. */
 export function createQuestion(): Question {
   const challenge = new Uint8Array(randomBytes(CHALLENGE_BYTES));
   const text = new Uint8Array(QUESTION_BYTES);
@@ -28,13 +28,13 @@ export function createQuestion(): Question {
   return { challenge, text };
 }
 
-/** The challenge of a question; undefined for what is none. */
+/** Returns a question's challenge, or undefined if `text` is not a question. */
 export function readQuestion(text: Uint8Array): Uint8Array | undefined {
   const isQuestion = text.length === QUESTION_BYTES && text[0] === VERSION && text[1] === Kind.QUESTION;
   return isQuestion ? text.subarray(2, HEAD_BYTES) : undefined;
 }
 
-/** The answer to a question: version, kind, challenge, addresses HOST:PORT behind their number. */
+/** Encodes an answer: version, kind, challenge, the number of addresses, and each HOST:PORT. */
 export function encodeAnswer(challenge: Uint8Array, addresses: readonly string[]): Uint8Array {
   const fitting = addresses.filter((address) =>
     address.length <= ADDRESS_BYTES_MAX && parseAddress(address) !== undefined

@@ -3,32 +3,32 @@ import { keyIdOf, SEAL_OVERHEAD_BYTES, type SealingKey } from "../encryption/mod
 import { sealingKeyOf } from "./token_derived_key.ts";
 import { encodeAnswer, QUESTION_BYTES, readQuestion } from "./seek_message.ts";
 
-/** Tokens that are tried; of more, the ones given first. */
+/** The maximum number of tokens tried. If there are more, the first ones are used. */
 export const SEEK_TOKENS_MAX = 64;
-/** Answers per second, and at once. */
+/** The rate limit for answers, and its burst size. */
 export const ANSWERS_PER_SECOND_MAX = 10;
 export const ANSWERS_BURST_MAX = 20;
-/** How often one question is answered: it comes once over each interface, and whoever recorded it may repeat it. */
+/** The maximum number of answers to one question. A question arrives once per interface, and may be replayed. */
 export const ANSWERS_PER_QUESTION_MAX = 3;
-/** How often tokens are asked for: garbage must not cost more than a look at what is known. */
+/** The interval between reloads of the tokens, so that a junk datagram costs only a cache lookup. */
 export const KEYS_REFRESH_MS = 1 * SECOND;
-/** Questions whose number of answers is remembered. */
+/** The maximum number of questions whose answer count is remembered. */
 export const QUESTIONS_KEPT_MAX = 256;
 
-/** What an answering node knows, as it is at the moment. */
+/** Supplies a `SeekResponder` with this node's current tokens and join addresses. */
 export interface SeekKnowledge {
-  /** `seekKeyOf` of each token that may still be used. */
+  /** Returns the `seekKeyOf` key of each token that is still valid. */
   seekKeys(): readonly Uint8Array[];
-  /** Where nodes join: HOST:PORT. */
+  /** Returns the HOST:PORT addresses at which machines can join. */
   addresses(): readonly string[];
 }
 
-/** Answers nodes that look for the cluster with a token of this node, and nobody else. */
+/** Answers LAN searches for the cluster, but only from machines that have one of this node's join tokens. */
 export class SeekResponder {
-  /** By the seek key in hexadecimal: deriving a sealing key takes longer than opening a datagram. */
+  /** The cached sealing keys, by seek key in hexadecimal. Deriving a key takes longer than decrypting a datagram. */
   #keys = new Map<string, SealingKey>();
   #refreshedAtMs = -Infinity;
-  /** By the challenge in hexadecimal; the oldest comes first. */
+  /** The number of answers sent, by challenge in hexadecimal, oldest first. */
   readonly #answered = new Map<string, number>();
   readonly #rate: TokenBucket;
 
@@ -36,7 +36,7 @@ export class SeekResponder {
     this.#rate = new TokenBucket(ANSWERS_PER_SECOND_MAX, ANSWERS_BURST_MAX, nowMs);
   }
 
-  /** The datagram to send back, if this one asks with a token that is known here. */
+  /** Returns the answer to send, or undefined unless the datagram is a question with a known token. */
   answer(datagram: Uint8Array, nowMs: number): Uint8Array | undefined {
     if (datagram.length !== QUESTION_BYTES + SEAL_OVERHEAD_BYTES) return undefined;
     this.#refreshKeys(nowMs);

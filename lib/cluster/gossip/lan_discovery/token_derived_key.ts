@@ -6,14 +6,14 @@ const SECRET_LABEL = "cell seek secret 1";
 const ID_LABEL = "cell seek id 1";
 
 /**
- * What a joining node and the nodes that issued its token have in common (HKDF with SHA-256, RFC 5869): 32 bytes. Those keep
- * it beside what they know of the token; it finds the cluster and joins nothing.
+ * Derives the 32-byte LAN discovery key from a token's secret (HKDF with SHA-256, RFC 5869). The issuing node stores it
+ * with the token. The key can locate the cluster, but cannot be used to join.
  */
 export function seekKeyOf(tokenSecret: Uint8Array): Uint8Array {
   return new Uint8Array(hkdfSync("sha256", tokenSecret, SALT, SECRET_LABEL, SECRET_BYTES));
 }
 
-/** What seeking datagrams are sealed under. Its id says which token it is to those who know that, and nothing to others. */
+/** Returns the key that encrypts seek datagrams. Its id identifies the token only to nodes that know the token. */
 export function sealingKeyOf(seekKey: Uint8Array): SealingKey {
   const id = Buffer.from(hkdfSync("sha256", seekKey, SALT, ID_LABEL, 4)).readUInt32LE(0);
   return new SealingKey(id, seekKey);

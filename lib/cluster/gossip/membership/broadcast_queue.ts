@@ -1,23 +1,25 @@
-/** What waits to be told. */
+/** A queued broadcast, and how often it has been sent. */
 interface Rumour {
   readonly key: string;
   readonly message: Uint8Array;
   told: number;
 }
 
-/** How many that do not fit into what is left of a packet are passed over before it goes as it is. */
+/**
+ * The number of messages too large for a packet's remaining space that are skipped before the packet is sent as it is.
+ */
 const MISFITS_MAX = 32;
 
 /**
- * Rumours by how often they were told: the least told first, so that a new rumour overtakes those that most nodes have
- * heard, and among those the oldest first. A later rumour with the same key replaces the earlier. Bounded: when it is
- * full, the one told most often gives way.
+ * A bounded queue of gossip messages (rumours). The least-sent rumour goes first, so a new rumour overtakes those that
+ * most nodes have heard; ties go to the oldest. A rumour replaces an earlier one with the same key. When the queue is
+ * full, the most-sent rumour is evicted.
  */
 export class BroadcastQueue {
-  /** Rumours that gave way to others before they were told as often as they should. */
+  /** The number of rumours evicted before they were sent often enough. */
   dropped = 0;
   readonly #byKey = new Map<string, Rumour>();
-  /** By how often they were told. */
+  /** The rumours, indexed by how often they have been sent. */
   readonly #tiers: Set<Rumour>[] = [];
 
   constructor(private readonly rumoursMax: number) {}
@@ -30,7 +32,7 @@ export class BroadcastQueue {
     return this.#byKey.has(key);
   }
 
-  /** A rumour that needs to reach fewer starts as if it had been `told` so often. */
+  /** Queues a rumour. `told` is its initial send count; a higher count makes it reach fewer nodes. */
   put(key: string, message: Uint8Array, told = 0): void {
     this.remove(key);
     if (this.#byKey.size >= this.rumoursMax) this.#evictOne();
@@ -47,8 +49,8 @@ export class BroadcastQueue {
   }
 
   /**
-   * Takes messages that fit into `bytes` together and puts them into `into`; each counts as told once more, and is
-   * forgotten when that makes `timesMax`. Gives how many bytes they have.
+   * Appends messages with a total size of up to `bytes` to `into`, and returns their size. Each counts as sent once
+   * more, and is removed after `timesMax` sends.
    */
   take(bytes: number, timesMax: number, into: Uint8Array[]): number {
     let left = bytes;

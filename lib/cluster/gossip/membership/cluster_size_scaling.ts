@@ -1,23 +1,23 @@
 import type { MembershipOptions } from "./membership_options.ts";
 
-/** From here on, push/pulls become rarer with every doubling. */
+/** The cluster size above which the push/pull interval grows with every doubling. */
 const PUSH_PULL_MEMBERS = 32;
-/** Of the time that is left for an indirect probe, the part after which its maker says that it had no answer. */
+/** The fraction of an indirect probe's time after which the intermediary sends a nack. */
 const NACK_SHARE = 0.8;
 
-/** How often each node tells a rumour among `live` members. */
+/** Returns how many times each node sends a rumour in a cluster of `live` members. */
 export function retransmissions(multiplier: number, live: number): number {
   return multiplier * Math.ceil(Math.log10(live + 1));
 }
 
-/** The shortest time that a suspect has among `live` members. */
+/** Returns the minimum suspicion timeout in a cluster of `live` members. */
 export function suspicionMsMin(options: MembershipOptions, live: number): number {
   return options.suspicionMultiplier * Math.max(1, Math.log10(live)) * options.probeIntervalMs;
 }
 
 /**
- * How many confirmations bring a suspicion to its shortest time: two less than the multiplier, because that many probe
- * intervals pass before others can have found the same; none where there are not as many others.
+ * Returns the number of confirmations that reduce a suspicion timeout to its minimum. That is the multiplier minus two,
+ * since two probe intervals pass before other nodes can confirm; or 0 if the cluster has too few other members.
  */
 export function confirmationsExpected(options: MembershipOptions, live: number): number {
   const expected = options.suspicionMultiplier - 2;
@@ -30,7 +30,10 @@ export function pushPullMs(intervalMs: number, live: number): number {
   return intervalMs * (Math.ceil(Math.log2(live / PUSH_PULL_MEMBERS)) + 1);
 }
 
-/** How long a node that probes for another waits before it says that there was no answer; the asker still has to hear it. */
+/**
+ * Returns how long the intermediary of an indirect probe waits before it sends a nack, leaving time for the nack to
+ * arrive.
+ */
 export function nackMs({ probeIntervalMs, probeTimeoutMs }: MembershipOptions): number {
   return NACK_SHARE * Math.min(probeTimeoutMs, probeIntervalMs - probeTimeoutMs);
 }

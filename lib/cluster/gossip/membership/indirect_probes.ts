@@ -2,24 +2,27 @@ import { INDIRECT_PROBES_MAX } from "./protocol_limits.ts";
 
 /** A probe that this node makes for another. */
 export interface IndirectProbe {
-  /** The address of who asked, and the number it goes by there. */
+  /** The requester's address, and the requester's sequence number for the probe. */
   readonly to: string;
   readonly sequence: number;
   readonly wantsNack: boolean;
   endMs: number;
 }
 
-/** Probes for others, bounded, in the order of their ends: all have the same time. */
+/**
+ * A bounded table of the probes that this node runs for other nodes. All have the same timeout, so insertion order is
+ * expiry order.
+ */
 export class IndirectProbes {
   readonly #bySequence = new Map<number, IndirectProbe>();
 
-  /** When the next ends without an answer. */
+  /** When the next probe times out. */
   get nextAtMs(): number {
     for (const { endMs } of this.#bySequence.values()) return endMs;
     return Infinity;
   }
 
-  /** Adds one under this node's own number; false when the table is full. */
+  /** Adds a probe under this node's own sequence number. Returns false if the table is full. */
   add(sequence: number, indirect: IndirectProbe): boolean {
     if (this.#bySequence.size >= INDIRECT_PROBES_MAX) return false;
     this.#bySequence.set(sequence, indirect);
@@ -33,7 +36,7 @@ export class IndirectProbes {
     return indirect;
   }
 
-  /** Those whose time is over. */
+  /** Removes and returns the probes that have timed out. */
   takeEnded(nowMs: number): IndirectProbe[] {
     const ended: IndirectProbe[] = [];
     for (const [sequence, indirect] of this.#bySequence) {

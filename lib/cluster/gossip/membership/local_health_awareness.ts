@@ -15,14 +15,14 @@ export class Awareness {
   }
 
   /**
-   * A negative delta means better health: a probe that was answered -1; an accusation of this node or an answer that
-   * did not come +1.
+   * Adjusts the score, where lower is healthier: -1 for an answered probe, +1 for a missed answer or a suspicion of
+   * this node.
    */
   apply(delta: number): void {
     this.#score = Math.min(this.max - 1, Math.max(0, this.#score + delta));
   }
 
-  /** How long something should take at the moment that takes `durationMs` on a healthy node. */
+  /** Scales a healthy node's duration by the current health score. */
   scale(durationMs: number): number {
     return durationMs * (this.#score + 1);
   }

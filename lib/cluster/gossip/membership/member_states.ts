@@ -21,8 +21,8 @@ import { SuspicionTimers } from "./suspicion_timers.ts";
 import { Suspicion } from "./suspicion.ts";
 
 /**
- * A confirmation starts as if it had been told this share of its times. It only shortens what ends with a rumour of its
- * own, so not all need it: with 1 % slow members that saves a tenth of all packets and more.
+ * The fraction of its retransmissions that a suspicion's confirmation skips. It only shortens a timeout whose result is
+ * broadcast anyway, so not every node needs it. With 1 % slow members, this saves at least a tenth of all packets.
  */
 const CONFIRMATION_TOLD = 0.5;
 
@@ -36,7 +36,7 @@ export interface MemberStatesContext {
   readonly awareness: Awareness;
   readonly stats: MembershipStats;
   readonly incarnation: number;
-  /** A member became known: it wants to be probed. */
+  /** Called for a newly known member, so that it gets probed. */
   readonly onJoined: (member: Member) => void;
 }
 
@@ -52,7 +52,7 @@ export class MemberStates {
   /** This node has said goodbye and does not answer accusations any more. */
   isLeaving = false;
   readonly #suspicionTimers = new SuspicionTimers();
-  /** It is learning whom there is. */
+  /** True while a node that knew no members merges its first state. */
   #isNew = false;
   #ownConflictAtMs = -Infinity;
 
@@ -62,17 +62,17 @@ export class MemberStates {
     this.own = new OwnIncarnation(self, readRecord, incarnation, options.probeIntervalMs);
   }
 
-  /** The live members, with this node. */
+  /** The number of live members, including this node. */
   get live(): number {
     return this.table.live + 1;
   }
 
-  /** When `tick` wants to be called. */
+  /** When `tick` should next be called. */
   get nextAtMs(): number {
     return Math.min(this.own.settleAtMs, this.#suspicionTimers.nextAtMs);
   }
 
-  /** Tells everybody of this node as it is now. */
+  /** Broadcasts this node's current record. */
   announce(): void {
     this.#tell({ kind: "alive", id: this.context.self.id, incarnation: this.own.incarnation, record: this.own.record });
   }
@@ -107,7 +107,10 @@ export class MemberStates {
     this.#change("suspected", member);
   }
 
-  /** Nobody signs that a member is gone. It is believed at once, and the member asked: whoever lives says so. */
+  /**
+   * Handles an unsigned claim that a member has failed or left. Accepts it at once, and may forward it to the member so
+   * that it can refute it.
+   */
   hearGone(gone: Gone, nowMs: number): void {
     if (gone.id === this.context.self.id) return this.#refute(gone.incarnation);
     const member = this.#accusable(gone.id, gone.incarnation);
@@ -118,7 +121,9 @@ export class MemberStates {
     this.#setGone(member, gone.kind, nowMs);
   }
 
-  /** What a member that speaks is held for, where that is gone: it contradicts, unless it is about to leave. */
+  /**
+   * Tells a member that still sends packets that it is considered gone, so that it refutes that unless it is leaving.
+   */
   tellGone(id: NodeId, to: string): void {
     const member = this.table.get(id);
     if (member === undefined || member.state === "alive" || member.state === "suspect") return;
@@ -134,8 +139,8 @@ export class MemberStates {
   }
 
   /**
-   * What another node believes of everybody. That it holds somebody for failed is an accusation here, which can be refuted.
-   * Who knew nobody does not tell on what it learns: only this node did not know it.
+   * Merges another node's member list. A member listed as failed only becomes suspect here, so it can refute that. A
+   * node that knew no members does not rebroadcast the list, since all other nodes have it.
    */
   merge(entries: readonly StateEntry[], nowMs: number): void {
     this.#isNew = this.table.size === 0;
@@ -165,13 +170,13 @@ export class MemberStates {
     }
   }
 
-  /** What a probe finds. */
+  /** Marks a member as suspect after this node's probe of it has failed. */
   suspect(member: Member, nowMs: number): void {
     const { id, incarnation } = member;
     this.hearSuspect({ id, incarnation, from: this.context.self.id }, nowMs);
   }
 
-  /** Declares those suspects failed whose time is over, and refutes what was put off. */
+  /** Declares suspects failed when their suspicion times out, and sends any delayed refutation. */
   tick(nowMs: number): void {
     if (this.own.settleAtMs <= nowMs) this.#refuted(this.own.settle(nowMs));
     for (const { id, incarnation } of this.#suspicionTimers.over(nowMs)) {
@@ -181,7 +186,7 @@ export class MemberStates {
     }
   }
 
-  /** Gives every suspect so much more time. */
+  /** Extends all suspicion timers by `lostMs`. */
   extend(lostMs: number): void {
     this.own.settleAtMs += lostMs;
     this.#suspicionTimers.extend(lostMs);
@@ -194,7 +199,7 @@ export class MemberStates {
     this.#change("removed", member);
   }
 
-  /** Forgets whoever is gone for longest; false when all live. */
+  /** Forgets the member that has been gone longest. Returns false if all members are live. */
   #evictOne(): boolean {
     const { goneLongest } = this.table;
     if (goneLongest === undefined) this.context.stats.refused.table_full++;
@@ -202,7 +207,7 @@ export class MemberStates {
     return goneLongest !== undefined;
   }
 
-  /** Tells a member that it is suspect, before everybody else has. */
+  /** Tells a member directly that it is suspect, ahead of the gossip. */
   #tellAccused({ id, incarnation, address }: Member): void {
     const { packets, self, options } = this.context;
     if (!options.isPlainSwim) packets.send({ id, address }, { kind: "suspect", id, incarnation, from: self.id });
@@ -243,7 +248,7 @@ export class MemberStates {
     member.movedAtMs = nowMs;
   }
 
-  /** A failed member failed at a later incarnation than was known here: no reason to let it rise and fall once more. */
+  /** Updates a gone member to a later incarnation at which it is also gone, without marking it alive in between. */
   #renewGone(member: Member, { id, incarnation, record, state }: StateEntry, nowMs: number): void {
     if (incarnation > member.incarnation) {
       const facts = this.#read(id, incarnation, record);
@@ -252,7 +257,7 @@ export class MemberStates {
     if (state === "left") this.hearGone({ kind: "left", id, incarnation }, nowMs);
   }
 
-  /** The member that an accusation is about, if it is about the incarnation that its record proves. */
+  /** Returns the accused member, but only if `incarnation` matches the member's signed record. */
   #accusable(id: NodeId, incarnation: number): Member | undefined {
     const member = this.table.get(id);
     if (member === undefined || incarnation < member.incarnation) return undefined;

@@ -1,13 +1,13 @@
 import { assert } from "../../../base/mod.ts";
 import { isLive, type Member, type MemberState, type NodeId } from "./member.ts";
 
-/** For each that is wanted, as many are drawn before it is taken that there are no more. */
+/** The maximum number of random draws per wanted member before `draw` gives up. */
 const DRAWS = 8;
 
-/** The members that are known, but for this node; bounded. */
+/** A bounded table of the known members, excluding this node. */
 export class MemberTable {
   readonly #byId = new Map<NodeId, Member>();
-  /** For drawing at random. */
+  /** The members as an array, for random selection. */
   readonly #list: Member[] = [];
   readonly #gone = new Set<Member>();
   #failed = 0;
@@ -18,7 +18,7 @@ export class MemberTable {
     return this.#list.length;
   }
 
-  /** How many are alive or suspect. */
+  /** The number of members that are alive or suspect. */
   get live(): number {
     return this.#list.length - this.#gone.size;
   }
@@ -35,7 +35,10 @@ export class MemberTable {
     return this.#list;
   }
 
-  /** At most `max` live ones, mostly those added last (who is removed is replaced by the last); looks at no more than it needs. */
+  /**
+   * Returns up to `max` live members, roughly the most recently added. The order is inexact because a removal moves the
+   * last member into the gap.
+   */
   newestLive(max: number): NodeId[] {
     const ids: NodeId[] = [];
     for (let index = this.#list.length - 1; index >= 0 && ids.length < max; index--) {
@@ -49,13 +52,13 @@ export class MemberTable {
     return this.#list.length >= this.membersMax;
   }
 
-  /** The one that is failed or left for longest: it has to make room for others. */
+  /** The member that failed or left longest ago, which is the first to be evicted. */
   get goneLongest(): Member | undefined {
     const [member] = this.#gone;
     return member;
   }
 
-  /** Adds one that is not in it yet, while it is not full. */
+  /** Adds a member. It must not be in the table yet, and the table must not be full. */
   add(member: Member): void {
     assert(!this.isFull, "a full table takes nobody");
     member.index = this.#list.push(member) - 1;
@@ -72,7 +75,7 @@ export class MemberTable {
     last.index = member.index;
   }
 
-  /** The only way in which a member changes its state. */
+  /** Changes a member's state. All state changes must use this method. */
   setState(member: Member, state: MemberState, nowMs: number): void {
     this.#count(member, -1);
     if (member.state !== state) member.sinceMs = nowMs;
@@ -80,7 +83,7 @@ export class MemberTable {
     this.#count(member, 1);
   }
 
-  /** Those that are failed or left since `beforeMs` or longer. */
+  /** Yields the members that failed or left at or before `beforeMs`. */
   *goneSince(beforeMs: number): Iterable<Member> {
     for (const member of this.#gone) {
       if (member.sinceMs > beforeMs) return;
@@ -88,14 +91,14 @@ export class MemberTable {
     }
   }
 
-  /** One of the failed, at random. */
+  /** Returns a random failed member, if there is one. */
   anyFailed(): Member | undefined {
     let skipped = Math.floor(this.random() * this.#failed);
     for (const member of this.#gone) if (member.state === "failed" && skipped-- === 0) return member;
     return undefined;
   }
 
-  /** Up to `count` different ones that `fits`, at random. Among many that do not fit it may find fewer than there are. */
+  /** Returns up to `count` distinct random members that satisfy `fits`. If few members do, it may miss some. */
   draw(count: number, fits: (member: Member) => boolean): Member[] {
     const drawn: Member[] = [];
     const list = this.#list;
@@ -107,7 +110,7 @@ export class MemberTable {
     return drawn.length < count && this.live < list.length / 2 ? this.#drawFromAll(count, fits) : drawn;
   }
 
-  /** Where there are few, or most do not fit, all are looked at. */
+  /** Like `draw`, but scans all members. Used when there are few, or when most do not satisfy `fits`. */
   #drawFromAll(count: number, fits: (member: Member) => boolean): Member[] {
     const fitting = this.#list.filter(fits);
     const wanted = Math.min(count, fitting.length);
@@ -118,7 +121,7 @@ export class MemberTable {
     return fitting.slice(0, wanted);
   }
 
-  /** The set of those that are gone is in the order of their going. */
+  /** Updates the failed count and `#gone`, which stays in order of departure. */
   #count(member: Member, sign: 1 | -1): void {
     if (member.state === "failed") this.#failed += sign;
     if (isLive(member)) return;

@@ -15,8 +15,8 @@ import { decodeState, digestOf, encodeState } from "./push_pull_state.ts";
 import { type MembershipStats, newStats } from "./stats.ts";
 
 /**
- * Who is in the cluster and who is not any more, as one node sees it. Every input takes the time, by a clock that never
- * goes back, and gives what is to be done, in order; whatever was told, `nextAtMs` says when `tick` wants to be called.
+ * One node's SWIM membership state machine. Every input takes the monotonic time and returns the effects to run, in
+ * order. After any input, `nextAtMs` is when `tick` should next be called.
  */
 export class Membership {
   readonly stats: MembershipStats = newStats();
@@ -29,8 +29,8 @@ export class Membership {
   readonly #rounds: PeriodicRounds;
 
   /**
-   * `incarnationFirst` may be anything that an earlier run of this node has probably not reached, such as the seconds
-   * since 1970; when it has, the first node that is met says so, and this one goes above.
+   * `incarnationFirst` should exceed the incarnations of this node's earlier runs; the seconds since 1970 will do. If
+   * it does not, this node learns the old incarnation from the first node that it meets, and continues above it.
    */
   constructor(
     private readonly self: Self,
@@ -62,7 +62,7 @@ export class Membership {
     this.#packets = packets;
   }
 
-  /** How badly this node itself keeps up: 0 is well. */
+  /** This node's local health score: 0 is healthy, and higher means that it is falling behind. */
   get healthScore(): number {
     return this.#awareness.score;
   }
@@ -72,22 +72,22 @@ export class Membership {
     return this.#states.own.incarnation;
   }
 
-  /** How many members are alive or suspect, with this node. */
+  /** The number of members that are alive or suspect, including this node. */
   get live(): number {
     return this.#states.live;
   }
 
-  /** After `leave`: whether this has been told as often as it should, so that the process may end. */
+  /** Whether the goodbye from `leave` has been sent often enough for the process to exit. */
   get hasLeft(): boolean {
     return this.#states.isLeaving && (this.#states.table.live === 0 || !this.#packets.rumours.has(this.self.id));
   }
 
-  /** All members that are remembered, this node first, failed and left ones with them. */
+  /** Returns all known members, including failed and departed members, this node first. */
   members(): MemberView[] {
     return [this.#ownView(), ...this.#states.table.values().map(viewOf)];
   }
 
-  /** At most `max` live members but for this node: mostly those that joined last, the last one first. */
+  /** Returns up to `max` other live members, roughly the most recently joined, newest first. */
   newestLive(max: number): NodeId[] {
     return this.#states.table.newestLive(max);
   }
@@ -98,13 +98,16 @@ export class Membership {
     return member === undefined ? undefined : viewOf(member);
   }
 
-  /** When `tick` wants to be called; Infinity while this node knows nobody. */
+  /** When `tick` should next be called; Infinity while this node knows no other member. */
   get nextAtMs(): number {
     const gossips = this.#packets.hasRumours && this.#states.table.size > 0;
     return gossips ? Math.min(this.#rounds.gossipAtMs, this.#dueMs) : this.#dueMs;
   }
 
-  /** When something is due that was planned; rumours come unplanned, and may have waited for company. */
+  /**
+   * The time of the next scheduled work. Excludes rumours, which arrive unscheduled and may have waited for a member to
+   * send them to.
+   */
   get #dueMs(): number {
     const { nextAtMs, table, isLeaving } = this.#states;
     if (isLeaving) return Infinity;
@@ -120,13 +123,13 @@ export class Membership {
         this.#prober.tick(nowMs);
         this.#rounds.tick(nowMs);
       }
-      // After the prober: what it finds may be the confirmation that ends a suspicion.
+      // Run this after the prober, whose result may be the confirmation that ends a suspicion.
       if (!isLeaving) this.#states.tick(nowMs);
       if (!isAlone && this.#rounds.gossipAtMs <= nowMs) this.#rounds.gossip(nowMs);
     });
   }
 
-  /** A packet from an address. Whatever is in it, this does not throw; what is not believed is counted in `stats`. */
+  /** Processes a packet from the address `from`. Never throws; rejected input is counted in `stats`. */
   receive(from: string, packet: Uint8Array, nowMs: number): Effect[] {
     this.stats.packetsIn++;
     const messages = isAddress(from) ? decodePacket(packet) : undefined;
@@ -140,8 +143,9 @@ export class Membership {
   }
 
   /**
-   * Tells something to all members; not durable, and seldom some miss it. A later payload with the same key replaces one
-   * that still waits. Who hears it decides whether to tell it on. Throws INVALID_ARGUMENT when it is too long.
+   * Broadcasts a payload to all members, best effort: it is not stored, and a member may occasionally miss it. It
+   * replaces a queued payload with the same key. Each receiver decides whether to forward it. Throws INVALID_ARGUMENT
+   * if it is too long.
    */
   broadcast(key: string, payload: Uint8Array, nowMs: number): void {
     if (payload.length > BROADCAST_BYTES_MAX) {
@@ -154,19 +158,20 @@ export class Membership {
   }
 
   /**
-   * 8 bytes that are equal where two nodes believe in the same live members: exchange these first, and states only when they
-   * differ. Who is asked merges first and then gives its own state, so that it has refuted already what was said of it.
+   * Returns 8 bytes that are equal on two nodes that know the same live members. Nodes compare digests first, and
+   * exchange states only if they differ. The answering node should merge before it sends its state, so that the state
+   * includes its refutations.
    */
   digest(): Uint8Array {
     return digestOf([this.#ownView(), ...this.#states.table.values()]);
   }
 
-  /** All that this node believes, at most STATE_BYTES_MAX bytes. */
+  /** Returns this node's encoded member list, at most STATE_BYTES_MAX bytes. */
   state(): Uint8Array {
     return encodeState([this.#ownView(), ...this.#states.table.values()]);
   }
 
-  /** What another node believes. Does not throw either. */
+  /** Merges another node's encoded member list. Never throws. */
   merge(state: Uint8Array, nowMs: number): Effect[] {
     const entries = decodeState(state);
     if (entries === undefined) {
@@ -176,7 +181,7 @@ export class Membership {
     return this.#input(nowMs, () => this.#states.merge(entries, nowMs));
   }
 
-  /** This node has something new to say of itself: a new record at a new incarnation. */
+  /** Signs and announces a new record of this node, at the next incarnation. */
   updateSelf(nowMs: number): Effect[] {
     return this.#input(nowMs, () => {
       this.#states.own.raise(this.incarnation + 1);
@@ -193,7 +198,7 @@ export class Membership {
       const { incarnation, record } = this.#states.own;
       const hasPendingUpdate = rumours.has(this.self.id);
       rumours.put(this.self.id, encodeMessage({ kind: "left", id: this.self.id, incarnation }));
-      // Who has not seen the record of an incarnation believes nothing about it, a goodbye neither.
+      // Send the pending record too: a node ignores a goodbye for an incarnation whose record it has not seen.
       if (hasPendingUpdate) {
         rumours.put(`${this.self.id} record`, encodeMessage({ kind: "alive", id: this.self.id, incarnation, record }));
       }
@@ -209,7 +214,10 @@ export class Membership {
     });
   }
 
-  /** A member has spoken from an address: one that is held for gone is told so, to contradict. Call it seldom for each. */
+  /**
+   * Reports that a member has sent a packet. If it is considered gone, it is notified so that it can refute that.
+   * Callers must rate-limit this per member.
+   */
   hasSpoken(id: NodeId, from: string, nowMs: number): Effect[] {
     return this.#input(nowMs, () => this.#states.tellGone(id, from));
   }
@@ -227,13 +235,13 @@ export class Membership {
     });
   }
 
-  /** Whether the stream of effect `probe_stream` reached the member. */
+  /** Reports the result of a `probe_stream` effect. */
   onProbeStream(id: NodeId, isReached: boolean, nowMs: number): void {
     this.#noticeLostTime(nowMs);
     this.#prober.onStream(id, isReached);
   }
 
-  /** What every input has in common. */
+  /** Runs `act` with the bookkeeping that every input needs, and returns the effects. */
   #input(nowMs: number, act: () => void): Effect[] {
     this.#noticeLostTime(nowMs);
     const wasAlone = this.#states.table.size === 0;
@@ -246,9 +254,9 @@ export class Membership {
   }
 
   /**
-   * Something was due and long ago: this process did not run, and heard nobody. Everything that was planned moves by that
-   * time and by one probe timeout more, in which what came meanwhile is read. The next input finds nothing overdue, so
-   * the same time counts once.
+   * Detects that this process was paused, from work that is long overdue. Postpones all deadlines by the lost time,
+   * plus one probe timeout to read the packets that arrived meanwhile. Nothing is overdue afterwards, so a pause counts
+   * once.
    */
   #noticeLostTime(nowMs: number): void {
     const { isPlainSwim, probeTimeoutMs } = this.#options;

@@ -8,14 +8,17 @@ export type Change =
   | "alive_again"
   | "failed"
   | "left"
-  /** It is remembered no longer: it was revoked, or failed or left long ago, or made room for another. */
+  /** The member was dropped from the table: it was revoked, failed or left long ago, or was evicted. */
   | "removed";
 
-/** What the driver is to do, in this order. */
+/** An action for the driver to perform. Effects must be run in the order returned. */
 export type Effect =
-  /** `member` is set where `to` is only the address that a member is known by: the driver may know a better one. */
+  /**
+   * Send a packet. `member` is set if `to` is just the member's known address, so that the driver may pick a better
+   * one.
+   */
   | { readonly kind: "send"; readonly to: string; readonly member: NodeId | undefined; readonly packet: Uint8Array }
-  /** Compare everything with this node over a stream. */
+  /** Run a full state exchange with the given node over a stream. */
   | { readonly kind: "push_pull"; readonly with: NodeId; readonly address: string }
   /** Try to reach this node over a stream, within `timeoutMs`, and tell `onProbeStream`. */
   | { readonly kind: "probe_stream"; readonly id: NodeId; readonly address: string; readonly timeoutMs: number }
@@ -23,5 +26,5 @@ export type Effect =
   | { readonly kind: "broadcast"; readonly payload: Uint8Array; readonly from: string }
   /** A ping of a member was answered after `rttMs`. The answer may have come through another node. */
   | { readonly kind: "round_trip"; readonly id: NodeId; readonly rttMs: number }
-  /** Two processes live under one id, at these addresses: its key was copied. Told once a minute at most. */
+  /** Two processes at these addresses use the same node id, so its key was copied. Reported at most once a minute. */
   | { readonly kind: "conflict"; readonly id: NodeId; readonly addresses: readonly [string, string] };

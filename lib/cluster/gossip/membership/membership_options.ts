@@ -2,19 +2,19 @@ import { MINUTE, MS, SECOND } from "../../../base/mod.ts";
 import { MEMBERS_MAX } from "./protocol_limits.ts";
 
 /**
- * What membership can be told about its pace. `n` is the number of live members. The presets stand below; their values
- * start from those of memberlist, which many clusters have tried.
+ * The tuning of the membership protocol. `n` is the number of live members. The presets below are based on memberlist's
+ * widely used values.
  */
 export interface MembershipOptions {
   /**
-   * One member is probed in this time, so each is probed by somebody about once in it, whatever n is. Smaller finds a
-   * crash sooner and costs every node a packet each way more per second; larger is quieter.
+   * The interval at which a node probes one member. So each member is probed about once per interval, for any n.
+   * Smaller detects a crash sooner, and costs every node one packet each way per probe; larger causes less traffic.
    * @default 1000
    */
   readonly probeIntervalMs: number;
   /**
-   * How long a direct answer may take before others are asked to probe too. It should be the 99th percentile of the
-   * round trip: smaller asks others for nothing, larger leaves them less of the interval.
+   * How long to wait for a direct answer before other members are asked to probe too. It should be the 99th percentile
+   * of the round trip: smaller causes needless indirect probes, larger leaves them less of the interval.
    * @default 500
    */
   readonly probeTimeoutMs: number;
@@ -25,54 +25,55 @@ export interface MembershipOptions {
    */
   readonly indirectProbes: number;
   /**
-   * How often rumours are told, while there are any. Smaller spreads an update faster (all know after about
-   * log(n) / log(1 + gossipNodes) intervals) and bursts more.
+   * The interval between gossip rounds while rumours are queued. Smaller spreads an update faster (all nodes have it
+   * after about log(n) / log(1 + gossipNodes) intervals), with burstier traffic.
    * @default 200
    */
   readonly gossipIntervalMs: number;
   /**
-   * To how many members they are told each time. Bandwidth and reach both grow with it.
+   * The number of members to which each gossip round is sent. Bandwidth and reach both grow with it.
    * @default 3
    */
   readonly gossipNodes: number;
   /**
-   * How long rumours are told to failed members too, so that one that lives after all hears of it and refutes.
+   * How long a failed member still receives gossip, so that it can refute its failure if it is alive.
    * @default 30000
    */
   readonly gossipToTheDeadMs: number;
   /**
-   * Each rumour is told by each node retransmitMultiplier * ceil(log10(n + 1)) times. Larger reaches everybody even with
-   * loss, smaller costs less; what is missed is made up for by the next push/pull.
+   * Each node sends each rumour retransmitMultiplier * ceil(log10(n + 1)) times. Larger reaches all nodes despite loss;
+   * smaller costs less. The next push/pull repairs any missed rumour.
    * @default 4
    */
   readonly retransmitMultiplier: number;
   /**
-   * A suspect has min = suspicionMultiplier * max(1, log10(n)) * probeIntervalMs to refute. Larger accuses the slow less
-   * often, smaller finds a crash sooner.
+   * A suspect has at least min = suspicionMultiplier * max(1, log10(n)) * probeIntervalMs to refute. Larger declares
+   * slow nodes failed less often; smaller detects a crash sooner.
    * @default 4
    */
   readonly suspicionMultiplier: number;
   /**
-   * A suspicion that nobody confirms lasts suspicionMaxMultiplier * min. Larger protects the
-   * healthy from a node that is itself slow; smaller bounds how long a crash that only one node sees stays unknown.
+   * An unconfirmed suspicion lasts suspicionMaxMultiplier * min. Larger protects healthy nodes from a slow accuser;
+   * smaller limits how long a crash that only one node sees stays undetected.
    * @default 6
    */
   readonly suspicionMaxMultiplier: number;
   /**
-   * SWIM as it was published, without Lifeguard and without forgiving lost time. The simulation compares with it.
+   * Whether to run SWIM as published, without Lifeguard and without compensating for process pauses. The simulation
+   * uses it as a baseline.
    * @default false
    */
   readonly isPlainSwim: boolean;
   /**
-   * How often everything is compared with one other member, up to 32 of them; with more it is this times
-   * ceil(log2(n / 32)) + 1. Smaller repairs missed rumours sooner; each costs 8 bytes when all is equal and the whole
-   * state when it is not.
+   * The interval between full state comparisons with one other member. Above 32 members, it is multiplied by
+   * ceil(log2(n / 32)) + 1. Smaller repairs missed rumours sooner. A comparison costs 8 bytes if the states are equal,
+   * and otherwise the whole state.
    * @default 30000
    */
   readonly pushPullIntervalMs: number;
   /**
-   * How often a failed member is tried again, with a chance of failed / live: so the whole cluster makes one attempt for
-   * each in this time. Smaller heals a partition sooner.
+   * The interval at which a node retries one failed member, with probability failed / live. So the whole cluster makes
+   * about one attempt per failed member and interval. Smaller heals a partition sooner.
    * @default 30000
    */
   readonly reconnectIntervalMs: number;
@@ -83,7 +84,8 @@ export interface MembershipOptions {
    */
   readonly goneKeptMs: number;
   /**
-   * The largest packet, in bytes. Larger carries more rumours; above what the path takes it is cut in pieces or dropped.
+   * The maximum packet size, in bytes. Larger carries more rumours, but a packet above the path's MTU is fragmented or
+   * dropped.
    * @default 1300
    */
   readonly packetBytesMax: number;
@@ -94,7 +96,7 @@ export interface MembershipOptions {
   readonly membersMax: number;
 }
 
-/** A local network: round trips below some milliseconds. */
+/** The preset for a local network, with round trips of a few milliseconds at most. */
 export const LAN: MembershipOptions = {
   probeIntervalMs: 1 * SECOND,
   probeTimeoutMs: 500 * MS,
@@ -113,7 +115,7 @@ export const LAN: MembershipOptions = {
   membersMax: MEMBERS_MAX,
 };
 
-/** Machines far apart: round trips of hundreds of milliseconds, and loss. */
+/** The preset for distant machines, with round trips of hundreds of milliseconds and packet loss. */
 export const WAN: MembershipOptions = {
   ...LAN,
   probeIntervalMs: 5 * SECOND,
@@ -126,7 +128,7 @@ export const WAN: MembershipOptions = {
   reconnectIntervalMs: 60 * SECOND,
 };
 
-/** Several nodes on one machine: nothing is lost, and everything is near. */
+/** The preset for several nodes on one machine, with no loss and negligible latency. */
 export const LOCAL: MembershipOptions = {
   ...LAN,
   probeTimeoutMs: 200 * MS,

@@ -1,20 +1,20 @@
 import type { NodeId } from "./member.ts";
 
-/** What one node says to another in a packet. */
+/** A message of the membership protocol. A packet carries one or more. */
 export type Message =
-  /** Are you there, `target`? Whoever is another says nothing. */
+  /** Asks `target` for an ack. A node with a different id does not answer. */
   | { readonly kind: "ping"; readonly sequence: number; readonly target: NodeId }
   | { readonly kind: "ack"; readonly sequence: number }
-  /** I am there, but `target` did not answer me. */
+  /** The reply to a probe request whose target did not answer. It shows that the intermediary is reachable. */
   | { readonly kind: "nack"; readonly sequence: number }
-  /** Probe `target` for me. */
+  /** Asks the receiver to probe `target` on the sender's behalf. */
   | { readonly kind: "probe_request"; readonly sequence: number; readonly target: NodeId; readonly wantsNack: boolean }
   | Alive
   | Suspect
   | Gone
   | { readonly kind: "broadcast"; readonly payload: Uint8Array };
 
-/** A member lives; its record proves it. */
+/** A message that a member is alive, proved by its signed record. */
 export interface Alive {
   readonly kind: "alive";
   readonly id: NodeId;
@@ -30,19 +30,19 @@ export interface Suspect {
   readonly from: NodeId;
 }
 
-/** A suspect's time was over. */
+/** A message that a member's suspicion has timed out. */
 export interface Failed {
   readonly kind: "failed";
   readonly id: NodeId;
   readonly incarnation: number;
 }
 
-/** A member has said goodbye. */
+/** A message that a member has shut down cleanly. */
 export interface Left {
   readonly kind: "left";
   readonly id: NodeId;
   readonly incarnation: number;
 }
 
-/** A member does not take part any more. */
+/** A message that a member has failed or left. */
 export type Gone = Failed | Left;

@@ -1,63 +1,64 @@
 /**
- * Membership: who is in the cluster and who is not any more, among machines that have no master to ask. The algorithm
- * is SWIM ("SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol", Das, Gupta, Motivala
+ * Membership tracks which nodes are in the cluster and which have failed or left, without a master. The algorithm is
+ * SWIM ("SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol", Das, Gupta, Motivala
  * 2002) with the three extensions of Lifeguard ("Lifeguard: Local Health Awareness for More Accurate Failure
- * Detection", Dadgar, Phillips, Currey 2018). One switch turns them off. So plain SWIM (`isPlainSwim`) is the same
- * code, and the difference can be measured. The pace follows memberlist, whose presets years of use have settled.
+ * Detection", Dadgar, Phillips, Currey 2018). `isPlainSwim` turns the extensions off in the same code, so their effect
+ * can be measured. The timing follows memberlist, whose presets are proven by years of use.
  *
- * **One probe at a time.** In each interval a node pings one other, the next in a random order of all (probe_order.ts).
- * If no answer comes in time, three other nodes ping it too, and a stream is tried (prober.ts). If nothing comes by the
- * end of the interval, the node is suspected. Neither the load per node nor the time until somebody notices a crash
- * depends on the number of nodes.
+ * **One probe at a time.** In each interval a node pings one member, the next in a shuffled list (probe_order.ts). If
+ * no answer arrives in time, three other nodes ping that member too, and a stream is tried (prober.ts). If there is no
+ * answer by the end of the interval, the member becomes suspect. Neither the load per node nor the time to detect a
+ * crash depends on the number of nodes.
  *
- * **Suspicion before death.** A suspect has time to refute. It hears of the accusation and signs a record with a higher
- * incarnation, which beats everything that was said of the lower one. Claims about one member are ordered by
- * incarnation, and within it alive < suspect < failed < left. So all nodes end up with the same state, whatever the
- * order in which they hear claims (member_states.ts).
+ * **Suspicion before failure.** A suspect has time to refute the accusation. It signs a record with a higher
+ * incarnation, which overrides all claims about lower incarnations. Claims about one member are ordered by incarnation,
+ * and then alive < suspect < failed < left. So all nodes reach the same state, in whatever order they receive the
+ * claims (member_states.ts).
  *
- * **Lifeguard: doubt yourself first.** Most wrong accusations come from a slow accuser, which hears answers late.
- * - LHA-Probe (local_health_awareness.ts): a node that gets no answers, not even a nack from those it asked, or that is accused
- *   itself, raises its awareness score and probes more slowly.
- * - LHA-Suspicion (suspicion.ts): a suspicion that nobody confirms lasts six times as long as one that three have.
- * - Buddy system: a ping to a suspect carries the suspicion, so its answer carries the refutation.
- * - Beyond the paper: a process that was not running notices it by its own timers, and moves the deadlines of all
- *   others by that time.
+ * **Lifeguard.** Most false accusations come from a slow accuser, which processes answers late.
+ * - LHA-Probe (local_health_awareness.ts): a node that is accused, or gets no answers and not even nacks from its
+ *   intermediaries, raises its awareness score and probes more slowly.
+ * - LHA-Suspicion (suspicion.ts): an unconfirmed suspicion lasts six times as long as a suspicion that three nodes
+ *   share.
+ * - Buddy system: a ping to a suspect carries the suspicion, so the answer carries the refutation.
+ * - Beyond the paper: a process that was paused detects the pause from its own timers, and extends all other nodes'
+ *   deadlines by that time.
  *
- * **Rumours ride along.** A node puts rumours into every packet that goes out anyway, and sends packets of its own while
- * it has some. The least-told rumour goes first, and each is told a number of times that grows with the logarithm of n
- * (broadcast_queue.ts). The driver's own broadcasts travel the same way, after the rumours about members. At rest only probes are
- * sent, and no timer runs for gossip.
+ * **Rumours are piggybacked.** A node adds rumours to every outgoing packet, and sends extra packets while it has any.
+ * The least-sent rumour goes first, and the number of retransmissions grows with the logarithm of n
+ * (broadcast_queue.ts). The driver's broadcasts are sent the same way, after the rumours about members. An idle cluster
+ * sends only probes, and runs no gossip timer.
  *
- * **Push/pull repairs what gossip missed.** Two nodes compare digests of 8 bytes over a stream, and exchange states
- * when they differ (push_pull_state.ts). If one holds a member for failed, that is an accusation, not a fact: a living
- * member refutes it. Failed members are tried again now and then, so a partition heals by itself. Only nodes that have
- * all moved to other addresses cannot be found that way. For them the driver goes on trying the contacts it has,
- * even when it knows somebody.
+ * **Push/pull repairs missed gossip.** Two nodes compare digests of 8 bytes over a stream, and exchange their states if
+ * the digests differ (push_pull_state.ts). A member that the other node lists as failed only becomes suspect, so a live
+ * member can refute that. Failed members are retried periodically, so a partition heals by itself. That fails only if
+ * the nodes have all changed their addresses. For that case the driver keeps dialing its contacts, even when it knows
+ * other members.
  *
- * **A living member does not stay gone.** Nobody signs that a member failed or left, because a dead one could not. Such
- * a claim is believed at once. A few of those who hear it tell the member, and so does any node that hears from it
- * later (`hasSpoken`). The member contradicts within a round trip.
+ * **A live member does not stay marked as gone.** Claims that a member failed or left are unsigned, because a dead
+ * member cannot sign. They are accepted at once. A few of the receivers forward the claim to the member, and so does
+ * any node that later hears from it (`hasSpoken`). The member refutes the claim within a round trip.
  *
  * **Hostile members.**
- * - Owners sign their records (the driver's `RecordReader` checks that), and a node believes only incarnations whose
- *   record it has seen.
- * - Accusations carry no signature. They are believed only about a proven incarnation. The accused itself follows an
- *   unproven one at most INCARNATION_JUMP_MAX upwards (own_incarnation.ts), so nobody can push a member to the end of the
- *   numbers.
- * - A forged accusation costs its victim a refutation. Anybody with the cluster's key can forge one; the remedy is to
+ * - Each node signs its own record (the driver's `RecordReader` checks that), and a node accepts only incarnations
+ *   whose record it has seen.
+ * - Accusations are unsigned, and are accepted only for such a proven incarnation. The accused node refutes an unproven
+ *   incarnation only up to INCARNATION_JUMP_MAX above its own (own_incarnation.ts), so an attacker cannot exhaust its
+ *   incarnation numbers.
+ * - A forged accusation costs its victim a refutation. Any node with the cluster's key can forge one; the remedy is to
  *   revoke that node.
- * - A probe on behalf of another node goes to known members only.
- * - Every length is checked before it is used, and a packet with anything wrong is refused whole.
+ * - A probe on behalf of another node goes only to known members.
+ * - Every length is checked before it is used, and a packet with any error is rejected whole.
  *
- * **Invariants**, held by the simulations beside this (testing/):
- * - a member's incarnation never falls while it is remembered, and its owner has signed its record;
- * - a node that is alive and can be reached ends up alive with all, whatever was lost, doubled, late, cut, stalled or
- *   restarted;
+ * **Invariants**, checked by the simulations in testing/:
+ * - a known member's incarnation never decreases, and the member has signed its record;
+ * - all nodes eventually see a live, reachable node as alive, despite loss, duplication, delay, partitions, stalls and
+ *   restarts;
  * - tables, queues and packets stay within the bounds of protocol_limits.ts; no input throws or loops;
- * - the tick that `nextAtMs` asks for leaves nothing due.
+ * - a tick at `nextAtMs` leaves no work overdue.
  *
- * `docs/internals/decisions/0019-membership-is-swim-with-lifeguard.md` has the alternatives, and figures for what Lifeguard is
- * worth.
+ * `docs/internals/decisions/0019-membership-is-swim-with-lifeguard.md` has the alternatives, and measurements of
+ * Lifeguard's benefit.
  */
 export type { Change, Effect } from "./membership_effect.ts";
 export { BROADCAST_BYTES_MAX, BROADCASTS_MAX, RECORD_BYTES_MAX } from "./protocol_limits.ts";

@@ -8,22 +8,25 @@ import {
 } from "./protocol_limits.ts";
 import type { RecordReader, Self } from "./member.ts";
 
-/** How an accusation of this node is taken. */
+/**
+ * The outcome of a claim against this node: ignored as outdated, ignored as too far ahead, to be refuted later, or
+ * refuted.
+ */
 export type RefutationResult = "stale" | "jump" | "later" | "refuted";
 
 /**
- * This node's own incarnation and record. Only this class raises it: above an accusation, above a record that an earlier run
- * (or another process with the same key) signed, or because the node has something new to say.
+ * This node's own incarnation and record. Only this class raises the incarnation: to refute an accusation, to supersede
+ * a record signed by an earlier run (or by another process with the same key), or to publish a changed record.
  *
- * An accusation carries no signature, so its incarnation is believed up to INCARNATION_JUMP_MAX above the own one: whoever
- * claims 2^53 - 1 is ignored instead of leaving this node no number to refute with. A record with this node's signature is
- * believed whatever its incarnation is.
+ * Accusations are unsigned, so one is ignored if its incarnation is more than INCARNATION_JUMP_MAX above this node's.
+ * Otherwise a claim of 2^53 - 1 would leave no number to refute with. A record with this node's signature is accepted
+ * at any incarnation.
  */
 export class OwnIncarnation {
   incarnation: number;
   record: Uint8Array;
   address: string;
-  /** When `settle` wants to be called: a refutation of a foreign record that was put off. */
+  /** When `settle` should be called to send a delayed refutation of a foreign record. */
   settleAtMs = Infinity;
   #owedAbove = -1;
   #foreignRefutedAtMs = -Infinity;
@@ -34,7 +37,10 @@ export class OwnIncarnation {
     private readonly self: Self,
     private readonly readRecord: RecordReader,
     incarnation: number,
-    /** Between two refutations of foreign records: two processes with one key would outbid each other as fast as they can. */
+    /**
+     * The minimum interval between refutations of foreign records. Two processes with one key would otherwise outbid
+     * each other at full speed.
+     */
     private readonly foreignMsMin: number,
   ) {
     this.incarnation = incarnation;
@@ -43,7 +49,7 @@ export class OwnIncarnation {
     this.raise(incarnation);
   }
 
-  /** Signs a record at an incarnation. Throws INTERNAL when it is not one that others will read. */
+  /** Signs a record at `incarnation`. Throws INTERNAL if other nodes would reject the record. */
   raise(incarnation: number): void {
     assert(incarnation >= 0 && incarnation <= INCARNATION_MAX, `no incarnation: ${incarnation}`);
     const record = this.self.record(incarnation);
@@ -58,7 +64,7 @@ export class OwnIncarnation {
     this.address = facts.address;
   }
 
-  /** Somebody says that this node failed, left or is suspect. */
+  /** Handles a claim that this node has failed, has left or is suspect. */
   accused(incarnation: number): RefutationResult {
     if (incarnation < this.incarnation) return "stale";
     if (incarnation > this.incarnation + INCARNATION_JUMP_MAX || incarnation >= INCARNATION_MAX) return "jump";
@@ -66,7 +72,7 @@ export class OwnIncarnation {
     return "refuted";
   }
 
-  /** Somebody shows a record that this node has signed, though not in this run. */
+  /** Handles a foreign record: one signed with this node's key, but not by this run. */
   foreign(incarnation: number, nowMs: number): RefutationResult {
     if (incarnation >= INCARNATION_MAX) return "jump";
     if (nowMs - this.#firstForeignAtMs > FOREIGN_WINDOW_MS) {
@@ -81,12 +87,15 @@ export class OwnIncarnation {
     return "later";
   }
 
-  /** Whether more foreign records came than an earlier run can have left behind. */
+  /**
+   * Whether another process seems to use this node's key, because more foreign records arrived than an earlier run
+   * explains.
+   */
   get hasDouble(): boolean {
     return this.#foreignRecords >= FOREIGN_RECORDS_MAX;
   }
 
-  /** Goes above the foreign records that were seen. */
+  /** Raises the incarnation above all foreign records seen so far. */
   settle(nowMs: number): RefutationResult {
     this.settleAtMs = Infinity;
     this.#foreignRefutedAtMs = nowMs;

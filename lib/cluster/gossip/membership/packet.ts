@@ -28,7 +28,7 @@ const MESSAGE_HEADER_BYTES = 3;
 const KINDS = ["ping", "ack", "nack", "probe_request", "alive", "suspect", "failed", "left", "broadcast"] as const;
 const CODES = Object.fromEntries(KINDS.map((kind, index) => [kind, index + 1])) as Record<Message["kind"], number>;
 
-/** A message as it stands in a packet, with its header. */
+/** Encodes one message, with its header, for inclusion in a packet. */
 export function encodeMessage(message: Message): Uint8Array {
   const bodyBytes = bodyBytesOf(message);
   const writer = new ByteWriter(MESSAGE_HEADER_BYTES + bodyBytes).uint8(CODES[message.kind]).uint16(bodyBytes);
@@ -72,7 +72,7 @@ function bodyBytesOf(message: Message): number {
   }
 }
 
-/** The messages of a packet, undefined when no correct peer made it. Records and payloads are views of the packet. */
+/** Decodes a packet's messages, or returns undefined if it is malformed. Records and payloads are views of `packet`. */
 export function decodePacket(packet: Uint8Array): Message[] | undefined {
   return packet.length > PACKET_BYTES_MAX ? undefined : ifWellFormed(() => readPacket(new ByteReader(packet)));
 }

@@ -11,18 +11,18 @@ import type { MembershipStats } from "./stats.ts";
 /** A member, or the address that a packet came from. */
 type Addressee = Pick<Member, "id" | "address"> | string;
 
-/** Collects what is to be done, and fills every packet that goes out anyway with rumours. */
+/** Collects the effects for the driver, and piggybacks rumours on every outgoing packet. */
 export class PacketBuilder {
-  /** About members, by their ids; they go first. */
+  /** The rumours about members, by member id. They are sent before `broadcasts`. */
   readonly rumours = new BroadcastQueue(RUMOURS_MAX);
-  /** Of the user. */
+  /** The payloads queued by `Membership.broadcast`. */
   readonly broadcasts = new BroadcastQueue(BROADCASTS_MAX);
   #effects: Effect[] = [];
 
   constructor(
     private readonly options: MembershipOptions,
     private readonly stats: MembershipStats,
-    /** How many members are live, with this node. */
+    /** Returns the number of live members, including this node. */
     private readonly live: () => number,
   ) {}
 
@@ -30,7 +30,7 @@ export class PacketBuilder {
     return this.rumours.size > 0 || this.broadcasts.size > 0;
   }
 
-  /** How often each rumour is told at the moment. */
+  /** The number of times that each rumour is sent, at the current cluster size. */
   get timesMax(): number {
     return retransmissions(this.options.retransmitMultiplier, this.live());
   }
@@ -49,7 +49,7 @@ export class PacketBuilder {
     this.#effects.push(effect);
   }
 
-  /** What there is to do so far, which is the caller's then. */
+  /** Returns and clears the collected effects. */
   take(): Effect[] {
     const effects = this.#effects;
     if (effects.length > 0) this.#effects = [];

@@ -4,12 +4,15 @@ import { isLive, type Member } from "./member.ts";
 import type { MembershipOptions } from "./membership_options.ts";
 import { pushPullMs } from "./cluster_size_scaling.ts";
 
-/** A newcomer compares again within so many gossip intervals: some of what was told while it came has passed it by. */
+/**
+ * A new node runs another push/pull within this many gossip intervals, to catch the rumours that it missed while
+ * joining.
+ */
 const NEWCOMER_INTERVALS = 25;
 
-/** What is done in turns with others drawn at random: telling rumours, comparing everything, trying the failed again. */
+/** Runs the periodic tasks with random members: gossip, push/pull, and reconnecting to failed members. */
 export class PeriodicRounds {
-  /** When rumours may be told again. */
+  /** The earliest time of the next gossip round. */
   gossipAtMs = 0;
   #pushPullAtMs = 0;
   #reconnectAtMs = 0;
@@ -21,7 +24,7 @@ export class PeriodicRounds {
     private readonly packets: PacketBuilder,
   ) {}
 
-  /** When a comparison is due. */
+  /** When the next push/pull or reconnect attempt is due. */
   get nextAtMs(): number {
     return Math.min(this.#pushPullAtMs, this.#reconnectAtMs);
   }
@@ -46,7 +49,7 @@ export class PeriodicRounds {
   gossip(nowMs: number): void {
     const { gossipIntervalMs, gossipNodes, gossipToTheDeadMs } = this.options;
     this.gossipAtMs = nowMs + gossipIntervalMs;
-    // A goodbye has a few tellings and no second chance, so none goes to a failed member while others live.
+    // A goodbye is sent only a few times, so do not waste it on failed members while others are live.
     const deadMsMax = this.states.isLeaving && this.states.table.live > 0 ? 0 : gossipToTheDeadMs;
     const hears = (member: Member) =>
       isLive(member) || (member.state === "failed" && nowMs - member.sinceMs < deadMsMax);
@@ -55,7 +58,7 @@ export class PeriodicRounds {
     }
   }
 
-  /** Forgets who is gone for long, too. */
+  /** Starts a push/pull with a random member. Also forgets members that have been gone for `goneKeptMs`. */
   #pushPull(nowMs: number): void {
     const { table, live } = this.states;
     const { pushPullIntervalMs, goneKeptMs } = this.options;
@@ -66,7 +69,7 @@ export class PeriodicRounds {
     }
   }
 
-  /** A partition that is over shows itself only to those who try. */
+  /** Occasionally contacts a failed member, which is the only way to detect that a partition has healed. */
   #reconnect(nowMs: number): void {
     const { table, live } = this.states;
     this.#reconnectAtMs = nowMs + this.options.reconnectIntervalMs;

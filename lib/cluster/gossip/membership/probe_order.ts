@@ -1,8 +1,8 @@
 import { isLive, type Member } from "./member.ts";
 
 /**
- * Whom to probe next: everybody once in a random order, then in another. So a crash is met by one node after 2n - 1 probes
- * at the latest, which drawing at random would not promise (SWIM, section 4.3).
+ * Chooses the next member to probe, round-robin in an order that is reshuffled after each pass. So a node detects a
+ * crash within 2n - 1 probes, which purely random choice would not guarantee (SWIM, section 4.3).
  */
 export class ProbeOrder {
   #order: Member[] = [];
@@ -14,7 +14,10 @@ export class ProbeOrder {
     private readonly isMember: (member: Member) => boolean,
   ) {}
 
-  /** A new member comes somewhere in the order: at its end, all nodes would probe it at once and then for long not. */
+  /**
+   * Inserts a new member at a random position. At the end, all nodes would probe it at once and then not for a long
+   * time.
+   */
   add(member: Member): void {
     if (this.#order.length >= 2 * this.membersMax) this.#shuffle();
     const place = Math.floor(this.random() * (this.#order.length + 1));
@@ -35,7 +38,7 @@ export class ProbeOrder {
     return undefined;
   }
 
-  /** Forgets who is not a member any more, too. */
+  /** Reshuffles the order, and drops former members. */
   #shuffle(): void {
     const order = this.#order.filter(this.isMember);
     for (let index = order.length - 1; index > 0; index--) {

@@ -10,23 +10,23 @@ import { IndirectProbes } from "./indirect_probes.ts";
 import { nackMs } from "./cluster_size_scaling.ts";
 import type { MembershipStats } from "./stats.ts";
 
-/** So many unanswered pings are timed; the oldest gives way. */
+/** The maximum number of outstanding pings that are timed. Beyond it, the oldest is dropped. */
 const TIMED_MAX = 16;
 
-/** A probe under way. Its times were scaled by the awareness of its start. */
+/** A running probe. Its deadlines are scaled by the health score at its start. */
 interface Probe {
   readonly member: Member;
   readonly sequence: number;
-  /** When others are asked; Infinity once they were. */
+  /** When to request indirect probes; Infinity once they have been requested. */
   askAtMs: number;
   endMs: number;
   nacksExpected: number;
-  /** Who has said that it is there, though the target does not answer it. */
+  /** The intermediaries that have sent a nack: they are reachable, but got no answer from the target. */
   readonly nackedBy: Set<string>;
   isReachedByStream: boolean;
 }
 
-/** What probes are made with. */
+/** The dependencies of `Prober`. */
 export interface ProberContext {
   readonly selfId: NodeId;
   readonly options: MembershipOptions;
@@ -39,11 +39,12 @@ export interface ProberContext {
 }
 
 /**
- * SWIM's failure detector: one member per interval, first directly, then by others and over a stream, and a suspicion when
- * nothing was heard by the interval's end (section 3 of the SWIM paper). And the part of those others.
+ * SWIM's failure detector (section 3 of the paper). It probes one member per interval: directly, then through other
+ * members and over a stream. Without an answer by the interval's end, the member becomes suspect. It also runs indirect
+ * probes for other nodes.
  */
 export class Prober {
-  /** A broadcast that goes with every answer to a ping, before it. */
+  /** A broadcast payload that is sent before the ack in every answer to a ping. */
   ackPayload: Uint8Array | undefined;
   readonly #indirectProbes = new IndirectProbes();
   /** This node's own pings, by sequence. */
@@ -78,7 +79,9 @@ export class Prober {
     if (this.#probe === undefined && this.#startAtMs <= nowMs) this.#start(nowMs);
   }
 
-  /** Time in which this process did not run: what should have come then may still come. */
+  /**
+   * Extends all probe deadlines by the time for which this process was paused, since the answers may still be unread.
+   */
   extend(lostMs: number): void {
     this.#timed.clear();
     this.#indirectProbes.extend(lostMs);
@@ -161,7 +164,7 @@ export class Prober {
     packets.send(member, ...this.#accusation(member), ping);
   }
 
-  /** Goes before the ping, so that the refutation is there already when it is answered. */
+  /** Returns the suspect message to put before a ping, so that the member's answer already carries its refutation. */
   #accusation({ id, incarnation, state }: Member): Message[] {
     const { options, selfId } = this.context;
     if (state !== "suspect" || options.isPlainSwim) return [];
@@ -186,7 +189,10 @@ export class Prober {
     this.context.awareness.apply(-1);
   }
 
-  /** Those who were asked and said nothing at all make this node doubt itself: with none to ask, every failure does. */
+  /**
+   * Ends a probe that got no ack. Intermediaries that sent no nack worsen this node's health score; without
+   * intermediaries, every failure does.
+   */
   #fail(probe: Probe, nowMs: number): void {
     const { awareness, states, stats } = this.context;
     const { member, nacksExpected, nackedBy, isReachedByStream } = probe;

@@ -3,7 +3,8 @@ import { MEMBERS_MAX, RECORD_BYTES_MAX } from "./protocol_limits.ts";
 import { ID_BYTES, isLive, type MemberState, type MemberView } from "./member.ts";
 
 /**
- * All that a node believes of all members, itself first, as two nodes exchange it. Numbers are little-endian.
+ * The format of the member list that two nodes exchange in a push/pull. The sender is listed first. Numbers are
+ * little-endian.
  *
  *     version u8, members u32, then for each:
  *     id 16 bytes, incarnation u64, state u8 (0 alive, 1 suspect, 2 failed, 3 left), record u16 and its bytes
@@ -13,13 +14,13 @@ const HEADER_BYTES = 5;
 const ENTRY_BYTES = ID_BYTES + 8 + 1 + 2;
 const STATES = ["alive", "suspect", "failed", "left"] as const satisfies readonly MemberState[];
 
-/** The longest state that a node can have, in bytes; whoever reads one from a stream stops there. */
+/** The maximum size of an encoded member list. Readers of a stream stop at this limit. */
 export const STATE_BYTES_MAX = HEADER_BYTES + (MEMBERS_MAX + 1) * (ENTRY_BYTES + RECORD_BYTES_MAX);
 
 /** One member as another node believes it to be. */
 export type StateEntry = Pick<MemberView, "id" | "incarnation" | "state" | "record">;
 
-/** Puts all entries into one document. */
+/** Encodes a member list for a push/pull. */
 export function encodeState(entries: readonly StateEntry[]): Uint8Array {
   const byteCount = entries.reduce((sum, { record }) => sum + ENTRY_BYTES + record.length, HEADER_BYTES);
   const writer = new ByteWriter(byteCount).uint8(STATE_VERSION).uint32(entries.length);
@@ -29,7 +30,7 @@ export function encodeState(entries: readonly StateEntry[]): Uint8Array {
   return writer.finish();
 }
 
-/** The entries of a document, undefined when no correct peer made it. Records are views of it. */
+/** Decodes a member list, or returns undefined if it is malformed. The records are views of `bytes`. */
 export function decodeState(bytes: Uint8Array): StateEntry[] | undefined {
   return bytes.length > STATE_BYTES_MAX ? undefined : ifWellFormed(() => readState(new ByteReader(bytes)));
 }
@@ -40,7 +41,7 @@ function readState(reader: ByteReader): StateEntry[] {
   if (count > MEMBERS_MAX + 1) throw new MalformedError(`${count} members, expected at most ${MEMBERS_MAX + 1}`);
   const entries = Array.from({ length: count }, () => readEntry(reader));
   reader.finish("the last member");
-  // Each record of one member, newer than the one before, would be a signature to check and an update to spread to all nodes.
+  // Reject duplicates: each newer record of the same member would cost a signature check and a cluster-wide update.
   if (new Set(entries.map(({ id }) => id)).size < count) throw new MalformedError("a member twice");
   return entries;
 }
@@ -56,12 +57,12 @@ function readEntry(reader: ByteReader): StateEntry {
   return { id, incarnation, state, record };
 }
 
-/** The bytes of a digest. */
+/** The size of a membership digest. */
 export const DIGEST_BYTES = 8;
 
 /**
- * Equal where two nodes know the same live members at the same incarnations, whatever the order; failed ones are forgotten
- * at different times and do not count, nor do suspicions, which pass.
+ * Returns an order-independent hash of the live members and their incarnations. It ignores failed members, which nodes
+ * forget at different times, and suspicions, which are temporary.
  */
 export function digestOf(entries: Iterable<MemberView>): Uint8Array {
   let [low, high] = [0, 0];

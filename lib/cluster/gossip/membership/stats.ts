@@ -1,19 +1,19 @@
-/** Why something that came was not taken. */
+/** A reason for rejecting a received packet, state or message. */
 export type Refusal =
-  /** A packet or a state that no correct peer makes. */
+  /** The packet or state is malformed. */
   | "malformed"
   /** The record is forged, foreign or revoked. */
   | "record"
-  /** As many members are known as can be. */
+  /** The member table is full. */
   | "table_full"
-  /** It is about an incarnation of which there is no signed record here. */
+  /** The claim concerns an incarnation whose signed record this node has not seen. */
   | "unproven"
-  /** It claims an incarnation of this node that is too far above its own. */
+  /** The claim concerns an incarnation of this node that is too far above the current one. */
   | "jump"
   /** Too many probes for others are under way, or the target is not known here. */
   | "relay";
 
-/** What a core has counted since it was made. */
+/** The counters of a `Membership` since its creation. */
 export interface MembershipStats {
   packetsIn: number;
   packetsOut: number;
@@ -21,18 +21,18 @@ export interface MembershipStats {
   probes: number;
   /** Probes without an answer by the end of their interval. */
   probesFailed: number;
-  /** Suspects whose time ended here first: this node declared them failed. */
+  /** The number of suspects that this node declared failed, because their suspicion timed out here first. */
   declared: number;
   /** Accusations of this node that it refuted. */
   refutations: number;
-  /** Times in which this process did not run, and was forgiven. */
+  /** The number of times that this process was paused and extended its deadlines. */
   lapses: number;
   conflicts: number;
   broadcastsDropped: number;
   readonly refused: Record<Refusal, number>;
 }
 
-/** All at zero. */
+/** Returns counters that are all zero. */
 export function newStats(): MembershipStats {
   return {
     packetsIn: 0,

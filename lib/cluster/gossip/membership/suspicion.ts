@@ -1,9 +1,9 @@
 import type { NodeId } from "./member.ts";
 
 /**
- * The time that a suspect has. It starts with the longest and shrinks with each independent confirmation c of k expected:
- * max - (max - min) * log(c + 1) / log(k + 1), and never below min. A node whose own messages are late hears no
- * confirmations, and so waits longest. Section IV.B of the Lifeguard paper.
+ * The timeout of one suspicion. It starts at max and shrinks with each independent confirmation c of k expected: max -
+ * (max - min) * log(c + 1) / log(k + 1), and never below min. A node that is itself slow receives no confirmations, and
+ * so waits longest. Section IV.B of the Lifeguard paper.
  */
 export class Suspicion {
   readonly #from: Set<NodeId>;
@@ -38,7 +38,7 @@ export class Suspicion {
     return true;
   }
 
-  /** Gives it so much more time: this process did not run. */
+  /** Extends the timeout by `lostMs`, the time for which this process was paused. */
   extend(lostMs: number): void {
     this.#startMs += lostMs;
   }

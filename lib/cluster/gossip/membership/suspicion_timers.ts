@@ -1,9 +1,9 @@
 import type { Member, NodeId } from "./member.ts";
 import type { Suspicion } from "./suspicion.ts";
 
-/** The members that are suspect, and when the first of their times is over. */
+/** Tracks the suspect members and their earliest timeout. */
 export class SuspicionTimers {
-  /** No suspicion ends before. */
+  /** A lower bound on the time at which the next suspicion times out. */
   nextAtMs = Infinity;
   readonly #members = new Set<Member>();
 
@@ -20,13 +20,13 @@ export class SuspicionTimers {
     return true;
   }
 
-  /** It is suspect no longer, whatever it is then. */
+  /** Cancels a member's suspicion timer, whatever its new state is. */
   end(member: Member): void {
     member.suspicion = undefined;
     this.#members.delete(member);
   }
 
-  /** Those whose time is over. */
+  /** Returns the members whose suspicion has timed out. */
   over(nowMs: number): Member[] {
     if (this.nextAtMs > nowMs) return [];
     const over: Member[] = [];
@@ -39,7 +39,7 @@ export class SuspicionTimers {
     return over;
   }
 
-  /** Gives every suspect so much more time. */
+  /** Extends all suspicion timers by `lostMs`. */
   extend(lostMs: number): void {
     for (const { suspicion } of this.#members) suspicion!.extend(lostMs);
     this.nextAtMs += lostMs;

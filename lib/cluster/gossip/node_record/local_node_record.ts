@@ -2,7 +2,7 @@ import { CellError } from "../../../base/mod.ts";
 import type { NodeIdentity } from "../../../net/identity/mod.ts";
 import { encodeRecord, type NodeFacts, type NodeRecord } from "./node_record.ts";
 
-/** What this node says of itself. */
+/** Holds and signs the record in which this node describes itself. */
 export class LocalNodeRecord {
   #identity: NodeIdentity;
   #facts: NodeFacts;
@@ -21,7 +21,7 @@ export class LocalNodeRecord {
     return this.#facts;
   }
 
-  /** The record that was signed last, as others take it. */
+  /** The encoded record that was signed last. */
   get record(): Uint8Array {
     return this.#record;
   }
@@ -32,7 +32,9 @@ export class LocalNodeRecord {
     return this.#record;
   }
 
-  /** The next record says this. Throws INVALID_ARGUMENT, and changes nothing, when others would not take it. */
+  /**
+   * Sets the content of the next record. Throws INVALID_ARGUMENT, and changes nothing, if other nodes would reject it.
+   */
   change(facts: Partial<NodeFacts>, identity: NodeIdentity = this.#identity): void {
     const { nodeId, clusterId } = this.#identity;
     if (identity.nodeId !== nodeId || identity.clusterId !== clusterId) {
@@ -47,7 +49,7 @@ export class LocalNodeRecord {
     this.#identity = identity;
   }
 
-  /** The record as `NodeRecordVerifier` gives those of others. */
+  /** Returns this node's record in decoded form, as `NodeRecordVerifier` does for other nodes. */
   at(incarnation: number): NodeRecord {
     const { nodeId, name, publicKey, certificate } = this.#identity;
     return { ...this.#facts, nodeId, name, publicKey, certificate: certificate.der, incarnation };

@@ -2,11 +2,11 @@ import { type ByteReader, ByteWriter, CellError, PORT_MAX } from "../../../base/
 import type { NodeId, NodeIdentity } from "../../../net/identity/mod.ts";
 import { isHost } from "../transport/socket_address.ts";
 
-/** No record is longer, so that one fits into a datagram. */
+/** The maximum size of a node record, so that it fits into a datagram. */
 export const NODE_RECORD_BYTES_MAX = 1024;
-/** Addresses of a node. */
+/** The maximum number of addresses in a node record. */
 export const NODE_ADDRESSES_MAX = 8;
-/** With a port and brackets it is an address of membership, which has 64 bytes at most. */
+/** The maximum length of a host. With a port and brackets, it fits the membership protocol's limit of 64 bytes. */
 const HOST_BYTES_MAX = 56;
 const PLACE_BYTES_MAX = 63;
 const VERSION_BYTES_MAX = 63;
@@ -16,23 +16,23 @@ const ROLE_AUTHORITY = 1;
 const ROLE_BEHIND_ROUTER = 2;
 const ROLE_KNOWS_ROOTS = 4;
 const SIGNATURE_BYTES = 64;
-/** Stands before what is signed, so that it is taken for nothing else that a node signs. */
+/** The domain separator that prefixes the signed bytes, so that the signature is valid for nothing else. */
 const LABEL = new TextEncoder().encode("cell node record 1\0");
 
-/** What a node says of itself, beside what its certificate says. */
+/** The data that a node publishes about itself, in addition to its certificate. */
 export interface NodeFacts {
   /** IP addresses and names at which it is reached, the best first. */
   readonly addresses: readonly string[];
-  /** UDP, for QUIC, and TCP, for TLS: that of the node agent. */
+  /** The node agent's port: UDP for QUIC, and TCP for TLS. */
   readonly nodePort: number;
-  /** TCP; mostly the same number. */
+  /** The agent's TCP port for TLS, usually equal to `nodePort`. */
   readonly tlsPort: number;
-  /** UDP. */
+  /** The UDP port for gossip. */
   readonly gossipPort: number;
-  /** Where it is; empty where nobody said. */
+  /** The node's region and zone; empty if not configured. */
   readonly region: string;
   readonly zone: string;
-  /** Of its binary. */
+  /** The version of the node's binary. */
   readonly version: string;
   readonly startedAtMs: number;
   /** Whether it is an authority: it makes tokens and renews certificates. */
@@ -43,25 +43,25 @@ export interface NodeFacts {
   readonly knowsRoots?: boolean;
 }
 
-/** A node as it describes itself, checked. */
+/** A node's verified description of itself. */
 export interface NodeRecord extends NodeFacts {
   readonly nodeId: NodeId;
-  /** The name that people gave it. */
+  /** The node's human-readable name. */
   readonly name: string;
-  /** Raw, 32 bytes. */
+  /** The node's raw public key, 32 bytes. */
   readonly publicKey: Uint8Array;
   /** The DER of its certificate. */
   readonly certificate: Uint8Array;
-  /** Which of its statements this is: later ones are greater. */
+  /** The record's version. Later records of the node have a greater incarnation. */
   readonly incarnation: number;
 }
 
-/** A record whose form is right; who made it has still to be checked. */
+/** A well-formed record whose signature has not been verified yet. */
 export interface UnverifiedRecord {
   readonly facts: NodeFacts;
   readonly incarnation: number;
   readonly certificate: Uint8Array;
-  /** What the signature is about. */
+  /** The bytes that the signature covers. */
   readonly signed: Uint8Array;
   readonly signature: Uint8Array;
 }
@@ -92,7 +92,9 @@ export function encodeRecord(facts: NodeFacts, incarnation: number, identity: No
   return new Uint8Array(record);
 }
 
-/** Reads a record's form. Throws INVALID_ARGUMENT for what none of ours has. The result holds views of `bytes`. */
+/**
+ * Decodes a record without verifying it. Throws INVALID_ARGUMENT if it is malformed. The result holds views of `bytes`.
+ */
 export function decodeRecord(reader: ByteReader, bytes: Uint8Array): UnverifiedRecord {
   if (bytes.length > NODE_RECORD_BYTES_MAX) throw refused(`its record has ${bytes.length} bytes`);
   const format = reader.uint8("the format");
@@ -127,7 +129,7 @@ export function decodeRecord(reader: ByteReader, bytes: Uint8Array): UnverifiedR
   };
 }
 
-/** Throws INVALID_ARGUMENT with what is wrong with facts. */
+/** Validates `facts`. Throws INVALID_ARGUMENT with the problem. */
 function assertFacts(facts: NodeFacts): void {
   const { addresses, gossipPort, startedAtMs } = facts;
   if (addresses.length === 0 || addresses.length > NODE_ADDRESSES_MAX) {

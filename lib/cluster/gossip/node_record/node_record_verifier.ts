@@ -10,22 +10,22 @@ import {
 } from "../../../net/identity/mod.ts";
 import { decodeRecord, type NodeRecord } from "./node_record.ts";
 
-/** Records that are kept read, and certificates that are known to be the authority's: more than a cluster has members. */
+/** The maximum number of cached records and verified certificates, which exceeds any cluster's size. */
 export const RECORDS_KEPT_MAX = 12_000;
 
 interface KnownNode {
   readonly certificate: Certificate;
-  /** As it came, and what it says. */
+  /** The record as received, and decoded. */
   readonly bytes: Uint8Array;
   readonly record: NodeRecord;
 }
 
 /**
- * Reads and checks the records of nodes, and remembers what it has checked: a signature costs 60 us, and the same record comes
- * many times. What can change without the bytes (the time, revocations, roots) is looked at every time.
+ * Decodes and verifies node records, and caches the results: a signature check costs 60 us, and the same record arrives
+ * many times. Expiry, revocations and roots can change, so they are checked every time.
  */
 export class NodeRecordVerifier {
-  /** The one that changed least recently comes first. */
+  /** The cached nodes, least recently changed first. */
   readonly #nodes = new Map<NodeId, KnownNode>();
   /** Why the last record was refused, for a log line. */
   lastRefusal: string | undefined;
@@ -37,8 +37,8 @@ export class NodeRecordVerifier {
   }
 
   /**
-   * What a record of node `id` says; undefined when it is malformed, forged, expired, of another node or cluster, or
-   * revoked. `lastRefusal` says why.
+   * Decodes and verifies a record of node `id`. Returns undefined, and sets `lastRefusal`, if it is malformed, forged,
+   * expired, revoked, or from another node or cluster.
    */
   read(id: NodeId, bytes: Uint8Array, nowMs: number): NodeRecord | undefined {
     try {
@@ -54,7 +54,7 @@ export class NodeRecordVerifier {
     return this.#nodes.get(id)?.record;
   }
 
-  /** Whether this node signed `bytes`; false for a node of which no record was read. */
+  /** Reports whether node `id` signed `bytes`; false if no record of that node has been read. */
   isSignedBy(id: NodeId, bytes: Uint8Array, signature: Uint8Array): boolean {
     const known = this.#nodes.get(id);
     return known !== undefined && verifyNodeSignature(known.certificate.publicKey, bytes, signature);
@@ -87,7 +87,7 @@ export class NodeRecordVerifier {
     return record;
   }
 
-  /** Whether a certificate that was verified once would be verified again. */
+  /** Reports whether a previously verified certificate is still valid. */
   #isStillGood({ certificate, record }: KnownNode, nowMs: number): boolean {
     const { notBeforeMs, notAfterMs } = certificate;
     const isInTime = nowMs >= notBeforeMs - CLOCK_TOLERANCE_MS && nowMs <= notAfterMs + CLOCK_TOLERANCE_MS;

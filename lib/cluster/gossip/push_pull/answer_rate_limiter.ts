@@ -1,16 +1,19 @@
 import { KeyedBuckets, TokenBucket } from "../../../base/mod.ts";
 import type { NodeId } from "../../../net/identity/mod.ts";
 
-/** Exchanges that are answered, per second and at once: each may cost the check of many signatures. */
+/** The rate limit and burst size for answering exchanges. Each may cost many signature checks. */
 export const ANSWERS_PER_SECOND_MAX = 50;
 export const ANSWERS_BURST_MAX = 200;
-/** The same for one caller: as many at once as a whole exchange has rounds, and a part of what there is for all. */
+/**
+ * The rate limit and burst size per caller. They are a fraction of the total, and the burst covers all rounds of one
+ * exchange.
+ */
 export const CALLER_ANSWERS_PER_SECOND_MAX = 10;
 export const CALLER_ANSWERS_BURST_MAX = 64;
-/** Callers whose rates are remembered; who was heard least recently is forgotten. All others have not used theirs. */
+/** The maximum number of callers tracked. The least recently heard caller is evicted, which resets its quota. */
 export const ANSWERED_CALLERS_MAX = 1024;
 
-/** How often exchanges are answered: for all callers together, and for each, so that none uses up what is there for all. */
+/** Rate-limits answers to exchanges, both in total and per caller, so that one caller cannot use up the total. */
 export class AnswerRateLimiter {
   readonly #all: TokenBucket;
   readonly #callers = new KeyedBuckets(CALLER_ANSWERS_PER_SECOND_MAX, CALLER_ANSWERS_BURST_MAX, ANSWERED_CALLERS_MAX);
@@ -24,9 +27,12 @@ export class AnswerRateLimiter {
     return this.#callers.size;
   }
 
-  /** Takes one answer for a caller. Undefined when it may be given, or the rate per second that is exceeded. */
+  /**
+   * Consumes one answer from the caller's quota. Returns undefined if it is allowed, or else the per-second limit that
+   * was exceeded.
+   */
   take(caller: NodeId, nowMs: number): number | undefined {
-    // What a caller is refused for itself takes nothing from the others.
+    // Check the caller's limit first, so that a rejected request does not use the shared quota.
     if (!this.#callers.of(caller, nowMs).take(nowMs)) return CALLER_ANSWERS_PER_SECOND_MAX;
     return this.#all.take(nowMs) ? undefined : ANSWERS_PER_SECOND_MAX;
   }

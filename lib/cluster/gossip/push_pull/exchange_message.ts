@@ -9,33 +9,33 @@ const VERSION = 1;
 const SENDER_BYTES = 16;
 const WANTS_STATE_BIT = 1;
 const REVOCATIONS_BYTES_MAX = REVOCATIONS_MAX * REVOCATION_BYTES;
-/** Everything but the three large blocks. */
+/** The maximum size of a message without its revocations, state and catalog. */
 const HEAD_BYTES_MAX = 1 * KIB;
-/** No message of an exchange is longer. With the 600 bytes that a record has, 10,000 nodes take 6.3 MB. */
+/** The maximum size of an exchange message. At a typical 600 bytes per record, 10,000 nodes need 6.3 MB. */
 export const EXCHANGE_BYTES_MAX = HEAD_BYTES_MAX + REVOCATIONS_BYTES_MAX + STATE_BYTES_MAX + SYNC_BYTES_MAX;
 
-/** What two nodes tell each other over a stream. Blocks that have nothing to say are empty. */
+/** One message of a push/pull exchange over a stream. Unused blocks are empty. */
 export interface ExchangeMessage {
   readonly sender: string;
   readonly keys: readonly ClusterKey[];
-  /** 8 bytes each. */
+  /** The digests of the sender's revocations and members, 8 bytes each. */
   readonly revocationsDigest: Uint8Array;
   readonly membershipDigest: Uint8Array;
-  /** The sender has been told a digest that differs from its own, and no state. */
+  /** Whether the sender requests the member list, because it received a differing digest without one. */
   readonly wantsState: boolean;
   readonly revocations: Uint8Array;
   readonly state: Uint8Array;
   readonly catalog: Uint8Array;
 }
 
-/** Of bytes that are the same for the same set. */
+/** Returns the first 8 bytes of the SHA-256 of `bytes`, which must be a canonical encoding of a set. */
 export function digestOf(bytes: Uint8Array): Uint8Array {
   return createHash("sha256").update(bytes).digest().subarray(0, DIGEST_BYTES);
 }
 
 /**
- * version (1), flags (1: wants state), sender (16), keys (1 + 42 each), digests of revocations and members (8 each), then
- * revocations, state and catalog, each behind its length (4).
+ * Encodes a message: version (1), flags (1: wants state), sender (16), keys (1 + 42 each), digests of revocations and
+ * members (8 each), then revocations, state and catalog, each prefixed by its length (4).
  */
 export function encodeExchange(message: ExchangeMessage): Uint8Array {
   const { revocations, state, catalog } = message;
@@ -46,7 +46,7 @@ export function encodeExchange(message: ExchangeMessage): Uint8Array {
   return writer.block(revocations).block(state).block(catalog).finish();
 }
 
-/** Reads what another node sent. Throws INVALID_ARGUMENT for what none of ours sends. Blocks are views of `bytes`. */
+/** Decodes another node's message. Throws INVALID_ARGUMENT if it is malformed. The blocks are views of `bytes`. */
 export function decodeExchange(bytes: Uint8Array): ExchangeMessage {
   if (bytes.length > EXCHANGE_BYTES_MAX) {
     throw new MalformedError(`an exchange of ${bytes.length} bytes, ${EXCHANGE_BYTES_MAX} at most`);

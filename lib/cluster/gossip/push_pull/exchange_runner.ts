@@ -3,19 +3,28 @@ import type { Exchanger } from "./exchanger.ts";
 import type { GossipStreams } from "../gossip_options.ts";
 import type { StreamTarget } from "./stream_target.ts";
 
-/** Exchanges that this node makes at a time; one more is left to the next occasion. */
+/** The maximum number of concurrent outgoing exchanges. Further exchanges are skipped. */
 export const EXCHANGES_MAX = 8;
-/** Rounds of one exchange. Each brings some 600 entries of the catalog; the rest follows with the next exchange. */
+/**
+ * The maximum number of rounds in one exchange. Each carries about 600 catalog entries; the rest waits for the next
+ * exchange.
+ */
 export const EXCHANGE_ROUNDS_MAX = 64;
-/** For each round, wherever it is timed: the largest message there is takes 10 MB. */
+/** The timeout of one round. It allows for the largest possible message, of 10 MB. */
 export const EXCHANGE_TIMEOUT_MS = 10 * SECOND;
-/** No round begins after this: a few nodes that answer slowly must not keep this one from all others. */
+/**
+ * The time after which an exchange starts no more rounds, so that a few slow nodes cannot block exchanges with all
+ * others.
+ */
 export const EXCHANGE_MS_MAX = 60 * SECOND;
-/** Exchanges that are begun, per second and at once: what others say is a reason for one, and costs both ends. */
+/**
+ * The rate limit and burst size for starting exchanges. Other nodes' messages can trigger them, and they cost both
+ * ends.
+ */
 export const EXCHANGES_PER_SECOND_MAX = 20;
 export const EXCHANGES_BURST_MAX = 64;
 
-/** Makes exchanges with others: a few at a time, one with each node. */
+/** Runs outgoing state exchanges, a few at a time and at most one per node. */
 export class ExchangeRunner {
   readonly #underWay = new Set<string>();
   readonly #stopped = new AbortController();
@@ -34,7 +43,10 @@ export class ExchangeRunner {
     return this.#underWay.size;
   }
 
-  /** Exchanges everything with a node. False when one with it, or too many, are under way. Rejects with what kept it. */
+  /**
+   * Runs a full state exchange with a node. Returns false if one with that node is running, or a limit is reached.
+   * Rejects if the exchange fails.
+   */
   async run(target: StreamTarget): Promise<boolean> {
     const name = target.node ?? `${target.hosts[0]}:${target.nodePort}`;
     if (this.#underWay.has(name) || this.#underWay.size >= EXCHANGES_MAX || this.#stopped.signal.aborted) return false;
@@ -56,7 +68,7 @@ export class ExchangeRunner {
     }
   }
 
-  /** Ends what is under way; nothing begins any more. */
+  /** Aborts the running exchanges and refuses new ones. */
   stop(): void {
     this.#stopped.abort();
   }

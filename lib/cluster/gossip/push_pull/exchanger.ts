@@ -4,11 +4,11 @@ import { AnswerRateLimiter } from "./answer_rate_limiter.ts";
 import { decodeExchange, digestOf, encodeExchange, type ExchangeMessage } from "./exchange_message.ts";
 import type { ClusterKey } from "../encryption/mod.ts";
 
-/** A state of a few members is sent without being asked for: the round that asking takes costs more. */
+/** A member list up to this size is sent unrequested, which is cheaper than an extra round. */
 const SMALL_STATE_BYTES = 4 * KIB;
 const NOTHING = new Uint8Array(0);
 
-/** What an exchange is about: all that this node knows. */
+/** The node state that an exchange reads and updates: keys, revocations, members and the catalog. */
 export interface ExchangeState {
   readonly self: NodeId;
   isRevoked(node: NodeId): boolean;
@@ -20,19 +20,20 @@ export interface ExchangeState {
   membershipState(): Uint8Array;
   takeMembership(state: Uint8Array): void;
   catalogDigest(): Uint8Array;
-  /** What a message of anti-entropy makes necessary; empty when nothing. */
+  /** Returns the reply to an anti-entropy message; empty if the catalogs agree. */
   catalogDiff(message: Uint8Array): Uint8Array;
-  /** Whether who wrote this message had more to say than fits into one. */
+  /** Reports whether the sender truncated this anti-entropy message. */
   catalogHasMore(message: Uint8Array): boolean;
   takeCatalog(message: Uint8Array): void;
 }
 
 /**
- * The two ends of an exchange, as functions of bytes. Who answers keeps nothing between two messages, so a caller that goes
- * away in between leaves nothing behind.
+ * Both sides of a state exchange, as functions from bytes to bytes. The answering side keeps no state between messages,
+ * so a caller that disappears leaks nothing.
  *
- * The first request has digests; the answer has what differs, and asks for the state if members differ. The catalog waits
- * until both know the same members, since entries of unknown nodes cannot be verified.
+ * The first request carries digests. The answer carries the parts that differ, and asks for the member list if that
+ * differs. The catalog is synced only once both sides know the same members, since entries of unknown nodes cannot be
+ * verified.
  */
 export class Exchanger {
   readonly #rates: AnswerRateLimiter;
@@ -51,8 +52,8 @@ export class Exchanger {
   }
 
   /**
-   * The answer to a request of the node `caller`, which has proved that it is that. Throws INVALID_ARGUMENT for what is none,
-   * RESOURCE_EXHAUSTED for too many.
+   * Answers a request from the authenticated node `caller`. Throws INVALID_ARGUMENT if it is malformed, and
+   * RESOURCE_EXHAUSTED above the rate limit.
    */
   answer(request: Uint8Array, caller: NodeId, nowMs: number): Uint8Array {
     const exceeded = this.#rates.take(caller, nowMs);
@@ -64,7 +65,7 @@ export class Exchanger {
       );
     }
     const message = decodeExchange(request);
-    // Streams of revoked nodes are refused before this. One that slips through learns what it is, and no key.
+    // Revoked nodes are normally refused earlier. If one gets here, it receives the revocations but no keys.
     if (this.state.isRevoked(caller)) return this.#message({ keys: [], revocations: this.state.revocations() });
     this.#take(message);
     const isSame = Buffer.compare(message.membershipDigest, this.state.membershipDigest()) === 0;
@@ -77,7 +78,7 @@ export class Exchanger {
     });
   }
 
-  /** Takes an answer. The next request, if there is more to say; undefined when both know the same. */
+  /** Processes an answer. Returns the next request, or undefined when both nodes are in sync. */
   finish(answer: Uint8Array): Uint8Array | undefined {
     const message = decodeExchange(answer);
     this.#take(message);
@@ -89,7 +90,10 @@ export class Exchanger {
     return Object.values(next).some((block) => block.length > 0) ? this.#message(next) : undefined;
   }
 
-  /** In this order: who is revoked is no member, and of who is no member nothing is believed. */
+  /**
+   * Applies a message. The order matters: revocations decide who is a member, and only members' catalog entries are
+   * accepted.
+   */
   #take(message: ExchangeMessage): void {
     this.state.takeKeys(message.keys);
     if (message.revocations.length > 0) this.state.takeRevocations(message.revocations);
@@ -105,7 +109,7 @@ export class Exchanger {
   #catalogFor({ catalog }: ExchangeMessage): Uint8Array {
     if (catalog.length === 0) return NOTHING;
     const diff = this.state.catalogDiff(catalog);
-    // There was more to say than fits into a message: what is still missing shows in a new digest.
+    // If the message was truncated, send a new digest to find what is still missing.
     return diff.length === 0 && this.state.catalogHasMore(catalog) ? this.state.catalogDigest() : diff;
   }
 

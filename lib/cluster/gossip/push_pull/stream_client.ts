@@ -5,17 +5,17 @@ import type { Clocks, GossipStreams } from "../gossip_options.ts";
 import type { RateLimitedLog } from "../rate_limited_log.ts";
 import type { StreamTarget } from "./stream_target.ts";
 
-/** What this node does over streams by itself: exchanges, and probes of members that no datagram reaches. */
+/** Runs this node's outgoing stream operations: state exchanges, and probes of members that datagrams do not reach. */
 export class StreamClient {
-  /** Exchanges that were asked for, and those that something kept from their end. */
+  /** The number of exchanges requested, and the number that failed. */
   exchanges = 0;
   exchangesFailed = 0;
   readonly #runner: ExchangeRunner;
-  /** A runner of its own: a search waits long for an answer, and must not delay an exchange or a goodbye. */
+  /** A separate runner for searches, which wait long for an answer and must not delay an exchange or a goodbye. */
   readonly #searches: ExchangeRunner;
   readonly #stopped = new AbortController();
 
-  /** `onExchanged` is told when an exchange is over, whatever it has brought. */
+  /** `onExchanged` is called when an exchange ends, whatever its result. */
   constructor(
     exchanger: Exchanger,
     private readonly streams: GossipStreams,
@@ -32,7 +32,7 @@ export class StreamClient {
     return this.#runner.underWay > 0;
   }
 
-  /** Exchanges everything with a node; what keeps it from that is logged. */
+  /** Starts a full state exchange with a node. A failure is logged. */
   exchange(target: StreamTarget): void {
     this.exchanges++;
     this.#runner.run(target).then(this.onExchanged, (error: unknown) => {
@@ -59,7 +59,7 @@ export class StreamClient {
     this.streams.probe(target, signal).then(() => tell(true), () => tell(false));
   }
 
-  /** Ends what is under way. Nothing begins any more, and nobody is told anything. */
+  /** Aborts all running operations. Afterwards, none starts and no callback is called. */
   stop(): void {
     this.#stopped.abort();
     this.#runner.stop();

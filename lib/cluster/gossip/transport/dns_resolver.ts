@@ -4,11 +4,11 @@ import { MINUTE, SECOND, setBounded } from "../../../base/mod.ts";
 
 /** How long an answer of the DNS is used. */
 const FRESH_MS = MINUTE;
-/** How long a name that has no address is not asked for again. */
+/** How long a failed lookup is cached. */
 const FAILED_MS = 10 * SECOND;
-/** Names that are remembered. */
+/** The maximum number of cached names. */
 export const NAMES_MAX = 256;
-/** Questions under way. */
+/** The maximum number of concurrent lookups. */
 export const LOOKUPS_MAX = 8;
 
 interface Answer {
@@ -16,12 +16,14 @@ interface Answer {
   readonly untilMs: number;
 }
 
-/** Asks for the addresses of a name; none when there are none. */
+/** Resolves a DNS name to its addresses; empty if it has none. */
 export type Lookup = (name: string) => Promise<readonly string[]>;
 
-/** Addresses for names, so that sending a datagram never waits: while a name is being looked up, it has the last answer. */
+/**
+ * A DNS cache, so that sending a datagram never waits. While a name is being refreshed, its previous answer is used.
+ */
 export class DnsResolver {
-  /** The one asked for least recently comes first. */
+  /** The cached answers, least recently looked up first. */
   readonly #answers = new Map<string, Answer>();
   readonly #underWay = new Map<string, Promise<readonly string[]>>();
 
@@ -35,7 +37,7 @@ export class DnsResolver {
     return answer?.addresses[0];
   }
 
-  /** The IP addresses of `host` as they are now; none when there are none, or too much is being asked. */
+  /** Looks up `host`, bypassing the cache. Returns no addresses if it has none, or if too many lookups are running. */
   fresh(host: string): Promise<readonly string[]> {
     if (isIP(host) !== 0) return Promise.resolve([host]);
     const underWay = this.#underWay.get(host);
@@ -50,7 +52,7 @@ export class DnsResolver {
     this.#underWay.delete(host);
     const before = this.#answers.get(host);
     const hasFailed = addresses.length === 0;
-    // A DNS that is down for a while does not make a machine unreachable.
+    // Keep the old addresses on failure, so that a DNS outage does not make a machine unreachable.
     const kept = hasFailed ? before?.addresses ?? [] : addresses;
     const untilMs = this.nowMs() + (hasFailed ? FAILED_MS : FRESH_MS);
     setBounded(this.#answers, host, { addresses: kept, untilMs }, NAMES_MAX);
@@ -58,7 +60,9 @@ export class DnsResolver {
   }
 }
 
-/** IPv4 first: every socket of gossip can send there. */
+/**
+ * Resolves a name with the system's resolver. IPv4 addresses come first, since every gossip socket can send to them.
+ */
 async function askSystem(name: string): Promise<string[]> {
   const found = await lookup(name, { all: true });
   return found.sort((one, other) => one.family - other.family).map(({ address }) => address);

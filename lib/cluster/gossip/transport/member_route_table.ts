@@ -1,19 +1,25 @@
 import { isIP } from "node:net";
 import { formatAddress, MINUTE, SECOND } from "../../../base/mod.ts";
 
-/** Nodes whose routes are kept: more than a cluster has members. The one that changed least recently makes room. */
+/**
+ * The maximum number of routes, which exceeds any cluster's size. Beyond it, the least recently changed route is
+ * evicted.
+ */
 export const ROUTES_MAX = 12_000;
-/** An address from which a node was heard so recently is not given up: what got lost was something else. */
+/** A missed probe does not switch addresses if the node was heard within this time. */
 const FRESH_MS = 2 * SECOND;
-/** A router's mapping is used for so long after the last datagram came through it. */
+/** How long a NAT mapping is used after its last datagram. */
 export const MAPPING_MS = 1 * MINUTE;
-/** A mapping is refreshed after so much silence. Many routers forget one after 30 s. */
+/** The idle time after which a NAT mapping is refreshed. Many routers drop a mapping after 30 s. */
 export const MAPPING_QUIET_MS = 15 * SECOND;
 
 interface Route {
   /** The addresses that the member has signed. */
   readonly candidates: readonly string[];
-  /** A name never equals the source of a datagram, so it cannot be told from a mapping. */
+  /**
+   * Whether a candidate is a DNS name. A name never equals a datagram's source, so NAT cannot be detected for such a
+   * member.
+   */
   readonly hasName: boolean;
   /** Which candidate is used. */
   index: number;
@@ -28,13 +34,14 @@ interface Mapping {
 }
 
 /**
- * Where a member's datagrams are sent. Its signed addresses come first: the one that it was heard from, or the next one when
- * that is silent. A member that speaks only from another address is behind a router, and is answered at that mapping.
+ * Chooses the address to which a member's datagrams are sent. It prefers the signed address from which the member was
+ * heard, and tries the next if that does not answer. A member heard only from an unsigned address is behind NAT, and is
+ * answered at that address.
  */
 export class RouteTable {
-  /** By node id. */
+  /** The routes by node id. */
   readonly #byNode = new Map<string, Route>();
-  /** By node id; only of members that are not heard at a signed address. */
+  /** The NAT mappings by node id, only for members that are not heard at a signed address. */
   readonly #mappings = new Map<string, Mapping>();
   /** Node ids by every signed address. */
   readonly #byCandidate = new Map<string, string>();
@@ -48,7 +55,7 @@ export class RouteTable {
     return this.#mappings.size > 0;
   }
 
-  /** A member is reached at these hosts, the best first, with this port. */
+  /** Sets a member's signed hosts, best first, and its gossip port. */
   set(id: string, hosts: readonly string[], port: number): void {
     const candidates = hosts.map((host) => formatAddress(host, port));
     if (this.#byNode.get(id)?.candidates.join() === candidates.join()) return;
@@ -69,7 +76,7 @@ export class RouteTable {
     this.#mappings.delete(id);
   }
 
-  /** A datagram came from this member's gossip socket, with this source. Returns whether its router has replaced a mapping. */
+  /** Records the source address of a member's gossip datagram. Returns whether its NAT mapping has changed. */
   heard(id: string, from: string, nowMs: number): boolean {
     this.heardNearby(id, from, nowMs);
     if (this.#byNode.get(id)?.hasName !== false || this.isHeardDirectly(id)) return false;
@@ -88,7 +95,9 @@ export class RouteTable {
     this.#mappings.delete(id);
   }
 
-  /** This member does not answer where it was asked: the next address is tried, unless it speaks from this one. */
+  /**
+   * Switches to the member's next address after a missed probe, unless it was heard at the current address recently.
+   */
   unanswered(id: string, nowMs: number): void {
     const route = this.#byNode.get(id);
     if (route === undefined || nowMs - route.heardAtMs < FRESH_MS) return;
@@ -101,7 +110,7 @@ export class RouteTable {
     return (this.#byNode.get(id)?.heardAtMs ?? -Infinity) !== -Infinity;
   }
 
-  /** Where to send a datagram for this member; undefined for a node that is none. */
+  /** Returns the address to send a member's datagrams to; undefined for an unknown node. */
   resolve(id: string): string | undefined {
     const route = this.#byNode.get(id);
     return this.#mappings.get(id)?.address ?? route?.candidates[route.index];

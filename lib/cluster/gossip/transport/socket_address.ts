@@ -1,10 +1,10 @@
 import { isIP } from "node:net";
 import { PORT_MAX } from "../../../base/mod.ts";
 
-/** Of a host in the DNS, or in a hosts file. */
+/** Matches a host name, as in the DNS or a hosts file. */
 const NAME = /^[A-Za-z0-9_](?:[A-Za-z0-9._-]{0,251}[A-Za-z0-9_])?$/;
 
-/** Where datagrams go or come from. */
+/** The host and port of a UDP socket. */
 export interface SocketAddress {
   /** An IP address, or a name. */
   readonly host: string;
@@ -22,7 +22,7 @@ export function parseAddress(text: string): SocketAddress | undefined {
   return { host, port: Number(digits) };
 }
 
-/** Whether `host` is a name, or the IP address of one machine: none that means all, a group or everybody. */
+/** Reports whether `host` is a DNS name or a unicast IP address, and not a wildcard, multicast or broadcast address. */
 export function isHost(host: string): boolean {
   const family = isIP(host);
   if (family === 4) return !/^(?:0|22[4-9]|23\d|24\d|25[0-5])\./.test(host);

@@ -4,14 +4,14 @@ import { GOSSIP_PORT } from "../../../host/home/mod.ts";
 import type { DnsResolver } from "./dns_resolver.ts";
 import { parseAddress } from "./socket_address.ts";
 
-/** Takes a datagram and where it came from. The function may keep the bytes. */
+/** A callback for a received datagram and its source address. It may retain the bytes. */
 export type DatagramReceiver = (datagram: Uint8Array, from: string) => void;
 
-/** Where a node's datagrams go out and come in. */
+/** The address and dependencies of a `UdpSocket`. */
 export interface UdpSocketOptions {
-  /** The IP address to listen at; "::" is all of them, of IPv4 too, "0.0.0.0" where there is no IPv6. */
+  /** The IP address to bind. "::" means all IPv6 and IPv4 addresses, and falls back to "0.0.0.0" without IPv6. */
   readonly host: string;
-  /** 0 lets the kernel choose. */
+  /** The port to bind; 0 lets the kernel choose. */
   readonly port: number;
   /** See `DatagramOptions`. */
   readonly publicHost?: string | undefined;
@@ -20,8 +20,8 @@ export interface UdpSocketOptions {
 }
 
 /**
- * A UDP socket for gossip: nothing is queued, since what the kernel does not take now would be stale later, and losing
- * datagrams is what the protocol is made for.
+ * A UDP socket for gossip. It drops datagrams that the kernel does not accept at once: they would be stale later, and
+ * the protocol tolerates loss.
  */
 export class UdpSocket {
   /** Datagrams that could not be sent. */
@@ -29,7 +29,7 @@ export class UdpSocket {
 
   private constructor(private readonly socket: DatagramSocket, private readonly resolver: DnsResolver) {}
 
-  /** Throws UNAVAILABLE naming the address when it cannot be listened at. */
+  /** Binds the socket. Throws UNAVAILABLE, naming the address, if that fails. */
   static async open(options: UdpSocketOptions): Promise<UdpSocket> {
     const { host, port, publicHost, onDatagram, resolver } = options;
     try {
@@ -56,7 +56,9 @@ export class UdpSocket {
     return this.socket.port;
   }
 
-  /** Sends to "HOST:PORT". False when it was dropped, as is what goes to a name whose address is not known yet. */
+  /**
+   * Sends a datagram to "HOST:PORT". Returns false if it was dropped, as happens while a DNS name is not resolved yet.
+   */
   send(to: string, datagram: Uint8Array): boolean {
     const address = parseAddress(to);
     const host = address === undefined ? undefined : this.resolver.now(address.host);
@@ -74,7 +76,10 @@ export class UdpSocket {
   }
 }
 
-/** At the port that was asked for, or the usual one, or where that is taken any. Throws UNAVAILABLE as `UdpSocket.open`. */
+/**
+ * Opens the gossip socket on `port`. If that is undefined, tries the default port and then any port. Throws UNAVAILABLE
+ * like `UdpSocket.open`.
+ */
 export async function openGossipSocket(
   port: number | undefined,
   where: Omit<UdpSocketOptions, "port">,
