@@ -2,7 +2,7 @@ import { readFileSync, statSync } from "node:fs";
 import { decodeText, MIB, orElse, parseDurationMs, parseSizeBytes } from "../../base/mod.ts";
 import { isTable, TomlFile, type TomlTable } from "./toml_file.ts";
 
-/** A longer file is no file of settings. */
+/** Larger files are not checked: they cannot be settings. */
 const FILE_BYTES_MAX = 1 * MIB;
 /** The keys that take a size: there "1M" is a mebibyte. */
 const SIZE_KEY = /memory|^keep$/;

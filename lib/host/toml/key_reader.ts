@@ -3,12 +3,12 @@ import { type Key, type KeyGroup, type KeyTable, rowsOf, type Values, valuesOf }
 import { isTable, TomlFile, type TomlTable, valueAt } from "./toml_file.ts";
 import { EntryError, parseValue, showValue } from "./value_types.ts";
 
-/** A kind of file. */
+/** Describes one kind of TOML file, such as node.toml. */
 export interface FileFormat {
   readonly keys: KeyTable;
-  /** The code of its errors. */
+  /** The error code for problems in the file. */
   readonly code: Code;
-  /** A sentence for an unknown key whose purpose is known, by its path. */
+  /** Returns advice for an unknown key, if its path shows what the author intended. */
   advice?(path: string, value: unknown): string | undefined;
 }
 
@@ -47,12 +47,12 @@ export class KeyReader {
     }
   }
 
-  /** The values of a group. */
+  /** Parses and returns the values of a group of keys. */
   read<Group extends KeyGroup>(group: Group): Values<Group> {
     return valuesOf(group, (row) => this.#value(row, row.path.split(".")));
   }
 
-  /** The values of a group in a table whose name the user chooses. The table is then no longer part of the document. */
+  /** Parses a group of keys in a table whose name the user chooses, and removes that table from the document. */
   take<Group extends KeyGroup>(group: Group, ...keys: string[]): Values<Group> {
     this.refuseUnknown(keys, Object.values(group).map((row) => [nameOf(row)]));
     const values = valuesOf(group, (row) => this.#value(row, [...keys, nameOf(row)]));
@@ -60,18 +60,18 @@ export class KeyReader {
     return values;
   }
 
-  /** The valid values of a group as the file has them, by their paths. */
+  /** Validates a group of keys, and returns their raw TOML values by path. */
   written(group: KeyGroup): TomlTable {
     const rows = Object.values(group).filter((row) => this.#value(row, row.path.split(".")) !== undefined);
     return Object.fromEntries(rows.map(({ path }) => [path, valueAt(this.#document, path.split("."))]));
   }
 
-  /** The error about the value at `keys`. */
+  /** Returns an error about the value at `keys`, with the file, the line and the key. */
   refused(keys: readonly string[], why: string): CellError {
     return this.errorAt(keys, `${keys.length > 1 ? `[${keys.slice(0, -1).join(".")}] ` : ""}${keys.at(-1)}: ${why}`);
   }
 
-  /** The same for a message that names its key itself. */
+  /** Like `refused`, for a message that already names its key. */
   errorAt(keys: readonly string[], message: string): CellError {
     return new CellError(this.format.code, `${this.#file.placeOf(keys)}: ${message}`);
   }
@@ -86,7 +86,9 @@ export class KeyReader {
     }
   }
 
-  /** Names a known key that is spelt nearly so, or the table that has this key, or else all keys of the table. */
+  /**
+   * Returns advice for an unknown key: a similar key, or the table to which it belongs, or else all keys of this table.
+   */
   #advice(keys: readonly string[], name: string, known: readonly string[]): string {
     const rows = rowsOf(this.format.keys);
     const nearest = [...keys, closestWord(name, known)[0]].join(".");

@@ -3,9 +3,9 @@ import { parseValue, type ValueType } from "./value_types.ts";
 
 /** The help and the parser of an option that sets a key. */
 interface Flag {
-  /** Its line in `--help`. */
+  /** The option's description in `--help`. */
   readonly help: string;
-  /** Such as "-e". */
+  /** The short form of the option, such as "-e". */
   readonly short?: string;
   /** Whether `--help` and tab completion list the `names` of the key's type, which are its only values. */
   readonly hasChoices?: true;
@@ -13,31 +13,31 @@ interface Flag {
   parse?(text: string, before: never): unknown;
 }
 
-/** What a row says of its key beside the type. */
+/** The properties of a key other than its path and type. */
 interface KeyNotes<T> {
   /** The key's meaning in the reference, in Markdown. */
   readonly doc: string;
   /** The value of a key that the file leaves out. Without it the field is absent. */
   readonly default?: T;
-  /** For the reference: what holds when the field is absent. */
+  /** The text in the reference that describes the behaviour when the key is not set. */
   readonly unset?: string;
   readonly isRequired?: true;
-  /** The command and the option that set the same, such as "deploy --min". With a `flag`: "deploy --min <count>". */
+  /** The equivalent command-line option, such as "deploy --min". With a `flag`: "deploy --min <count>". */
   readonly option?: string;
-  /** Makes the command take `option` from this row. */
+  /** If set, the command's `option` is generated from this key. */
   readonly flag?: Flag;
-  /** A value as it is written, for errors. */
+  /** An example value in TOML syntax, for error messages. */
   readonly example?: string;
 }
 
-/** One row of a table of keys. */
+/** The declaration of one key of a TOML file. */
 export interface Key<T = unknown> extends KeyNotes<T> {
-  /** The tables and the name, such as "cell.biology.min_replicas". */
+  /** The key's dotted path, such as "cell.biology.min_replicas". */
   readonly path: string;
   readonly type: ValueType<T>;
 }
 
-/** The rows whose values form one object, by the names of its fields. */
+/** The keys whose values form one settings object, by the object's field names. */
 export type KeyGroup = { readonly [field: string]: Key };
 
 /** All keys of a file. */
@@ -46,7 +46,7 @@ export type KeyTable = { readonly [group: string]: KeyGroup };
 type AlwaysSet = { readonly default: unknown } | { readonly isRequired: true };
 type ValueOf<Row> = Row extends { readonly type: ValueType<infer T> } ? T : never;
 
-/** The object that the rows of a group give. */
+/** The type of the settings object that a group of keys produces. */
 export type Values<Group extends KeyGroup> =
   & { [Field in keyof Group as Group[Field] extends AlwaysSet ? Field : never]: ValueOf<Group[Field]> }
   & { [Field in keyof Group as Group[Field] extends AlwaysSet ? never : Field]?: ValueOf<Group[Field]> };
@@ -63,13 +63,19 @@ export function rowsOf(keys: KeyTable): Key[] {
   return Object.values(keys).flatMap(Object.values);
 }
 
-/** The object of a group, with the fields in the order of its rows. A field without a value or a default is left out. */
+/**
+ * Builds a group's settings object, with the fields in declaration order. A field without a value or a default is
+ * omitted.
+ */
 export function valuesOf<Group extends KeyGroup>(group: Group, valueOf: (row: Key) => unknown): Values<Group> {
   const entries = Object.entries(group).map(([field, row]) => [field, valueOf(row) ?? row.default]);
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
 
-/** The object of a group from what `KeyReader.written` gave. What this version cannot read counts as not written. */
+/**
+ * Builds a group's settings object from the result of `KeyReader.written`. A value that this version cannot parse gets
+ * its default.
+ */
 export function valuesOrDefaults<Group extends KeyGroup>(
   group: Group,
   written: { readonly [path: string]: unknown } = {},

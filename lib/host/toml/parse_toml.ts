@@ -1,12 +1,12 @@
 /** Blanks of all widths that word processors and web pages put between words. */
 const WIDE_BLANKS = /[\u00a0\u2000-\u200b\u202f\u3000]/g;
 const CURLY_QUOTES = /[\u201c-\u201f]/g;
-/** What stands around a block in a chat. */
+/** Matches a Markdown code fence, as pasted from a chat. */
 const FENCE = /^[ \t]*```.*$/gm;
 
 /**
- * Parses TOML as people have it: a text that is none is tried again without what chats, word processors and old Macs put
- * into it. Throws what is wrong with the text as it is. Lines keep their numbers.
+ * Parses TOML leniently. Invalid text is tried again after fixing code fences, wide spaces, curly quotes and CR line
+ * endings; line numbers are preserved. If that also fails, throws the error of the original text.
  */
 export function parseToml(text: string): object {
   try {

@@ -30,7 +30,7 @@ export class TomlFile {
     }
   }
 
-  /** The path, with the line that writes the value at `keys`; for a value that is missing, the line of its table. */
+  /** Returns `FILE:LINE` for the value at `keys` or, if the value is missing, for its table. */
   placeOf(keys: readonly string[]): string {
     if (keys.length === 0) return this.path;
     let header = "";

@@ -6,11 +6,11 @@ const SHOWN_LENGTH_MAX = 80;
 
 /** The values that a key takes, and their parser. */
 export interface ValueType<T> {
-  /** Continues "expected " in errors, and stands in the reference. */
+  /** Describes the valid values. It follows "expected " in errors, and appears in the reference. */
   readonly expected: string;
-  /** The words among its values, for "did you mean". */
+  /** The valid keywords, for "did you mean" suggestions. */
   readonly names?: readonly string[];
-  /** Undefined for a value that is not as expected. Throws where it has more to say than that. */
+  /** Parses a value; undefined if it is invalid. It may throw instead, to give a more specific message. */
   read(value: unknown): T | undefined;
 }
 
@@ -38,12 +38,12 @@ export function showValue(value: unknown): string {
   return shortened(typeof value === "string" ? JSON.stringify(value) : String(value), SHOWN_LENGTH_MAX);
 }
 
-/** A parser that takes only texts. */
+/** Wraps a parser of strings so that it rejects all other values. */
 export function fromText<T>(read: (text: string) => T | undefined): (value: unknown) => T | undefined {
   return (value) => typeof value === "string" ? read(value) : undefined;
 }
 
-/** A number, also in quotes. */
+/** Reads a number, which may be written in quotes. */
 export function numberIn(value: unknown): number | undefined {
   if (typeof value === "string" && value.trim() !== "") return Number(value);
   return typeof value === "number" ? value : undefined;
@@ -54,12 +54,12 @@ export function isZero(value: unknown): boolean {
   return /^0\s*[a-z]*$/i.test(String(value).trim());
 }
 
-/** A text that passes `isValid`; by default any that is not empty. */
+/** The value type of strings that pass `isValid`; by default, of all non-empty strings. */
 export function text(expected: string, isValid = (text: string) => text !== ""): ValueType<string> {
   return { expected, read: fromText((text) => isValid(text) && !text.includes("\0") ? text : undefined) };
 }
 
-/** A number from `min` to `max`, which `read` finds in the value. */
+/** The value type of numbers from `min` to `max`. `read` extracts the number from the TOML value. */
 export function between(min: number, max: number, expected: string, read = numberIn): ValueType<number> {
   const inBounds = (found = NaN) => found >= min && found <= max ? found : undefined;
   return { expected, read: (value) => inBounds(read(value)) };
@@ -71,7 +71,7 @@ export function wholeNumber(min: number, max: number): ValueType<number> {
   return between(min, max, `a whole number from ${min} to ${max}`, read);
 }
 
-/** A duration with its unit, as milliseconds. The bounds are written like the value. */
+/** The value type of durations such as "5s", parsed to milliseconds. `min` and `max` use the same notation. */
 export function duration(min: string, max: string): ValueType<number> {
   const expected = `a duration in quotes from "${min}" to "${max}"`;
   const bounded = () => between(parseDurationMs(min)!, parseDurationMs(max)!, expected, fromText(parseDurationMs));
@@ -85,7 +85,7 @@ export function oneOf<const Word extends string>(names: readonly Word[]): ValueT
   return { expected, names, read: fromText((text) => names.find((name) => name === text.trim().toLowerCase())) };
 }
 
-/** True or false, also in quotes. */
+/** The value type of booleans, which may be written in quotes. */
 export const BOOLEAN: ValueType<boolean> = {
   expected: "true or false",
   read: (value) =>
@@ -98,7 +98,10 @@ export function listOf<T>(item: ValueType<T>, max = Infinity): ValueType<T[]> {
   return { expected: item.expected, read: (value) => read(Array.isArray(value) ? value : [value]) };
 }
 
-/** The values of `type`, converted by `refine`, which refuses one like `ValueType.read`. */
+/**
+ * Returns a value type that parses with `type` and converts with `refine`. `refine` rejects a value in the same ways as
+ * `ValueType.read`.
+ */
 export function refined<T, Refined>(type: ValueType<T>, refine: (value: T) => Refined | undefined): ValueType<Refined> {
   return { ...type, read: (value) => refine(parseValue(type, value)) };
 }

@@ -14,24 +14,27 @@ import { encodeRevocation } from "./revocation.ts";
 import { signDemotion, signVote } from "./root_statement_signing.ts";
 import { createTrust, fingerprintOf } from "./trust_anchors.ts";
 
-/** How long an authority lasts. */
+/** The validity period of an authority's certificate. */
 export const AUTHORITY_LIFETIME_MS = 3652 * DAY;
 /** How long a node's certificate lasts. */
 export const NODE_LIFETIME_MS = 90 * DAY;
 
-/** A root's key, which makes machines members: the founder's, that of a promoted node, or a recovery key. */
+/**
+ * A certificate authority, which admits machines to the cluster. Its key is a root: the founder's key, a promoted
+ * node's, or a recovery key.
+ */
 export class Authority {
   readonly clusterId: NodeId;
-  /** Of this key. The founder's is the cluster's id. */
+  /** The id of this authority's key. For the founder, it equals the cluster's id. */
   readonly id: RootId;
-  /** SHA-256 of the founder's public key's DER form, 32 bytes: what a join token pins. */
+  /** The SHA-256 of the founder's public key in DER form, 32 bytes. A join token pins it. */
   readonly fingerprint: Uint8Array;
-  /** The founder's. */
+  /** The founder's CA certificate. */
   private readonly certificate: Certificate;
 
   /**
-   * `certificatePem` is the founder's. `lineage` has the grants from this key up to the founder, as DER. Throws
-   * INVALID_ARGUMENT when the first of them all is not for this key.
+   * `certificatePem` is the founder's certificate. `lineage` has the grants from this key up to the founder, as DER.
+   * Throws INVALID_ARGUMENT if the first certificate of that chain is not for this key.
    */
   constructor(
     readonly key: KeyPair,
@@ -49,9 +52,9 @@ export class Authority {
   }
 
   /**
-   * Makes a node a member: gives the PEM certificate for what `createNodeRequest` wrote, with this key's lineage behind
-   * it. The caller has decided that the node may be one: by its token, or because it was one before. Throws INVALID_ARGUMENT
-   * when the request is none or its sender has not the key.
+   * Issues a node certificate for a request from `createNodeRequest`. The PEM includes this key's chain of grants. The
+   * caller must have authorized the node, by its token or as an existing member. Throws INVALID_ARGUMENT if the request
+   * is malformed or does not prove possession of the key.
    */
   async issueNode(
     request: Uint8Array,
@@ -78,30 +81,33 @@ export class Authority {
     return { id, certificatePem: chain.map((der) => formatPem("CERTIFICATE", der)).join("") };
   }
 
-  /** The grant that makes another key a root, below this one. */
+  /** Issues a grant: the certificate that makes another key an authority below this one. */
   grant(content: GrantContent): Promise<Uint8Array> {
     return issueGrant(content, this.certificate, this.key);
   }
 
-  /** This authority's vote against another one. */
+  /** Signs this authority's vote to demote the authority `target`. */
   vote(target: RootId, nowMs: number): Uint8Array {
     return signVote(this.clusterId, this.key, target, nowMs);
   }
 
-  /** Signs what `draftDemotion` gave for this authority. */
+  /** Signs a demotion that `draftDemotion` has drafted for this authority. */
   demote(draft: DemotionDraft): Uint8Array {
     return signDemotion(this.clusterId, this.key, draft);
   }
 
-  /** The signed word, for every node, that `node` is no member any more; `by` is the node at which it was decided. */
+  /**
+   * Signs a revocation, which tells all nodes that `node` is no longer a member. `by` is the node on which it was
+   * requested.
+   */
   revoke(node: NodeId, by: NodeId, nowMs: number): Uint8Array {
     return encodeRevocation({ node, by, revokedAtMs: nowMs }, this.key);
   }
 }
 
 /**
- * Founds a cluster: makes its key and the certificate that says so. With the key of a cluster it makes that one another
- * certificate. Loads the certificate library.
+ * Founds a cluster: creates its CA key and self-signed certificate. Given an existing cluster's key, it issues a new
+ * certificate for that cluster. Loads the certificate library.
  */
 export async function createAuthority(
   nowMs: number,

@@ -2,16 +2,17 @@ import { contextTag, DerReader, malformed, Tag } from "./der.ts";
 
 /** A certificate has no more extensions than this; ours have seven. */
 const EXTENSIONS_MAX = 16;
-/** A certificate's URI is no longer: two ids, two names, and what stands between. */
+/** The maximum length of a certificate's URI, which consists of two ids, two names and separators. */
 const URI_LENGTH_MAX = 256;
 
 /**
- * Where an instance's certificate says that its issuer's is to be had (RFC 5280, section 4.2.2.1): right here, as a data
- * URI (RFC 2397). So one certificate can be checked up to the authority.
+ * The prefix of the data URI (RFC 2397) that embeds the node's certificate in an instance's certificate, in the
+ * Authority Information Access extension (RFC 5280, section 4.2.2.1). So one certificate is enough to verify the chain
+ * up to the authority.
  */
 export const NODE_CERTIFICATE_URI_PREFIX = "data:application/pkix-cert;base64,";
 
-/** What a key may be used for (RFC 5280, section 4.2.1.3): the bits of the first byte. */
+/** The key usage bits in the extension's first byte (RFC 5280, section 4.2.1.3). */
 export const KeyUse = { DIGITAL_SIGNATURE: 0x80, CERTIFICATE_SIGN: 0x04 } as const;
 
 const Oid = {
@@ -28,11 +29,11 @@ const ISSUER_CERTIFICATE = "2b06010505073002";
 const SERVER_AUTHENTICATION = "2b06010505070301";
 const CLIENT_AUTHENTICATION = "2b06010505070302";
 
-/** What the extensions of a certificate say; undefined where there is none. */
+/** The parsed extensions of a certificate. A field is undefined if its extension is absent. */
 export interface Extensions {
-  /** Whether it may issue certificates. */
+  /** Whether the subject may issue certificates (the CA flag). */
   readonly isIssuer: boolean;
-  /** How many issuers may stand between it and an instance. */
+  /** The maximum number of intermediate issuers between this certificate and an instance's. */
   readonly pathLength: number | undefined;
   /** Bits of `KeyUse`. */
   readonly keyUse: number;

@@ -7,7 +7,7 @@ const GENERALIZED_TIME = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/;
 /** Two digits from here on mean the twentieth century (RFC 5280, section 4.1.2.5.1). */
 const CENTURY_PIVOT = 50;
 
-/** No certificate of a cluster is longer: an instance's, with its node's inside, has some 1,200 bytes. */
+/** The maximum size of a certificate. An instance's, with its node's embedded, has about 1,200 bytes. */
 export const CERTIFICATE_BYTES_MAX = 4096;
 
 const ED25519 = "2b6570";
@@ -15,24 +15,24 @@ const COMMON_NAME = "550403";
 const COMMON_NAME_LENGTH_MAX = 64;
 /** 20 octets and the zero that keeps a number positive (RFC 5280, section 4.1.2.2). */
 const SERIAL_BYTES_MAX = 21;
-/** What `INTEGER` says for version 3. */
+/** The encoded version number of X.509 version 3. */
 const VERSION_3 = 2;
 
-/** What a certificate says. That it is true has still to be checked. */
+/** A parsed certificate, not yet verified. */
 export interface Certificate extends Extensions {
-  /** All of its bytes. */
+  /** The whole certificate in DER form. */
   readonly der: Uint8Array;
   /** The part that is signed. */
   readonly signed: Uint8Array;
   readonly signature: Uint8Array;
-  /** Names as they are encoded, to be compared with each other. */
+  /** The issuer's and the subject's names in DER form, for comparison. */
   readonly issuer: Uint8Array;
   readonly subject: Uint8Array;
   /** The subject's common name, for people. */
   readonly name: string;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
-  /** Raw, 32 bytes. */
+  /** The subject's raw Ed25519 public key, 32 bytes. */
   readonly publicKey: Uint8Array;
 }
 
@@ -44,7 +44,7 @@ export function readCertificate(der: Uint8Array): Certificate {
   if (der.length > CERTIFICATE_BYTES_MAX) {
     throw malformed(`expected at most ${CERTIFICATE_BYTES_MAX} bytes, found ${der.length}`);
   }
-  // The caller's buffer may be used again.
+  // Copy the bytes, because the caller may reuse its buffer.
   const own = Uint8Array.from(der);
   const whole = new DerReader(own);
   const certificate = whole.enter(Tag.SEQUENCE, "a certificate");
@@ -110,7 +110,7 @@ function readName(der: Uint8Array): string {
   return text;
 }
 
-/** Takes a time of a certificate, in milliseconds since 1970. Throws INVALID_ARGUMENT for what is none. */
+/** Reads a certificate time as milliseconds since 1970. Throws INVALID_ARGUMENT if it is invalid. */
 function readTime(reader: DerReader): number {
   const isShort = reader.hasNext(Tag.UTC_TIME);
   const bytes = reader.take(isShort ? Tag.UTC_TIME : Tag.GENERALIZED_TIME, "a time");
@@ -120,7 +120,7 @@ function readTime(reader: DerReader): number {
   const [yearDigits = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = fields;
   const year = isShort ? yearDigits + (yearDigits < CENTURY_PIVOT ? 2000 : 1900) : yearDigits;
   const timeMs = Date.UTC(year, month - 1, day, hour, minute, second);
-  // Date.UTC makes the 1st of May of the 31st of April.
+  // Reject dates such as 31 April, which `Date.UTC` would turn into 1 May.
   if (new Date(timeMs).toISOString().replace(/\D/g, "").slice(0, 14) !== digits(year, fields)) {
     throw malformed("a time is none of the calendar");
   }

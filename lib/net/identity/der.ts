@@ -15,7 +15,7 @@ export const Tag = {
   SET: 0x31,
 } as const;
 
-/** The tag of the context's element `number`: constructed, or plain for what holds a value itself. */
+/** Returns the context-specific tag `[number]`, constructed or primitive. */
 export function contextTag(number: number, isConstructed: boolean): number {
   return (isConstructed ? 0xa0 : 0x80) | number;
 }
@@ -24,8 +24,8 @@ export function contextTag(number: number, isConstructed: boolean): number {
 const LENGTH_BYTES_MAX = 2;
 
 /**
- * Goes through DER element by element and never past its end. Only the one encoding that DER allows of a length is taken,
- * so two different byte strings are never the same certificate. It does not recurse: whoever reads says what comes next.
+ * Reads DER element by element, never past the end. It accepts only the canonical encoding of a length, so a
+ * certificate has exactly one valid encoding. It does not recurse: the caller states which element comes next.
  */
 export class DerReader {
   private offset = 0;
@@ -61,7 +61,7 @@ export class DerReader {
     return new DerReader(this.take(tag, what));
   }
 
-  /** Takes an object identifier as hex digits of its encoding: comparing needs no more. */
+  /** Reads an object identifier as the hex digits of its encoding, which is enough for comparison. */
   takeObjectIdentifier(what: string): string {
     return Buffer.from(this.take(Tag.OBJECT_IDENTIFIER, what)).toString("hex");
   }
@@ -95,7 +95,7 @@ export class DerReader {
   }
 }
 
-/** The error for bytes that are no certificate. */
+/** Returns the error for a malformed certificate. */
 export function malformed(why: string): CellError {
   return new CellError("INVALID_ARGUMENT", `reading a certificate: ${why}`);
 }

@@ -15,10 +15,10 @@ const CERTIFICATE = "CERTIFICATE";
 /** The node's key and certificate, its lineage, the founder's certificate, and the founder's key where this node has it. */
 const LAYOUT = /^PRIVATE KEY(?:, CERTIFICATE){2,}(?:, PRIVATE KEY)?$/;
 
-/** This machine in its cluster, as its file says. */
+/** This machine's cluster identity, as stored in `identity.pem`. */
 export interface StoredIdentity {
   readonly node: NodeIdentity;
-  /** Only where this node has the founder's key. The list of roots says whether that still counts. */
+  /** The founder's authority, if this node has its key. The list of roots determines whether the key is still valid. */
   readonly authority: Authority | undefined;
 }
 
@@ -30,8 +30,9 @@ export interface AdoptedIdentity {
 }
 
 /**
- * Reads who this machine is from `identity.pem` in the folder of keys; undefined where it is nobody yet. An expired
- * certificate is no error. Throws PERMISSION_DENIED when others can read the file, FAILED_PRECONDITION when it is damaged.
+ * Loads this machine's identity from `identity.pem` in the keys folder; undefined if there is none yet. An expired
+ * certificate is not an error. Throws PERMISSION_DENIED if others can read the file, and FAILED_PRECONDITION if it is
+ * damaged.
  */
 export function loadIdentity(folder: string): StoredIdentity | undefined {
   const path = join(folder, FILE_NAME);
@@ -49,9 +50,9 @@ export function loadIdentity(folder: string): StoredIdentity | undefined {
 }
 
 /**
- * Makes this machine the first of a new cluster, unless it is of one already: its key, the authority, and the node's
- * certificate. Of two processes that do so at once, both get what one of them has written. Throws as `loadIdentity` and
- * when it cannot write, INVALID_ARGUMENT for a name that no node may have.
+ * Returns this machine's identity. If it has none, founds a new cluster with a node key, an authority and a node
+ * certificate. Racing processes get the same identity. Throws like `loadIdentity`, on write errors, and
+ * INVALID_ARGUMENT for an invalid node name.
  */
 export async function initIdentity(folder: string, name: string, nowMs: number): Promise<StoredIdentity> {
   const found = loadIdentity(folder);
@@ -65,16 +66,15 @@ export async function initIdentity(folder: string, name: string, nowMs: number):
 }
 
 /**
- * Makes this machine a member of the cluster that admitted it, or renews its certificate: all at once, or nothing if it is
- * interrupted. The key of the cluster's own authority stays, if it is here; that of another cluster's is kept in a file
- * `identity-CLUSTER.pem`, for nobody else may have it. Throws INVALID_ARGUMENT when key and certificates do not fit each
- * other, and as `loadIdentity`.
+ * Atomically stores this machine's identity after a join or a renewal. An authority key of the same cluster is
+ * preserved. An authority key of another cluster is saved in `identity-CLUSTER.pem`, because it may be the only copy.
+ * Throws INVALID_ARGUMENT if the key and the certificates do not match, and like `loadIdentity`.
  */
 export function adoptIdentity(folder: string, adopted: AdoptedIdentity): StoredIdentity {
   const path = join(folder, FILE_NAME);
   const node = new NodeIdentity(adopted.key, adopted.certificatePem, adopted.authorityPem);
   const before = loadIdentity(folder)?.authority;
-  // Its certificate may be a later one.
+  // Recreate the authority, because its certificate may have been renewed.
   const authority = before?.clusterId === node.clusterId ? new Authority(before.key, node.authorityPem) : undefined;
   if (before !== undefined && authority === undefined) keep(path, join(folder, `identity-${before.clusterId}.pem`));
   const stored = { node, authority };
@@ -83,8 +83,8 @@ export function adoptIdentity(folder: string, adopted: AdoptedIdentity): StoredI
 }
 
 /**
- * Makes this machine the first of a new cluster, as a new node. The file that it had stays as `identity-CLUSTER.pem`. Throws as
- * `initIdentity`; then it is who it was.
+ * Founds a new cluster with this machine as a new node. The old identity is kept as `identity-CLUSTER.pem`. Throws like
+ * `initIdentity`, and then leaves the identity unchanged.
  */
 export async function refoundIdentity(folder: string, name: string, nowMs: number): Promise<StoredIdentity> {
   const path = join(folder, FILE_NAME);
@@ -103,7 +103,9 @@ async function createFounder(name: string, nowMs: number): Promise<StoredIdentit
   return { node: new NodeIdentity(key, certificatePem, authority.certificatePem), authority };
 }
 
-/** Gives a file a second name, which keeps its content when the first is replaced. A taken second name stays as it is. */
+/**
+ * Hard-links a file to `secondPath`, so that its contents survive a replacement. Does nothing if `secondPath` exists.
+ */
 function keep(path: string, secondPath: string): void {
   try {
     linkSync(path, secondPath);

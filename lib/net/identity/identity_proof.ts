@@ -9,21 +9,21 @@ import { verifyIdentity } from "./verify_instance_identity.ts";
 
 const LABEL = Buffer.from("cell client proof 1\0");
 
-/** No proof is longer. */
+/** The maximum size of an identity proof. */
 export const PROOF_BYTES_MAX = SIGNATURE_BYTES + CERTIFICATE_BYTES_MAX;
 
 /**
- * What a client sends first on a connection whose server is not told by its TLS stack which certificate the client has
- * shown: its signature over the server's certificate and its own, then its own certificate (DER). The server's certificate
- * is the one that the client has verified on this very connection, so nobody can use the proof on another server.
+ * Creates the proof that a client sends first when the server's TLS stack does not expose the client's certificate. It
+ * consists of the client's signature over both certificates, then the client's certificate (DER). `serverCertificate`
+ * must be the one verified on this connection, so that the proof cannot be replayed to another server.
  */
 export function proveIdentity({ key, certificate }: Credentials, serverCertificate: Uint8Array): Uint8Array {
   return Buffer.concat([signRaw(key, contentOf(serverCertificate, certificate)), certificate]);
 }
 
 /**
- * Who has sent a proof to the server that showed `serverCertificate` (DER) on this connection. Throws UNAUTHENTICATED, as
- * `verifyIdentity` does.
+ * Verifies a proof from `proveIdentity`, and returns the client's identity. `serverCertificate` (DER) is the one that
+ * this server presented on the connection. Throws UNAUTHENTICATED, like `verifyIdentity`.
  */
 export function verifyProof(
   proof: Uint8Array,

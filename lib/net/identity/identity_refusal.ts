@@ -1,22 +1,31 @@
 import { assert, CellError, DAY, HOUR, MINUTE, SECOND } from "../../base/mod.ts";
 import type { Certificate } from "./certificate_parser.ts";
 
-/** How far the clocks of two machines may differ: certificates are taken for as much longer, at both ends. */
+/**
+ * The tolerated clock skew between machines. Certificates are accepted this long before and after their validity
+ * period.
+ */
 export const CLOCK_TOLERANCE_MS = 10 * MINUTE;
 
-/** Where tokens come from. */
+/** The advice on how to get a new join token. */
 const NEW_TOKEN = "run cell join again with a new token (cell token create on a machine of the cluster).";
-/** What to do when the other machine has no certificate that this one takes. */
+/** The advice in errors when the other machine has no valid certificate. */
 export const JOIN_AGAIN = `On that machine, ${NEW_TOKEN}`;
-/** What to do when this machine has none that others take. */
+/** The advice in errors when this machine has no valid certificate. */
 export const JOIN_AGAIN_HERE = `On this machine, ${NEW_TOKEN}`;
 
-/** The error for a peer that is not who it has to be: `peer` is its address, `why` says which certificate and what is wrong. */
+/**
+ * Returns the UNAUTHENTICATED error for a peer that fails verification. `peer` is its address, and `why` names the
+ * certificate and the problem.
+ */
 export function refused(peer: string, why: string, cause?: unknown): CellError {
   return new CellError("UNAUTHENTICATED", `checking who ${peer} is: ${why}`, { cause });
 }
 
-/** Throws unless a certificate is valid at `nowMs`, give or take what clocks differ. `what` names it in the error. */
+/**
+ * Throws unless a certificate is valid at `nowMs`, within `CLOCK_TOLERANCE_MS`. `what` names the certificate in the
+ * error.
+ */
 export function checkTime(certificate: Certificate, what: string, remedy: string, peer: string, nowMs: number): void {
   assert(!Number.isNaN(new Date(nowMs).getTime()), `a clock says ${nowMs}`);
   const { notBeforeMs, notAfterMs } = certificate;
@@ -29,7 +38,7 @@ export function checkTime(certificate: Certificate, what: string, remedy: string
     );
   }
   if (nowMs < notBeforeMs - CLOCK_TOLERANCE_MS) {
-    // It was dated back when it was issued.
+    // The certificate was backdated by the tolerance when it was issued.
     const off = roundDuration(notBeforeMs + CLOCK_TOLERANCE_MS - nowMs);
     const start = `it begins at ${iso(notBeforeMs)} (${clock})`;
     throw refused(

@@ -3,24 +3,24 @@ import { isNodeId, type NodeId } from "./node_id.ts";
 
 const SCHEME = "cell://";
 
-/** Who an instance is, in the whole world. */
+/** The globally unique identity of an instance. */
 export interface Identity {
   /** The cluster's id. */
   readonly cluster: NodeId;
   readonly node: NodeId;
-  /** "nucleus" for the node agent, "cell" for a command at a shell. */
+  /** The service's name: "nucleus" for the node agent, "cell" for a command at a shell. */
   readonly service: string;
-  /** "hello@2", or "hello" for the only one; a command's process id. */
+  /** The instance id, such as "hello@2", or "hello" for a single instance. For a command, its process id. */
   readonly instance: string;
 }
 
-/** An identity that certificates vouch for. */
+/** An identity whose certificate chain has been verified. */
 export interface VerifiedIdentity extends Identity {
-  /** The name that the authority has certified to the node. */
+  /** The node's name, from its certificate. */
   readonly nodeName: string;
 }
 
-/** The URI of a node's certificate: `cell://CLUSTER/NODE`. Throws INVALID_ARGUMENT for ids that are none. */
+/** Returns the URI of a node's certificate: `cell://CLUSTER/NODE`. Throws INVALID_ARGUMENT for invalid ids. */
 export function formatNodeUri(cluster: NodeId, node: NodeId): string {
   const uri = `${SCHEME}${cluster}/${node}`;
   if (parseNodeUri(uri) === undefined) throw unnameable(uri);

@@ -8,7 +8,7 @@ import { readCertificate } from "./certificate_parser.ts";
 import { createTrust, type Trust } from "./trust_anchors.ts";
 import { verifyIdentity } from "./verify_instance_identity.ts";
 
-/** The key of one instance: made by it, never written down, never sent. */
+/** An instance's key pair. The instance generates it, and never stores or sends the private key. */
 export type InstanceKey = KeyPair;
 
 /** Makes an instance's key. Its node certifies `publicKey`. */
@@ -16,24 +16,24 @@ export function createInstanceKey(): InstanceKey {
   return createKeyPair();
 }
 
-/** What an instance shows to others, and what it checks others with. */
+/** An instance's TLS credentials: its key and certificates, and the CA certificate with which it verifies peers. */
 export interface Credentials {
   readonly identity: VerifiedIdentity;
   readonly key: InstanceKey;
   readonly privateKey: KeyObject;
-  /** PKCS#8. */
+  /** The private key as PKCS#8 PEM. */
   readonly privateKeyPem: string;
   /** DER of the instance's own certificate. */
   readonly certificate: Uint8Array;
-  /** The instance's certificate, its node's, then the node's lineage. */
+  /** The certificate chain: the instance's, its node's, then the grants of the node's authority. */
   readonly chainPem: string;
   readonly authorityPem: string;
   readonly notAfterMs: number;
 }
 
 /**
- * Puts together what an instance has made and what its node has given it. Throws INVALID_ARGUMENT when the chain is for
- * another key, UNAUTHENTICATED when others would refuse it.
+ * Combines an instance's key with the certificates that its node has issued. Throws INVALID_ARGUMENT if the chain is
+ * for another key, and UNAUTHENTICATED if peers would refuse it.
  */
 export function createCredentials(
   key: InstanceKey,

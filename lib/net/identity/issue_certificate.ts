@@ -5,7 +5,7 @@ import { NODE_CERTIFICATE_URI_PREFIX } from "./certificate_extension_parser.ts";
 import { type KeyPair, publicKeyInfo } from "./key_pair.ts";
 import { keyIdOf } from "./node_id.ts";
 
-/** What a certificate is to say; its signature is made by `issuer`. */
+/** The fields of a certificate to issue. */
 export interface CertificateContent {
   /** The subject's common name: at most 64 printable ASCII characters. */
   readonly name: string;
@@ -13,14 +13,14 @@ export interface CertificateContent {
   readonly publicKey: Uint8Array;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
-  /** How many issuers may come below; undefined for a certificate that issues none. */
+  /** The maximum number of intermediate issuers below this certificate; undefined for a leaf certificate. */
   readonly pathLength: number | undefined;
   readonly uri?: string;
-  /** Puts the node's certificate into one of its instances. */
+  /** The node's certificate, to embed in an instance's certificate. */
   readonly nodeCertificate?: Uint8Array;
 }
 
-/** Who signs: a name and a key. */
+/** The name and key that sign a certificate. */
 export interface Issuer {
   readonly name: string;
   readonly key: KeyPair;
@@ -62,7 +62,10 @@ export async function issueCertificate(content: CertificateContent, issuer: Issu
   return readCertificate(new Uint8Array(certificate.rawData));
 }
 
-/** The form in which the library takes a key; a node signs many certificates with the same. */
+/**
+ * Converts a key to the `CryptoKey` that the library needs. It is cached, because a node signs many certificates with
+ * one key.
+ */
 async function signingKey({ privateKey }: KeyPair): Promise<CryptoKey> {
   const known = signingKeys.get(privateKey);
   if (known !== undefined) return known;

@@ -1,43 +1,53 @@
 import { createHash } from "node:crypto";
 import { CellError } from "../../base/mod.ts";
 
-/** How long the secret of a token is: nobody guesses 128 bits. */
+/** The size of a token's secret: 128 bits, which cannot be guessed. */
 export const SECRET_BYTES = 16;
-/** How long the fingerprint of an authority is: a SHA-256. */
+/** The size of an authority's fingerprint, a SHA-256. */
 export const FINGERPRINT_BYTES = 32;
-/** A token names no more places to ask at. */
+/** The maximum number of addresses in a token. */
 export const ADDRESSES_MAX = 8;
 
 const PREFIX = "cell-";
 const VERSION = 1;
-/** A cluster with several roots makes this version, which releases that know one root refuse by its number. */
+/** The token version of a cluster with several roots. Releases that support only one root refuse it. */
 const VERSION_WITH_NODE = 2;
 const NODE_BYTES = 16;
 const CHECKSUM_BYTES = 4;
-/** Version, and how long the content is. */
+/** The size of the header: the version and the content's length. */
 const HEADER_BYTES = 3;
 const ADDRESS_LENGTH_MAX = 255;
 const CONTENT_BYTES_MAX = NODE_BYTES + FINGERPRINT_BYTES + SECRET_BYTES + 1 + ADDRESSES_MAX * (1 + ADDRESS_LENGTH_MAX);
-/** More than the longest token of this version has, so that a longer one of a later version is called by its name. */
+/**
+ * The maximum length of a token's text. It is generous, so that a longer token of a future version gets an error about
+ * its version.
+ */
 const TEXT_LENGTH_MAX = 8192;
 
 const NEW_TOKEN = "Copy it again as a whole, or make a new one with cell token create.";
 
-/** What a machine needs to join a cluster; whoever has it can, until it expires or is used up. */
+/**
+ * The credentials with which a machine joins a cluster. Anyone who has the token can join until it expires or is used
+ * up.
+ */
 export interface JoinToken {
-  /** SHA-256 of the authority's public key: who else may answer is not believed. */
+  /** The SHA-256 of the authority's public key. The joining machine trusts no other authority. */
   readonly fingerprint: Uint8Array;
   readonly secret: Uint8Array;
-  /** Where nodes of the cluster were when it was made: "192.0.2.7:9043", "[2001:db8::7]:9043", "node.example:9043". */
+  /**
+   * The addresses of the cluster's nodes when the token was created: "192.0.2.7:9043", "[2001:db8::7]:9043",
+   * "node.example:9043".
+   */
   readonly addresses: readonly string[];
   /** The id of the only node that may answer. The fingerprint alone would let a demoted authority stand in for the cluster. */
   readonly node?: string | undefined;
 }
 
 /**
- * A token as one word that survives being copied: "cell-" and base64url of version (1 byte), length of the content (2
- * bytes), content, and the first 4 bytes of the SHA-256 of all that. Content: fingerprint, secret, number of
- * addresses, and each address with its length before it. Version 2 has the node first. Throws INVALID_ARGUMENT for what does not fit.
+ * Encodes a token as one word: "cell-", then base64url of the version (1 byte), the content's length (2 bytes), the
+ * content, and the first 4 bytes of the SHA-256 of all that. The content is the fingerprint, the secret, the number of
+ * addresses, and each address with a length prefix. In version 2 the node id comes first. Throws INVALID_ARGUMENT for
+ * invalid fields.
  */
 export function formatToken({ fingerprint, secret, addresses, node }: JoinToken): string {
   if (fingerprint.length !== FINGERPRINT_BYTES || secret.length !== SECRET_BYTES) {
@@ -68,7 +78,7 @@ export function formatToken({ fingerprint, secret, addresses, node }: JoinToken)
   return PREFIX + Buffer.concat([checked, checksumOf(checked)]).toString("base64url");
 }
 
-/** Reads a token. Throws INVALID_ARGUMENT, which says whether it is none, cut off, mistyped, or of another version. */
+/** Parses a token. Throws INVALID_ARGUMENT with the cause: not a token, truncated, mistyped, or of another version. */
 export function parseToken(text: string): JoinToken {
   const word = asCopied(text);
   if (word.slice(0, PREFIX.length).toLowerCase() !== PREFIX) {
@@ -104,7 +114,10 @@ export function parseToken(text: string): JoinToken {
   return version === VERSION ? content : { ...content, node: checked.toString("hex", HEADER_BYTES, start) };
 }
 
-/** Without what chats and mails put into a long word: blanks, line breaks, quotes around it, and dashes for hyphens. */
+/**
+ * Undoes what chat and mail programs do to a long word: removes spaces, line breaks and surrounding quotes, and turns
+ * dashes back into hyphens.
+ */
 function asCopied(text: string): string {
   return text.replace(/[\s\u200b-\u200d\u2060\ufeff\u00ad]/g, "").replace(/^["'`<“„‘]+|["'`>”“’.,]+$/g, "")
     .replace(/[‐‑‒–−]/g, "-").replaceAll("—", "--");
@@ -112,7 +125,7 @@ function asCopied(text: string): string {
 
 /** The error for a token whose checksum is not right. */
 function damaged(bytes: number, expected: number): CellError {
-  // A length that no token has says nothing: it may be the very character that is wrong.
+  // An impossible length does not prove truncation, because the length field itself may be mistyped.
   const isPossible = expected <= HEADER_BYTES + CONTENT_BYTES_MAX + CHECKSUM_BYTES &&
     expected > HEADER_BYTES + FINGERPRINT_BYTES + SECRET_BYTES + CHECKSUM_BYTES;
   if (isPossible && bytes < expected) {

@@ -8,26 +8,26 @@ const ID_BYTES = 6;
 
 /** A token lasts this long at most. */
 export const TOKEN_LIFETIME_MS_MAX = 30 * 24 * 60 * MINUTE;
-/** A token admits no more machines. */
+/** The maximum number of machines that one token admits. */
 export const TOKEN_USES_MAX = 10_000;
 
-/** What the cluster keeps of a token: enough to know it again, too little to make it. */
+/** The cluster's record of a token. It is enough to verify the token, but not to reconstruct it. */
 export interface TokenRecord {
-  /** Computed from the secret: finds the record, is shown to people, admits nobody. */
+  /** The public id of the token, derived from its secret. It is safe to display. */
   readonly id: string;
-  /** SHA-256, 32 bytes. */
+  /** The SHA-256 of the secret, 32 bytes. */
   readonly secretHash: Uint8Array;
   readonly expiresAtMs: number;
   readonly usesLeft: number;
 }
 
-/** What a new token is to be. */
+/** The options of `createToken`. */
 export interface TokenOptions {
   readonly fingerprint: Uint8Array;
   readonly addresses: readonly string[];
   /** See `JoinToken.node`. */
   readonly node?: string | undefined;
-  /** 1 second to TOKEN_LIFETIME_MS_MAX. */
+  /** How long the token is valid: 1 second to TOKEN_LIFETIME_MS_MAX. */
   readonly lifetimeMs: number;
   /** How many machines it admits: 1 to TOKEN_USES_MAX. */
   readonly uses: number;
@@ -66,14 +66,14 @@ export function tokenIdOf(secret: Uint8Array): string {
   return hashOf(ID_LABEL, secret).toString("hex", 0, ID_BYTES);
 }
 
-/** What became of a token that somebody showed. */
+/** The result of redeeming a token. */
 export type Redemption =
   | { readonly outcome: "ok"; /** What to keep instead: one use less. */ readonly record: TokenRecord }
   | { readonly outcome: "expired" | "used up" | "wrong" };
 
 /**
- * Takes one use of a token. The secret is compared in constant time and first: who does not have it learns nothing about the
- * token. The new record has to be kept durably before the machine is admitted.
+ * Redeems one use of a token. The secret is compared first and in constant time, so a caller without it learns nothing
+ * about the token. Store the returned record durably before admitting the machine.
  */
 export function redeem(record: TokenRecord, secret: Uint8Array, nowMs: number): Redemption {
   const found = hashOf(HASH_LABEL, secret);
@@ -85,7 +85,7 @@ export function redeem(record: TokenRecord, secret: Uint8Array, nowMs: number): 
   return { outcome: "ok", record: { ...record, usesLeft: record.usesLeft - 1 } };
 }
 
-/** The error for a machine whose token admits nobody. */
+/** Returns the error for a join with an invalid token. */
 export function redemptionError(outcome: "expired" | "used up" | "wrong"): CellError {
   const why = {
     expired: "it has expired",

@@ -5,15 +5,15 @@ import { CellError } from "../../base/mod.ts";
 export const PUBLIC_KEY_BYTES = 32;
 /** How long an Ed25519 signature is. */
 export const SIGNATURE_BYTES = 64;
-/** What stands before the raw key in a SubjectPublicKeyInfo (RFC 8410, section 4). */
+/** The DER prefix of the raw key in a SubjectPublicKeyInfo (RFC 8410, section 4). */
 const SPKI_PREFIX = Buffer.from("302a300506032b6570032100", "hex");
-/** What stands before the seed in PKCS#8 (RFC 8410, section 7). */
+/** The DER prefix of the seed in PKCS#8 (RFC 8410, section 7). */
 const PKCS8_PREFIX = Buffer.from("302e020100300506032b657004220420", "hex");
 
 /** A private Ed25519 key and its public half. */
 export interface KeyPair {
   readonly privateKey: KeyObject;
-  /** Raw, 32 bytes. */
+  /** The raw public key, 32 bytes. */
   readonly publicKey: Uint8Array;
 }
 
@@ -22,7 +22,7 @@ export function createKeyPair(): KeyPair {
   return keyPairOf(generateKeyPairSync("ed25519").privateKey);
 }
 
-/** The key that 32 bytes stand for (RFC 8032). */
+/** Derives a key pair from a 32-byte seed (RFC 8032). */
 export function keyPairOfSeed(seed: Uint8Array): KeyPair {
   return keyPairOf(createPrivateKey({ key: Buffer.concat([PKCS8_PREFIX, seed]), format: "der", type: "pkcs8" }));
 }
@@ -33,7 +33,7 @@ export function readPrivateKey(pem: string): KeyPair {
   try {
     key = createPrivateKey(pem);
   } catch (error) {
-    // The cause may quote what it could not read, and that may be a key.
+    // Omit the cause, because its message could quote the private key.
     throw new CellError("INVALID_ARGUMENT", `reading a private key: it is not PKCS#8 PEM (${(error as Error).name})`);
   }
   if (key.asymmetricKeyType !== "ed25519") {
@@ -63,12 +63,15 @@ export function importPublicKey(publicKey: Uint8Array): KeyObject {
   return createPublicKey({ key: Buffer.from(publicKeyInfo(publicKey)), format: "der", type: "spki" });
 }
 
-/** Signs bytes as they are; whoever calls this has put something in front that says what they mean. */
+/** Signs raw bytes. The caller must prefix them with a label for domain separation. */
 export function signRaw(key: KeyPair, bytes: Uint8Array): Uint8Array {
   return sign(null, bytes, key.privateKey);
 }
 
-/** Whether the owner of the key for `publicKey` signed `bytes`. False for a key or signature that can be none. */
+/**
+ * Whether `signature` is a valid signature of `bytes` by `publicKey`. False if the key or signature has the wrong
+ * length.
+ */
 export function verifyRaw(publicKey: Uint8Array, bytes: Uint8Array, signature: Uint8Array): boolean {
   if (publicKey.length !== PUBLIC_KEY_BYTES || signature.length !== SIGNATURE_BYTES) return false;
   return verify(null, bytes, importPublicKey(publicKey), signature);

@@ -1,48 +1,49 @@
 /**
- * Identities between machines: keys, the ids that come from them, the certificates that tie instances to nodes and
- * nodes to a cluster, and how a machine becomes a member and stops being one.
+ * Identities between machines: keys, the ids derived from them, the certificates that tie instances to nodes and nodes
+ * to a cluster, and how a machine joins and is revoked.
  *
- * **Ids come from keys.** A node's id is computed from its public key. So nobody can claim another node's id, and
- * nobody has to hand ids out. A cluster's id is that of its authority's key. Nodes also have names for people; nothing
- * depends on those.
+ * **Ids come from keys.** A node's id is a hash of its public key. So no node can claim another's id, and no registry
+ * has to assign ids. A cluster's id is the id of its authority's key. Nodes also have names for people; nothing depends
+ * on those.
  *
  * **Three levels.** All keys are Ed25519.
  *
- *     authority      its own word             10 years   key on the first node
- *        │ issues     may vouch for nodes
+ *     authority      self-signed              10 years   key on the first node
+ *        │ issues     may certify nodes
  *     node           cell://CLUSTER/NODE      90 days    key in that node's agent
  *        │ issues     path length 0: for instances only, never for other nodes
  *     instance       cell://CLUSTER/NODE/SERVICE/INSTANCE   1 hour   key in that process, in memory only
  *
- * Both ends of every connection are instances. The agent is one, and so is a command at a shell. A thief of an
- * instance's key is that instance until the key's last certificate has ended, an hour after the process had it renewed.
- * A thief of a node's key can speak as any service of that node, and for no other node, because the node in an
- * instance's URI must be the one whose key signed it. X.509 has no such rule (name constraints are not defined for
- * these URIs). So `verifyIdentity` checks the whole chain itself and relies on no stack below.
+ * Both ends of every connection are instances; the agent and a command at a shell count as instances too. A stolen
+ * instance key can impersonate that instance until its last certificate expires, an hour after the last renewal. A
+ * stolen node key can impersonate any service of that node, but no other node, because the node in an instance's URI
+ * must be the one whose key signed it. X.509 has no such rule (name constraints are not defined for these URIs). So
+ * `verifyIdentity` checks the whole chain itself and does not rely on the TLS or QUIC stack.
  *
- * **Several roots.** The founder's key can make other keys roots, and they can make more (`signed_root_list.ts`;
- * `lib/net/root_key_rules` has the rules). A root that is not demoted is an authority, and certifies nodes as the founder does;
- * `Authority` is the key of one. The founder's own certificate stays the cluster's CA certificate
- * (`Trust.caCertificate`, `authorityPem`). A node's chain then has the root's grants behind it, its lineage
- * (`root_grant_certificate.ts`). The lineage satisfies the QUIC stack, and over TLS it tells a peer of roots that it has not
- * heard of. Only the list says which roots still count.
+ * **Several roots.** The founder's key can make other keys roots, and those can make more (`signed_root_list.ts`;
+ * `lib/net/root_key_rules` has the rules). A root that is not demoted is an authority, and certifies nodes as the
+ * founder does; `Authority` holds such a key. The founder's own certificate stays the cluster's CA certificate
+ * (`Trust.caCertificate`, `authorityPem`). A node's chain then continues with its lineage: the grants from its root up
+ * to the founder (`root_grant_certificate.ts`). The QUIC stack needs the lineage to validate the chain, and over TLS a
+ * peer learns new roots from it. Only the list of roots determines which roots are still valid.
  *
- * **One certificate is enough.** An instance's certificate carries its node's, as a data URI in the field that X.509
- * has for the issuer's address. That costs 680 bytes in a handshake. Both certificates then have 1.6 KB: two datagrams,
- * well below what a QUIC server may send before it knows the address. The reason is what the runtime tells of a peer:
+ * **One certificate is enough.** An instance's certificate embeds its node's, as a data URI in the X.509 field for the
+ * issuer's address. That costs 680 bytes in a handshake. Both certificates then have 1.6 KB: two datagrams, well below
+ * what a QUIC server may send before it has validated the address. The reason is that the runtime does not expose a
+ * peer's verified chain:
  *
  * | Bun 1.4.5                               | which certificate                                       | authentic |
  * | --------------------------------------- | ------------------------------------------------------- | --------- |
  * | node:tls, `getPeerX509Certificate()`    | the peer's own                                          | yes       |
  * | node:tls, its `issuerCertificate`       | the next one that the peer has sent, whatever it is     | no        |
  * | node:quic client, `peerCertificate`     | the server's own; `issuerCertificate` is undefined      | yes       |
- * | node:quic server, `peerCertificate`     | the client's **second**: its own is not to be had       | **no**    |
+ * | node:quic server, `peerCertificate`     | the client's **second**: its own is not available       | **no**    |
  *
- * The last line is a trap. The handshake shows only that the client has the key of some instance of the cluster. The
- * client chooses the certificate that the server is then shown, and may choose anybody's (`bun_peer_certificate_api.test.ts`
- * does). So on QUIC a client says who it is in its first message (`proveIdentity`): its certificate, and a signature
- * with its key over the certificate that the server has shown it on this connection. The server answers nothing before
- * `verifyProof` has agreed. Only this server can read the message, and it is of no use on another connection.
+ * The last row is a trap. The handshake proves only that the client has the key of some instance of the cluster. The
+ * client chooses the certificate that the server sees, and can choose anybody's (`bun_peer_certificate_api.test.ts`
+ * does). So on QUIC a client proves its identity in its first message (`proveIdentity`): it sends its certificate, and
+ * signs the certificate that the server presented on this connection. The server answers nothing until `verifyProof`
+ * succeeds. Only this server can read the message, and it is useless on another connection.
  *
  *     node:tls, both sides   verifyIdentity(socket.getPeerX509Certificate()?.raw, trust, now, address)
  *     node:quic client       verifyIdentity(session.peerCertificate?.raw, ...), then proveIdentity(credentials, that raw)
@@ -52,37 +53,36 @@
  * `checkServerIdentity: () => undefined`. With the node's certificate second in the chain, the stacks' own check of the
  * chain works too.
  *
- * **Clocks differ.** A certificate begins ten minutes before it is made, and `verifyIdentity` accepts ten minutes more
- * at both ends. The stacks below have no such tolerance at the end, so a certificate is renewed after half its time.
+ * **Clocks differ.** A certificate is backdated by ten minutes, and `verifyIdentity` tolerates ten more minutes at both
+ * ends. The TLS and QUIC stacks have no such tolerance at expiry, so a certificate is renewed after half its lifetime.
  *
- * **Refusals explain themselves.** Every check has a message of its own: which certificate, what is wrong, what to do.
- * A peer that is refused during the handshake gets only a number; `alertError` says what it means on that side.
+ * **Refusals explain themselves.** Every check has its own message: which certificate, what is wrong, what to do. A
+ * peer that is refused during the handshake gets only an alert number, which `alertError` turns into a message.
  *
- * **Becoming a member.** A token is one word with the fingerprint of the authority's key, a secret, and addresses. The
- * joining machine first has to see a certificate of an authority with that fingerprint (`createPinnedTrust`), and below
- * it an instance that holds the connection's key. Then it shows the secret, and a request signed with its new key. The
- * cluster keeps a hash of the secret. 128 bits cannot be guessed, and a wrong secret costs a node two hashes.
+ * **Joining.** A token is one word with the fingerprint of the authority's key, a secret, and addresses. The joining
+ * machine first verifies that the CA certificate has that fingerprint (`createPinnedTrust`), and that the server is an
+ * instance under that CA. Then it sends the secret, and a request signed with its new key. The cluster stores only a
+ * hash of the secret. 128 bits cannot be guessed, and a wrong secret costs a node two hashes.
  *
- * **Stopping to be one.** An authority signs that a node is revoked. Every node can check that,
- * passes it on, and refuses the node from then on. Entries leave the list by themselves: after 90 days the node's
- * certificate has run out, and the entry is not needed.
+ * **Revocation.** An authority signs that a node is revoked. Every node verifies the revocation, forwards it, and
+ * refuses the node from then on. Entries expire from the list: after 90 days the node's certificate has expired, and
+ * the entry is not needed.
  *
  * **One file.** `keys/identity.pem` holds the node's key, both certificates and, on the first node, the authority's
- * key. A rename puts it in place. So after a crash the machine is what it was or what it was to become, never half of
- * each. Several files would need a switch between folders to be as safe, and somebody could copy half of them.
+ * key. It is replaced by a rename, so after a crash the machine has either its old or its new identity. Several files
+ * would need an atomic switch between folders to be as safe, and a user could copy only some of them.
  *
  * **Turned down.**
- * - A revocation list in X.509's form: it is signed as a whole, so two nodes' lists cannot be merged without the
- *   authority.
- * - Bearer tokens instead of client certificates: anybody who sees one has it.
+ * - An X.509 revocation list: it is signed as a whole, so two nodes' lists cannot be merged without the authority.
+ * - Bearer tokens instead of client certificates: anybody who sees a token can use it.
  *
- * `docs/internals/decisions/0020-identities-are-certificates-of-one-shape.md` says why we read certificates ourselves, and why
- * requests are not PKCS#10.
+ * `docs/internals/decisions/0020-identities-are-certificates-of-one-shape.md` explains why Cell parses certificates
+ * itself, and why requests are not PKCS#10.
  *
- * **Invariants.** No private key leaves the process that made it, except into its own 0600 file. The node that
- * `verifyIdentity` names has signed what it returns. Everything that a node signs begins with its kind (`cell node
- * signature 1` and so on), so no signature passes for another kind of statement, nor for a certificate, which begins
- * with 0x30. Bytes from outside are bounded before they are read, and no reader recurses.
+ * **Invariants.** No private key leaves the process that made it, except into its own 0600 file. An identity that
+ * `verifyIdentity` returns was signed by the node that it names. Everything that a node signs begins with a label
+ * (`cell node signature 1` and so on), so no signature is valid for another kind of statement, or for a certificate,
+ * which begins with 0x30. The size of untrusted input is checked before parsing, and no parser recurses.
  */
 export { alertError, alertOfErrorCode } from "./tls_alert.ts";
 export { Authority, createAuthority, NODE_LIFETIME_MS } from "./authority.ts";

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { PUBLIC_KEY_BYTES } from "./key_pair.ts";
 import { assert } from "../../base/mod.ts";
 
-/** Which node, or which cluster: 32 lower-case hex digits that are computed from its public key. */
+/** The id of a node or cluster: 32 lower-case hex digits derived from its public key. */
 export type NodeId = string;
 
 const NODE_ID_BYTES = 16;
@@ -10,14 +10,14 @@ const KEY_ID_BYTES = 20;
 const SHORT_LENGTH = 8;
 const PATTERN = /^[0-9a-f]{32}$/;
 
-/** The id of whoever holds the key for `publicKey` (raw, 32 bytes): the first 16 bytes of its SHA-256. */
+/** Returns the id for a raw 32-byte public key: the first 16 bytes of its SHA-256. */
 export function nodeIdOf(publicKey: Uint8Array): NodeId {
   return digest(publicKey).toString("hex", 0, NODE_ID_BYTES);
 }
 
 /**
- * What certificates call a key (RFC 7093, section 2, method 1): the first 20 bytes of the SHA-256 of the raw public key. It
- * begins with the node id.
+ * Returns the key identifier for certificates (RFC 7093, section 2, method 1): the first 20 bytes of the SHA-256 of the
+ * raw public key. It begins with the node id.
  */
 export function keyIdOf(publicKey: Uint8Array): Uint8Array {
   return digest(publicKey).subarray(0, KEY_ID_BYTES);
@@ -33,7 +33,7 @@ export function isNodeId(text: string): text is NodeId {
   return PATTERN.test(text);
 }
 
-/** An id as people are shown it: its first eight digits. */
+/** Abbreviates an id for display to its first eight digits. */
 export function shortId(id: NodeId): string {
   return id.slice(0, SHORT_LENGTH);
 }

@@ -12,35 +12,40 @@ import { verifyNode } from "./verify_node_certificate.ts";
 /** How long an instance's certificate lasts; its agent renews it after half of that. */
 export const INSTANCE_LIFETIME_MS = 60 * MINUTE;
 
-/** Stands before what a node signs, so that it can never be taken for a certificate or a TLS handshake. */
+/**
+ * The prefix of all data that a node signs, so that the signature is never valid for a certificate or a TLS handshake.
+ */
 const SIGNED_LABEL = Buffer.from("cell node signature 1\0");
 
-/** An instance's certificate, with its node's behind it. */
+/** The certificate chain that a node has issued to an instance. */
 export interface IssuedInstance {
-  /** The instance's certificate, its node's, then the node's lineage. */
+  /** The certificate chain: the instance's, its node's, then the grants of the node's authority. */
   readonly chainPem: string;
   readonly notAfterMs: number;
 }
 
-/** This machine as a member of a cluster. Holds the node's key, so it lives in the node agent alone. */
+/** This machine's identity in its cluster. It holds the node's private key, so only the node agent has it. */
 export class NodeIdentity {
   readonly clusterId: NodeId;
   readonly nodeId: NodeId;
-  /** The name that people gave it. */
+  /** The node's human-readable name. */
   readonly name: string;
-  /** When its certificate ends; a member is given a new one before. */
+  /** The expiry time of the node's certificate. It is renewed before then. */
   readonly notAfterMs: number;
   readonly certificate: Certificate;
   /** The grants from the root that signed the certificate up to the founder, as DER; none if the founder signed it. */
   readonly lineage: readonly Uint8Array[];
-  /** Knows the founder and the lineage, and revokes nobody. Other nodes are checked with the network's trust. */
+  /**
+   * The trust for this node's own chain: the founder and the lineage, without revocations. Use the network's trust to
+   * verify other nodes.
+   */
   readonly trust: Trust;
 
   /**
    * `certificatePem` has the node's certificate, then its lineage.
    *
-   * Throws INVALID_ARGUMENT when the certificates do not fit the key, UNAUTHENTICATED when they do not fit each other. An
-   * expired one is taken: what to do about it is the caller's matter.
+   * Throws INVALID_ARGUMENT if the certificates do not match the key, and UNAUTHENTICATED if they do not form a valid
+   * chain. An expired certificate is accepted; the caller must handle that.
    */
   constructor(readonly key: KeyPair, readonly certificatePem: string, readonly authorityPem: string) {
     this.trust = createTrust(authorityPem);
@@ -53,7 +58,7 @@ export class NodeIdentity {
       );
     }
     this.lineage = lineage;
-    // At a time when it was valid: everything else is checked as others will.
+    // Verify as a peer would, but at the certificate's start time, so that expiry is ignored.
     const { id, name, certificate } = verifyNode(der, this.trust, readCertificate(der).notBeforeMs, "this node");
     if (Buffer.compare(certificate.publicKey, key.publicKey) !== 0) {
       throw new CellError("INVALID_ARGUMENT", `reading the certificate of node ${id}: it is not for this node's key`);
@@ -65,7 +70,7 @@ export class NodeIdentity {
     this.certificate = certificate;
   }
 
-  /** Raw, 32 bytes. */
+  /** The node's raw public key, 32 bytes. */
   get publicKey(): Uint8Array {
     return this.key.publicKey;
   }
@@ -76,8 +81,9 @@ export class NodeIdentity {
   }
 
   /**
-   * Certifies the key of an instance on this node for INSTANCE_LIFETIME_MS, or as long as the node itself is certified.
-   * Throws INVALID_ARGUMENT for names that are none, FAILED_PRECONDITION when the node's own certificate has expired.
+   * Issues a certificate to an instance on this node. It is valid for INSTANCE_LIFETIME_MS, but no longer than the
+   * node's own. Throws INVALID_ARGUMENT for invalid names, and FAILED_PRECONDITION if the node's certificate has
+   * expired.
    */
   async issueInstance(instance: InstanceToCertify, nowMs: number): Promise<IssuedInstance> {
     if (nowMs >= this.notAfterMs) {

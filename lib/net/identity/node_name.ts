@@ -1,6 +1,6 @@
 import { CellError, NODE_NAME } from "../../base/mod.ts";
 
-/** Throws INVALID_ARGUMENT unless a node may have this name: the one that `node.toml` gives it. */
+/** Throws INVALID_ARGUMENT unless `name` is a valid node name for `node.toml`. */
 export function assertNodeName(name: string): void {
   if (NODE_NAME.test(name)) return;
   throw new CellError(

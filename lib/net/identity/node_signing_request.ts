@@ -5,12 +5,12 @@ import { assertNodeName } from "./node_name.ts";
 const LABEL = Buffer.from("cell node request 1\0");
 const NAME_BYTES_MAX = 63;
 
-/** No request is longer. */
+/** The maximum size of a node's signing request. */
 export const NODE_REQUEST_BYTES_MAX = PUBLIC_KEY_BYTES + NAME_BYTES_MAX + SIGNATURE_BYTES;
 
 /**
- * What a machine asks to be certified: 32 bytes of public key, the name, and 64 bytes of signature over both, which shows
- * that it has the key. Throws INVALID_ARGUMENT for a name that no node may have.
+ * Creates a node's certificate signing request: the public key (32 bytes), the name, and a signature over both (64
+ * bytes) that proves possession of the key. Throws INVALID_ARGUMENT for an invalid name.
  */
 export function createNodeRequest(key: KeyPair, name: string): Uint8Array {
   assertNodeName(name);

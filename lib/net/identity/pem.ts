@@ -1,6 +1,6 @@
 import { CellError, KIB } from "../../base/mod.ts";
 
-/** No text of certificates and keys is longer. */
+/** The maximum size of a PEM text. */
 export const PEM_BYTES_MAX = 64 * KIB;
 
 const LINE_LENGTH = 64;
@@ -23,12 +23,12 @@ export function readPemBlocks(text: string): PemBlock[] {
   return [...text.matchAll(BLOCK)].map(([, label = "", body = ""]) => ({ label, bytes: Buffer.from(body, "base64") }));
 }
 
-/** The pieces with `label`, in order. Throws like `readPemBlocks`. */
+/** Returns the decoded PEM blocks with `label`, in order. Throws like `readPemBlocks`. */
 export function readPem(text: string, label: string): Uint8Array[] {
   return readPemBlocks(text).filter((block) => block.label === label).map(({ bytes }) => bytes);
 }
 
-/** DER as PEM, with a line end behind it. */
+/** Encodes DER as PEM, with a trailing newline. */
 export function formatPem(label: string, der: Uint8Array): string {
   const lines = Buffer.from(der).toString("base64").match(new RegExp(`.{1,${LINE_LENGTH}}`, "g")) ?? [];
   return [`-----BEGIN ${label}-----`, ...lines, `-----END ${label}-----`, ""].join("\n");

@@ -9,13 +9,13 @@ const FORBIDDEN_BITS = 0o077;
 const { O_NOFOLLOW, O_NONBLOCK, O_RDONLY } = constants;
 
 /**
- * The bytes of a file with keys; undefined where there is none. Throws PERMISSION_DENIED when it is open to others or another
- * user's, FAILED_PRECONDITION when it is no file or longer than `bytesMax`.
+ * Reads a key file; undefined if it does not exist. Throws PERMISSION_DENIED if others can access it or it belongs to
+ * another user, and FAILED_PRECONDITION if it is not a regular file or exceeds `bytesMax`.
  */
 export function readKeyFile(path: string, bytesMax: number): Uint8Array | undefined {
   let fd: number;
   try {
-    // A link is not followed, and a pipe not waited for.
+    // Do not follow a symlink, and do not block on a FIFO.
     fd = openSync(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
   } catch (error) {
     if (errorCode(error) === "ENOENT") return undefined;
@@ -36,7 +36,7 @@ export function readKeyFile(path: string, bytesMax: number): Uint8Array | undefi
   }
 }
 
-/** The file's status, if it is a file as this code makes it. */
+/** Returns `found` after checking the file's type, owner, mode and size. */
 function checked(path: string, found: Stats, bytesMax: number): Stats {
   if (!found.isFile()) {
     throw refusedFile(path, "FAILED_PRECONDITION", "expected a file, found something else. Move it away.");

@@ -8,7 +8,7 @@ const PREFIX = "cell-recovery";
 /** Crockford's base 32: no I, L, O and U, which people mistake when they type from paper. */
 const DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 const CHECKSUM_BYTES = 3;
-/** Seed and checksum, at 5 bits each. */
+/** The number of digits for the seed and checksum, at 5 bits per digit. */
 const DIGIT_COUNT = (RECOVERY_SEED_BYTES + CHECKSUM_BYTES) * 8 / 5;
 const GROUP = /.{4}/g;
 
@@ -20,8 +20,8 @@ export function formatRecoveryKey(seed: Uint8Array): string {
 }
 
 /**
- * The seed in a text. Lines that begin with `#`, letter case, blanks and dashes do not matter, and O, I and L are read as
- * 0 and 1. Throws INVALID_ARGUMENT, which never quotes the text; `what` names its source.
+ * Parses a recovery key and returns its seed. Lines that begin with `#`, letter case, spaces and dashes are ignored; O
+ * is read as 0, and I and L as 1. Throws INVALID_ARGUMENT, which names the source `what` but never quotes the text.
  */
 export function parseRecoveryKey(text: string, what: string): Uint8Array {
   const unusable = (why: string) => new CellError("INVALID_ARGUMENT", `reading the recovery key in ${what}: ${why}`);

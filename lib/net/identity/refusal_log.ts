@@ -1,10 +1,13 @@
 import { CellError, LineQuota, SECOND } from "../../base/mod.ts";
 
-/** Refusals that are told in one REPORT_WINDOW_MS; the rest is counted. A flood of a port must not flood the log as well. */
+/**
+ * The maximum number of refusals logged per REPORT_WINDOW_MS. The rest are only counted, so that a flooded port does
+ * not flood the log.
+ */
 export const REPORTS_MAX = 10;
 const REPORT_WINDOW_MS = 1 * SECOND;
 
-/** Tells of refused connections, no faster than a person can read. */
+/** A rate-limited log of refused connections. */
 export class RefusalLog {
   private readonly lines = new LineQuota(REPORTS_MAX, REPORT_WINDOW_MS);
 

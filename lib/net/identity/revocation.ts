@@ -7,18 +7,21 @@ const ID_BYTES = 16;
 const TIME_BYTES = 8;
 const CONTENT_BYTES = ID_BYTES + ID_BYTES + TIME_BYTES;
 
-/** How long a revocation is: who, by whom, when, and the authority's signature. */
+/** The size of an encoded revocation: the revoked node, the revoking node, the time, and the authority's signature. */
 export const REVOCATION_BYTES = CONTENT_BYTES + SIGNATURE_BYTES;
 
-/** That a node is no member of the cluster any more. */
+/** The statement that a node is no longer a member of the cluster. */
 export interface Revocation {
   readonly node: NodeId;
-  /** The node at which it was decided: an authority, or one that was given a recovery key. */
+  /** The node that issued the revocation: an authority, or a node that was given a recovery key. */
   readonly by: NodeId;
   readonly revokedAtMs: number;
 }
 
-/** A revocation as everybody can check it: node id, id of the revoking node, milliseconds since 1970 (64 bits), signature. */
+/**
+ * Encodes and signs a revocation: the node id, the revoking node's id, milliseconds since 1970 (64 bits), and the
+ * signature.
+ */
 export function encodeRevocation({ node, by, revokedAtMs }: Revocation, authority: KeyPair): Uint8Array {
   if (!isNodeId(node) || !isNodeId(by) || !Number.isSafeInteger(revokedAtMs) || revokedAtMs < 0) {
     throw new CellError(
@@ -33,7 +36,7 @@ export function encodeRevocation({ node, by, revokedAtMs }: Revocation, authorit
   return Buffer.concat([content, signRaw(authority, Buffer.concat([LABEL, content]))]);
 }
 
-/** The node that a revocation names as the one where it was decided, before anything is verified. */
+/** Returns the id of the revoking node from an encoded revocation, without verifying it. */
 export function claimedDecider(bytes: Uint8Array): NodeId {
   return Buffer.from(bytes.subarray(ID_BYTES, 2 * ID_BYTES)).toString("hex");
 }

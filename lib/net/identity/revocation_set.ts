@@ -5,9 +5,11 @@ import { NODE_LIFETIME_MS } from "./authority.ts";
 import { claimedDecider, readRevocation, type Revocation, REVOCATION_BYTES } from "./revocation.ts";
 import type { SignedRootList } from "./signed_root_list.ts";
 
-/** A cluster remembers no more revoked nodes at a time. */
+/** The maximum number of revocations that a cluster keeps. */
 export const REVOCATIONS_MAX = 1024;
-/** After this, with a day for clocks and delays, the last certificate of a revoked node has expired by itself. */
+/**
+ * How long a revocation is kept: until the node's last certificate has expired, plus a day for clock skew and delays.
+ */
 export const REVOCATION_LIFETIME_MS = NODE_LIFETIME_MS + 24 * 60 * MINUTE;
 
 interface Entry extends Revocation {
@@ -16,11 +18,11 @@ interface Entry extends Revocation {
 }
 
 /**
- * Which nodes are revoked. The sets of all nodes become the same, in whatever order they hear of revocations: of one node
- * the latest revocation counts, of too many the latest are kept, and what nobody needs any more is dropped by its age.
+ * The set of revoked nodes. The sets on all nodes converge, in whatever order revocations arrive: the latest revocation
+ * of a node wins, the oldest are dropped if there are too many, and expired ones are removed.
  *
- * Only authorities revoke. A revocation that was taken stays when its signer is demoted, and an authority signs it anew
- * (`orphans`).
+ * Only authorities can revoke. An accepted revocation stays when its signer is demoted, and an authority then signs it
+ * again (`orphans`).
  */
 export class RevocationSet {
   private entries = new Map<NodeId, Entry>();
@@ -36,7 +38,7 @@ export class RevocationSet {
     return this.entries.has(node);
   }
 
-  /** The revocation of one node as the authority signed it, for `merge` on another. */
+  /** Returns a node's signed revocation, for `merge` on another node. */
   bytesOf(node: NodeId): Uint8Array | undefined {
     return this.entries.get(node)?.bytes;
   }
@@ -61,7 +63,7 @@ export class RevocationSet {
     return [...this.entries.values()].filter(({ signer }) => !this.isAuthority(signer));
   }
 
-  /** Forgets the revocations of roots whose grants have become void. Gives whether there were any. */
+  /** Drops the revocations signed by roots whose grants have become void. Returns whether there were any. */
   dropVoid(): boolean {
     const { signers, size } = this;
     if (signers instanceof Uint8Array) return false;
@@ -69,14 +71,14 @@ export class RevocationSet {
     return this.size < size;
   }
 
-  /** Takes back what this node has stored itself, also where the signer has been demoted since. */
+  /** Loads the revocations that this node has stored, even if their signers have since been demoted. */
   restore(bytes: Uint8Array, nowMs: number): void {
     this.take(bytes, nowMs, "stored");
   }
 
   /**
-   * Takes over what is new in the bytes that `encode` gave, or of one revocation, and gives it. What is cut off or too old
-   * is passed over. Nothing is looked at behind what no root has signed, nor more than REVOCATIONS_MAX at a time.
+   * Merges the output of `encode`, or a single revocation, and returns the new revocations. Truncated and expired
+   * entries are skipped. Stops at the first entry that no root has signed, or after REVOCATIONS_MAX entries.
    */
   merge(bytes: Uint8Array, nowMs: number): Revocation[] {
     return this.take(bytes, nowMs, "heard");
@@ -103,7 +105,7 @@ export class RevocationSet {
     return added;
   }
 
-  /** Adds what this node itself has decided. Throws RESOURCE_EXHAUSTED when an earlier one would be dropped for it. */
+  /** Adds a revocation issued on this node. Throws RESOURCE_EXHAUSTED if that would evict an earlier one. */
   add(bytes: Uint8Array, nowMs: number): void {
     this.prune(nowMs);
     if (this.entries.size >= REVOCATIONS_MAX && !this.has(this.read(bytes)?.node ?? "")) {
@@ -121,12 +123,12 @@ export class RevocationSet {
     for (const [node, entry] of this.entries) if (isOver(entry, nowMs)) this.entries.delete(node);
   }
 
-  /** All of it, for `merge` on another node and for a file: the same bytes for the same set. */
+  /** Encodes the set, for `merge` on another node or for a file. Equal sets give equal bytes. */
   encode(): Uint8Array {
     return Buffer.concat([...this.entries.values()].sort(compare).map(({ bytes }) => bytes));
   }
 
-  /** A revocation names no key, so all roots are tried: first those of the node where it was decided. */
+  /** Verifies a revocation. It names no key, so all roots are tried, starting with those of the revoking node. */
   private verify(bytes: Uint8Array): { readonly revocation: Revocation; readonly signer: RootId } | undefined {
     for (const key of this.keysFor(claimedDecider(bytes))) {
       const revocation = readRevocation(bytes, key);
@@ -147,7 +149,7 @@ export class RevocationSet {
     return this.signers instanceof Uint8Array || this.signers.list.isAuthority(root);
   }
 
-  /** Spares the check of a signature that was checked before. */
+  /** Whether the set already has exactly these bytes, so that their signature need not be verified again. */
   private isKnown(bytes: Uint8Array): boolean {
     const node = Buffer.from(bytes.buffer, bytes.byteOffset, 16).toString("hex");
     const known = this.entries.get(node);
@@ -164,7 +166,7 @@ function isOver({ revokedAtMs }: Revocation, nowMs: number): boolean {
   return revokedAtMs + REVOCATION_LIFETIME_MS < nowMs;
 }
 
-/** The order by which the latest are kept: time, then the bytes, so that all nodes keep the same. */
+/** Orders revocations by time and then by bytes, so that all nodes keep the same ones. */
 function compare(one: Entry, other: Entry): number {
   return one.revokedAtMs - other.revokedAtMs || Buffer.compare(one.bytes, other.bytes);
 }

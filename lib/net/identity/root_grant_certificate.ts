@@ -6,18 +6,21 @@ import { issueCertificate } from "./issue_certificate.ts";
 import type { KeyPair } from "./key_pair.ts";
 import { keyIdOf, type NodeId, nodeIdOf, nodeIdOfKeyId } from "./node_id.ts";
 
-/** Stands in the URI in the place of a node, for a recovery key. */
+/** Replaces the node id in the URI for a recovery key, which is on no node. */
 const NO_NODE = "recovery";
 const URI = /^cell-root:\/\/([0-9a-f]{32})\/([0-9a-f]{32}|recovery)\/([0-9a-f]{32}|recovery)$/;
 
-/** The key that a grant makes a root, and where the two keys are. An undefined node means a recovery key. */
+/**
+ * The contents of a grant: the key that becomes a root, its node, and the signer's node. An undefined node means a
+ * recovery key.
+ */
 export interface GrantContent {
   readonly publicKey: Uint8Array;
   readonly node: NodeId | undefined;
   readonly signerNode: NodeId | undefined;
 }
 
-/** A grant whose form is right. Its signature has still to be checked. */
+/** A well-formed grant whose signature is not yet verified. */
 export interface UnverifiedGrant extends GrantContent {
   readonly certificate: Certificate;
   readonly root: RootId;
@@ -25,9 +28,9 @@ export interface UnverifiedGrant extends GrantContent {
 }
 
 /**
- * Signs a grant: a certificate with the founder's name as subject and issuer. Such a self-issued certificate does not count
- * against a path length (RFC 5280, section 6.1.4). So a QUIC listener that knows the founder's certificate alone takes the
- * chains of all roots, and need not be begun anew when the list changes. Loads the certificate library.
+ * Signs a grant: a certificate with the founder's name as subject and issuer. Such a self-issued certificate does not
+ * count against a path length (RFC 5280, section 6.1.4). So a QUIC listener that trusts only the founder's certificate
+ * accepts the chains of all roots, and need not restart when the list changes. Loads the certificate library.
  */
 export async function issueGrant(content: GrantContent, founder: Certificate, signer: KeyPair): Promise<Uint8Array> {
   const { name, notBeforeMs, notAfterMs } = founder;

@@ -12,7 +12,7 @@ import { issuerOf, ROOTS_BYTES_MAX, SignedRootList } from "./signed_root_list.ts
 
 const KEY_FILE = "holder.pem";
 const KEY_BYTES_MAX = 4096;
-/** Stands before the list in its file. */
+/** The header of the file with the list of roots. */
 const HEAD = Buffer.from("cell roots 1\n");
 
 /**
@@ -21,7 +21,7 @@ const HEAD = Buffer.from("cell roots 1\n");
  */
 export class RootStore {
   readonly signedRoots: SignedRootList;
-  /** Called after the list has changed, and was stored or could not be. */
+  /** Called after the list has changed, whether or not it could be stored. */
   onChange: () => void = () => {};
   #key: KeyPair | undefined;
   #promoted: Authority | undefined;
@@ -56,8 +56,8 @@ export class RootStore {
   }
 
   /**
-   * Removes the list that a joining node has kept, if that is damaged or takes the authority that admitted the node for demoted.
-   * The operator has chosen that authority's token, and so its side of a dispute.
+   * Removes a joining node's stored list of roots if it is damaged, or if it shows the admitting authority as demoted.
+   * By using that authority's token, the operator has chosen to trust it.
    */
   static forgetIfContrary(keys: string, node: NodeIdentity): void {
     try {
@@ -79,15 +79,15 @@ export class RootStore {
     return this.#promoted ??= this.signerOf(key);
   }
 
-  /** A key of the list, ready to sign. */
+  /** Returns an `Authority` for a key that is in the list of roots. */
   signerOf(key: KeyPair): Authority {
     const lineage = this.signedRoots.list.lineage(nodeIdOf(key.publicKey)).map(({ bytes }) => bytes);
     return new Authority(key, this.node.authorityPem, lineage);
   }
 
   /**
-   * The public half of the key that this node will hold; the key is on the disk. It is a new one each time: a key has one
-   * grant. Throws FAILED_PRECONDITION if the last one is an authority's.
+   * Generates and stores this node's future authority key, and returns the public key. Each call makes a new key,
+   * because a key can have only one grant. Throws FAILED_PRECONDITION if the current key is already an authority.
    */
   makeKey(): Uint8Array {
     if (this.#key !== undefined && this.signedRoots.list.isAuthority(nodeIdOf(this.#key.publicKey))) {
@@ -113,7 +113,7 @@ export class RootStore {
       this.flush();
       this.#dropDemotedKey();
     } catch (error) {
-      // A full disk must not keep a demotion from counting.
+      // A demotion must take effect even if the disk is full.
       this.log(`error: storing the list of roots: ${toCellError(error).message}`);
     }
     this.onChange();
@@ -131,7 +131,10 @@ function listFile(keys: string, cluster: string): string {
   return join(keys, `roots-${cluster}.bin`);
 }
 
-/** Gives a file to `use`, if there is one. `ifRemoved` says what follows when a damaged one is removed. */
+/**
+ * Passes a file's contents to `use`, if the file exists. `ifRemoved` tells the user the consequence of removing a
+ * damaged file.
+ */
 function readFile(path: string, bytesMax: number, ifRemoved: string, use: (bytes: Uint8Array) => void): void {
   const bytes = readKeyFile(path, bytesMax);
   try {

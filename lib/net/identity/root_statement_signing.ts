@@ -8,11 +8,11 @@ import { type NodeId, nodeIdOf } from "./node_id.ts";
 
 const LABEL = Buffer.from("cell root statement 1\0");
 const MEMBER_LABEL = "cell member 1\0";
-/** The first byte. A grant is DER, which begins with a sequence. */
+/** The first byte of each kind of statement. A grant is DER, which begins with the SEQUENCE tag. */
 const Kind = { VOTE: 1, DEMOTION: 2, GRANT: 0x30 } as const;
 const ID_BYTES = 16;
 const VOTE_BYTES = 1 + 2 * ID_BYTES + 8 + SIGNATURE_BYTES;
-/** A demotion keeps no more members: more than gossip has. */
+/** The maximum number of members that a demotion lists as still valid. It exceeds gossip's member limit. */
 export const KEPT_MEMBERS_MAX = 16_384;
 
 /** The roots that statements are checked against. */
@@ -26,17 +26,26 @@ export function statementIdOf(bytes: Uint8Array): string {
   return createHash("sha256").update(bytes).digest().toString("hex", 0, ID_BYTES);
 }
 
-/** How a demotion names a member. The name is part of it, so a demoted key cannot give a member another one. */
+/**
+ * Returns the hash by which a demotion lists a member. It covers the name, so that a demoted key cannot rename a
+ * member.
+ */
 export function memberTagOf(node: NodeId, name: string): string {
   return createHash("sha256").update(`${MEMBER_LABEL}${node}${name}`).digest().toString("hex", 0, ID_BYTES);
 }
 
-/** Kind (1), signer (16), target (16), time (8), signature (64). */
+/**
+ * Encodes and signs a vote to demote `target`. The fields and their bytes: kind (1), signer (16), target (16), time
+ * (8), signature (64).
+ */
 export function signVote(cluster: NodeId, key: KeyPair, target: RootId, atMs: number): Uint8Array {
   return signed(cluster, key, head(Kind.VOTE, key, target, atMs));
 }
 
-/** As a vote, with four lists before the signature, each behind its count (2): authorities, votes, cited, members. */
+/**
+ * Encodes and signs a demotion. It is laid out like a vote, with four lists before the signature, each with a 2-byte
+ * count: authorities, votes, cited statements, members.
+ */
 export function signDemotion(cluster: NodeId, key: KeyPair, draft: DemotionDraft): Uint8Array {
   const writer = head(Kind.DEMOTION, key, draft.target, draft.atMs);
   writeIds(writer, draft.authorities);
@@ -88,7 +97,9 @@ function readList<T>(reader: ByteReader, countMax: number, what: string, read: (
   return Array.from({ length }, read);
 }
 
-/** False for an unknown signer. Throws for a wrong signature of a known one. */
+/**
+ * Verifies a root's signature. Returns false for an unknown signer, and throws for a known signer's invalid signature.
+ */
 function isSignedBy(signer: RootId, content: Uint8Array, signature: Uint8Array, known: KnownRoots): boolean {
   const key = known.certificateOf(signer)?.publicKey;
   if (key === undefined) return false;

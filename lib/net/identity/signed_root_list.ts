@@ -12,14 +12,14 @@ import { type Certificate, readCertificate } from "./certificate_parser.ts";
 import { type NodeId, nodeIdOf, nodeIdOfKeyId } from "./node_id.ts";
 import { type KnownRoots, memberTagOf, readStatement, statementIdOf } from "./root_statement_signing.ts";
 
-/** No encoded list is longer. */
+/** The maximum size of an encoded list of roots. */
 export const ROOTS_BYTES_MAX = LIST_BYTES_MAX + 4 * STATEMENTS_MAX;
-/** A list is not read beyond so many statements that the rules refuse: each costs a signature. */
+/** Reading a list stops after this many refused statements, because each costs a signature check. */
 const REFUSALS_MAX = 64;
-/** Nodes whose certificates are remembered as accepted: more than a cluster has members. */
+/** The maximum number of accepted node certificates that are remembered. It exceeds a cluster's member limit. */
 const ACCEPTED_MAX = 12_000;
 
-/** The parts of a node's certificate that say which root vouches for whom. */
+/** The fields of a node's certificate that identify the node and its issuing root. */
 type Vouched = Pick<Certificate, "issuerKeyId" | "publicKey" | "name">;
 
 /** The outcome of reading another node's list. */
@@ -31,22 +31,22 @@ export interface Merged {
 }
 
 /**
- * The list of roots with its signatures: every process that checks certificates has one. It takes only what is signed, so
- * its input may come from anybody. The rules are in `lib/net/root_key_rules`.
+ * The cluster's list of root keys, as signed statements. Every process that verifies certificates has one. It verifies
+ * all signatures, so its input may be untrusted. The rules are in `lib/net/root_key_rules`.
  */
 export class SignedRootList implements KnownRoots {
   /** Called after the list has changed. */
   onChange: () => void = () => {};
   #list: RootList;
   readonly #certificates = new WeakMap<Grant, Certificate>();
-  /** By root and node, the one that was accepted least recently first. */
+  /** The accepted node certificates by root and node, least recently accepted first. */
   readonly #accepted = new Map<string, Vouched>();
 
   constructor(readonly founder: Certificate) {
     this.#list = new RootList(nodeIdOf(founder.publicKey));
   }
 
-  /** To be read only. */
+  /** The verified list. Callers must not modify it. */
   get list(): RootList {
     return this.#list;
   }
@@ -76,14 +76,19 @@ export class SignedRootList implements KnownRoots {
     this.#accepted.set(key, { issuerKeyId: issuerKeyId?.slice(), publicKey: publicKey.slice(), name });
   }
 
-  /** The nodes that were accepted and would be refused now. Their connections have to end. Each is told once. */
+  /**
+   * Returns and forgets the nodes that were accepted earlier but would be refused now. The caller must close their
+   * connections.
+   */
   takeOusted(nowMs: number): NodeId[] {
     const ousted = [...this.#accepted].filter(([, certificate]) => !this.vouchesFor(certificate, nowMs));
     for (const [key] of ousted) this.#accepted.delete(key);
     return [...new Set(ousted.map(([, { publicKey }]) => nodeIdOf(publicKey)))];
   }
 
-  /** Takes one statement. Undefined when it was taken. Throws INVALID_ARGUMENT if it is malformed or forged. */
+  /**
+   * Adds a statement. Returns the reason if the rules refuse it. Throws INVALID_ARGUMENT if it is malformed or forged.
+   */
   add(bytes: Uint8Array): Refusal | undefined {
     const statement = readStatement(Uint8Array.from(bytes), this);
     const refusal = statement === undefined ? "unknown root" : this.#list.add(statement);
@@ -91,7 +96,7 @@ export class SignedRootList implements KnownRoots {
     return refusal;
   }
 
-  /** Takes the new statements in what `encode` gave on another node. Nothing is read behind a malformed or forged statement. */
+  /** Adds the new statements from another node's encoded list. Stops at a malformed or forged statement. */
   merge(encoded: Uint8Array): Merged {
     const before = this.digest();
     const merged = this.#read(encoded);
@@ -99,7 +104,7 @@ export class SignedRootList implements KnownRoots {
     return merged;
   }
 
-  /** Forgets the list and takes another, from a source that is trusted to be complete. Throws INVALID_ARGUMENT. */
+  /** Replaces the list with one from a source that is trusted to be complete. Throws INVALID_ARGUMENT. */
   replace(encoded: Uint8Array): void {
     const [list, before] = [this.#list, this.digest()];
     this.#list = new RootList(list.founder);
@@ -111,7 +116,7 @@ export class SignedRootList implements KnownRoots {
     if (this.digest() !== before) this.onChange();
   }
 
-  /** Takes the grants among the certificates that a peer has shown behind its own, each before its signer's. */
+  /** Adds the grants in a peer's certificate chain, in which each certificate precedes its signer's. */
   learn(chain: readonly Uint8Array[]): void {
     const before = this.#list.roots().length;
     for (const der of chain.toReversed()) {
@@ -125,14 +130,14 @@ export class SignedRootList implements KnownRoots {
     if (this.#list.roots().length > before) this.onChange();
   }
 
-  /** The statements, each behind its length (4). Empty while the founder is the only root. */
+  /** Encodes the statements, each with a 4-byte length prefix. Empty while the founder is the only root. */
   encode(): Uint8Array {
     const writer = new ByteWriter(KIB);
     for (const { bytes } of this.#list.statements()) writer.block(bytes);
     return writer.finish();
   }
 
-  /** The same for lists with the same statements, in any order: 32 hex digits. */
+  /** Returns a hash of the statements that is independent of their order: 32 hex digits. */
   digest(): string {
     const ids = this.#list.statements().map(({ id }) => id).sort();
     return createHash("sha256").update(ids.join("")).digest("hex").slice(0, 32);

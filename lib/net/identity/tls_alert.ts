@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import { JOIN_AGAIN_HERE } from "./identity_refusal.ts";
 
-/** QUIC carries a TLS alert as an error code from here on (RFC 9001, section 4.8). */
+/** QUIC's error code for a TLS alert is this plus the alert's number (RFC 9001, section 4.8). */
 const CRYPTO_ERROR_BASE = 0x100;
 const ALERT_MAX = 0xff;
 

@@ -7,21 +7,18 @@ import { type NodeId, nodeIdOf, shortId } from "./node_id.ts";
 import { readPem } from "./pem.ts";
 import { SignedRootList } from "./signed_root_list.ts";
 
-/** Which certificate authority is believed, and which of the nodes that it once vouched for no longer are. */
+/** The trust anchors for verifying peers: the cluster's authorities, and its revoked nodes. */
 export interface Trust {
   /** The id of the authority's key. */
   readonly clusterId: NodeId;
   /** The founder's certificate. */
   readonly caCertificate: Certificate;
-  /** The keys that may certify nodes: the founder's alone, until it is given a list. */
+  /** The keys that may certify nodes. Initially only the founder's key. */
   readonly roots: SignedRootList;
   isRevoked(node: NodeId): boolean;
 }
 
-/**
- * What is needed to check identities of one cluster. Throws INVALID_ARGUMENT when `authorityPem` is not the certificate of
- * an authority.
- */
+/** Creates the `Trust` for a cluster. Throws INVALID_ARGUMENT if `authorityPem` is not an authority's certificate. */
 export function createTrust(authorityPem: string, isRevoked: (node: NodeId) => boolean = () => false): Trust {
   const [authority, ...more] = readPem(authorityPem, "CERTIFICATE");
   if (authority === undefined || more.length > 0) {
@@ -34,8 +31,8 @@ export function createTrust(authorityPem: string, isRevoked: (node: NodeId) => b
 }
 
 /**
- * Trust in an authority of which nothing but the fingerprint is known, as a join token has it: `authorityDer` came over a
- * connection that proves nothing yet. Throws UNAUTHENTICATED when it is another authority's certificate.
+ * Creates a `Trust` from an untrusted CA certificate, after checking it against the fingerprint in a join token. Throws
+ * UNAUTHENTICATED if they do not match.
  */
 export function createPinnedTrust(authorityDer: Uint8Array, fingerprint: Uint8Array): Trust {
   let authority: Certificate;

@@ -9,12 +9,12 @@ import { foreign, quoted, readOf, verifyNode } from "./verify_node_certificate.t
 const RENEW = "A node's agent renews its instances' certificates: see on that machine whether it runs (cell status).";
 
 /**
- * Says which instance a certificate belongs to, after checking everything about it: signatures up to the authority, times
- * with CLOCK_TOLERANCE_MS, what each key may be used for, that the node which it names is the one that signed it, and
- * revocation. It relies on no check that a TLS stack made, save one: that the peer has the certificate's key.
+ * Verifies an instance's certificate and returns its identity. It checks the signatures up to the authority, the
+ * validity periods with CLOCK_TOLERANCE_MS, key usage, that the named node is the signer, and revocation. It relies on
+ * the TLS stack only for the proof that the peer has the certificate's key.
  *
- * `der` is the instance's own certificate (`X509Certificate.raw`) or undefined where the peer sent none; its node's
- * is inside. `peer` says in errors whose it is, such as "192.0.2.7:41641". Throws UNAUTHENTICATED.
+ * `der` is the instance's own certificate (`X509Certificate.raw`), which embeds its node's, or undefined if the peer
+ * sent none. `peer` names the peer in errors, such as "192.0.2.7:41641". Throws UNAUTHENTICATED.
  */
 export function verifyIdentity(
   der: Uint8Array | undefined,

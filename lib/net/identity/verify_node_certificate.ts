@@ -7,10 +7,10 @@ import { checkTime, JOIN_AGAIN, refused } from "./identity_refusal.ts";
 import { issuerOf } from "./signed_root_list.ts";
 import type { Trust } from "./trust_anchors.ts";
 
-/** A node of the cluster, as its authority vouches for it. */
+/** A node whose certificate has been verified. */
 export interface VerifiedNode {
   readonly id: NodeId;
-  /** The name that people gave it. */
+  /** The node's human-readable name. */
   readonly name: string;
   readonly certificate: Certificate;
 }
@@ -59,7 +59,7 @@ export function verifyNode(der: Uint8Array, trust: Trust, nowMs: number, peer: s
   return { id, name: certificate.name, certificate };
 }
 
-/** Reads a certificate that somebody else sent. */
+/** Parses a peer's certificate. Throws UNAUTHENTICATED if it is malformed. */
 export function readOf(der: Uint8Array, what: string, peer: string): Certificate {
   try {
     return readCertificate(der);
@@ -94,7 +94,7 @@ function checkAuthority(certificate: Certificate, cluster: NodeId, what: string,
   }
 }
 
-/** The error for what belongs to another cluster. */
+/** Returns the error for a certificate of another cluster. */
 export function foreign(what: string, cluster: string, trust: Trust, peer: string) {
   return refused(
     peer,

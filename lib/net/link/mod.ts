@@ -1,25 +1,24 @@
 /**
- * What all transports share. `link.ts` is the interface, and `stream_link.ts` implements it over any stream of bytes.
- * `stall_watch.ts` gives up a peer that moves no bytes, `staggered_dial.ts` tries several addresses and keeps the first that
- * connects, and `udp_flood_gate.ts` keeps a flooded UDP socket from blocking the event loop.
+ * The code that all transports share. `link.ts` is the interface, and `stream_link.ts` implements it over any byte
+ * stream. `stall_watch.ts` disconnects a peer that makes no progress, `staggered_dial.ts` tries several addresses and
+ * keeps the first that connects, and `udp_flood_gate.ts` keeps a flooded UDP socket from blocking the event loop.
  *
- * **Sending.** Frames are encoded in place, into the link's buffer. The first commit of a turn schedules one flush in a
- * microtask, so all frames of the turn leave in one system call. Above FLUSH_BYTES they leave earlier. Bytes that the
- * kernel does not take stay in the buffer until it drains.
+ * **Sending.** Frames are encoded in place, into the link's buffer. The first commit of an event-loop tick schedules
+ * one flush in a microtask, so all frames of the tick are sent in one system call. Above FLUSH_BYTES they are sent
+ * earlier. Bytes that the kernel does not accept stay in the buffer until the socket drains.
  *
  * **Memory.** A link with more than QUEUE_HIGH_BYTES in its queue is not writable. The protocol then encodes no further
- * result or stream item for it, and stops reading from it. So a peer that never reads holds up its own queue and no
- * other. The link holds for it at most the high-water mark, one message, and the small frames that one chunk of the
- * peer's own can provoke. A peer that takes nothing for STALL_MS, or stops in the middle of a frame for as long, is
- * disconnected.
+ * result or stream item for it, and stops reading from it. So a peer that never reads blocks only its own queue. For
+ * such a peer the link buffers at most the high-water mark, one message, and the small replies to one chunk of input. A
+ * peer that reads nothing for STALL_MS, or stops in the middle of a frame for that long, is disconnected.
  *
  * **Turned down.**
  * - One write per frame: a system call costs more than encoding a call.
- * - Flushing with setImmediate: it comes half a microsecond and a poll later than a microtask, which already runs after
- *   everything that the same chunk set off.
+ * - Flushing with setImmediate: it runs half a microsecond and a poll later than a microtask, which already runs after
+ *   all the work that the same chunk triggered.
  *
  * **Invariants.** `onClose` is called exactly once, and last. Frames arrive in order, each exactly once, and none after
- * `destroy` or `close`. `committedBytes - queuedBytes` never counts a byte that the kernel did not take.
+ * `destroy` or `close`. `committedBytes - queuedBytes` never counts a byte that the kernel did not accept.
  */
 export { FloodGate } from "./udp_flood_gate.ts";
 export {

@@ -1,34 +1,37 @@
 import { CellError, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { Link } from "./link.ts";
 
-/** One way to an instance. */
+/** One transport and address at which an instance may be reachable. */
 export interface DialCandidate {
-  /** A relay takes a call to the node agent at this address, which connects to the instance. */
+  /** The transport to use. "relay" calls the node agent at this address, which connects to the instance. */
   readonly transport: "quic" | "tls" | "relay";
   readonly host: string;
   readonly port: number;
-  /** Of a relay: the id of the node at this address, where that is not the node of the instance. */
+  /** For a relay: the id of the node at this address, if that is not the instance's node. */
   readonly through?: string;
-  /** A shorter wait than the stagger, for a candidate that either shows an open way at once or is blocked. */
+  /**
+   * A delay shorter than `STAGGER_MS` before the next attempt, for a candidate that either answers at once or is
+   * blocked.
+   */
   readonly headStartMs?: number;
 }
 
-/** How candidates are tried. */
+/** The options of `staggeredDial`. */
 export interface StaggeredDialOptions {
-  /** Who is to be reached, for errors, such as "the agent of node 0a1b2c3d". */
+  /** Names the destination in errors, such as "the agent of node 0a1b2c3d". */
   readonly target?: string;
   /**
-   * Whether a failed candidate has told that no other one leads there either: then all are given up at once.
-   * @default None has.
+   * Whether a candidate's error shows that all others will fail too. All attempts are then aborted.
+   * @default No error is final.
    */
   readonly isFinal?: (candidate: DialCandidate, error: CellError) => boolean;
-  /** Gives up. */
+  /** Cancels the dial. */
   readonly signal?: AbortSignal;
 }
 
 /**
- * Tries one candidate. It should give up when `signal` is aborted; when it succeeds all the same, its link is destroyed. It calls
- * `onAnswer` when the way is seen to be open, and only the other process has still to do its part.
+ * Connects to one candidate. It should stop when `signal` aborts; if it succeeds anyway, its link is destroyed. It
+ * calls `onAnswer` once the network path is known to work and only the peer's handshake is outstanding.
  */
 export type Dial<Candidate, Dialed> = (
   candidate: Candidate,
@@ -39,20 +42,24 @@ export type Dial<Candidate, Dialed> = (
 /** RFC 8305, section 8: the recommended delay between two attempts. */
 export const STAGGER_MS = 250;
 /**
- * The same behind a candidate whose way is open: other ways would wait for the same process, which is busy, and the last ones are
- * relays, which it is better to do without.
+ * The delay after a candidate whose network path works. It is long because other candidates would wait for the same
+ * busy process, and the last ones are relays, which are best avoided.
  */
 export const ANSWERED_STAGGER_MS = 2 * SECOND;
-/** A near machine answers a TCP connect within this time. A firewall that drops TCP costs a connection so much. */
+/**
+ * The head start of TLS over QUIC. A nearby machine answers a TCP connect within this time; if a firewall drops TCP,
+ * only this time is lost.
+ */
 export const TLS_HEAD_START_MS = 10 * MS;
-/** Of more candidates than this the rest is not tried: two transports for a dozen addresses, and relays. */
+/** The maximum number of candidates to try: enough for a dozen addresses with two transports, plus relays. */
 export const CANDIDATES_MAX = 32;
-/** Codes of what is not there: nobody answers, or whoever answers does not have it any more. */
+/** The error codes which mean that nobody answers, or that the instance is no longer there. */
 const ABSENT: ReadonlySet<Code> = new Set(["UNAVAILABLE", "NOT_FOUND"]);
 
 /**
- * `candidates` for a machine to which TLS is faster: each one over QUIC gets the one over TLS to its host in front of it, with a short
- * head start. So QUIC follows at once where TCP is dropped, and a host that does not answer at all costs one stagger.
+ * Reorders `candidates` for a machine to which TLS is faster. Each QUIC candidate is preceded by the TLS candidate for
+ * the same host, with a short head start. So QUIC follows quickly if TCP is dropped, and an unreachable host costs only
+ * one stagger delay.
  */
 export function tlsFirst<Candidate extends DialCandidate>(candidates: readonly Candidate[]): Candidate[] {
   const rest = new Set(candidates);
@@ -72,12 +79,13 @@ export function tlsFirst<Candidate extends DialCandidate>(candidates: readonly C
 }
 
 /**
- * Connects to the first of `candidates`, best first, that can be reached (Happy Eyeballs, RFC 8305, section 5): each gets
- * a head start of STAGGER_MS before the next one, which begins at once when an attempt has failed. The others are
- * given up, and destroyed if they come through after all. Throws, when all have failed or one for all (`isFinal`), one error
- * that says of each why, with the most telling of their codes; CANCELLED by `signal`; UNAVAILABLE when there are none, or
- * when what was meant is not there any more: whether it is anywhere else is for others to say. In each, `data.started` is
- * false.
+ * Connects to the first reachable candidate, trying them in order (Happy Eyeballs, RFC 8305, section 5). Each attempt
+ * starts STAGGER_MS after the previous one, or as soon as an attempt fails. The losers are aborted, and destroyed if
+ * they still connect.
+ *
+ * If all fail, or one failure `isFinal`, throws one error that lists each reason and has the most specific code. Throws
+ * CANCELLED if `signal` aborts. Throws UNAVAILABLE if there are no candidates or the instance is gone, since it may
+ * exist elsewhere. In every error, `data.started` is false.
  */
 export function staggeredDial<Candidate extends DialCandidate, Dialed extends Pick<Link, "destroy">>(
   candidates: readonly Candidate[],
@@ -93,7 +101,7 @@ class Race<Candidate extends DialCandidate, Dialed extends Pick<Link, "destroy">
   private readonly attempts = new Set<AbortController>();
   private readonly failures: (CellError | undefined)[] = [];
   private isOver = false;
-  /** An attempt has shown an open way, and the wait for that is still to come. */
+  /** Whether an attempt has called `onAnswer`, and the longer delay for it has not been applied yet. */
   private isAnswered = false;
   private begun = 0;
   private timer: ReturnType<typeof setTimeout> | undefined;
@@ -119,7 +127,7 @@ class Race<Candidate extends DialCandidate, Dialed extends Pick<Link, "destroy">
     return this.outcome.promise;
   }
 
-  /** Tries one more, if there is one; the attempts under way go on. */
+  /** Starts the next attempt, if any. Running attempts continue. */
   private next(): void {
     clearTimeout(this.timer);
     const index = this.begun;
@@ -134,8 +142,8 @@ class Race<Candidate extends DialCandidate, Dialed extends Pick<Link, "destroy">
   }
 
   /**
-   * The wait for the next candidate. An open way holds back the next one that is not QUIC: a path that passes a connect may still drop the large
-   * segments of a handshake.
+   * Returns the delay before the next candidate. The longer delay after an answer never applies to QUIC: a path that
+   * passes a TCP connect may still drop the large segments of a handshake.
    */
   private takeStaggerMs(): number {
     if (!this.isAnswered || this.candidates[this.begun]?.transport === "quic") return STAGGER_MS;
@@ -190,7 +198,7 @@ class Race<Candidate extends DialCandidate, Dialed extends Pick<Link, "destroy">
     return target === undefined ? "connecting" : `connecting to ${target}`;
   }
 
-  /** All failures in one. A refusal tells more than an address at which nobody answers. */
+  /** Combines all failures into one error. The code of a refusal is preferred to that of an unreachable address. */
   private failure(): CellError {
     const failures = this.failures.filter((error) => error !== undefined);
     const [first] = failures;

@@ -1,29 +1,31 @@
 import { CellError, SECOND } from "../../base/mod.ts";
 
-/** A peer that takes no byte of a queue, or adds none to a frame it began, for this long is given up. */
+/** A link is closed if its peer reads no queued byte, or adds no byte to a partial frame, for this long. */
 export const STALL_MS = 30 * SECOND;
 
 /** The state of a link that a `StallWatch` looks at. */
 export interface Stallable {
   /** Bytes that wait for the peer. */
   readonly queuedBytes: number;
-  /** Bytes ever taken over from this process. */
+  /** The total number of bytes that have left this process. */
   readonly leftBytes: number;
   /** Bytes ever received. */
   readonly receivedBytes: number;
   /** Whether a frame has begun to arrive and is not complete. */
   readonly midFrame: boolean;
-  /** Nothing moved that should have. */
+  /** Called to close the link when it has stalled. */
   destroy(error: CellError): void;
 }
 
-/** Looks after a link while bytes of one direction wait for its peer, and gives the peer up when nothing moves any more. */
+/**
+ * Watches a link that waits for its peer to read or to complete a frame, and closes the link if there is no progress.
+ */
 export class StallWatch {
   private timer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(private readonly link: Stallable) {}
 
-  /** Checks again after STALL_MS; more than once at a time is once. */
+  /** Schedules a check after STALL_MS, unless one is already scheduled. */
   start(): void {
     if (this.timer !== undefined) return;
     const { leftBytes, receivedBytes } = this.link;

@@ -10,49 +10,52 @@ import { lost, StallWatch } from "./stall_watch.ts";
  * 300 k calls/s when everything waits for the end of the turn, 500 k/s at 2 KiB, 430 k/s at 512 bytes.
  */
 export const FLUSH_BYTES = 2 * KIB;
-/** Above this many queued bytes a link says that it is not writable... */
+/** The high-water mark: a link with more queued bytes is not writable. */
 export const QUEUE_HIGH_BYTES = 1 * MIB;
-/** ...and below this many that it is again. */
+/** The low-water mark: a link becomes writable again below this many queued bytes. */
 export const QUEUE_LOW_BYTES = 256 * KIB;
-/** How long a link that is being closed waits for its peer to take what is queued. */
+/** How long a closing link waits for its peer to read the queued bytes. */
 export const CLOSE_LINGER_MS = 2 * SECOND;
-/** How long a link whose peer takes nothing any more waits for the end of what the peer sent. */
+/** How long a link keeps reading after a write has failed, to receive the peer's last bytes. */
 const BROKEN_LINGER_MS = 10;
 /** First size of the outgoing buffer of a link. Most calls fit, and an idle service pays it per connection. */
 const WRITER_BYTES = 1 * KIB;
 /** The queue is moved to the front of its buffer when at least this much in front of it has been sent. */
 const COMPACT_BYTES_MIN = 256 * KIB;
 
-/** What moves the bytes of a `StreamLink`: a socket of the runtime fits as it is. */
+/** The byte stream under a `StreamLink`. The runtime's sockets implement it directly. */
 export interface ByteStream {
-  /** Of a stream that the kernel knows. */
+  /** The file descriptor, if the stream is a kernel socket. */
   readonly fd?: number;
   readonly localAddress?: string;
-  /** Takes as much of the range as it can at once and returns how much that was; negative when the stream is gone. */
+  /**
+   * Writes as much of the range as possible without blocking. Returns the number of bytes written; negative if the
+   * stream is closed.
+   */
   write(bytes: Uint8Array<ArrayBuffer>, offset: number, byteCount: number): number;
   pause(): void;
   resume(): void;
-  /** Keeps the process alive, as a new stream does, or not. */
+  /** `ref` makes the stream keep the process alive, which is the default. `unref` undoes that. */
   ref(): void;
   unref(): void;
-  /** Closes; bytes that were taken still reach the peer. */
+  /** Closes gracefully: bytes already written still reach the peer. */
   end(): void;
   /** Closes at once. */
   terminate(): void;
 }
 
-/** How a link treats its stream. */
+/** The options of a `StreamLink`. */
 export interface StreamLinkOptions {
   /**
-   * For streams whose write costs much, such as a record of TLS: after the first write of a turn of the event loop, what
-   * is less than FLUSH_BYTES waits for the turn's end. A generator makes each item of a stream in microtasks of its own:
-   * 250 k items/s over TLS when every few of them are a write, 1.2 M/s together; a lone call is as fast either way.
+   * Whether to batch writes, for streams with expensive writes such as TLS records. After the first write of an
+   * event-loop tick, less than FLUSH_BYTES waits for the end of the tick. A generator yields each stream item in its
+   * own microtask, so over TLS batching raises 250 k items/s to 1.2 M/s. A single call is equally fast either way.
    * @default false
    */
   gathers?: boolean;
   /**
-   * Above this many queued bytes the link says that it is not writable, and below a quarter of it that it is again. Less is for
-   * peers of which there are many who may not be worth it. @default QUEUE_HIGH_BYTES
+   * The high-water mark of the queue; the low-water mark is a quarter of it. Lower it for numerous untrusted peers.
+   * @default QUEUE_HIGH_BYTES
    */
   queueHighBytes?: number;
   /** See `Link.readTcpState`. */
@@ -60,10 +63,10 @@ export interface StreamLinkOptions {
 }
 
 /**
- * A link over any stream of bytes. Whoever owns the stream calls `onData`, `onDrain` and `onClosed`.
+ * A link over any byte stream. The stream's owner calls `onData`, `onDrain` and `onClosed`.
  *
- * Outgoing frames lie in `writer` one after another: [0, sent) has left, [sent, committed) waits, and behind that the
- * next frame is being encoded.
+ * Outgoing frames are consecutive in `writer`: [0, sent) has been sent, [sent, committed) is queued, and the next frame
+ * is encoded after that.
  */
 export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
   readonly writer = new GrowableBuffer(WRITER_BYTES);
@@ -73,14 +76,14 @@ export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
 
   private sent = 0;
   private committed = 0;
-  /** The stream took less than it was given; `onDrain` goes on. */
+  /** Whether the last write was partial. Writing resumes in `onDrain`. */
   private blocked = false;
   private flushScheduled = false;
-  /** Something was written in this turn already, and its end is waited for. Never with a stream whose write costs little. */
+  /** Whether this tick has already had a write, so that further frames wait for its end. Set only with `gathers`. */
   private inWrittenTurn = false;
   private receiver: LinkReceiver | undefined;
   private reader: FrameReader | undefined;
-  /** What arrived before `start`. */
+  /** The chunks that arrived before `start`. */
   private early: Uint8Array[] = [];
   private closing = false;
   private closed = false;
@@ -117,7 +120,7 @@ export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
     return this.committed - this.sent;
   }
 
-  /** Whether the peer is gone, asked of the kernel: known here before the event loop has had a turn to tell. */
+  /** Whether the peer has disconnected. It polls the socket, so it knows before the event loop reports the close. */
   get isPeerGone(): boolean {
     const { fd } = this.stream;
     return this.closed || (fd !== undefined && isHungUp(fd));
@@ -144,7 +147,7 @@ export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
     this.stream.resume();
   }
 
-  /** Longest payload that is delivered from now on. */
+  /** Sets the maximum payload size of incoming frames. */
   limitPayload(payloadBytesMax: number): void {
     if (this.reader !== undefined) this.reader.payloadBytesMax = payloadBytesMax;
   }
@@ -215,7 +218,7 @@ export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
     this.reader?.stop();
     this.flush();
     if (this.queuedBytes === 0) return this.finish();
-    // A paused stream would not hear that its peer is gone.
+    // A paused stream would not notice that its peer has disconnected.
     this.stream.resume();
     this.lingerTimer ??= setTimeout(() => this.destroy(this.closeError), CLOSE_LINGER_MS);
   }
@@ -227,7 +230,7 @@ export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
     this.onClosed();
   }
 
-  /** The stream received a chunk, which is the link's from now on. */
+  /** Handles a received chunk. The link takes ownership of the bytes. */
   onData(chunk: Uint8Array): void {
     if (this.closed || this.closing) return;
     if (this.reader === undefined) {
@@ -247,7 +250,7 @@ export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
     if (this.reader.midFrame) this.stallWatch.start();
   }
 
-  /** The stream takes bytes again. Being told without cause is harmless. */
+  /** Resumes writing when the stream has drained. A spurious call is harmless. */
   onDrain(): void {
     if (this.closed) return;
     this.blocked = false;
@@ -255,7 +258,7 @@ export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
     if (this.closing && this.queuedBytes === 0) this.finish();
   }
 
-  /** The stream is gone. */
+  /** Handles the close of the stream. */
   onClosed(error?: Error): void {
     if (this.closed) return;
     this.closed = true;
@@ -285,7 +288,7 @@ export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
     this.onClosed();
   }
 
-  /** The peer takes nothing any more. What it sent before, such as why, may still be there to be read. */
+  /** Handles a failed write. The peer's last bytes, such as its reason for closing, may still be readable. */
   private onBroken(): void {
     this.blocked = true;
     this.lingerTimer ??= setTimeout(() => this.destroy(lost("the peer closed the connection")), BROKEN_LINGER_MS);
@@ -310,7 +313,10 @@ export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
     this.sent = 0;
   }
 
-  /** What is queued when the stream is gone never leaves; `queuedBytes` keeps its count, so that callers know. */
+  /**
+   * Frees the queue after the stream has closed. `queuedBytes` keeps its value, so that callers know which bytes were
+   * never sent.
+   */
   private forgetQueue(): void {
     const queued = this.queuedBytes;
     this.writer.reset();

@@ -5,25 +5,25 @@ import { textIfReadable } from "../files/read_if_readable.ts";
 /** The unit of times in /proc: USER_HZ is 100 on every platform that a binary is built for. */
 const TICK_MS = 10 * MS;
 
-/** What the kernel says of a process (proc_pid_stat(5)). */
+/** The status of a process, from /proc/PID/stat (proc_pid_stat(5)). */
 export interface ProcessEntry {
   readonly pid: number;
-  /** That of its program, unless it has set another one. */
+  /** The process name: the name of its program, unless the process has changed it. */
   readonly name: string;
   readonly isZombie: boolean;
-  /** The process that started it, or that took it over when that one ended; 0 where it is not to be seen from here. */
+  /** The parent's pid; 0 if the parent is outside this pid namespace. */
   readonly parent: number;
-  /** The process group, which has the pid of its leader. */
+  /** The process group id, which is the pid of the group's leader. */
   readonly group: number;
-  /** The session, which has the pid of its leader. */
+  /** The session id, which is the pid of the session's leader. */
   readonly session: number;
-  /** Since it started, whatever was done to the clock. */
+  /** The time since the process started, unaffected by changes of the wall clock. */
   readonly ageMs: number;
-  /** When it started, in ticks since the machine did: with the pid it names a process for ever. */
+  /** The start time in ticks since boot. Together with the pid, it identifies a process uniquely. */
   readonly startTicks: number;
-  /** The processor time that it has used, its own and the kernel's for it. */
+  /** The CPU time that the process has used, in user and kernel mode. */
   readonly cpuMs: number;
-  /** The same of its children that have ended. */
+  /** The CPU time of the process's children that have ended. */
   readonly childrenCpuMs: number;
 }
 

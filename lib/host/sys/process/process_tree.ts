@@ -12,10 +12,10 @@ const LIMIT_LINE = /^Max realtime timeout +(\d+) /m;
 const MARK_BASE = 1n << 61n;
 const MARK_SPAN = 1n << 60n;
 
-/** What processes use. */
+/** The memory and CPU use of a set of processes. */
 export interface TreeUsage {
   readonly memoryBytes: number;
-  /** Since they started. It falls when a process ends whose parent is not of the tree. */
+  /** The CPU time since the processes started. It decreases when a process ends whose parent is outside the tree. */
   readonly cpuMs: number;
 }
 
@@ -25,24 +25,27 @@ let own: ProcessTree | undefined;
 const ownTreeCpu = { lastMs: 0, totalMs: 0 };
 
 /**
- * All that a process, the root, has started since `markOwnTree`. Descendants inherit the root's mark, so they are found after
- * `setsid`, without their parents, and after the root's end. The tree is empty outside of Linux.
+ * All descendants that a root process has started since `markOwnTree`. They inherit the root's mark, so they are found
+ * even after `setsid`, as orphans, and after the root has ended. The tree is empty outside Linux.
  */
 export class ProcessTree {
-  /** Whether each process is of the tree, by its pid. A pid is judged once, so a poll costs one listing. */
+  /** Caches by pid whether a process is in the tree, so that a poll costs only one listing. */
   readonly #judged = new Map<number, boolean>();
-  /** Set by `followParents`. */
+  /** The children that the root already had when `followParents` was called. They are not in the tree. */
   #earlierChildren: ReadonlySet<number> | undefined;
 
   /** `rootPid` is the root's pid in this pid namespace. */
   constructor(private readonly root: Start, private readonly rootPid: number = root.pid) {}
 
-  /** If the root cannot set its mark, the tree is its later children and their descendants. Orphans are missed. */
+  /**
+   * Falls back to parent links if the root cannot set its mark: the tree is then its later children and their
+   * descendants. Orphans are missed.
+   */
   followParents(): void {
     this.#earlierChildren = new Set(allPids().filter((pid) => processEntry(pid)?.parent === this.rootPid));
   }
 
-  /** The soft limit that its processes have. */
+  /** The tree's mark: the soft real-time CPU limit that its processes inherit. */
   get mark(): bigint {
     return MARK_BASE + (BigInt(this.root.startTicks) << PID_BITS | BigInt(this.root.pid));
   }
@@ -60,7 +63,7 @@ export class ProcessTree {
       .filter(({ pid, isZombie }) => !isZombie || namesIfReadable(`/proc/${pid}/task`).length > 1);
   }
 
-  /** Whether a descendant keeps others from listing its open files, as one does that has become another user. */
+  /** Whether the open files of any descendant cannot be listed, for example because it has switched users. */
   hasHiddenFiles(): boolean {
     return this.descendants().some(({ pid }) => {
       const [fd] = namesIfReadable(`/proc/${pid}/fd`);
@@ -68,7 +71,10 @@ export class ProcessTree {
     });
   }
 
-  /** What the descendants use. They usually share one piece of shared memory, so only the largest share of it counts. */
+  /**
+   * Returns the descendants' memory and CPU use. They usually map the same shared memory, so only the largest amount of
+   * that is counted.
+   */
   usage(): TreeUsage {
     let [privateKib, sharedKib, cpuMs] = [0, 0, processEntry(this.rootPid)?.childrenCpuMs ?? 0];
     for (const entry of this.descendants()) {
@@ -106,7 +112,7 @@ export class ProcessTree {
 
 /** Makes this process the root of a tree. A desktop session may have a hard limit below the mark: see `followParents`. */
 export function markOwnTree(): ProcessTree {
-  // In a pid namespace `process.pid` is the pid that the machine knows.
+  // In a pid namespace, `process.pid` is the pid outside the namespace.
   const innerPid = orElse(() => Number(readlinkSync("/proc/self")), process.pid);
   const tree = new ProcessTree({ pid: process.pid, startTicks: processEntry(innerPid)?.startTicks ?? 0 }, innerPid);
   const limits = new BigUint64Array(2);
@@ -127,7 +133,10 @@ export function treeRootOf(pid: number): Start | undefined {
   return { pid: Number(BigInt.asUintN(Number(PID_BITS), start)), startTicks: Number(start >> PID_BITS) };
 }
 
-/** What this process uses, together with its tree if it is the root of one. The CPU time never falls. */
+/**
+ * Returns this process's memory and CPU use, including its descendants if it is the root of a tree. The CPU time never
+ * decreases.
+ */
 export function ownUsage(): TreeUsage {
   const { user, system } = process.cpuUsage();
   const { memoryBytes, cpuMs } = own?.usage() ?? NO_USAGE;
@@ -136,7 +145,7 @@ export function ownUsage(): TreeUsage {
   return { memoryBytes: privateMemoryBytes() + memoryBytes, cpuMs: (user + system) / 1000 + ownTreeCpu.totalMs };
 }
 
-/** What the descendants of a process use; nothing unless it is the root of a tree. */
+/** Returns the memory and CPU use of a process's descendants; zero unless it is the root of a tree. */
 export function descendantUsage(pid: number): TreeUsage {
   const root = treeRootOf(pid);
   return root?.pid === pid ? new ProcessTree(root).usage() : NO_USAGE;

@@ -7,14 +7,14 @@ const ANY_CHILD = -1;
 
 /** How a child ended. */
 export interface ChildStatus {
-  /** Null when a signal ended it. */
+  /** The exit code; null if a signal killed the child. */
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
 }
 
 /**
- * How a child of this process ended that the runtime does not know, because another program of this process started it;
- * its entry in the kernel's table is gone after that. "running" while it runs, "foreign" when it is no child (any more).
+ * Reaps a child that the runtime does not know because it was started before `exec`. Returns its exit status, "running"
+ * if it has not ended, or "foreign" if it is not, or no longer, a child.
  */
 export function reapChild(pid: number): ChildStatus | "running" | "foreign" {
   const status = new Int32Array(1);
@@ -29,8 +29,8 @@ export function reapChild(pid: number): ChildStatus | "running" | "foreign" {
 }
 
 /**
- * Removes all children of this process that have ended from the kernel's table, whoever started them; returns how many. Not
- * for a program whose runtime has started children: it would never learn of their end.
+ * Reaps all ended children of this process, and returns their number. Do not call it if the runtime has spawned
+ * children: the runtime would never see them exit.
  */
 export function reapChildren(): number {
   let count = 0;

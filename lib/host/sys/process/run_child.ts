@@ -1,6 +1,6 @@
 /** How a child has ended, and what it has printed. */
 export interface ChildOutcome extends Pick<Bun.Subprocess, "signalCode"> {
-  /** As a shell has it: 128 plus the number of a signal that has ended the child. */
+  /** The exit code or, as in a shell, 128 plus the number of the signal that killed the child. */
   readonly exitCode: number;
   readonly stdout: string;
   readonly stderr: string;

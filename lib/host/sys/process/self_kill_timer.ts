@@ -19,7 +19,10 @@ interface TimerFunctions {
 let clockFunctions: (ClockFunctions & Errno) | undefined;
 let setTimer: ((atMs: number) => void) | undefined;
 
-/** Milliseconds since the machine started, with the time that it slept. All processes see the same, and nobody can set it. */
+/**
+ * Returns the milliseconds since boot, including suspension. This clock is the same for all processes and cannot be
+ * set.
+ */
 export function bootMs(): number {
   const time = new BigInt64Array(2);
   if (clock().clock_gettime(currentPlatform().bootClock, time) !== 0) {

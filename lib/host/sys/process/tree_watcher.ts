@@ -4,8 +4,8 @@ import { makePipe } from "../files/make_pipe.ts";
 import { markOwnTree, type ProcessTree } from "./process_tree.ts";
 
 /**
- * Reads orders until the pipe closes, which the kernel does when the writer ends. A killed process cannot fork, so the search
- * for the mark is over when it finds no new one. The arguments are the descriptors of pipes to copy.
+ * The watcher's script. It reads commands until the pipe closes, which happens when the writing process ends. It then
+ * kills marked processes until a search finds no new one. Its argument enables the copying of output pipes.
  */
 const SCRIPT = `trap '' HUP INT TERM
 while read -r kind value; do case $kind in
@@ -51,12 +51,12 @@ export class TreeWatcher {
     this.#order(`group ${group}`);
   }
 
-  /** A group has ended, so another process may get its number. */
+  /** Removes a process group that has ended, because its id may be reused. */
   removeGroup(group: number): void {
     this.#order(`ended ${group}`);
   }
 
-  /** The watcher will kill all that this process starts from now on. */
+  /** Makes the watcher kill all descendants that this process starts from now on. */
   addTree(): ProcessTree {
     const tree = markOwnTree();
     this.#order(`mark ${tree.mark}`);

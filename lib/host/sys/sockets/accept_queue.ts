@@ -1,12 +1,13 @@
 import type { Server } from "node:net";
 import { libc } from "../ffi/libc.ts";
 
-/** The kernel lowers it to `net.core.somaxconn`, which is the same by default. */
+/** The requested backlog. The kernel caps it at `net.core.somaxconn`, which has the same default. */
 const ACCEPT_QUEUE_MAX = 4096;
 
 /**
- * Lets a listening socket queue a burst of connections. The runtime ignores `backlog` and always asks for 512. When that queue
- * overflows, a client may take itself for connected while the server never hears of it. A second listen(2) changes only the length.
+ * Raises a listening socket's backlog, so that it can queue a burst of connections. The runtime ignores `backlog` and
+ * always requests 512. When the queue overflows, a client may consider itself connected while the server never accepts
+ * it. A second listen(2) changes only the backlog.
  */
 export function enlargeAcceptQueue(fd: number): void {
   libc().listen(fd, ACCEPT_QUEUE_MAX);

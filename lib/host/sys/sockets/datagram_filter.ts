@@ -2,16 +2,17 @@ import { cInt, datagramSocketsAt } from "./datagram_socket_lookup.ts";
 import { libc } from "../ffi/libc.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 
-/** Datagrams that can be done without for a moment: all, or those that begin a QUIC connection. */
+/** The datagrams to drop temporarily: all, or only those that begin a QUIC connection. */
 export type DroppedDatagrams = "all" | "handshakes";
 
 /**
- * What the kernel runs on each datagram, from its UDP header on, to learn how many of its bytes to keep (socket(7),
- * SO_ATTACH_FILTER). An instruction is `struct sock_filter { u16 code; u8 jt; u8 jf; u32 k; }`, written here from its last byte
- * to its first.
+ * The socket filters (socket(7), SO_ATTACH_FILTER). A filter sees each datagram from its UDP header on, and returns how
+ * many bytes to keep. An instruction is `struct sock_filter { u16 code; u8 jt; u8 jf; u32 k; }`, written here from its
+ * last byte to its first.
  *
- * A QUIC connection begins with Initial packets: they have a long header (0x80) without the bit 0x20, in version 1 and 2
- * (RFC 9000, section 17.2; RFC 9369, section 3.2). Of the others only those of 0-RTT data, which nobody here sends, look like that.
+ * A QUIC connection begins with Initial packets: they have a long header (0x80) without the bit 0x20, in versions 1 and
+ * 2 (RFC 9000, section 17.2; RFC 9369, section 3.2). The only other packets that match are 0-RTT packets, which Cell
+ * does not send.
  */
 const PROGRAMS: { readonly [kind in DroppedDatagrams]: BigUint64Array } = {
   all: BigUint64Array.of(0x00000000_00_00_0006n), // keep 0
@@ -25,8 +26,8 @@ const PROGRAMS: { readonly [kind in DroppedDatagrams]: BigUint64Array } = {
 };
 
 /**
- * Has the kernel drop datagrams that come to a port of this process, at no cost for the process; `undefined` ends that. What
- * has arrived before stays. Does nothing where the kernel has no such filters.
+ * Makes the kernel drop incoming datagrams on a port of this process, at no cost to the process. An undefined `kind`
+ * removes the filter. Datagrams already queued are kept. Does nothing if the kernel has no socket filters.
  */
 export function dropDatagrams(port: number, kind: DroppedDatagrams | undefined): void {
   const { datagrams } = currentPlatform();

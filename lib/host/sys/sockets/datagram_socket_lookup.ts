@@ -7,7 +7,7 @@ const ADDRESS_BYTES = 32;
 /** Where `struct sockaddr_in` and `sockaddr_in6` have the port, in network order. */
 export const PORT_AT = 2;
 
-/** The descriptors of this process's UDP sockets at a port: the runtime tells nobody which they are. */
+/** Finds the descriptors of this process's UDP sockets on a port, which the runtime does not expose. */
 export function datagramSocketsAt(port: number, platform: DatagramPlatform): number[] {
   return readdirSync(platform.descriptors).map(Number).filter((fd) => isDatagramSocketAt(fd, port, platform));
 }
@@ -24,7 +24,7 @@ function isDatagramSocketAt(
   return new DataView(address.buffer).getUint16(PORT_AT) === port;
 }
 
-/** A C `int` of the platforms that this is done on, which are little-endian. */
+/** Encodes a C `int`. All supported platforms are little-endian. */
 export function cInt(value: number): Uint8Array {
   return new Uint8Array(new Uint32Array([value]).buffer);
 }

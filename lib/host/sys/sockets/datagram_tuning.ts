@@ -3,7 +3,10 @@ import { cInt, datagramSocketsAt } from "./datagram_socket_lookup.ts";
 import { libc } from "../ffi/libc.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 
-/** The default loses 3 to 7 % of bursts at 100,000 datagrams a second, this none. Memory is taken only as it fills. */
+/**
+ * At 100,000 datagrams a second, the default buffer loses 3 to 7 % in bursts, and this size loses none. Memory is used
+ * only as the buffer fills.
+ */
 const RECEIVE_BUFFER_BYTES = 4 * MIB;
 
 /** The descriptors of this process's UDP sockets at a port; none on a platform where they cannot be tuned. */

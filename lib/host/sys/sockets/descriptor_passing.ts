@@ -5,7 +5,7 @@ import { libc } from "../ffi/libc.ts";
 import { type Errno, openLibrary } from "../ffi/open_library.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 
-/** A message has at most so many bytes, and so many descriptors. The kernel closes further ones. */
+/** The maximum bytes and descriptors in a message. The kernel closes any further descriptors. */
 const MESSAGE_BYTES_MAX = 64;
 const MESSAGE_DESCRIPTORS_MAX = 2;
 
@@ -29,10 +29,10 @@ const HEADER = { name: 0, nameBytes: 8, vector: 16, vectorCount: 24, control: 32
 const PART = { vector: 56, control: 72, bytes: 96, name: 160 };
 /** `struct cmsghdr`: its length, then level and type, then the descriptors. */
 const CONTROL = { level: 8, type: 12, descriptors: 16, bytes: 16 + 4 * MESSAGE_DESCRIPTORS_MAX };
-/** Small typed arrays move in memory; one of this size does not. */
+/** The buffer is this large because the garbage collector moves small typed arrays. */
 const MESSAGE_BYTES = 2048;
 
-/** A datagram with open files. Its receiver closes them. */
+/** A datagram that carries file descriptors. The receiver must close them. */
 export interface DescriptorMessage {
   readonly bytes: Uint8Array;
   readonly descriptors: readonly number[];
@@ -51,12 +51,14 @@ interface Functions extends Errno {
 let opened: Functions | undefined;
 let message: Buffer | undefined;
 
-/** Whether the functions of this file work here. */
+/** Whether this platform supports the descriptor passing of this file. */
 export function canPassDescriptors(): boolean {
   return process.platform === "linux";
 }
 
-/** Binds a Unix datagram socket that the runtime does not know of. `path` fits a socket's address. */
+/**
+ * Binds a Unix datagram socket outside the runtime, and returns its descriptor. `path` must fit into a socket address.
+ */
 export function bindMessageSocket(path: string): number {
   const fd = newSocket(SOCK_DGRAM);
   const address = addressOf(path);
@@ -102,7 +104,7 @@ export function receiveDescriptors(fd: number): DescriptorMessage | undefined {
   return { bytes: Uint8Array.from(message.subarray(PART.bytes, PART.bytes + byteCount)), descriptors };
 }
 
-/** The two ends of a new connection, for the answer to a message. */
+/** Creates a connected pair of Unix sockets, for the reply to a message. */
 export function socketPair(): [number, number] {
   const ends = new Int32Array(2);
   if (functions().socketpair(AF_UNIX, SOCK_STREAM | SOCKET_FLAGS, 0, ends) !== 0) {

@@ -32,15 +32,15 @@ const BUFFER_ENTRY_BYTES = 16;
 const HEAD_BYTES = 16;
 const NAME_BYTES = 32;
 
-/** With all of them in use, datagrams wait in the socket. */
+/** The number of receive buffers. When all are in use, datagrams wait in the socket. */
 const BUFFERS = 256;
 /** Each completion but the last holds a buffer, so this queue cannot overflow. After an overflow no wake-up would come. */
 const COMPLETIONS = 2 * BUFFERS;
 const SUBMISSIONS = 2;
-/** Names the receiving request. */
+/** The `user_data` that identifies the receive request. */
 const RECEIVING = 1n;
 
-/** Takes a datagram, whose bytes are its own, and its sender. */
+/** Receives a datagram and its sender's address. The callback may keep the bytes. */
 export type RingReceiver = (datagram: Uint8Array, port: number, host: string) => void;
 
 interface RingFunctions extends Errno {
@@ -116,7 +116,7 @@ export class DatagramRing {
     void this.#run();
   }
 
-  /** The ring lets go of the socket at once, so that its port is free when it is closed. */
+  /** Cancels the receive request immediately, so that closing the socket frees its port. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -146,7 +146,7 @@ export class DatagramRing {
     while (!(await this.#wakeUps.read()).done && !this.#isClosed) this.#drain();
   }
 
-  /** Delivers what was complete when it began, so a flood cannot keep the event loop. */
+  /** Delivers only the completions that exist when it starts, so that a flood cannot block the event loop. */
   #drain(): void {
     const words = this.#words;
     const { doneHead, doneTail, done } = this.#at;
@@ -190,7 +190,7 @@ export class DatagramRing {
     this.#view.setUint16(entry + 12, buffer, true);
   }
 
-  /** The tail lies in the spare field of the first entry. */
+  /** Publishes the provided buffers by storing the ring's tail, which is in the spare field of the first entry. */
   #publishProvided(): void {
     this.#provided &= 0xffff;
     Atomics.store(new Uint16Array(this.#memory.buffer, 14, 1), 0, this.#provided);

@@ -2,12 +2,12 @@ import { readlinkSync } from "node:fs";
 import { ipText, orElse } from "../../../base/mod.ts";
 import { namesIfReadable, textIfReadable } from "../files/read_if_readable.ts";
 
-/** A socket that takes connections, in /proc/net/tcp. */
+/** The state of a listening socket in /proc/net/tcp. */
 const LISTENING = "0A";
 const SOCKET_TABLES = ["tcp", "tcp6", "udp", "udp6"];
 const EPHEMERAL_PORTS = "/proc/sys/net/ipv4/ip_local_port_range";
 
-/** A port that somebody listens at. */
+/** A port on which a process listens. */
 export interface OpenPort {
   readonly port: number;
   readonly isUdp: boolean;
@@ -34,7 +34,7 @@ export function openPorts(): Map<string, OpenPort> {
   return found;
 }
 
-/** A TCP socket that takes connections. */
+/** A listening TCP socket. */
 export interface TcpListener {
   /** An IP address. */
   readonly host: string;
@@ -57,7 +57,7 @@ export function mentionsPort(text: string, port: number): boolean {
   return new RegExp(`(?<![\\w.])${port}(?!\\w)`).test(text);
 }
 
-/** The inodes of the sockets that a process has open; none of one that cannot be looked into. */
+/** Returns the inodes of a process's open sockets; empty if its descriptors cannot be read. */
 export function socketsOf(pid: number): string[] {
   return namesIfReadable(`/proc/${pid}/fd`).flatMap((fd) => {
     return orElse(() => /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.[1] ?? [], []);

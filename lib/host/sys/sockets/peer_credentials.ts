@@ -5,15 +5,15 @@ import { isReadableWithin } from "../files/poll_descriptor.ts";
 import { libc } from "../ffi/libc.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 
-/** Who the kernel says a process is. */
+/** The user id and process id of a socket's peer, as the kernel reports them. */
 export interface Credentials {
   readonly uid: number;
   readonly pid: number;
 }
 
 /**
- * Who is at the other end of a connected Unix socket: the process that called `connect`, or for the connecting side the
- * one that called `listen`, with the effective user it had then.
+ * Returns the credentials of a connected Unix socket's peer: the process that called `connect` or, for the connecting
+ * side, `listen`, with its effective user at that time.
  */
 export function peerCredentials(fd: number): Credentials {
   const { peerQuery } = currentPlatform();

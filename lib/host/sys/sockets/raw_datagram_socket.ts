@@ -21,7 +21,7 @@ interface SocketFunctions {
 
 let functions: SocketFunctions | undefined;
 
-/** A UDP socket of Linux that the runtime does not know of, so that a ring alone reads it. */
+/** A Linux UDP socket created outside the runtime, so that only io_uring reads from it. */
 export class RawDatagramSocket {
   readonly fd: number;
   readonly port: number;
@@ -49,7 +49,7 @@ export class RawDatagramSocket {
     this.port = portAt(address, 0);
   }
 
-  /** Whether the kernel has taken it. */
+  /** Sends a datagram, and returns whether the kernel accepted it. */
   send(datagram: Uint8Array, port: number, host: string): boolean {
     if (!this.#setAddress(port, host)) return false;
     return libc().sendto(this.fd, datagram, datagram.length, 0, this.#address, this.#address.length) >= 0;
@@ -59,7 +59,7 @@ export class RawDatagramSocket {
     closeSync(this.fd);
   }
 
-  /** False for IPv6 on a socket of IPv4. */
+  /** Fills the address buffer. Returns false for an IPv6 host on an IPv4 socket. */
   #setAddress(port: number, host: string): boolean {
     const address = this.#address;
     const packed = packIp(host);

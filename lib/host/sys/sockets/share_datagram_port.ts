@@ -2,7 +2,7 @@ import { libc } from "../ffi/libc.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 import { cInt, datagramSocketsAt, PORT_AT } from "./datagram_socket_lookup.ts";
 
-/** Room for `struct sockaddr_in6`, the longest address of the internet. */
+/** The size of `struct sockaddr_in6`, the largest IP socket address. */
 const ADDRESS_BYTES_MAX = 28;
 
 /**

@@ -19,10 +19,10 @@ export function resendSooner(fd: number, waitMs: number): void {
 /** Where `struct tcp_info` has these fields, and its size since Linux 5.4. */
 const INFO = { segmentBytes: 16, acked: 120, notSent: 144, sent: 200, resent: 208, peerWindow: 228, size: 232 };
 
-/** The bytes that the kernel has taken for a peer, and that the peer's machine has not acknowledged. */
+/** The bytes in a TCP socket's send buffer that the peer has not acknowledged. */
 export interface TcpBacklog {
   readonly bytes: number;
-  /** Whether they wait because the peer has no room for them. */
+  /** Whether the bytes wait because the peer's receive window is full. */
   readonly isPeerFull: boolean;
 }
 

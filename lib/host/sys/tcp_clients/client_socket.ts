@@ -23,7 +23,7 @@ const REQUEST = {
   cookie: 64,
   end: 72,
 };
-/** The same for a `struct inet_diag_msg`. */
+/** Offsets in a `struct nlmsghdr` followed by a `struct inet_diag_msg`. */
 const REPLY = { type: 4, state: 17, uid: 80, inode: 84, attributes: 88 };
 const IPV4_MAPPED = packIp("::ffff:0:0").slice(0, 12);
 
@@ -38,7 +38,7 @@ interface Address {
 export interface ClientSocket {
   readonly uid: number;
   readonly inode: number;
-  /** Of the process that made it; undefined where the kernel does not tell. */
+  /** The control group of the process that created the socket; undefined if the kernel does not report it. */
   readonly controlGroupId?: bigint | undefined;
 }
 

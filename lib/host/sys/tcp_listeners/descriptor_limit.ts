@@ -1,4 +1,4 @@
-/** These functions also work in a process that has no free descriptor, and so cannot read /proc. */
+/** The functions of this file also work in a process that has no free descriptor, and so cannot read /proc. */
 import { closeSync } from "node:fs";
 import { orElse, succeeds } from "../../../base/mod.ts";
 import { libc } from "../ffi/libc.ts";

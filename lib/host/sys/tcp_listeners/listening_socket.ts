@@ -64,11 +64,11 @@ export class ListeningSocket {
     };
     replaceBy(this.fd);
     systemCall(what, "epoll_ctl", epollFd, EPOLL.add, fd, event);
-    // The server closes its descriptor when it stops, so the number has to stay in use. Any file will do that is no socket.
+    // The server closes its descriptor when it stops, so the number must stay in use. Any file but a socket will do.
     return () => replaceBy(epollFd);
   }
 
-  /** The port closes when no server is attached, and no other process has the socket. */
+  /** Closes this descriptor. The port stays open while a server is attached or another process has the socket. */
   close(): void {
     closeSync(this.fd);
   }
