@@ -1,4 +1,4 @@
-/** The cluster as tools see it that speak HTTP: each service at the gateways that lead to it. No I/O. */
+/** Lists the cluster for HTTP-based tools: each service with the gateways that serve it. No I/O. */
 import type { CatalogInstance, InstanceHealth, Member } from "../../service/agent_api/mod.ts";
 import { type ListenAddress, parseHostPort } from "../../host/home/mod.ts";
 import type { ClusterState } from "../cluster/mod.ts";
@@ -9,12 +9,14 @@ export const GATEWAYS_SERVICE = "cell";
 /** A cluster is one datacenter, under the name that Consul's clients assume. */
 export const DATACENTER = "dc1";
 
-/** Consul's words for health, from the best to the worst. */
+/** Consul's health statuses, from best to worst. */
 export const STATUSES = ["passing", "warning", "critical"] as const;
 /** One of the statuses. */
 export type Status = (typeof STATUSES)[number];
 
-/** A status and its reason. The reason holds no figure that changes by itself, since each change wakes clients. */
+/**
+ * A health status and its reason. The reason contains no changing numbers, since each change wakes blocking queries.
+ */
 export interface Check {
   readonly status: Status;
   readonly output: string;
@@ -59,7 +61,7 @@ const NODE_CHECKS: { readonly [state: string]: Check } = {
 const STATUS_OF_HEALTH = { up: "passing", degraded: "warning", down: "critical" } as const;
 const SLEEPING: Check = { status: "passing", output: "It sleeps, and a call starts it" };
 
-/** The facts beside the cluster's state that a listing is made of. */
+/** The inputs of a listing other than the cluster's state. */
 export interface ListingSources {
   /** The HTTP listeners, by node id. */
   readonly gateways: ReadonlyMap<string, ListenAddress>;
@@ -112,7 +114,7 @@ export function statusOf({ node, check }: Entry): Status {
   return STATUSES[Math.max(STATUSES.indexOf(node.check.status), STATUSES.indexOf(check.status))]!;
 }
 
-/** A gateway as clients of this machine reach it. The loopback of another machine is out of their reach. */
+/** Returns the address at which local clients reach a gateway; undefined for another machine's loopback. */
 function reachable(address: ListenAddress | undefined, member: Member): ListenAddress | undefined {
   if (address === undefined) return undefined;
   if (address.host === "0.0.0.0" || address.host === "::") return { host: hostOf(member), port: address.port };
@@ -128,7 +130,7 @@ function listedNode({ id, name, region, zone, version, state }: Member, host: st
   return { id, name, host, region, zone, version, tags, check: NODE_CHECKS[state]! };
 }
 
-/** Traefik makes a route for every service that does not say no, and the gateways are no service to route to. */
+/** Returns the entry of a gateway itself. It opts out of Traefik, which otherwise creates a route for every service. */
 function gatewayEntry(node: ListedNode, port: number, health: InstanceHealth): Entry {
   const check = { status: STATUS_OF_HEALTH[health], output: `The gateway is ${health}` };
   return { service: GATEWAYS_SERVICE, node, port, tags: [...node.tags, "traefik.enable=false"], instances: 1, check };

@@ -5,7 +5,7 @@ import { readPem } from "../../net/identity/mod.ts";
 import type { CertificatePem } from "../../service/agent_api/mod.ts";
 
 const CHAIN_LENGTH_MAX = 8;
-/** The issuer's clock may be ahead by so much. */
+/** The maximum time by which the issuer's clock may be ahead. */
 const SKEW_MS_MAX = 10 * MINUTE;
 
 /** A checked certificate. Its chain begins with the leaf. */
@@ -66,7 +66,7 @@ export function checkOwnCertificate(host: string, pem: CertificatePem, nowMs: nu
   return certificate;
 }
 
-/** "2027-03-26 10:42 UTC" */
+/** Formats a time, as in "2027-03-26 10:42 UTC". */
 export function timeText(timeMs: number): string {
   return `${new Date(timeMs).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }

@@ -1,13 +1,13 @@
 import { errorCode, shortened, toCellError } from "../../base/mod.ts";
 import { AcmeError } from "../acme/mod.ts";
 
-/** Some authorities report a name without an address as a failed connection. */
+/** Matches the errors for a name without a DNS address, which some authorities report as a failed connection. */
 const NO_ADDRESS = /could not resolve|no such host|NXDOMAIN|no valid (?:A|IP)/i;
 
 /** Why an order has failed and what to do, in a sentence. The words of the authority follow in parentheses. */
 export function failureText(error: unknown, host: string, authorityUrl: string): string {
   if (error instanceof AcmeError) return `${refusalText(error, host, authorityUrl)} (${error.message})`;
-  // The runtime adds advice for programmers.
+  // Strip the advice for programmers that the runtime appends.
   const reason = toCellError(error).message.replace(/\.? For more information.*/s, "");
   const code = String(errorCode(error));
   const advice = /^CERT_(?:HAS_EXPIRED|NOT_YET_VALID)$/.test(code)

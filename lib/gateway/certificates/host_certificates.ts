@@ -1,19 +1,19 @@
-/** Which certificate each host gets, and what users are told about it. */
+/** Decides which certificate each host gets, and describes its status for users. */
 import { DAY, isLocalName, wildcardOf } from "../../base/mod.ts";
 import type { CertificateSet, Domain, HttpSite } from "../../service/agent_api/mod.ts";
 import { type Certificate, timeText } from "./certificate.ts";
 import type { RecordStore } from "./record_store.ts";
 import type { Renewer } from "./renewer.ts";
 
-/** A node orders certificates for so many hosts. */
+/** The maximum number of hosts for which a node orders certificates. */
 export const ORDERED_HOSTS_MAX = 1000;
-/** The end of a user's own certificate is a problem so long before, or in the last third of a shorter life. */
+/** A user's own certificate is reported this long before it expires, or in the last third of a shorter lifetime. */
 const OWN_WARNING_MS = 21 * DAY;
 
 /** A host, and the certificate that it is served with. */
 export interface HostCertificate {
   readonly host: string;
-  /** Empty for a host that no service publishes. */
+  /** The services that publish the host; may be empty. */
   readonly services: string[];
   readonly kind: Domain["certificate"];
   readonly certificate: Certificate | undefined;
@@ -84,7 +84,9 @@ export function domainOf(entry: HostCertificate, renewer: Renewer | undefined, n
   };
 }
 
-/** A clock that is far behind keeps a node from trusting the authority, so the node never learns that a renewal is due. */
+/**
+ * Reports a clock that is far behind. The node then distrusts the authority, and never learns that a renewal is due.
+ */
 function clockProblem(certificate: Certificate | undefined, nowMs: number): string | undefined {
   const isBehind = certificate !== undefined && nowMs < certificate.notBeforeMs - DAY;
   return isBehind

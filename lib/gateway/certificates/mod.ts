@@ -1,22 +1,24 @@
 /**
- * The certificates of the published hosts. `docs/operating/https.md` is the manual. This part runs in the agent of a public node, because
- * the agent has the sealing key and the connections to other nodes. The gateway polls it (`public_node.ts`).
+ * The certificates of the published hosts. `docs/operating/https.md` is the manual. This part runs in the agent of a
+ * public node, because the agent has the sealing key and the connections to other nodes. The gateway polls it
+ * (`public_node.ts`).
  *
- * **All state is records** (`records.ts`): the account, each certificate, and each attempt to get one. A record is one sealed file
- * in `keys/` (`record_store.ts`). Public nodes exchange their records, and the later version of a record wins
- * (`record_exchange.ts`). So the backoff and an unfinished order outlast a restart, and the loss of a node.
+ * **All state is records** (`records.ts`): the account, each certificate, and each attempt to get one. A record is one
+ * sealed file in `keys/` (`record_store.ts`). Public nodes exchange their records, and the later version of a record
+ * wins (`record_exchange.ts`). So the backoff and an unfinished order survive a restart and the loss of a node.
  *
- * **One node orders, without a lock** (`renewer.ts`). The public nodes take turns by their ids: a node acts when those before it
- * have not changed the attempt for a while. In a partition both sides may order, which is harmless.
+ * **One node orders, without a lock** (`renewer.ts`). The public nodes are ranked by id, and a node acts when the nodes
+ * ranked before it have not changed the attempt for a while. In a partition both sides may order, which is harmless.
  *
- * **Time is the authority's**, from its `Date` headers. A wrong clock neither misses a renewal nor causes one.
+ * **The authority's clock decides**, as read from its `Date` headers. A wrong local clock neither misses a renewal nor
+ * causes one.
  *
  * **Invariants.**
  * - Only a published host causes an order, never a request or a handshake.
- * - All public nodes that answer have a challenge before the authority is asked to validate it.
+ * - All reachable public nodes have a challenge before the authority is asked to validate it.
  * - A node exchanges records only with public nodes that are among its managers.
  *
- * **Turned down** (decision 0122): a lease in the Raft store; the fleet's records, which every node gets.
+ * **Rejected** (decision 0122): a lease in the Raft store; and the fleet's records, which every node gets.
  */
 export { readCertificate } from "./certificate.ts";
 export { PublicNode } from "./public_node.ts";

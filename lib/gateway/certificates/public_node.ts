@@ -19,10 +19,10 @@ import { type PeerGateway, RecordExchange } from "./record_exchange.ts";
 import { type RecordFiles, RecordStore } from "./record_store.ts";
 import { Renewer, type RenewerOptions } from "./renewer.ts";
 
-/** The node stays public for so long after its gateway's last poll, which covers a restart of the gateway. */
+/** The node counts as public for this long after its gateway's last poll, which covers a restart of the gateway. */
 const POLL_GAP_MS_MAX = 5 * SECOND;
 const HOSTS_AT_ONCE = 4;
-/** The failures of a host that is no longer published count for so long, as the authority's longest limit does. */
+/** How long the failures of an unpublished host are kept. It matches the authority's longest rate limit. */
 const ATTEMPT_KEPT_MS = 7 * DAY;
 
 /** The dependencies of a `PublicNode`. */
@@ -31,7 +31,7 @@ export interface PublicNodeOptions extends Pick<RenewerOptions, "nodeId" | "remo
   authorityFor(gateway: PublicGateway): CertificateAuthority;
   sites(): HttpSite[];
   gateways(): PeerGateway[];
-  /** False while a starting node has not heard of the others. They may have the certificate that it lacks. */
+  /** Whether this node has learned of the other nodes since its start. They may have a certificate that it lacks. */
   knowsCluster(): boolean;
   wallMs(): number;
 }
@@ -184,7 +184,10 @@ export class PublicNode {
     });
   }
 
-  /** A certificate stays until it expires, so that a host can come back without an order. Only the authority's clock decides. */
+  /**
+   * Deletes outdated records, by the authority's clock. A certificate stays until it expires, so that a host can return
+   * without an order.
+   */
   #forgetUnused(): void {
     const { nowMs = 0 } = this.#authority;
     const outdated = [

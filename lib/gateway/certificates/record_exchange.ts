@@ -3,7 +3,7 @@ import { CERTIFICATE_BATCH_MAX, type PeerApi } from "../../cluster/peer_api/mod.
 import type { RecordStore } from "./record_store.ts";
 import type { RecordText } from "./records.ts";
 
-/** Each change is sent at once. The periodic exchange only repairs what a partition has kept out. */
+/** The interval of the periodic exchange. Changes are sent at once, so it only repairs the effects of a partition. */
 const EXCHANGE_MS = 1 * MINUTE;
 const RETRY_MS = 3 * SECOND;
 const PEERS_AT_ONCE = 16;
@@ -17,7 +17,7 @@ export interface PeerGateway {
   agent(): Pick<PeerApi, "certificateVersions" | "exchangeCertificates">;
 }
 
-/** Keeps the records of the public nodes equal. */
+/** Synchronizes the certificate records of the public nodes. */
 export class RecordExchange {
   /** The ids of the other public nodes that answered the last exchange. */
   peers: readonly string[] = [];
@@ -72,7 +72,7 @@ export class RecordExchange {
       } catch (error) {
         const { code } = toCellError(error);
         if (code === "PERMISSION_DENIED") excluded.push(gateway.name);
-        // A node that is not public answers NOT_FOUND, and so does one that is too old to be.
+        // A node that is not public, or is too old for this method, answers NOT_FOUND.
         else if (code !== "NOT_FOUND") this.#dueAtMs = this.steadyMs() + RETRY_MS;
       }
     });

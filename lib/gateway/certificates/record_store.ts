@@ -9,7 +9,7 @@ import {
   type RecordValues,
 } from "./records.ts";
 
-/** Where records outlast the process. */
+/** The persistent storage of certificate records. */
 export interface RecordFiles {
   readAll(): RecordText[];
   write(record: RecordText): Promise<void>;
@@ -61,7 +61,7 @@ export class RecordStore {
     return version > (this.#records.get(key)?.version ?? "");
   }
 
-  /** Takes the records of another node that are later than this node's. */
+  /** Stores the records of another node that are newer than this node's. */
   merge(records: readonly RecordText[]): Promise<void> {
     for (const record of records) if (this.lacks(record)) this.#takeIfUsable(record);
     return this.flush();

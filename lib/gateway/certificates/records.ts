@@ -34,16 +34,16 @@ export interface Attempt {
   readonly retryAtMs: number;
   /** The end of the authority's `Retry-After`, which nobody may skip. */
   readonly blockedUntilMs: number;
-  /** The last failures, also those of earlier attempts. */
+  /** The times of the last failures, including those of earlier attempts. */
   readonly failedAtMs: readonly number[];
-  /** Empty for none. */
+  /** The message of the last failure; empty if there was none. */
   readonly error: string;
   readonly order: OpenOrder | null;
 }
 
 /** The value of each kind of record. */
 export interface RecordValues {
-  /** Its key has no host. */
+  /** The ACME account. Its record key has no host. */
   account: Account;
   issued: Certificate;
   attempt: Attempt;
@@ -74,13 +74,13 @@ const TIME_DIGITS = 15;
 const KEY = /^(account|issued|attempt|challenge|own) ([a-z0-9_*.-]{0,253}) \S{0,512}$/;
 const VERSION = /^0\d{14}-[0-9a-f]{8}$/;
 
-/** The version after `before`: the time if that is later, and random digits that decide a tie. */
+/** Returns a version that sorts after `before`: a timestamp, and random digits that break ties. */
 export function nextVersion(before: string | undefined, nowMs: number): string {
   const time = Math.max(Math.floor(nowMs), parseInt(before ?? "0") + 1);
   return `${String(time).padStart(TIME_DIGITS, "0")}-${crypto.randomUUID().slice(0, 8)}`;
 }
 
-/** Throws for a record that cannot be used. */
+/** Parses and validates a record. Throws if it is unusable. */
 export function checkRecord({ key, version, json }: RecordText): CheckedRecord {
   const [, kind, host = ""] = KEY.exec(key) as [string, RecordKind, string] | null ?? [];
   if (kind === undefined || !VERSION.test(version)) throw new MalformedError("its key or version is unknown");

@@ -7,14 +7,17 @@ import type { RecordStore } from "./record_store.ts";
 import type { Attempt, OpenOrder, RecordKind, RecordValues } from "./records.ts";
 import { afterFailure, currentAttempt, limitEndMs, orderTimeMs, scaledMs } from "./schedule.ts";
 
-/** A node waits so long for each public node that comes before it. An order takes a few seconds. */
+/** How long a node waits for each public node that is ranked before it. An order takes a few seconds. */
 const TURN_MS = 15 * SECOND;
 /** How often the authority is asked for renewal information, within these bounds on its `Retry-After`. */
 const INFO_MS_MIN = 1 * MINUTE;
 const INFO_MS_MAX = 6 * HOUR;
-/** The longest backoff while the authority is away. Such failures count against no limit, so they are not stored. */
+/**
+ * The maximum backoff while the authority is unreachable. Such failures count against no rate limit, so they are not
+ * stored.
+ */
 const OUTAGE_MS_MAX = 10 * MINUTE;
-/** An order that is still unfinished after so long is replaced. */
+/** An order that is still unfinished after this long is replaced. */
 const ORDER_MS_MAX = 24 * HOUR;
 
 /** The dependencies of a `Renewer`. */
@@ -127,7 +130,7 @@ export class Renewer {
     this.#info = { serial, value, askAtMs };
   }
 
-  /** Stores a failure that counts against the authority's limits, and throws any other. */
+  /** Runs one order. Stores a failure that counts against the authority's limits, and throws any other. */
   async #order(attempt: Attempt): Promise<void> {
     const { host, options: { authorityUrl, nowMs, log } } = this;
     const resumed = attempt.order !== null && nowMs() - attempt.order.createdAtMs < ORDER_MS_MAX
@@ -159,7 +162,10 @@ export class Renewer {
     this.#outage = undefined;
   }
 
-  /** After an outage, every node is due to order. So a node rewrites the attempt, and orders only if its version stays the latest. */
+  /**
+   * Claims the order by rewriting the attempt, and returns whether this version stayed the latest. After an outage, all
+   * nodes try at once.
+   */
   async #claim(): Promise<boolean> {
     const shared = this.#share("attempt", this.#attempt);
     const version = this.#record("attempt")?.version;
@@ -186,7 +192,10 @@ export class Renewer {
     }
   }
 
-  /** A removed node may have the account's key, and could order with every authorization that this account gets later. */
+  /**
+   * Returns the account key. It is replaced after a node was removed, since that node could otherwise use the account's
+   * later authorizations.
+   */
   async #accountKey(wish?: "new"): Promise<string> {
     const { store, authorityUrl, nowMs } = this.options;
     // The key is made first, so that nothing waits between reading and writing the record.

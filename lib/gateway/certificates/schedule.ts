@@ -1,26 +1,34 @@
-/** When to order. These functions are pure, and all nodes get the same results from the same records. */
+/**
+ * Decides when to order certificates. These functions are pure, so all nodes get the same results from the same
+ * records.
+ */
 import { DAY, hashText, HOUR, MINUTE } from "../../base/mod.ts";
 import type { RenewalInfo } from "../acme/mod.ts";
 import type { Certificate } from "./certificate.ts";
 import type { Attempt } from "./records.ts";
 
-/** Let's Encrypt allows so many failed validations of a name in an hour. */
+/** The number of failed validations that Let's Encrypt allows per name and hour. */
 const FAILURES_PER_HOUR_MAX = 5;
 const RETRY_MS_MIN = 1 * MINUTE;
 const RETRY_MS_MAX = 6 * HOUR;
-/** Let's Encrypt pauses a name that fails more than once a day for long. After so many failures the backoff is a day. */
+/**
+ * After this many failures the backoff is a day. Let's Encrypt pauses a name that keeps failing more than once a day.
+ */
 const FAILURES_BEFORE_DAILY = 60;
-/** An authority whose ARI always says "now" gets no more than one order in this time. */
+/** The minimum time between renewals, in case an authority's ARI always says "now". */
 const AGE_MS_MIN = 6 * HOUR;
 
 type Validity = Pick<Certificate, "serial" | "notBeforeMs" | "notAfterMs">;
 
-/** A wait of `ms`, shortened so that a certificate of any life has ten of them in its last third. */
+/** Returns the wait `ms`, capped so that ten waits fit into the last third of the certificate's lifetime. */
 export function scaledMs(ms: number, certificate: Validity | undefined): number {
   return certificate === undefined ? ms : Math.min(ms, (certificate.notAfterMs - certificate.notBeforeMs) / 30);
 }
 
-/** When a third of the life is left, unless the authority's window excludes that time. A sixth of the life stays for retries. */
+/**
+ * Returns when to renew: with a third of the lifetime left, unless the authority's window excludes that. At least a
+ * sixth stays for retries.
+ */
 export function renewalTimeMs(certificate: Validity, info: RenewalInfo | undefined): number {
   const { serial, notBeforeMs, notAfterMs } = certificate;
   const lifeMs = notAfterMs - notBeforeMs;

@@ -10,7 +10,7 @@ import type { RecordText } from "./records.ts";
 const FILE_NAME = /^domain-[0-9a-f]{32}\.sealed$/;
 const FILE_BYTES_MAX = 1 * MIB;
 
-/** Each record as one envelope in the folder of keys, sealed for this node. */
+/** Stores each record as a file in the keys folder, encrypted for this node. */
 export function sealedFiles(folder: string, log: (line: string) => void): RecordFiles {
   const sealKey = SealKey.load(folder);
   const pathOf = (key: string): string => join(folder, `domain-${Bun.SHA256.hash(key, "hex").slice(0, 32)}.sealed`);

@@ -11,13 +11,13 @@ export interface RouteEnv {
   Bindings: { readonly grant: Grant; readonly server: Bun.Server<unknown> };
 }
 
-/** Everything that a part of the gateway works with. */
+/** The shared context that each part of the gateway receives. */
 export interface Gateway {
   /** The service's name under which the gateway calls. */
   readonly name: string;
   readonly env: RoleHost["env"];
   readonly view: ClusterView;
-  /** The services of the view that are no roles. */
+  /** The services in the view that are not roles. */
   readonly services: UserServices;
   /**
    * The routes of the HTTP listener, beside the calls. A path has one segment, or begins with `/_cell/`, which is no service's
@@ -38,7 +38,7 @@ export interface Gateway {
 export interface StartedPart {
   /** Answers the part's methods in `role_api.ts`. */
   readonly methods?: object;
-  /** Called after the listeners have closed. Ends within a bound of its own. */
+  /** Called after the listeners have closed. Must enforce its own timeout. */
   stop?(): Promise<void> | void;
 }
 

@@ -5,7 +5,7 @@ import { lowPortAdvice } from "./low_port_advice.ts";
 
 /** A listener that could not be opened is tried again this often. */
 const RETRY_MS = 2 * SECOND;
-/** The same while the old gateway ends: it frees its ports before it drains. */
+/** The retry interval while the old gateway stops. It frees its ports before it drains. */
 const TAKEOVER_RETRY_MS = 50 * MS;
 const UNPRIVILEGED_PORT_MIN = 1024;
 
@@ -14,11 +14,11 @@ export type ListenerName = "http" | "consul" | "dns" | "public_http" | "public_h
 
 /** A listener that is open. */
 export interface Listener {
-  /** The port that it got. */
+  /** The bound port. */
   readonly port: number;
-  /** Called before the gateway begins to stop. Ends within a bound of its own. */
+  /** Called before the gateway begins to stop. Must enforce its own timeout. */
   stopAccepting?(): Promise<void>;
-  /** Ends within a bound of its own. */
+  /** Closes the listener. Must enforce its own timeout. */
   close(): Promise<void> | void;
 }
 
@@ -37,14 +37,14 @@ export class Listeners {
     private endPredecessor?: (() => Promise<void>) | undefined,
   ) {}
 
-  /** For the operator; each is in the log, too. */
+  /** The listeners' warnings for the operator. Each is also logged. */
   get warnings(): string[] {
     return [...this.#warnings.values()];
   }
 
   /**
-   * Calls `listen` unless the listener is off. If it throws, that is a warning, and the other listeners serve. It is called
-   * again until it succeeds: after a boot an address may come later than the gateway, and a port may become free.
+   * Calls `listen` unless the listener is off. A failure becomes a warning, and is retried until it succeeds, because
+   * an address may appear late after a boot and a port may become free.
    */
   async open(name: ListenerName, listen: (address: ListenAddress) => Listener | Promise<Listener>): Promise<void> {
     const wanted = wantedAddress(name, this.settings);

@@ -6,7 +6,7 @@ export function lowPortAdvice(port: number, controlGroups: string): string {
   const [, unit] = /:\/system\.slice\/(cell(?:-[\w-]+)?\.service)(?:\/|$)/m.exec(controlGroups) ?? [];
   if (unit === undefined) {
     const file = "/etc/sysctl.d/60-cell.conf";
-    // One command has to do for both public ports, whichever warning it is copied from.
+    // The same command must fix both public ports, whichever warning the user copies it from.
     const setting = `net.ipv4.ip_unprivileged_port_start=${Math.min(port, 80)}`;
     return `Allow it for all users of this machine with \`echo ${setting} | sudo tee ${file} && sudo sysctl -p ${file}\`.`;
   }

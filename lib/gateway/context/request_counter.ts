@@ -1,17 +1,17 @@
 import type { UserServices } from "../cluster/mod.ts";
 
-/** The names come from the errors of methods. */
+/** The maximum number of missed services that are remembered. The names come from error data, so they need a bound. */
 const MISSES_MAX = 256;
 
 /** The requests for one service that got one HTTP status. */
 export interface RequestCount {
-  /** Empty for names that are no service of the cluster: a client must not make series without bound. */
+  /** The service; empty for unknown names, so that a client cannot create unlimited metric series. */
   readonly service: string;
   readonly status: number;
   readonly count: number;
 }
 
-/** Counts the requests for calls, also the ones that reach no instance and are in no worker's figures. */
+/** Counts call requests, including those that reach no instance and so appear in no worker's metrics. */
 export class RequestCounter {
   readonly #counts = new Map<string, Map<number, number>>();
   readonly #missedAtMs = new Map<string, number>();
@@ -31,7 +31,7 @@ export class RequestCounter {
     own.set(status, (own.get(status) ?? 0) + 1);
   }
 
-  /** A request has failed because this service does not run. */
+  /** Records that a request failed because `service` does not run. */
   onMiss(service: string): void {
     this.#missedAtMs.delete(service);
     this.#missedAtMs.set(service, performance.now());

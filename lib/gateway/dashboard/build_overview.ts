@@ -19,7 +19,10 @@ export interface OverviewSources {
   usualP99Micros(service: string): number | undefined;
 }
 
-/** The cluster as a viewer sees it who may see these services. The agents are shown as nodes, not as a service. */
+/**
+ * Builds the overview for a viewer who may see the services that `maySee` accepts. Agents are shown as nodes, not as a
+ * service.
+ */
 export function buildOverview(sources: OverviewSources, maySee: (service: string) => boolean): Overview {
   const { nodes, catalog } = sources;
   const kept = new Map(sources.kept.filter(({ name }) => maySee(name)).map((service) => [service.name, service]));
@@ -122,7 +125,7 @@ function emptyPlaces(kept: KeptService | undefined, reported: readonly Place[]):
   ));
 }
 
-/** Where no instance has buckets, the highest percentiles of the instances stand for the service. */
+/** Fills in missing percentiles with the highest of the instances, for old workers that report no histogram. */
 function withOlderPercentiles(rates: Rates, rows: readonly PlacedInstance[]): Rates {
   const highest = (key: "p50Micros" | "p99Micros") => {
     const told = rows.flatMap((row) => row[key] ?? []);

@@ -1,11 +1,11 @@
 import type { CollectedSpan } from "./span_collector.ts";
 import type { Trace, TraceRow, TraceSummary } from "./trace_types.ts";
 
-/** A trace shows its first steps. */
+/** The maximum number of steps shown for a trace. */
 export const ROWS_MAX = 200;
-/** The list chooses among so many of the latest traces. */
+/** The number of latest traces among which the slowest are chosen. */
 export const LATEST_MAX = 200;
-/** The length of the list. */
+/** The maximum number of traces in the list. */
 export const LISTED_MAX = 50;
 
 /** Joins spans into traces. A visible span whose parent is hidden begins a trace of its own. */
@@ -17,7 +17,8 @@ export function buildTraces(spans: ReadonlyMap<string, CollectedSpan>, maySee: (
   const isRoot = ({ parent, kind }: CollectedSpan): boolean => {
     if (parent === null) return true;
     const above = spans.get(parent);
-    // A missing caller still runs, or is forgotten. An event may be handled long after its publisher has ended.
+    // A missing parent span is still running or was dropped. Only an event is a root without it, since it may be
+    // handled much later.
     return above === undefined ? kind === "event" : !isVisible(above);
   };
   return visible.filter(isRoot).map((root) => traceOf(root, children));
@@ -56,7 +57,10 @@ function traceOf(root: CollectedSpan, children: ReadonlyMap<string | null, reado
   return { summary: { id, kind, service, name, startMs, isStream, durationMs, code, steps: rows.length }, rows, isCut };
 }
 
-/** The clocks of two nodes differ. A handler that they place outside of its call is drawn in the middle of it. */
+/**
+ * Returns a child span's offset in its parent. If clock skew puts a handler outside its call, it is centered in the
+ * call.
+ */
 function delayMs(parent: CollectedSpan, child: CollectedSpan): number {
   const measuredMs = child.startMs - parent.startMs;
   const slackMs = parent.durationMs - child.durationMs;

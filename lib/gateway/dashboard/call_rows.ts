@@ -4,11 +4,11 @@ import type { Call } from "../poller/mod.ts";
 import { FAULT_SHARE_WARN } from "./call_troubles.ts";
 import type { CallRow, Level, MethodRow, Rates } from "./overview_types.ts";
 
-/** A service with more methods in use shows the busiest. */
+/** The maximum number of methods shown per service. The busiest are chosen. */
 const METHODS_SHOWN_MAX = 20;
 const OTHERS = "*";
 
-/** The rates of some work. */
+/** Returns the call rate, error rate and percentiles of `work`. */
 export function ratesOf(work: readonly Work[]): Rates {
   const { cpuShare: _, ...rates } = figuresOf(work);
   return rates;
@@ -39,8 +39,8 @@ export function methodRows(work: readonly Work[]): MethodRow[] {
 }
 
 /**
- * One row for each pair of services in `calls`. `levels` has the services that are shown; a line to one whose calls fail takes
- * its level. Callers that the viewer may not see lose their names.
+ * Returns one row for each pair of services in `calls`. A row whose calls fail gets the called service's level from
+ * `levels`. Callers that the viewer may not see are anonymized.
  */
 export function callRows(
   calls: readonly Call[],

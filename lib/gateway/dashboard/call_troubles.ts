@@ -16,18 +16,24 @@ const FAULTS: ReadonlySet<string> = new Set([
   "DATA_LOSS",
   "RESOURCE_EXHAUSTED",
 ]);
-/** From this share of faults on a service, or one of its instances, is in trouble. */
+/** The fraction of server faults at which a service or instance gets a warning. */
 export const FAULT_SHARE_WARN = 0.01;
 const FAULT_SHARE_BAD = 0.05;
-/** Errors of any code are a warning from this share on, in this many calls: the requests are hardly all wrong. */
+/**
+ * Errors of any code cause a warning at this fraction of at least `ERROR_CALLS_MIN` calls, since the requests are
+ * unlikely to be all wrong.
+ */
 const ERROR_SHARE_WARN = 0.9;
 const ERROR_CALLS_MIN = 5;
-/** A service is slow when its p99 is this many times the usual one, and this much longer, in this many calls. */
+/**
+ * A service is slow if its p99 is this many times the usual one and `SLOW_MICROS_MIN` longer, over at least
+ * `SLOW_CALLS_MIN` calls.
+ */
 const SLOW_FACTOR = 4;
 const SLOW_MICROS_MIN = 100_000;
 const SLOW_CALLS_MIN = 20;
 
-/** The work of one instance. */
+/** The calls that one instance has handled. */
 export interface InstanceWork {
   readonly service: string;
   readonly node: string;
@@ -35,11 +41,11 @@ export interface InstanceWork {
   readonly work: readonly Work[];
 }
 
-/** The work of one service. */
+/** The calls that one service has handled. */
 export interface ServiceWork {
-  /** Of the last seconds. */
+  /** The calls of the last few seconds. */
   readonly now: readonly InstanceWork[];
-  /** Of the last `RECENT_MS_MAX`, by the instances that had errors in it. */
+  /** The calls of the last `RECENT_MS_MAX`, for the instances that had errors in that time. */
   readonly lately: readonly InstanceWork[];
 }
 
@@ -49,7 +55,9 @@ interface Faults {
   readonly most: string | undefined;
 }
 
-/** Calls that fail, or take far longer than `usualP99Micros`. Failures that have ended are told for a while. */
+/**
+ * Reports calls that fail, or take far longer than `usualP99Micros`. Failures stay visible for a while after they end.
+ */
 export function callTroubles(
   service: string,
   { now, lately }: ServiceWork,
@@ -61,7 +69,7 @@ export function callTroubles(
   ];
 }
 
-/** One ill instance among many well ones counts. */
+/** Reports failing calls. Each instance is judged alone, so healthy instances do not hide a failing one. */
 function failures(service: string, now: readonly InstanceWork[], lately: readonly InstanceWork[]): Trouble[] {
   const above = (instances: readonly InstanceWork[], share: number) =>
     instances.filter(({ work }) => faultsOf(work).share >= share);
@@ -115,7 +123,10 @@ function faultsOf(work: readonly Work[], isFault = (code: string) => FAULTS.has(
   return { share: all === 0 ? 0 : faults / all, most: [...rates].sort((a, b) => b[1] - a[1])[0]?.[0] };
 }
 
-/** People do not know the proxy methods. A worker counts a response with 5xx as UNKNOWN. */
+/**
+ * Describes a failure without naming the proxy methods, which users do not know. A worker counts a 5xx response as
+ * UNKNOWN.
+ */
 function failureText(method: string, code: string): string {
   if (!isProxyMethod(method)) return `${method} answers ${code}`;
   if (method === PROXY_METHODS.tcp) return `connections fail with ${code}`;

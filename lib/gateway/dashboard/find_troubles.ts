@@ -5,15 +5,15 @@ import type { Place, PlacedInstance } from "./instance_rows.ts";
 import type { Trouble } from "./overview_types.ts";
 import { countText, durationText } from "./page/number_format.ts";
 
-/** An instance that crashed and came back is worth a look for this long. */
+/** How long the dashboard reports an instance that crashed and restarted. */
 const RESTART_SHOWN_MS = 1 * MINUTE;
-/** A node can store the dead letters of a service that it does not run. */
+/** Matches the warning about dead letters, which a node can have for a service that it does not run. */
 const DEAD_LETTERS = /^[a-z0-9-]+: \S+ has dead letters: /;
-/** A node keeps the files that its copy of a service has set aside, also after the service has gone. */
+/** Matches the warning about files that were set aside, which stay after their service has left the node. */
 const SET_ASIDE = /^[a-z0-9-]+: files that differed from the owner's /;
-/** This warning about a service's data is an outage. */
+/** The start of the data warning that means an outage. */
 const WRITES_FAIL = "writes fail,";
-/** This warning only recalls a setting, so it would never end. */
+/** The start of a warning that is hidden, because it only repeats a setting and would never end. */
 const CHOSEN_RISK = "with min_copies = 1";
 const HEADLINES: { readonly [state: string]: string } = {
   "crash-looping": "crashes again and again",
@@ -46,14 +46,17 @@ export function nodeTroubles(facts: NodeFacts, places: readonly Place[], kept: I
     const [, first = "", rest] = /^([a-z0-9-]+)(?:: (.*)|@\d+ | is )/s.exec(line) ?? [];
     const isOfService = services.has(first) || DEAD_LETTERS.test(line) || SET_ASIDE.test(line);
     if (!isOfService) return trouble("bad", "has a problem", line);
-    // The states of services and instances are told below. A line such as "shop: port 80 is closed" has no other place.
+    // The states of services and instances are reported separately. Only lines such as "shop: port 80 is closed" are
+    // reported here.
     if (rest === undefined || rest.startsWith(CHOSEN_RISK)) return [];
     const level = rest.startsWith(WRITES_FAIL) ? "bad" : "warn";
     return [{ level, service: first, nodes: [name], instances: [], headline: "has a problem", detail: rest }];
   });
 }
 
-/** The troubles of the instances of one service: one for each state that is ill. A lost node is told once, as a node. */
+/**
+ * Returns one trouble for each unhealthy state among a service's instances. A lost node is reported once, as a node.
+ */
 export function instanceTroubles(
   service: string,
   rows: readonly PlacedInstance[],
@@ -94,10 +97,10 @@ export function instanceTroubles(
   return troubles;
 }
 
-/** The trouble of a kept service that is not as it was asked for. */
+/** Returns the trouble of a kept service that differs from its desired state. */
 export function keptTroubles(kept: KeptService): Trouble[] {
   const { name, up, wanted, isStopped, isRollingOut, holders, problems } = kept;
-  // A roll-out is itself the first line. Alone it is no trouble.
+  // A roll-out in progress is the first entry of `problems`, and is not a trouble by itself.
   if (problems.length <= Number(isRollingOut)) return [];
   const missing = isStopped ? 0 : wanted - up;
   return [{
@@ -110,7 +113,10 @@ export function keptTroubles(kept: KeptService): Trouble[] {
   }];
 }
 
-/** The trouble of a service that requests have missed, if it is stopped. Other reasons are troubles by themselves. */
+/**
+ * Returns a trouble if requests need a service that is stopped. Other causes of missed requests have their own
+ * troubles.
+ */
 export function stopTroubles(service: string, places: readonly Place[], kept: KeptService | undefined): Trouble[] {
   if (!(kept?.isStopped ?? places.every(({ state }) => state === "stopped"))) return [];
   const [nodes, detail] = [places.map(({ node }) => node), `cell restart ${service} starts it again`];

@@ -10,7 +10,7 @@ export type Control =
 /** A parameter or a property. */
 export type Field = Control & {
   readonly name: string;
-  /** As TypeScript. */
+  /** The field's type in TypeScript syntax. */
   readonly type: string;
   readonly doc: string;
   /** The meaning of an empty field. */
@@ -23,6 +23,9 @@ export interface MethodForm {
   readonly signature: string;
   readonly doc: string;
   readonly fields: readonly Field[];
-  /** The field whose value is the whole body; the others then stand in the query. Null if the body has all by name. */
+  /**
+   * The field whose value is the whole request body, with the others in the query. Null if the body is an object of all
+   * fields.
+   */
   readonly bodyField: string | null;
 }

@@ -17,7 +17,7 @@ const NO_WORK = { callsPerSecond: 0, errorsPerSecond: 0, p50Micros: null, p99Mic
 
 /** The row of an instance, and its service. */
 export type PlacedInstance = InstanceRow & { readonly service: string };
-/** The row of a place, its service, and the reason that its agent gives for its state. */
+/** A `PlaceRow` with its service, and the agent's reason for its state. */
 export type Place = PlaceRow & { readonly service: string; readonly reason: string | null };
 
 /** The instances of one node. Without a report they are those of `catalog`, which has all nodes. */
@@ -62,7 +62,7 @@ export function placesOf(facts: NodeFacts, rows: readonly PlacedInstance[]): Pla
   });
 }
 
-/** The state of everything on a node whose report does not hold any more. */
+/** Returns the state for all instances of a node that has failed or is silent; undefined if its report is current. */
 function endStateOf({ member: { state }, isSilent }: NodeFacts): "lost" | "unknown" | undefined {
   return state === "failed" ? "lost" : isSilent ? "unknown" : undefined;
 }

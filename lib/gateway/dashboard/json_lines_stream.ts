@@ -5,8 +5,8 @@ export interface LineSource extends Disposable {
 }
 
 /**
- * An answer of JSON lines: the first at once, then one every `everyMs`, until the client leaves or one of `endings` aborts. A
- * client that does not read is sent nothing, so nothing piles up for it.
+ * Returns a response that streams JSON lines: the first at once, then one every `everyMs`, until the client leaves or
+ * one of `endings` aborts. Lines are skipped while the client does not read.
  */
 export function jsonLinesStream(source: LineSource, everyMs: number, endings: readonly AbortSignal[]): Response {
   const encoder = new TextEncoder();

@@ -6,11 +6,11 @@ import type { LogBatch, LogRow } from "./overview_types.ts";
 
 /** Lines are sent this often. */
 export const BATCH_MS = 250 * MS;
-/** Nobody reads more, and a page would stall. Of a flood the newest lines are kept. */
+/** The maximum number of lines in a batch, since more would stall the page. The newest are kept. */
 export const BATCH_ROWS_MAX = 250;
-/** Logs that one page follows at once, one for each service and node. */
+/** The maximum number of logs that one page follows. Each service has one log per node. */
 export const FOLLOWED_MAX = 48;
-/** Each log begins with its last lines. A filter looks further back. */
+/** The number of past lines that each log starts with. With a filter, `LAST_LINES_FILTERED` are searched. */
 const LAST_LINES = 40;
 const LAST_LINES_FILTERED = 2000;
 const TEXT_LENGTH_MAX = 2000;
@@ -20,9 +20,9 @@ const CONTROL = new RegExp(`[${CONTROLS}]`, "gu");
 
 /** The lines that a page wants. */
 export interface LogFilter {
-  /** Undefined for all services. The agents' logs come only by name. */
+  /** The service to show; undefined for all. The agents' logs are included only if they are named. */
   readonly service: string | undefined;
-  /** Words that a line has to have, in any case, in its text, instance or node. "-word" is one that it must not have. */
+  /** Case-insensitive words that a line's text, instance or node must contain. "-word" excludes lines. */
   readonly match: string;
   maySee(service: string): boolean;
 }
@@ -35,7 +35,7 @@ export interface LogSource {
 
 interface Followed {
   readonly ending: AbortController;
-  /** Undefined while it is followed. */
+  /** When to retry following the log; undefined while it is followed. */
   retryAtMs: number | undefined;
   /** The time of its last line. */
   lastTime: number | undefined;
@@ -58,7 +58,7 @@ export class LogFeed implements Disposable {
   take(nowMs: number): LogBatch {
     const unfollowed = this.#followAll(nowMs);
     this.#trim();
-    // The old lines that each log begins with are no flood.
+    // Do not report skipped lines in the first second, while each log sends its past lines.
     const batch = { rows: this.#rows, skipped: this.#batches++ * BATCH_MS < SECOND ? 0 : this.#skipped, unfollowed };
     this.#rows = [];
     this.#skipped = 0;
@@ -69,7 +69,7 @@ export class LogFeed implements Disposable {
     for (const { ending } of this.#followed.values()) ending.abort();
   }
 
-  /** Returns how many logs are left out. */
+  /** Follows all logs that match the filter. Returns how many exceed the limits. */
   #followAll(nowMs: number): number {
     const { service: only, maySee } = this.filter;
     const wanted = this.source.nodes().flatMap(({ member, report }) => {

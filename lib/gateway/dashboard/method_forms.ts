@@ -14,7 +14,7 @@ import { isProxyMethod } from "../../service/proxy_protocol/mod.ts";
 import { bodyForms } from "../http_mapping/mod.ts";
 import type { Control, Field, MethodForm } from "./form_types.ts";
 
-/** An object that would give a method more fields, or lies deeper, is entered as JSON. */
+/** The maximum number of fields in a form. An object beyond it, or deeper than `DEPTH_MAX`, is entered as JSON. */
 export const FIELDS_MAX = 200;
 const DEPTH_MAX = 4;
 

@@ -1,23 +1,24 @@
 /**
- * The dashboard at `/`: a person sees within five seconds that something is wrong, and where.
+ * The dashboard at `/`. It should show within five seconds that something is wrong, and where.
  *
- * **The gateway judges, the page draws.** Every second the gateway turns the nodes' reports into an `Overview`
- * (`build_overview.ts`) with a list of troubles (`find_troubles.ts`). Both are pure functions. The page puts the troubles
- * first, and marks their service and node in every picture.
+ * **The gateway evaluates, and the page only draws.** Every second the gateway turns the nodes' reports into an
+ * `Overview` (`build_overview.ts`) with a list of troubles (`find_troubles.ts`). Both are pure functions. The page puts
+ * the troubles first, and marks their service and node in every chart.
  *
- * **Two streams of JSON lines**: `/_cell/live` has the history and then an overview a second, `/_cell/logs` the lines of all
- * nodes. The page reads them with `fetch`, because an EventSource cannot send a token. Both have only the services that the
- * token may see. The files of the page hold no data and need no token.
+ * **There are two streams of JSON lines.** `/_cell/live` sends the history and then one overview per second, and
+ * `/_cell/logs` sends the log lines of all nodes. The page reads them with `fetch`, because an EventSource cannot send
+ * a token. Both contain only the services that the token may see. The page's files hold no data and need no token.
  *
- * **Traces are fetched while a page asks** (`serve_traces.ts`). Each process records a few spans (`lib/rpc/recording`).
- * `span_collector.ts` keeps the latest ones of all nodes, and `build_traces.ts` joins those that a token may see.
+ * **Traces are collected only while a page requests them** (`serve_traces.ts`). Each process records a few spans
+ * (`lib/rpc/recording`). `span_collector.ts` keeps the latest ones of all nodes, and `build_traces.ts` joins those that
+ * a token may see.
  *
- * **The form makes ordinary calls.** `method_forms.ts` turns types into fields, and the page posts to `/SERVICE/METHOD` like
- * any client, so the gate and the access lists need no second implementation.
+ * **The form makes ordinary calls.** `method_forms.ts` turns types into fields, and the page posts to `/SERVICE/METHOD`
+ * like any client, so the gate and the access lists need no second implementation.
  *
- * **The page is plain modules** (`page/`), type-checked against the DOM. A macro strips their types while Cell is built.
- * `page/virtual_dom.ts` is the one place that touches the document, and it writes text and attributes only. The page's policy
- * forbids HTML from strings, so a name or a log line cannot become markup.
+ * **The page consists of plain modules** (`page/`), type-checked against the DOM. A macro strips their types while Cell
+ * is built. `page/virtual_dom.ts` is the only place that touches the document, and it writes only text and attributes.
+ * The page's content security policy forbids HTML from strings, so a name or a log line cannot become markup.
  */
 export { serveDashboard } from "./serve_dashboard.ts";
 export { serveForms } from "./serve_forms.ts";

@@ -1,6 +1,9 @@
-/** The lines that the gateway sends to the page. It imports nothing: the page is checked without the runtime's types. */
+/**
+ * The types of the JSON lines that the gateway sends to the page. This file imports nothing, because the page is
+ * checked without Bun's types.
+ */
 
-/** "off": it does not run, and need not. */
+/** The health of a service, instance or node. "off" means that it does not run and need not. */
 export type Level = "ok" | "off" | "warn" | "bad";
 
 /** Rates and percentiles of the last seconds. */
@@ -11,16 +14,16 @@ export interface Rates {
   p99Micros: number | null;
 }
 
-/** Something that is wrong, and where. */
+/** A problem that the dashboard shows, and its location. */
 export interface Trouble {
   level: "warn" | "bad";
-  /** Null for a trouble of a whole node. */
+  /** The affected service; null for a trouble of a whole node. */
   service: string | null;
-  /** Names; empty when the trouble has no place. */
+  /** The names of the affected nodes; may be empty. */
   nodes: string[];
   /** The instances that it is about, as "NODE INSTANCE". */
   instances: string[];
-  /** Continues the name of the service, or of the node: "crashes again and again". */
+  /** The text that follows the name of the service or node, such as "crashes again and again". */
   headline: string;
   detail: string | null;
 }
@@ -43,20 +46,20 @@ export interface InstanceRow extends Rates {
 /** A service on one node. */
 export interface PlaceRow {
   node: string;
-  /** Such as "up", "idle", "stopped", "lost". */
+  /** The service's state on this node, such as "up", "idle", "stopped" or "lost". */
   state: string;
   level: Level;
   up: number;
   wanted: number;
   releases: number[];
-  /** Of a replica that runs here to be near callers: the calls that it was started for. */
+  /** For a near replica, describes the calls that it was started for. */
   near?: string | undefined;
 }
 
 /** The calls of one method in the whole cluster. */
 export interface MethodRow extends Rates {
   method: string;
-  /** Of its errors, the most frequent first. */
+  /** The method's error codes, most frequent first. */
   codes: string[];
 }
 
@@ -83,24 +86,24 @@ export interface NodeRow {
   level: Level;
   version: string;
   isSelf: boolean;
-  /** From the gateway's node. */
+  /** The round-trip time from the gateway's node. */
   rttMs: number | null;
-  /** Of the instances that are shown. */
+  /** The total CPU use of the instances that are shown. */
   cpuShare: number;
   memoryBytes: number;
-  /** Why it has no figures, where that is no trouble. */
+  /** Why the node has no metrics, if the cause is not a trouble. */
   note: string | null;
 }
 
 /** The calls of one service to another, as the called one has timed them. */
 export interface CallRow extends Rates {
-  /** Empty for commands and scripts, "*" for services that are not told apart. */
+  /** The calling service. Empty for commands and scripts, "*" for unnamed other services. */
   from: string;
   to: string;
   level: Level;
 }
 
-/** The cluster at one moment. Lists are sorted by name, troubles by their weight. */
+/** The cluster at one moment. Lists are sorted by name, and troubles by severity. */
 export interface Overview {
   total: Rates;
   troubles: Trouble[];

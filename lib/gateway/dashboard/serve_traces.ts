@@ -7,7 +7,7 @@ import { buildTraces, slowestOf } from "./build_traces.ts";
 import { SpanCollector } from "./span_collector.ts";
 import type { Trace, TracesAnswer } from "./trace_types.ts";
 
-/** Requests with one token share their traces for so long. It is also the longest wait for a node. */
+/** How long traces are cached for requests with the same token. It is also the longest wait for a node. */
 const SHARED_MS = SECOND / 2;
 
 /** Adds `/_cell/traces?service=NAME&id=TRACE`. Only such a request makes the gateway fetch spans. */

@@ -4,9 +4,9 @@ import type { HistoryPart, Point } from "./overview_types.ts";
 
 /** The time that one point stands for. */
 export const STEP_MS = 10 * SECOND;
-/** An hour. */
+/** The number of points kept: one hour. */
 export const POINTS_MAX = 60 * MINUTE / STEP_MS;
-/** Fewer points with calls do not tell what is usual. */
+/** The minimum number of points with calls from which a usual latency is computed. */
 const USUAL_POINTS_MIN = 6;
 
 /** The last hour of every service, in memory: about 20 KB each. */
@@ -50,7 +50,7 @@ export class ServiceHistory {
   }
 }
 
-/** Three digits are more than a graph shows, and a sixth of the bytes. */
+/** Rounds to three digits, which is enough for a graph and takes a sixth of the bytes. */
 function short(rate: number): number {
   return Number(rate.toPrecision(3));
 }

@@ -3,9 +3,9 @@ import type { RecordedSpan } from "../../rpc/recording/mod.ts";
 import type { ProcessSpans, SpanCursors } from "../../service/agent_api/mod.ts";
 import type { SpanSource } from "../poller/mod.ts";
 
-/** The gateway forgets the spans that have ended first. */
+/** The maximum number of spans kept. Those that ended first are dropped. */
 export const SPANS_MAX = 10_000;
-/** All pages share the readings of a node. */
+/** The minimum interval between reads of one node, however many pages are open. */
 const READING_MS_MIN = SECOND / 2;
 
 /** A span, and the process that has recorded it. */
@@ -18,15 +18,15 @@ export interface CollectedSpan extends RecordedSpan {
 
 interface NodeState {
   cursors: SpanCursors;
-  /** Infinity during a reading. */
+  /** When the node may be read next; Infinity while a read is in flight. */
   dueAtMs: number;
   /** Why the last reading has failed. */
   failure?: Code | undefined;
 }
 
-/** Fetches the spans of all nodes when it is told to, and keeps the latest ones in memory. */
+/** Fetches the spans of all nodes on request, and keeps the latest ones in memory. */
 export class SpanCollector {
-  /** By id. */
+  /** The collected spans, by id. */
   readonly spans = new Map<string, CollectedSpan>();
   #nodes = new Map<string, NodeState>();
 
@@ -70,7 +70,7 @@ export class SpanCollector {
       for (const span of spans) if (!all.has(span.id)) all.set(span.id, { ...span, node, instance, recorder });
     }
     if (all.size <= SPANS_MAX) return;
-    // A tenth goes at once, so that most readings need no sorting.
+    // Drop a tenth at once, so that most reads need no sorting.
     const byEnd = [...all.values()].sort((a, b) => a.startMs + a.durationMs - b.startMs - b.durationMs);
     for (const { id } of byEnd.slice(0, -0.9 * SPANS_MAX)) all.delete(id);
   }

@@ -1,8 +1,8 @@
 /** Traces as the page gets them. */
 
-/** A part of a trace's time. */
+/** A time range within a trace. */
 export interface Interval {
-  /** From the trace's start. */
+  /** The time since the trace's start. */
   readonly offsetMs: number;
   readonly durationMs: number;
 }
@@ -21,13 +21,13 @@ export interface TraceRow extends Interval {
 /** A trace in the list. It has the name of its first step, the duration of its longest, and its first error. */
 export interface TraceSummary extends Pick<TraceRow, "kind" | "service" | "name" | "code" | "durationMs"> {
   readonly id: string;
-  /** Epoch milliseconds. */
+  /** The start time, in epoch milliseconds. */
   readonly startMs: number;
   readonly isStream: boolean;
   readonly steps: number;
 }
 
-/** A waterfall. */
+/** A trace with all its steps, as the waterfall chart shows it. */
 export interface Trace {
   readonly summary: TraceSummary;
   /** Each step is followed by the steps that it has caused. */

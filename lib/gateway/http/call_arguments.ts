@@ -14,10 +14,12 @@ import {
 import type { Definitions, Method, Type } from "../../schema/mod.ts";
 import { bodyForms, quoted, refusal } from "../http_mapping/mod.ts";
 
-/** The gate's token, and the name with which browsers' libraries get past caches. */
+/** The query parameters that are not arguments: the gateway's token, and the cache buster of browser libraries. */
 const NO_ARGUMENTS: readonly string[] = ["access_token", "_"];
 
-/** A query reads `+` as a blank, and base64 and the offsets of dates have it. */
+/**
+ * Conversion options for query values. A query decodes `+` as a space, which must be undone in base64 and date offsets.
+ */
 const FROM_QUERY = { ...FROM_PROGRAM, blankIsPlus: true };
 
 /** The arguments in a JSON body; see `bodyForms`. Throws INVALID_ARGUMENT. */
@@ -33,7 +35,7 @@ export function argumentsOfBody(text: string, method: Method, types: Definitions
   return read(Object.hasOwn(json, only.name) ? Reflect.get(json, only.name) : undefined);
 }
 
-/** The names in a query with their values, without those that are no arguments. */
+/** Parses a query into its names and values, omitting `NO_ARGUMENTS`. */
 export function valuesOfQuery(query: string): Map<string, string[]> {
   try {
     decodeURIComponent(query.replace(/%(?![0-9a-f]{2})/gi, "%25"));
@@ -73,7 +75,7 @@ export function argumentsOfQuery(query: string, method: Method, types: Definitio
   });
 }
 
-/** A name that is given again adds to a list. */
+/** Converts the values of one query parameter to JSON. A repeated parameter forms a list. */
 function jsonOfTexts(name: string, texts: readonly string[], type: Type, types: Definitions): unknown {
   const values = texts.map((text) => jsonOfText(text, type, types));
   if (values.length === 1) return values[0];

@@ -35,7 +35,7 @@ export interface CallRequest {
   readonly grant: Grant;
   readonly service: string;
   readonly method: string;
-  /** Without the question mark. */
+  /** The query, without the question mark. */
   readonly query: string;
   /** The request as the method reads it from `context().request`. */
   readonly http?: Uint8Array;
@@ -44,7 +44,7 @@ export interface CallRequest {
 /** Makes the calls that HTTP requests ask for. */
 export class CallHandler {
   readonly #bodies = new RequestBodies();
-  /** Calls without streams. */
+  /** The number of non-streaming calls in flight. */
   #inFlight = 0;
   #turn: Promise<void> | undefined;
 
@@ -55,7 +55,9 @@ export class CallHandler {
     private readonly recorder: RequestRecorder,
   ) {}
 
-  /** Resolves to undefined for a request that has become a WebSocket. Throws the error to answer with. */
+  /**
+   * Makes the call and returns its response, or undefined after a WebSocket upgrade. Throws the error to answer with.
+   */
   async answer(asked: CallRequest): Promise<Response | undefined> {
     const { request } = asked;
     const target = await this.#targetOf(asked);
@@ -91,12 +93,15 @@ export class CallHandler {
     return await resultResponse(request, resultText(result, target), target);
   }
 
-  /** Calls that arrive in one turn of the event loop leave together, and wake their service once. */
+  /** Resolves at the end of this event-loop turn, so that its calls are sent together and wake their service once. */
   #endOfTurn(): Promise<void> {
     return this.#turn ??= new Promise((resolve) => setImmediate(() => resolve(this.#turn = undefined)));
   }
 
-  /** The grant comes first: a token learns nothing about other services, not even whether they exist. */
+  /**
+   * Finds the requested method. It checks the grant first, so that a token cannot even learn whether other services
+   * exist.
+   */
   async #targetOf({ service, method: name, grant, http }: CallRequest): Promise<Target> {
     if (!grant.mayCall(service)) {
       const why = grant.callLimit === undefined ? "" : `: ${grant.callLimit}`;
@@ -149,7 +154,7 @@ export class CallHandler {
     }
   }
 
-  /** A body that calls itself JSON may be one indented array. */
+  /** Returns the texts of a request's stream items: its lines, or the whole body if that is one JSON document. */
   async #itemTexts(request: Request): Promise<AsyncIterable<string> | string[]> {
     const { headers } = request;
     const isDocument = headers.has("content-length") && /^application\/json\b/i.test(headers.get("content-type") ?? "");
@@ -158,7 +163,10 @@ export class CallHandler {
     return succeeds(() => parseLongJson(text, "the body")) ? [text] : linesOf(text);
   }
 
-  /** Browsers hide the status of a failed handshake, so wrong arguments are told on the open socket. */
+  /**
+   * Upgrades to a WebSocket. Invalid arguments are reported on the open socket, since browsers hide a failed
+   * handshake's status.
+   */
   #upgrade({ request, server, query }: CallRequest, target: Target): undefined {
     const { options, span } = readCallHeaders(request, target, this.tracer, this.recorder);
     const data = webSocketCall(takesStream(target.method), (messages, signal) => {
@@ -171,13 +179,16 @@ export class CallHandler {
   }
 }
 
-/** The service of a site exists, also while no instance of it can be found. */
+/** Rethrows a missing service as 503, because a site exists even while it has no instance. */
 function throwSiteOutage(error: CellError, service: string): never {
   if (error.code !== "NOT_FOUND" && error.code !== "UNAVAILABLE") throw error;
   throw new HttpError(503, "UNAVAILABLE", `${service} is not available`, RETRY_AFTER);
 }
 
-/** Links and caches repeat a GET, so it is for idempotent methods. EventSource has nothing else, and says what it is. */
+/**
+ * Throws unless the method may be called without POST. Links and caches repeat a GET, so it must be idempotent, except
+ * for EventSource, which has only GET.
+ */
 function assertGet(request: Request, { service, name, method }: Target): void {
   const takesGet = !takesStream(method) && (method.idempotent || (method.resultStream && wantsEvents(request)));
   const takesHead = takesGet && !method.resultStream;
@@ -191,7 +202,7 @@ function wantsEvents({ headers }: Request): boolean {
   return /\btext\/event-stream\b/i.test(headers.get("accept") ?? "");
 }
 
-/** The arguments stand in the body; without a body, in the query. */
+/** Reads the arguments from the body, or from the query if the body is empty. */
 function argumentsOf(body: string, query: string, target: Target): unknown[] {
   const { method, schema: { types } } = target;
   try {
@@ -230,7 +241,7 @@ function resultResponse(request: Request, json: string, { method }: Target): Res
   return responseOf(request, `${json}\n`, { headers: RESULT_HEADERS });
 }
 
-/** EventSource reconnects by itself. A method that is not idempotent must not run twice for that, and the page is told so. */
+/** The error for an EventSource that reconnects to a method that is not idempotent, and so must not run again. */
 function notRepeated({ service, name }: Target): CellError {
   const message = `the stream of ${service}.${name} was cut off. It is not idempotent, so it is not called again`;
   return new CellError("ABORTED", message);

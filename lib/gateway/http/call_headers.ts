@@ -5,7 +5,7 @@ import type { Method } from "../../schema/mod.ts";
 import type { Grant } from "../access/mod.ts";
 import { quoted, refusal, type RequestRecorder, takesStream, traceOf } from "../http_mapping/mod.ts";
 
-/** The deadline of a call without streams whose method has none. */
+/** The default timeout of a non-streaming call. */
 export const PLAIN_TIMEOUT_MS = 30 * SECOND;
 
 /** The options that a request's headers give its call, and the gateway's span of it if it is sampled. */

@@ -92,7 +92,7 @@ export function forClient(thrown: unknown, target: Target): CellError {
   return isAboutInstances ? unstartedError(error, target.service, target.grant) : error;
 }
 
-/** Adds the signature and an example to an error about the arguments. */
+/** Adds the method's signature and an example body to an error about the arguments. */
 export function withExample(error: CellError, { name, method, schema }: Target): CellError {
   const data = {
     ...error.data as object | undefined,

@@ -3,7 +3,10 @@ import { gzip } from "node:zlib";
 import { KIB } from "../../base/mod.ts";
 import { GZIP_BYTES_MIN, takesGzip } from "../proxy/mod.ts";
 
-/** A longer answer is compressed in the thread pool: this much holds up other calls for about a millisecond. */
+/**
+ * The largest response that is compressed synchronously, which takes about a millisecond. Larger ones use the thread
+ * pool.
+ */
 const INLINE_BYTES_MAX = 64 * KIB;
 const STREAM_TYPE = /^(?:text\/event-stream|application\/x-ndjson)/;
 const TEXT_TYPE = /^text\/|json|javascript|svg|openmetrics/;
@@ -26,7 +29,7 @@ export function responseOf(
   return body.length <= INLINE_BYTES_MAX ? respond(Bun.gzipSync(body)) : gzipInPool(body).then(respond);
 }
 
-/** Compresses the answer of a route if it is finished text. A stream is left as it is, and may be silent for any time. */
+/** Compresses a route's response if it is complete text. A stream is left unchanged, and gets no idle timeout. */
 export async function finishRoute(
   request: Request,
   server: Bun.Server<unknown>,

@@ -1,4 +1,4 @@
-/** Browsers keep the answer to a preflight for so many seconds. */
+/** How long browsers may cache the answer to a preflight. */
 const MAX_AGE_SECONDS = 600;
 
 /** The answer to a preflight of a listed origin. Browsers send it without the token. */

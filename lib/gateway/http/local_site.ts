@@ -12,15 +12,15 @@ import { requestTarget } from "./request_target.ts";
 import { ServiceClients } from "./service_clients.ts";
 import { SiteHandler } from "./site_handler.ts";
 
-/** A page of another site can give its own name the address of loopback, so other names are refused. */
+/** The allowed Host values. Other names are refused to prevent DNS rebinding. */
 const LOCAL_HOST = /^(?:(?:[\w-]+\.)*localhost|127\.0\.0\.1)(?::\d+)?$/i;
 
 /** Which service a local site shows, and where. */
 export interface LocalSiteOptions {
-  /** It is called under its own name. */
+  /** The service to serve. The calls to it are made under its own name. */
   readonly service: string;
   readonly settings: HttpSettings;
-  /** The system chooses one for 0. */
+  /** The port to listen on; 0 lets the system choose. */
   readonly port: number;
   readonly log: (line: string) => void;
 }
@@ -31,7 +31,8 @@ export interface LocalSiteOptions {
  */
 export function serveLocalSite({ service, settings, port, log }: LocalSiteOptions): string {
   const stopping = new AbortController().signal;
-  // Only requests of sandboxed services need a view, and this gate tells none apart. So it never follows the cluster.
+  // This view never follows the cluster. Only requests of sandboxed services need that, and this gate does not detect
+  // them.
   const view = new ClusterView(parseNodeFile("node.toml", '[node]\nid = "local"'), stopping);
   const gate = new Gate({
     hosts: { serviceIn: () => undefined },

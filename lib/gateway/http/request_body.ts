@@ -17,13 +17,16 @@ import { ClientWaits } from "../proxy/mod.ts";
 
 /** The longest body, or line of a stream. */
 export const BODY_BYTES_MAX = 16 * MIB;
-/** All long bodies that are being received, together. */
+/** The maximum total size of all long bodies that are being received. */
 export const RECEIVING_BYTES_MAX = 4 * BODY_BYTES_MAX;
-/** A shorter body is read in one step and does not count there: short calls go on while long ones are refused. */
+/**
+ * A body up to this size does not count toward `RECEIVING_BYTES_MAX`, so short calls continue while long ones are
+ * refused.
+ */
 const SHORT_BYTES_MAX = 16 * KIB;
-/** A long body holds its share of the memory no longer than this. */
+/** The timeout for receiving a long body, which holds part of the memory budget. */
 const RECEIVE_MS_MAX = 2 * MINUTE;
-/** Other requests get a turn of the event loop after so many lines. */
+/** The number of lines that are read before yielding to the event loop. */
 const LINES_PER_TURN = 1024;
 const LINE_FEED = 10;
 
@@ -33,7 +36,7 @@ const utf8 = new TextDecoder("utf-8", { fatal: true });
 export class RequestBodies {
   #receivingBytes = 0;
   readonly #shortBodies = new ClientWaits();
-  /** A few compressed bytes become many. So the unpacked ones count for as long as their call has them. */
+  /** The decompressed size of each body. It counts until the call ends, because a tiny request can expand greatly. */
   readonly #unpackedBytes = new Map<Request, number>();
 
   constructor(private readonly receiveMsMax: number = RECEIVE_MS_MAX) {}
@@ -55,7 +58,7 @@ export class RequestBodies {
     return textOf(bytes, request, "the body");
   }
 
-  /** The call that was made with a request's `text` is over. */
+  /** Releases the memory budget of a request's `text` after its call has ended. */
   release(request: Request): void {
     this.#receivingBytes -= this.#unpackedBytes.get(request) ?? 0;
     this.#unpackedBytes.delete(request);
@@ -122,7 +125,7 @@ export class RequestBodies {
   }
 }
 
-/** The lines of a text, cut as they are taken. */
+/** Yields the lines of a text lazily. */
 export async function* linesOf(text: string): AsyncGenerator<string, void, void> {
   for (let [at, count] = [0, 1]; at < text.length; count++) {
     const end = text.indexOf("\n", at);
@@ -132,7 +135,9 @@ export async function* linesOf(text: string): AsyncGenerator<string, void, void>
   }
 }
 
-/** A gauge that has seen the first bytes of a body or line. None for UTF-16, whose depth is checked when it is parsed. */
+/**
+ * Returns a nesting-depth gauge that has been fed `bytes`. Undefined for UTF-16, whose depth is checked during parsing.
+ */
 function gaugeAfter(bytes: Uint8Array): NestingGauge | undefined {
   const gauge = textEncodingOf(bytes) === "utf-8" ? new NestingGauge("the body") : undefined;
   gauge?.add(bytes);
@@ -144,7 +149,7 @@ async function* chunksOf({ body }: Request): AsyncGenerator<Uint8Array, void, vo
   for (let chunk; (chunk = (await reader?.read())?.value) !== undefined;) yield chunk;
 }
 
-/** Unpacks in the thread pool, and no further than it is read. */
+/** Decompresses gzip in the thread pool, only as far as the result is read. */
 async function* unpacked(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
   try {
     // A failure of either stream reaches the reader of the last one.
@@ -162,7 +167,7 @@ function encodingOf({ headers }: Request): "gzip" | "identity" {
   throw new HttpError(415, "INVALID_ARGUMENT", message, { "Accept-Encoding": "gzip" });
 }
 
-/** UTF-8 or UTF-16, else the charset that Content-Type names. */
+/** Decodes a body as UTF-8 or UTF-16, or else as the Latin-1 that Content-Type names. */
 function textOf(bytes: Uint8Array, { headers }: Request, what: string): string {
   if (textEncodingOf(bytes) !== "utf-8") return decodeText(bytes, what);
   try {

@@ -3,9 +3,9 @@ const MAY_NEED_RESOLVING = /^\/(?:\.|%2e|[^?]*(?:\\|\t|\/\.|\/%2e))/i;
 /** The part of a request's URL after the host. */
 export interface RequestTarget {
   readonly path: string;
-  /** Without the question mark. */
+  /** The query, without the question mark. */
   readonly query: string;
-  /** Both, as they are forwarded. */
+  /** The path and the query, as they are forwarded. */
   readonly text: string;
 }
 
@@ -14,7 +14,7 @@ export function requestTarget(url: string): RequestTarget {
   const start = url.startsWith("/") ? 0 : url.indexOf("/", "https://".length);
   const fragment = url.indexOf("#", start);
   const given = url.slice(start, fragment === -1 ? undefined : fragment);
-  // The runtime resolves them only if it can parse the Host.
+  // The runtime resolves dot segments only if it can parse the Host.
   const text = MAY_NEED_RESOLVING.test(given) ? new URL(`http://h${given}`).href.slice("http://h".length) : given;
   const mark = text.indexOf("?");
   return mark === -1
@@ -22,7 +22,7 @@ export function requestTarget(url: string): RequestTarget {
     : { path: text.slice(0, mark), query: text.slice(mark + 1), text };
 }
 
-/** A segment of a path without its percent signs; as it is if they are wrong. */
+/** Percent-decodes a path segment. Returns a malformed one unchanged. */
 export function decodedSegment(segment: string): string {
   try {
     return segment.includes("%") ? decodeURIComponent(segment) : segment;

@@ -17,7 +17,7 @@ import { type ClientSocket, SOCKET_HANDLER } from "../websocket/mod.ts";
 import { decodedSegment, type RequestTarget, requestTarget } from "./request_target.ts";
 import { SiteHandler } from "./site_handler.ts";
 
-/** Calls that run when the gateway stops have so long to end. */
+/** How long calls in flight may take when the gateway stops. */
 const DRAIN_MS_MAX = 8 * SECOND;
 const UPGRADED = 101;
 /** `localhost` or an IP address, which nearly always means the gateway itself. */
@@ -78,7 +78,7 @@ export async function serveHttp(gateway: Gateway): Promise<Required<Pick<Started
 
 /** Gives each request to a site, the probes, the calls or the routes. */
 class Dispatcher {
-  /** The paths of routes win over those of calls. */
+  /** The paths of the routes, which take precedence over calls. */
   readonly #routed: ReadonlySet<string>;
 
   constructor(
@@ -97,7 +97,7 @@ class Dispatcher {
     });
   }
 
-  /** Resolves to undefined for a request that has become a WebSocket. */
+  /** Answers a request. Resolves to undefined after a WebSocket upgrade. */
   answer(request: Request, server: Server): Promise<Response | undefined> {
     const target = requestTarget(request.url);
     const host = request.headers.get("host");
@@ -107,7 +107,7 @@ class Dispatcher {
     return this.#answerByName(request, server, target);
   }
 
-  /** A name that leads to no site may belong to one that was deployed a moment ago. */
+  /** Answers a request whose Host matches no site. It refreshes the sites first, in case one was just deployed. */
   async #answerByName(request: Request, server: Server, target: RequestTarget): Promise<Response | undefined> {
     await this.sites.refresh();
     const host = request.headers.get("host");
@@ -122,7 +122,7 @@ class Dispatcher {
     return await this.#answerOwn(request, server, target);
   }
 
-  /** A request for a host of a site reaches nothing else, not even the probes. */
+  /** Answers a request for a site's host. Such a request reaches nothing else, not even the probes. */
   async #answerSite(
     request: Request,
     server: Server,
@@ -191,7 +191,10 @@ function noSuchPath(path: string, form: string): Error {
   return refusal("NOT_FOUND", `there is nothing at ${quoted(path)}: calls go to ${form}`);
 }
 
-/** `/healthz` says that the process answers, `/readyz` that a call has a chance here. Neither names a service or a node. */
+/**
+ * Answers `/healthz` (the process is alive) and `/readyz` (calls can succeed here). Neither reveals a service or a
+ * node.
+ */
 function probeResponse(path: "/healthz" | "/readyz", gateway: Gateway): Response {
   const problem = path === "/readyz" ? readinessProblem(gateway) : undefined;
   const headers = { "Cache-Control": "no-store" };

@@ -8,16 +8,16 @@ import { assertListAdmits, type Grant } from "../access/mod.ts";
 import type { ClusterView, UserServices } from "../cluster/mod.ts";
 import { unstartedError } from "./outage_errors.ts";
 
-/** Each search for an unknown name asks the whole cluster. */
+/** The maximum number of concurrent lookups of unknown names. Each asks the whole cluster. */
 export const SEARCHES_MAX = 16;
-/** A connection carries 1,024 calls at once; more would wait for a stream to end. */
+/** The maximum number of streams per client. A connection carries 1,024 calls at once, and more would have to wait. */
 const STREAMS_PER_CLIENT = 1000;
-/** Half of the calls that one instance takes. */
+/** The maximum number of open streams: half of the calls that one instance accepts. */
 export const STREAMS_MAX = 8000;
-/** One token leaves room for the others. */
+/** The maximum number of streams per token, so that one token cannot use them all. */
 export const STREAMS_PER_GRANT_MAX = 4000;
 
-/** A client with room for one stream. */
+/** A reservation for one stream on a client. */
 export interface StreamSlot {
   readonly client: RemoteService;
   release(): void;
@@ -27,7 +27,7 @@ export interface StreamSlot {
 export class ServiceClients {
   readonly #clients = new Map<string, RemoteService>();
   readonly #connecting = new Map<string, Promise<Schema>>();
-  /** The schemas of connections whose instance answers the gateway. */
+  /** The schemas of the connections whose instance admits the gateway. */
   readonly #admitted = new WeakSet<Schema>();
   readonly #forStreams = new Set<{ readonly client: RemoteService; open: number }>();
   readonly #streams = new Map<Grant, number>();
@@ -61,7 +61,7 @@ export class ServiceClients {
     return this.#clients.get(service) ?? this.#clients.set(service, this.#open(service)).get(service)!;
   }
 
-  /** Throws RESOURCE_EXHAUSTED when too many streams are open. This one counts as `weight` of them. */
+  /** Reserves a stream that counts as `weight` streams. Throws RESOURCE_EXHAUSTED if too many are open. */
   slotForStream(service: string, grant: Grant, weight: number = 1): StreamSlot {
     const ofGrant = this.#streams.get(grant) ?? 0;
     const ofAll = this.#streams.values().reduce((sum, n) => sum + n, 0);
@@ -87,7 +87,10 @@ export class ServiceClients {
     await Promise.all(clients.map((client) => client.close()));
   }
 
-  /** Requests for one service share the search. A name that nobody has leaves nothing behind. */
+  /**
+   * Connects to a service and returns its schema. Concurrent requests share one lookup, and an unknown name leaves no
+   * state.
+   */
   #connect(service: string): Promise<Schema> {
     const running = this.#connecting.get(service);
     if (running !== undefined) return running;
@@ -108,7 +111,10 @@ export class ServiceClients {
     return connecting;
   }
 
-  /** An instance tells its schema to every process of its machine. HTTP clients must not learn it past the access list. */
+  /**
+   * Throws unless the service's access list admits the gateway. Local processes can always read a schema, but HTTP
+   * clients must not.
+   */
   async #admit(service: string, schema: Schema): Promise<void> {
     const { isRefused } = await this.clientOf(service).hello();
     if (!isRefused) return void this.#admitted.add(schema);

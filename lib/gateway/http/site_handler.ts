@@ -19,7 +19,7 @@ export class SiteHandler {
     private readonly proxy: HttpProxy,
   ) {}
 
-  /** Resolves to undefined for a request that has become a WebSocket. Throws the error to answer with. */
+  /** Answers a request for a site. Resolves to undefined after a WebSocket upgrade. Throws the error to answer with. */
   answer(
     request: Request,
     server: Bun.Server<ClientSocket>,
@@ -38,7 +38,7 @@ export class SiteHandler {
     return grant.caller === undefined ? answer() : assertListAdmits(grant.caller, service, this.view).then(answer);
   }
 
-  /** The same at a public listener, for a published host. `head` is from `HttpProxy.headOf`. Never throws. */
+  /** Like `answer`, for a published host at a public listener. `head` is from `HttpProxy.headOf`. Never throws. */
   answerPublic(
     request: Request,
     server: Bun.Server<ClientSocket>,
@@ -54,7 +54,7 @@ export class SiteHandler {
     return this.#call({ request, server, grant, service, method, query }, head).catch(errorResponse);
   }
 
-  /** The pages in `[gateway] origins` may call, as they may at the gateway's own names. */
+  /** Calls a site's typed method. The pages in `[gateway] origins` may call it, as at the gateway's own names. */
   async #call(asked: CallRequest, head: RequestHead): Promise<Response | undefined> {
     const { request } = asked;
     const origin = this.gate.listedOrigin(request);
@@ -72,7 +72,7 @@ function methodIn(path: string, prefix: string | null): string | undefined {
   return name && decodedSegment(name);
 }
 
-/** The query is left out, because it holds the arguments. */
+/** Encodes a request for `context().request`, without the query, which holds the arguments. */
 function stampOf({ method, target, headers, address }: RequestHead): Uint8Array {
   const stamp: HttpRequestStamp = { method, path: target.split("?")[0]!, headers, address };
   const bytes = Buffer.from(JSON.stringify(stamp));

@@ -1,6 +1,9 @@
 import { CellError, MINUTE } from "../../base/mod.ts";
 
-/** A client's goodbye waits behind its unread data, so a method that has stopped reading would never learn of it. */
+/**
+ * How long a method may stop reading its input. A client's disconnect is queued behind unread data, and would never be
+ * noticed.
+ */
 const STALL_MS_MAX = 5 * MINUTE;
 
 /** Passes lines on. Calls `onStall` when the method has not asked for the next one for a long time. */

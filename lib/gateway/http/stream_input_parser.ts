@@ -5,8 +5,8 @@ import { type Codec, compileCodec, type Definitions, type Param, resolve } from 
 const codecs = new WeakMap<Param, Codec>();
 
 /**
- * The items of a stream parameter, from texts that each hold one JSON value. An array that is no item holds several, as for
- * `cell call`. Throws INVALID_ARGUMENT with the number of the line or message.
+ * Parses the items of a stream parameter from texts that each hold one JSON value. An array that is not a valid item is
+ * a list of items, as for `cell call`. Throws INVALID_ARGUMENT with the number of the line or message.
  */
 export async function* itemsOf(
   texts: AsyncIterable<string> | Iterable<string>,
@@ -17,7 +17,7 @@ export async function* itemsOf(
   const codec = codecs.get(param) ?? codecs.set(param, compileCodec(param.type, types, "item")).get(param)!;
   const mayBeList = isList(param.type, types) || resolve(param.type, types).kind === "unknown";
   const scratch = new GrowableBuffer();
-  // The client encodes the item as well, but does not know the place to blame.
+  // Validate here, because the client's own encoding error would lack the line number.
   const read = (json: unknown, place: string): unknown => {
     try {
       const item = fromJson(json, param.type, types, "item", FROM_PROGRAM);

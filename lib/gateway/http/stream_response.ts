@@ -2,9 +2,14 @@ import { answerWithin, type CellError, jsonText, SECOND, toCellError } from "../
 import { errorBody, JSON_HEADERS } from "../http_mapping/mod.ts";
 import type { StreamingCall } from "./call_steps.ts";
 
-/** A silent stream says something this often, so that proxies keep it and a client that has left is noticed. */
+/**
+ * The heartbeat interval of an idle stream. It keeps proxies from closing the stream, and detects a client that has
+ * left.
+ */
 export const HEARTBEAT_MS = 15 * SECOND;
-/** The status waits so long for the first item: a call that fails at once gets the status of its error. */
+/**
+ * How long the HTTP status waits for the first item, so that a call that fails at once gets the status of its error.
+ */
 const STATUS_WAIT_MS = 1 * SECOND;
 /** The id of the last event. EventSource sends it back when it reconnects. */
 export const END_ID = "end";
@@ -12,7 +17,7 @@ export const END_ID = "end";
 /** How the results of a call are written. */
 export interface StreamFormat {
   readonly type: string;
-  /** The runtime sends the headers with the first bytes. */
+  /** The text to send first, since the runtime sends the headers only with the first bytes. */
   readonly opening: string;
   readonly heartbeat: string;
   readonly end: string;
@@ -30,7 +35,10 @@ export const JSON_LINES: StreamFormat = {
   failure: (error) => `${jsonText({ error: errorBody(error) })}\n`,
 };
 
-/** Server-sent events. The first id marks a reconnect as one. An idempotent call that was cut off has no end: it may be made again. */
+/**
+ * Returns the format for server-sent events. The opening id makes a reconnect recognizable. An interrupted idempotent
+ * call sends no end event, so the client retries it.
+ */
 export function serverSentEvents(isIdempotent: boolean): StreamFormat {
   const end = `id: ${END_ID}\nevent: end\ndata: null\n\n`;
   return {
@@ -82,6 +90,6 @@ export async function streamResponse(
       call.cancel();
     },
   }, { highWaterMark: 0 });
-  // The last header keeps nginx from collecting the items.
+  // X-Accel-Buffering keeps nginx from buffering the items.
   return new Response(body, { headers: { ...JSON_HEADERS, "Content-Type": format.type, "X-Accel-Buffering": "no" } });
 }

@@ -3,7 +3,7 @@ import { errorBody, HTTP_STATUS } from "../http_mapping/mod.ts";
 import { ClientSocket } from "../websocket/mod.ts";
 import type { StreamingCall } from "./call_steps.ts";
 
-/** Parsing a message takes many times its length in memory. */
+/** The maximum size of a message. Parsing takes many times its length in memory. */
 const MESSAGE_BYTES_MAX = 1 * MIB;
 /** A socket counts as this many streams. */
 export const STREAMS_PER_SOCKET = 4;
@@ -38,6 +38,7 @@ async function* textsOf(socket: ClientSocket): AsyncGenerator<string, void, void
     if (message.length === 0) return socket.ignoreMessages();
     yield String(message);
   }
-  // A client that leaves has not ended its stream: the method must not take a part for the whole.
+  // Throw if the client disconnected without ending its stream, so that the method does not treat partial input as
+  // complete.
   socket.closed.throwIfAborted();
 }

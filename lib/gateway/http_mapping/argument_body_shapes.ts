@@ -13,7 +13,10 @@ export interface BodyForms {
 
 const known = new WeakMap<Method, BodyForms>();
 
-/** With one parameter the body is its value; an array or an object is the list of arguments only if that value cannot be one. */
+/**
+ * Returns the body forms of a method. With one parameter the body is its value, and an array or object holds the
+ * arguments only if the value cannot be one.
+ */
 export function bodyForms(method: Method, types: Definitions): BodyForms {
   return known.get(method) ?? known.set(method, formsOf(method, types)).get(method)!;
 }

@@ -1,5 +1,5 @@
 /**
- * How calls are written in HTTP. `argument_body_shapes.ts` says which JSON bodies stand for a method's arguments, and
+ * How calls map to HTTP. `argument_body_shapes.ts` defines which JSON bodies represent a method's arguments, and
  * `error_response.ts` gives each error its status and body. The listeners and the OpenAPI document share both, so the
  * document describes what is served.
  */

@@ -1,6 +1,6 @@
 import { OpenSpan, SPAN_ID, TraceSampler } from "../../rpc/recording/mod.ts";
 
-/** A segment of a path that is shown: a short word or file name. Any other one may be an id, an address or a secret. */
+/** Matches the path segments that a trace shows: a short word or file name. Others may be ids, addresses or secrets. */
 const PLAIN_SEGMENT = /^(?:(?=.{0,24}$)[a-z]{0,15}(?:[._-][a-z]{1,15})*|v\d)$/;
 const PATH_LENGTH_MAX = 100;
 

@@ -10,7 +10,7 @@ export function traceOf(
   const parent = readTraceparent(headers.get("traceparent") ?? undefined);
   const received = parent && writeTraceparent(parent);
   const span = tracer?.serve(service, method, received);
-  // The service is told of a decision against sampling, or it would draw a second time.
+  // Pass on a decision not to sample, or the service would decide again.
   const trace = tracer === undefined ? received : span?.traceparent ?? received ?? continueTrace(undefined, false);
   return { trace, span };
 }

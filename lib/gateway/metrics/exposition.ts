@@ -9,27 +9,27 @@ export const CONTENT_TYPES = {
 /** The name of a format. */
 export type Format = keyof typeof CONTENT_TYPES;
 
-/** One line. */
+/** One sample of a metric, which is one line of the output. */
 export interface Sample {
-  /** Of a histogram's lines: "_bucket", "_sum" or "_count". */
+  /** The name suffix of a histogram's sample: "_bucket", "_sum" or "_count". */
   readonly suffix?: string;
   readonly labels: { readonly [label: string]: string };
   readonly value: number;
 }
 
-/** The lines of one metric. */
+/** A metric and its samples. */
 export interface Family {
-  /** Of a counter without "_total". */
+  /** The metric's name; for a counter, without "_total". */
   readonly name: string;
   readonly type: "counter" | "gauge" | "histogram";
-  /** The name ends with it. */
+  /** The unit, which must also be the end of `name`. */
   readonly unit?: "seconds" | "bytes";
-  /** One line without backslashes or quotes. */
+  /** The help text: one line without backslashes or quotes. */
   readonly help: string;
   readonly samples: readonly Sample[];
 }
 
-/** OpenMetrics where the Accept header names it, and gives the older format no higher quality. */
+/** Chooses OpenMetrics if the Accept header names it and does not prefer the older format. */
 export function formatFor(accept = ""): Format {
   const quality = (type: string): number => {
     const ranges = accept.toLowerCase().split(",").filter((range) => range.split(";")[0]!.trim() === type);
@@ -39,7 +39,7 @@ export function formatFor(accept = ""): Format {
   return open > 0 && open >= quality("text/plain") ? "openMetrics" : "text";
 }
 
-/** The whole answer. Families without samples are left out. */
+/** Renders all families as text. Families without samples are left out. */
 export function exposition(families: readonly Family[], format: Format): string {
   const isOpen = format === "openMetrics";
   const lines = families.filter(({ samples }) => samples.length > 0).flatMap(({ name, type, unit, help, samples }) => {

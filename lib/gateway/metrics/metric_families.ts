@@ -10,7 +10,7 @@ import { BOUNDS_MICROS, type ServiceCounters } from "./service_totals.ts";
 
 const MICROS_PER_SECOND = 1_000_000;
 const BOUNDS = [...BOUNDS_MICROS.map((micros) => boundText(micros / MICROS_PER_SECOND)), "+Inf"];
-/** Each has its line also at zero: an alert cannot compare a series that is missing. */
+/** The states that always get a sample, even at zero, because an alert cannot compare a missing series. */
 const STATES: readonly ProcessState[] = ["starting", "up", "degraded", "draining", "down", "crash-looping", "silent"];
 const MEMBER_STATES: readonly MemberState[] = ["alive", "suspect", "failed", "left"];
 
@@ -61,7 +61,7 @@ function requestFamily({ answered }: MetricSources): Family {
 }
 
 function serviceFamilies({ accounts, report }: MetricSources): Family[] {
-  // The agent's calls are Cell's own talk, in which NOT_FOUND and CANCELLED are normal answers.
+  // Omit the agent's calls. They are internal, and NOT_FOUND and CANCELLED are normal results for them.
   const called = accounts.filter(({ service }) => service !== NUCLEUS);
   const each = (value: (account: ServiceCounters) => number, some = accounts): Sample[] =>
     some.map((account) => ({ labels: { service: account.service }, value: value(account) }));

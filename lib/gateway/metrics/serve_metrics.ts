@@ -8,7 +8,7 @@ import { CONTENT_TYPES, exposition, formatFor } from "./exposition.ts";
 import { readTotals, writeTotals } from "./totals_file.ts";
 import { metricFamilies } from "./metric_families.ts";
 
-/** Adds `GET /metrics`. Each request looks at the processes anew. */
+/** Adds `GET /metrics`. Each request polls the processes. */
 export function serveMetrics(
   { name, routes, view, requests, settings, log }: Gateway,
   poller: ClusterPoller,
@@ -31,7 +31,7 @@ export function serveMetrics(
     totals.enter(report, ended, nowMs);
     const before = pids;
     pids = report.readings.map(({ pid }) => pid);
-    // A live process can tell its counters again, so only an end is worth a write.
+    // Save only when a process has exited. The counters of a live process can be read again.
     if (ended.length > 0 || before.some((pid) => !pids.includes(pid))) save();
   });
 

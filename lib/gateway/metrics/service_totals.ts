@@ -12,7 +12,7 @@ export const FORGET_MS = 60 * MINUTE;
 export interface OutcomeCounters {
   readonly method: string;
   readonly code: string;
-  /** One for each of `BOUNDS_MICROS`, and one for longer calls. Not cumulative. */
+  /** The call count of each bucket in `BOUNDS_MICROS`, and of longer calls. Not cumulative. */
   readonly counts: number[];
   sumMicros: number;
 }
@@ -24,7 +24,7 @@ export interface ServiceCounters {
   errors: number;
   cpuMs: number;
   restarts: number;
-  /** By code and method, with a blank between them. */
+  /** The counters of each outcome, keyed by "CODE METHOD". */
   readonly outcomes: { [outcome: string]: OutcomeCounters };
 }
 
@@ -36,7 +36,7 @@ export interface TotalsState {
   readonly restarts: readonly (readonly [instance: string, count: number])[];
 }
 
-/** Totals by service that never fall, from processes that come and go. Times are monotonic. */
+/** Accumulates counters per service that never decrease, even when processes exit. Times are monotonic. */
 export class ServiceTotals {
   readonly #accounts: Map<string, { account: ServiceCounters; seenAtMs: number }>;
   readonly #increases: Increases;
@@ -51,7 +51,7 @@ export class ServiceTotals {
     this.#restarts = new Map(restarts);
   }
 
-  /** Sorted by service. */
+  /** The counters of all services, sorted by name. */
   get accounts(): ServiceCounters[] {
     return [...this.#accounts.values()].map(({ account }) => account).sort((a, b) => a.service < b.service ? -1 : 1);
   }
@@ -60,7 +60,7 @@ export class ServiceTotals {
     return { accounts: this.accounts, readings: this.#increases.known, restarts: [...this.#restarts] };
   }
 
-  /** `ended` are the last readings of processes that are gone. */
+  /** Adds the increases in a node's report. `ended` has the final readings of exited processes. */
   enter({ readings, services, instances }: NodeReport, ended: readonly ProcessReading[], nowMs: number): void {
     for (const { name } of services) this.#account(name, nowMs);
     for (const increase of this.#increases.since([...readings, ...ended], nowMs)) {
@@ -69,7 +69,7 @@ export class ServiceTotals {
     for (const { service, instance, restarts } of instances) {
       this.#account(service, nowMs).restarts += Math.max(0, restarts - (this.#restarts.get(instance) ?? 0));
     }
-    // An agent that is away has forgotten nothing: its counts come back with it.
+    // Keep the known restart counts while the agent is down, because it reports the same counts when it returns.
     if (services.length > 0) this.#restarts = new Map(instances.map(({ instance, restarts }) => [instance, restarts]));
     for (const [service, { seenAtMs }] of this.#accounts) {
       if (nowMs - seenAtMs > FORGET_MS) this.#accounts.delete(service);

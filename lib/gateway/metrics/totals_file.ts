@@ -1,7 +1,7 @@
 import { readJson, writeJson } from "../../host/home/mod.ts";
 import { ServiceTotals, type TotalsState } from "./service_totals.ts";
 
-/** A file of another format is a cache like any other: the totals begin again. */
+/** The version of the file. A file with another version is ignored, and the totals restart at zero. */
 const FORMAT = 1;
 
 /** The totals in the file. A missing or damaged file gives empty totals. */
@@ -14,7 +14,7 @@ export function readTotals(path: string, nowMs: number): ServiceTotals {
   return readJson(path, read) ?? new ServiceTotals(nowMs);
 }
 
-/** Not synced, since that would stall the calls of the gateway. Throws the errors of the file system. */
+/** Writes the totals without fsync, which would stall the gateway's calls. Throws the errors of the file system. */
 export function writeTotals(path: string, totals: ServiceTotals): void {
   const text = JSON.stringify(totals.state);
   writeJson(path, { format: FORMAT, hash: Bun.hash.crc32(text), text }, { isSynced: false });

@@ -1,13 +1,16 @@
 import { CONTROLS, counted, shortened } from "../../base/mod.ts";
 import { isBad, type Message } from "./core/mod.ts";
 
-/** Discord takes 2,000 characters, and ntfy 4,096 bytes. The rest is left for the last line and the code fence. */
+/**
+ * The maximum text size, leaving space for the last line and the code fence. Discord allows 2,000 characters, and ntfy
+ * 4,096 bytes.
+ */
 const TEXT_BYTES_MAX = 1900;
 const LINE_LENGTH_MAX = 300;
 const DISCORD_SUPPRESS_EMBEDS = 4;
 const CONTROL_RUNS = new RegExp(`[${CONTROLS}\\u2028\\u2029]+`, "gu");
 
-/** At a topic's URL ntfy shows a body as it is, unless these headers name a field of it. */
+/** The request headers. They make ntfy show the `message` field instead of the raw JSON. */
 export const BODY_HEADERS = { "Content-Type": "application/json", "X-Template": "yes", "X-Message": "{{.message}}" };
 
 /** The lines of a message. If they do not fit, the problems lose details first. */

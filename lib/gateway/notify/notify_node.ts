@@ -97,7 +97,7 @@ export class NotifyNode implements NotifyApi {
 
   async removeNotify(id: string): Promise<NotifyStatus> {
     if (this.#destinations.some((one) => one.id === id)) return await this.#change({ destinations: [], removed: [id] });
-    // The user may have given the URL instead, so the error does not quote the id.
+    // The user may have given the secret URL as the id, so the error does not quote it.
     throw new CellError("NOT_FOUND", "no URL has this id: cell notify ls shows the ids");
   }
 
@@ -110,7 +110,7 @@ export class NotifyNode implements NotifyApi {
     }));
   }
 
-  /** A change that this node cannot store is refused. */
+  /** Stores a change and then applies it. Throws if it cannot be stored. */
   async #change(change: SharedState): Promise<NotifyStatus> {
     await this.#file.write(mergeStates(this.#core.state, change));
     this.#core.merge(change);
@@ -140,7 +140,7 @@ export class NotifyNode implements NotifyApi {
     }
   }
 
-  /** Returns a sentence for each node that has not taken part. */
+  /** Exchanges the state with all peers. Returns a warning for each node that failed. */
   async #exchange(): Promise<string[]> {
     const warnings: string[] = [];
     await mapConcurrent(this.options.peers(), EXCHANGES_AT_ONCE, async (peer) => {
@@ -155,7 +155,7 @@ export class NotifyNode implements NotifyApi {
     return warnings.sort();
   }
 
-  /** A full disk must not stop the message that reports it. */
+  /** Stores the state and only logs a failure, so that a full disk cannot block the message that reports it. */
   async #save(): Promise<void> {
     this.#changed.notify();
     await this.#file.write(this.#core.state).catch((error: unknown) => this.#warn(error));

@@ -2,7 +2,7 @@ import { MINUTE, shortened } from "../../base/mod.ts";
 import type { Trouble } from "../dashboard/mod.ts";
 import type { Problem } from "./core/mod.ts";
 
-/** With `TITLE_LENGTH_MAX`, this bounds the state that the nodes exchange. */
+/** The maximum number of problems. With `TITLE_LENGTH_MAX`, it bounds the state that the nodes exchange. */
 export const PROBLEMS_MAX = 128;
 const TITLE_LENGTH_MAX = 160;
 /** The headline of a line of `cell health`. A node or a service can have several of them, for unrelated reasons. */
@@ -17,9 +17,9 @@ const LEVELS: readonly Problem["level"][] = ["outage", "bad", "warn", "past"];
 
 /** Turns the dashboard's troubles into problems. It remembers which troubles began with an outage. */
 export class ProblemFinder {
-  /** By node. */
+  /** When each node's outage was first and last seen. */
   readonly #outages = new Map<string, { readonly firstMs: number; readonly lastMs: number }>();
-  /** By `effectKeyOf`. */
+  /** The troubles that are attributed to an outage, by `effectKeyOf`. */
   readonly #effects = new Map<string, { readonly node: string; readonly missing: number; readonly lastMs: number }>();
 
   /**
@@ -96,7 +96,7 @@ function mayFollowOutage({ level, service, nodes, instances, headline }: Trouble
   return instances.length === 0 && nodes.length === 0 && level === "bad";
 }
 
-/** Stays the same while the trouble's figures change. */
+/** Returns a key for a trouble that stays the same when its numbers change. */
 function effectKeyOf(trouble: Trouble): string {
   return `${subjectOf(trouble)} ${FAILED_CALLS.test(trouble.headline) ? "fails" : trouble.headline.split(" ")[0]}`;
 }

@@ -23,7 +23,7 @@ export class StateFile {
     this.#paths = [path, `${path}.removed`];
   }
 
-  /** Logs a damaged file and ignores it: the other nodes send the state again. */
+  /** Reads the state. A damaged file is logged and ignored, since the other nodes send the state again. */
   read(log: (line: string) => void): SharedState {
     let state = NO_STATE;
     for (const path of this.#paths) {

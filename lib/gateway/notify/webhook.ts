@@ -26,7 +26,10 @@ export function checkedUrl(text: string): string {
   );
 }
 
-/** "http://ann:12/34@host" parses as the port 12 of the host "ann", which would get the rest of the password. */
+/**
+ * Detects a password with an unescaped delimiter. "http://ann:12/34@host" would send the rest of it to port 12 of the
+ * host "ann".
+ */
 function hasUnescapedPassword(text: string, url: URL | null): boolean {
   if (url?.hash.includes("@")) return true;
   if (!UNESCAPED_LOGIN.test(text)) return false;

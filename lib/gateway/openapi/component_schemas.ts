@@ -15,9 +15,9 @@ export class ComponentSchemas extends JsonSchemas {
   }
 
   override of(type: Type): JsonSchema {
-    // Generators cannot resolve such a reference. They pass over `then`, which validators obey.
+    // Generators cannot resolve such a reference. Hide it in `then`, which they ignore and validators obey.
     if (this.#listCycleRefs.has(type)) return { if: {}, then: super.of(type) };
-    // They also demand a type of items, even of the empty tuple.
+    // Generators require an item type even for the empty tuple.
     if (type.kind === "tuple" && type.items.length === 0 && !type.rest) return { ...super.of(type), items: {} };
     return type.kind === "union" ? this.#tagged(type) ?? withUsableEnums(super.of(type)) : super.of(type);
   }

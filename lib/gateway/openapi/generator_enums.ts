@@ -1,8 +1,8 @@
 import type { JsonSchema } from "../../project/codegen/json_schema/mod.ts";
 
 /**
- * The same union, with its `enum`s in forms that generators of clients take. They make constants only of text and integers, and
- * stop at two values that give one identifier.
+ * Rewrites a union's `enum`s into forms that client generators accept. They support only strings and integers, and fail
+ * if two values map to one identifier.
  */
 export function withUsableEnums(union: JsonSchema): JsonSchema {
   const members = (union["anyOf"] as JsonSchema[] | undefined ?? [union]).flatMap(usableForms);

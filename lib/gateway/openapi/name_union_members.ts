@@ -9,7 +9,7 @@ import { type Definitions, type Method, type Schema, type Type, unionPlan } from
 export function nameUnionMembers(schema: Schema): { methods: Record<string, Method>; types: Definitions } {
   const added = new Map<string, { type: Type }>();
   const taken = new Set(Object.keys(schema.types).map(lettersOf));
-  /** By the JSON of a member's type, so that equal members share one name. */
+  /** The assigned names, keyed by the JSON of the type, so that equal members share a name. */
   const names = new Map<string, string>();
 
   function define(member: Type, wanted: string): Type {
@@ -71,7 +71,7 @@ export function nameUnionMembers(schema: Schema): { methods: Record<string, Meth
   return { methods: Object.fromEntries(methods), types: { ...types, ...Object.fromEntries(added) } };
 }
 
-/** Generators make one class name of `Shape.circle` and `ShapeCircle`. */
+/** Normalizes a name as generators do, for which `Shape.circle` and `ShapeCircle` collide. */
 function lettersOf(name: string): string {
   return name.toLowerCase().replace(/[^a-z\d]/g, "");
 }

@@ -24,7 +24,7 @@ const FAILURES: readonly (readonly [status: number, description: string])[] = [
   [415, "The Content-Encoding is not gzip."],
 ];
 
-/** The facts of a gateway that its document tells. */
+/** The properties of the gateway that its OpenAPI document describes. */
 export interface DocumentOptions {
   readonly needsToken: boolean;
   /** Services that are left out because they did not answer. */

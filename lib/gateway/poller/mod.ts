@@ -1,12 +1,12 @@
 /**
- * Polls the processes of all nodes: the source of `/metrics` and of the dashboard.
+ * Polls the processes of all nodes, for `/metrics` and the dashboard.
  *
- * **The gateway asks.** It reads this node's processes itself, so it needs no agent, and it asks the agents of the other
- * nodes, so they need no gateway. Turned down: buckets in every heartbeat and in gossip, which a cluster would pay for while
- * nobody looks.
+ * **The gateway pulls.** It reads this node's processes itself, so it needs no agent, and it asks the agents of the
+ * other nodes, so they need no gateway. Sending histograms in every heartbeat and in gossip was rejected, because it
+ * would cost even while nobody watches.
  *
- * **It asks as often as somebody looks**: every second while a dashboard is open, else seldom, for the last hour's graphs.
- * Each node is polled on its own. A node that hangs delays no other.
+ * **The interval depends on the viewers**: one second while a dashboard is open, and otherwise just enough for the last
+ * hour's graphs. Each node is polled independently, so a node that hangs delays no other.
  *
  * **Older nodes** have no method `readings`. Their calls and errors come from the heartbeats that their agents know.
  */

@@ -3,10 +3,13 @@ import { type CellError, MINUTE, SECOND } from "../../base/mod.ts";
 import { RecentActivity, type Work } from "../../service/inspect/mod.ts";
 import type { NodeReport } from "./node_report.ts";
 
-/** A caller stays in the picture for this long after its last call, so that the picture stands still. */
+/** How long a caller stays in the call graph after its last call, which keeps the layout stable. */
 const CALL_REMEMBERED_MS = 10 * MINUTE;
 
-/** A poll may fail or be late once, as while an agent restarts. */
+/**
+ * A node or process counts as silent after this long. It allows for one failed or late poll, as during an agent
+ * restart.
+ */
 export const SILENT_MS = 2 * SECOND;
 
 /** A service that has called another one lately. */
@@ -18,9 +21,9 @@ export interface Call {
 /** All that is known of one node at one moment. */
 export interface NodeFacts {
   readonly member: Member;
-  /** The last one, also of a node that has failed since. Undefined before the first. */
+  /** The node's last report, even if the node has failed since. Undefined before the first. */
   readonly report: NodeReport | undefined;
-  /** Its agent has left questions unanswered for a while, so the report may be untrue. */
+  /** Whether the node's agent has not answered for `SILENT_MS`, so that the report may be stale. */
   readonly isSilent: boolean;
   /** Why the last poll has failed. */
   readonly error: CellError | undefined;
@@ -44,7 +47,7 @@ export class NodeReportTracker {
   #restartedAt = new Map<string, number>();
   readonly #calls = new Map<string, Call & { atMs: number }>();
   #silentInstances: ReadonlySet<string> = new Set();
-  /** When the oldest question without an answer was asked. */
+  /** When the oldest unanswered poll was sent. */
   #askedAtMs: number | undefined;
 
   get report(): NodeReport | undefined {
@@ -55,7 +58,7 @@ export class NodeReportTracker {
     this.#askedAtMs ??= nowMs;
   }
 
-  /** `ended` are the last readings of processes that are gone. */
+  /** Records a report. `ended` has the final readings of exited processes. */
   onReport(report: NodeReport, ended: readonly ProcessReading[], nowMs: number): void {
     const silent = report.readings.filter(({ counters }) => counters === null);
     this.#silentSince = new Map(silent.map(({ instance }) => [instance, this.#silentSince.get(instance) ?? nowMs]));
@@ -77,7 +80,7 @@ export class NodeReportTracker {
 
   onError(error: CellError): void {
     this.#error = error;
-    // A refusal is an answer.
+    // A node that refuses the poll is not silent.
     if (error.code === "PERMISSION_DENIED") this.#askedAtMs = this.#report = undefined;
   }
 

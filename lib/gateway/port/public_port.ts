@@ -11,11 +11,14 @@ import type { ClientSocket } from "../websocket/mod.ts";
 import { RetiredServers } from "./retired_servers.ts";
 import { SocketHandover } from "./socket_handover.ts";
 
-/** Closing a keep-alive connection fails a request that is just being sent. So busy clients get this long to leave by themselves. */
+/**
+ * How long busy clients get to disconnect by themselves. Closing a keep-alive connection would fail a request that is
+ * being sent.
+ */
 const LINGER_MS_MAX = 1 * SECOND;
-/** Requests that run when the port closes have so long to end. */
+/** How long requests in flight may take when the port closes. */
 const DRAIN_MS_MAX = 8 * SECOND;
-/** The runtime answers unknown names with its first entry. This one has no certificate, so their handshakes fail. */
+/** The first TLS entry, which the runtime uses for unknown names. It has no certificate, so their handshakes fail. */
 const NO_CERTIFICATE = { serverName: "invalid" };
 
 /** A certificate and its key in PEM. `host` may begin with "*.". */
@@ -43,13 +46,13 @@ interface AcceptingServer {
 export class PublicPort {
   readonly port: number;
   readonly #retired = new RetiredServers();
-  /** Undefined once the port is closing. */
+  /** The server that accepts new connections; undefined once the port is closing. */
   #accepting: AcceptingServer | undefined;
   #offer: Listener | undefined;
 
   private constructor(
     private readonly address: ListenAddress,
-    /** Undefined where each server needs a socket of its own. */
+    /** The shared listening socket; undefined on systems where each server needs its own. */
     private readonly socket: ListeningSocket | undefined,
     private readonly handlers: PortHandlers,
     certificates: readonly ServedCertificate[] | undefined,
@@ -87,7 +90,7 @@ export class PublicPort {
       const old = this.#accepting;
       if (old === undefined) return;
       if (this.socket === undefined) {
-        // The old server has to free the port first, so the certificates are tried at another one.
+        // The old server must free the port first, so test the certificates on another port before stopping it.
         void this.#serve(PLACEHOLDER_ADDRESS, certificates).stop(true);
         old.stopAccepting();
       }

@@ -8,13 +8,16 @@ type Server = Pick<Bun.Server<unknown>, "stop">;
 
 /** Servers that accept no more. Each is stopped, which frees its certificates, when its last connection has ended. */
 export class RetiredServers {
-  /** The runtime does not count the connections of a server, so the kernel is asked for them. */
+  /** The connections of each server, as the kernel lists them, since the runtime does not count them. */
   readonly #connections = new Map<Server, OwnSocket[]>();
   /** Servers that were told to stop, and still answer requests. */
   readonly #stopping = new Set<Server>();
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  /** `connections` are all that the port has now. Those of no earlier server are this one's. */
+  /**
+   * Retires a server. `connections` are all of the port's; those that belong to no earlier server are assigned to this
+   * one.
+   */
   add(server: Server, connections: readonly OwnSocket[]): void {
     const earlier = new Set([...this.#connections.values()].flat().map(({ inode }) => inode));
     this.#connections.set(server, connections.filter(({ inode }) => !earlier.has(inode)));
@@ -26,7 +29,7 @@ export class RetiredServers {
     for (let leftMs = timeoutMs; leftMs > 0 && this.#connections.size + this.#stopping.size > 0;) {
       const beganMs = performance.now();
       await Bun.sleep(POLL_MS);
-      // While the machine is paused, no client can be asked to leave.
+      // Do not count a pause of the machine, in which no client could disconnect.
       leftMs -= Math.min(performance.now() - beganMs, 5 * POLL_MS);
       this.#sweep();
     }

@@ -6,7 +6,7 @@ import { namesIfReadable, processEntry } from "../../host/sys/mod.ts";
 import { ListeningSocket } from "../../host/sys/tcp_listeners/mod.ts";
 import { DescriptorMailbox, dialUnix, type Listener, listenUnix, postToMailbox } from "../../net/mod.ts";
 
-/** A gateway that takes longer to send its socket is taken to hang. */
+/** How long to wait for the old gateway to send its socket. */
 const ANSWER_MS_MAX = 5 * SECOND;
 
 /**
@@ -36,7 +36,10 @@ export class SocketHandover {
     return socket;
   }
 
-  /** Offers the socket until the listener is closed. Undefined if the disk takes no file: the port serves all the same. */
+  /**
+   * Offers the socket until the returned listener is closed. Returns undefined if the file cannot be created; the port
+   * still serves.
+   */
   offer({ fd }: ListeningSocket): Promise<Listener | undefined> {
     return listenUnix(this.#pathOf(process.pid, "offer"), {
       onLink: (link) => {

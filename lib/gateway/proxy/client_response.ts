@@ -4,11 +4,19 @@ import type { ResponseHead, ResponsePart } from "../../service/proxy_protocol/mo
 import { HOP_BY_HOP } from "./request_head.ts";
 import { GZIP_LEVEL, gzipEncoder, negotiateGzip } from "./response_compression.ts";
 
-/** The runtime sends a streamed body in chunks, without its Content-Length. So a body of known length up to this is collected. */
+/**
+ * A body of known length up to this size is buffered, because the runtime drops the Content-Length of a streamed body.
+ */
 const COLLECTED_BYTES_MAX = 256 * KIB;
-/** Responses that wait for their client to read. Each holds about half a MiB; one more ends the one that has waited longest. */
+/**
+ * The maximum number of responses that wait for their client to read. Each holds about half a MiB. Beyond it, the
+ * oldest is aborted.
+ */
 export const WAITING_RESPONSES_MAX = 1024;
-/** The runtime ends the head of a response with its first byte. An event stream that is silent so long gets an empty line. */
+/**
+ * An event stream that is silent for this long gets an empty line, because the runtime sends the headers only with the
+ * first byte.
+ */
 const SILENT_EVENTS_MS = 100 * MS;
 const EMPTY_LINE = Uint8Array.of(0x0a);
 const WITHOUT_BODY: ReadonlySet<number> = new Set([204, 205, 304]);
@@ -25,9 +33,9 @@ export interface ResponseTarget {
   readonly isHead: boolean;
   /** The headers of the request, if the response may be compressed. */
   readonly compressFor?: Headers | undefined;
-  /** Hears whether the response now waits for the client, or for the service. Only the client has a time limit. */
+  /** Called when the response starts waiting for the client or for the service. Only the client has a time limit. */
   onWait(isForClient: boolean): void;
-  /** Hears why a response broke off after its head was sent. */
+  /** Called if a response fails after its headers were sent. */
   onBroken(error: unknown): void;
 }
 
@@ -62,7 +70,7 @@ export class ClientResponses {
     return new Response(this.#stream(first.bytes, source, target, isEvents, isGzip), init);
   }
 
-  /** The service is asked for a part only when the client has taken the one before. */
+  /** Streams a body with backpressure: the next part is requested only when the client has read the previous one. */
   #stream(
     first: Uint8Array,
     source: ResponseSource,
@@ -78,7 +86,7 @@ export class ClientResponses {
       isOver = true;
       this.#waiting.delete(abort);
     };
-    // An error makes the runtime reset the connection, so that the client does not take a part for the whole.
+    // An error makes the runtime reset the connection, so that the client does not treat a truncated body as complete.
     const abort = (): void => (end(), source.cancel(), controller.error());
     const send = (bytes: Uint8Array): void => {
       controller.enqueue(bytes);
@@ -115,7 +123,7 @@ export class ClientResponses {
   }
 }
 
-/** The headers of a response, without the hop-by-hop ones. Throws for a name or a value that cannot be. */
+/** Returns a response's headers without the hop-by-hop ones. Throws for an invalid name or value. */
 export function headersOf({ headers }: ResponseHead): Headers {
   const own = new Headers();
   for (let index = 0; index + 1 < headers.length; index += 2) {
@@ -124,18 +132,21 @@ export function headersOf({ headers }: ResponseHead): Headers {
   return own;
 }
 
-/** A response of the gateway itself: the status and its usual words. */
+/** Returns a plain-text response with only the status and its reason phrase. */
 export function statusResponse(status: number, headers: Record<string, string> = {}): Response {
   const own = { "Content-Type": "text/plain; charset=utf-8", "Cache-Control": "no-store", ...headers };
   return new Response(`${status} ${STATUS_CODES[status]}\n`, { status, headers: own });
 }
 
-/** The error for items that are no response. */
+/** The error for a malformed response from a service. */
 export function brokenResponse(why: string): CellError {
   return new CellError("DATA_LOSS", `the response is broken: ${why}`);
 }
 
-/** The runtime gives bytes the type application/octet-stream, which a browser saves as a file. It gives a stream no type. */
+/**
+ * Builds a response from a complete body. An untyped body is sent as a stream, or the runtime would add
+ * application/octet-stream and browsers would download it.
+ */
 function wholeResponse(bytes: Uint8Array, init: { status: number; headers: Headers }, isGzip: boolean): Response {
   if (isGzip) return new Response(Bun.gzipSync(bytes as Uint8Array<ArrayBuffer>, { level: GZIP_LEVEL }), init);
   if (bytes.length === 0) return new Response(null, init);

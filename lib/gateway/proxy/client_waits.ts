@@ -1,12 +1,15 @@
 import { KIB, MIB } from "../../base/mod.ts";
 
-/** The bytes that the requests of one table hold together. */
+/** The maximum total bytes held by the waiting requests of one `ClientWaits`. */
 export const WAITING_BYTES_MAX = 64 * MIB;
-/** A request counts this much more than its part of a body. */
+/** The overhead that is counted for each waiting request, in addition to its body. */
 export const REQUEST_BYTES = 8 * KIB;
-/** A long response that waits holds this much: its collected body, or the window of its call. */
+/** The memory that a long waiting response holds: its buffered body, or the flow-control window of its call. */
 const RESPONSE_BYTES = 256 * KIB;
-/** The runtime lets garbage grow to four times the live heap. So it is collected whenever waits of this size were ended. */
+/**
+ * Garbage is collected after evicting waits of this total size. The runtime would let it grow to four times the live
+ * heap.
+ */
 const GARBAGE_BYTES_MAX = 16 * MIB;
 
 /** The waits of one client. */
@@ -27,7 +30,9 @@ export class ClientWaits {
   #bytes = 0;
   #garbageBytes = 0;
 
-  /** Begins a wait that holds `bytes`. `end` is called if it has to make room. Waits without a name count as one client's. */
+  /**
+   * Registers a wait that holds `bytes`. `end` is called if it is evicted. Waits without a name count as one client's.
+   */
   add(end: () => void, bytes: number, name: string = ""): void {
     const heldBytes = bytes + REQUEST_BYTES;
     this.#bytes += heldBytes;
@@ -58,7 +63,7 @@ export class ClientWaits {
     Bun.gc(true);
   }
 
-  /** The result of a read from a client; undefined if the wait had to make room. */
+  /** Awaits a read from a client. Returns undefined if the wait was evicted. */
   during<Result>(reading: Promise<Result>, bytes: number): Promise<Result | undefined> {
     return new Promise((resolve, reject) => {
       const end = (): void => resolve(undefined);
@@ -67,7 +72,7 @@ export class ClientWaits {
     });
   }
 
-  /** The same response, which is reset if it has to make room. It becomes a stream, and so loses its Content-Length. */
+  /** Wraps a response so that it is reset if it is evicted. It becomes a stream, and so loses its Content-Length. */
   watched(response: Response, left: AbortSignal, client: string): Response {
     const { status, headers, body } = response;
     if (body === null || left.aborted) return response;
@@ -82,7 +87,7 @@ export class ClientWaits {
     const send = (sink: ReadableStreamDirectController, bytes: Uint8Array): Promise<unknown> =>
       new Promise((resolve, reject) => {
         const written: unknown = sink.write(bytes);
-        // The runtime would print a reason.
+        // Reject without a reason, which the runtime would print.
         reset = () => reject();
         this.add(reset, written instanceof Promise ? heldBytes : bytes.length, client);
         Promise.all([written, sink.flush(true)]).then(resolve, reset);

@@ -1,14 +1,17 @@
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import { refusal } from "../http_mapping/mod.ts";
 
-/** A connection carries 1,024 calls at once; more would wait for one to end. */
+/** The maximum number of calls per lane. A connection carries 1,024 at once, and more would have to wait. */
 const CALLS_PER_LANE = 1000;
-/** Requests and WebSockets in flight at one gateway. */
+/** The maximum number of requests and WebSockets in flight at one gateway. */
 export const CALLS_MAX = 30_000;
-/** One service leaves room for the others. */
+/** The maximum number of calls in flight per service, so that one service cannot use them all. */
 export const CALLS_PER_SERVICE_MAX = 20_000;
 
-/** Uploads and WebSockets have connections of their own, so that they never hold up a short request. */
+/**
+ * The kind of traffic on a lane. Uploads and WebSockets have their own connections, so that they never delay a short
+ * request.
+ */
 export type LaneKind = "request" | "stream";
 
 /** A client of a service, and the number of its calls. */

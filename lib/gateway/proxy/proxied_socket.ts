@@ -8,10 +8,13 @@ const NO_STATUS = 1005;
 const ABNORMAL_CLOSURE = 1006;
 const INTERNAL_ERROR = 1011;
 const SERVICE_RESTART = 1012;
-/** After the client has closed, the service has so long to take the last messages and to answer. */
+/** How long the service has to read the last messages and answer after the client has closed. */
 const CLOSING_MS = 5 * SECOND;
 
-/** A client's WebSocket that leads to a service. It has no messages before its upgrade, so its call can be made again until then. */
+/**
+ * A client's WebSocket that is forwarded to a service. Its call can be retried until the upgrade, since it has no
+ * messages before.
+ */
 export class ProxiedSocket implements ClientStream {
   readonly canReplay: boolean = true;
   /** The `data` for the upgrade. */

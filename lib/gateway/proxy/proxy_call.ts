@@ -1,12 +1,12 @@
 import { type CellError, type Code, toCellError } from "../../base/mod.ts";
 import type { RemoteCallOptions, RemoteService } from "../../rpc/routing/mod.ts";
 
-/** In a swap, one instance after the other may say that it drains. */
+/** The maximum attempts of a call. During a swap, several instances in a row may be draining. */
 const ATTEMPTS_MAX = 5;
 
 /** The stream parameter of a call. */
 export interface ClientStream {
-  /** Whether `items` can begin anew. */
+  /** Whether `items` can start again from the beginning. */
   readonly canReplay: boolean;
   items(): AsyncIterable<unknown>;
 }
@@ -29,7 +29,10 @@ export class ProxyCall<Item> {
     return this.next();
   }
 
-  /** The same with a stream parameter. The client does not repeat a call whose stream it has read from, so this does. */
+  /**
+   * Like `begin`, with a stream parameter. It retries by itself, since the RPC client does not retry a call whose
+   * stream it has read.
+   */
   async beginWith(head: unknown, stream: ClientStream): Promise<Item | undefined> {
     for (let attempt = 1;; attempt++) {
       let wasRead = false;
@@ -49,7 +52,10 @@ export class ProxyCall<Item> {
     return this.#items!.next().then(this.#onResult, this.#onError);
   }
 
-  /** Waits for the end of a call whose response is complete. A cancel would hide its outcome from the instance's figures. */
+  /**
+   * Waits for the end of a call whose response is complete. Cancelling would hide its outcome from the instance's
+   * metrics.
+   */
   finish(): void {
     this.next().then(() => this.cancel(), () => {
       // The call of a response with a status of 500 or more ends with an error.

@@ -1,7 +1,7 @@
 import type { RequestHead } from "../../service/proxy_protocol/mod.ts";
 import { plainAddress, type TrustedProxies } from "./trusted_proxies.ts";
 
-/** Headers about one connection (RFC 9110, 7.6.1). */
+/** The hop-by-hop headers, which apply to one connection only (RFC 9110, 7.6.1). */
 export const HOP_BY_HOP: ReadonlySet<string> = new Set([
   "connection",
   "keep-alive",
@@ -14,8 +14,8 @@ export const HOP_BY_HOP: ReadonlySet<string> = new Set([
   "upgrade",
 ]);
 /**
- * The runtime answers `Expect`, and each hop of a WebSocket has its own handshake. Under CGI, `Proxy` would become the
- * variable HTTP_PROXY.
+ * The request headers that are not forwarded. The runtime answers `Expect`, each hop of a WebSocket has its own
+ * handshake, and under CGI `Proxy` would become the variable HTTP_PROXY.
  */
 const NOT_FORWARDED: ReadonlySet<string> = HOP_BY_HOP.union(
   new Set(["expect", "proxy", "sec-websocket-extensions", "sec-websocket-key", "sec-websocket-version"]),
@@ -55,7 +55,7 @@ export function mayHaveBody(method: string): boolean {
   return method !== "GET" && method !== "HEAD" && method !== "TRACE";
 }
 
-/** The further hop-by-hop headers that `Connection` names. It cannot take away the two that frame the request. */
+/** Returns the additional hop-by-hop headers that `Connection` names, except Host and Content-Length. */
 function connectionHeaders(connection: string | null): string[] | undefined {
   if (connection === null || connection === "keep-alive") return undefined;
   const names = connection.toLowerCase().split(",").map((name) => name.trim());

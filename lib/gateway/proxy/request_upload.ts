@@ -1,7 +1,7 @@
 import { answerWithin, CellError, KIB } from "../../base/mod.ts";
 import type { ClientWaits } from "./client_waits.ts";
 
-/** Longer items would hold up the other calls of their connection. */
+/** The maximum size of one body item. Larger items would delay the other calls on their connection. */
 const ITEM_BYTES_MAX = 64 * KIB;
 /** The bytes kept for a retry. An instance that refuses a call grants no credit, so it has received fewer than these. */
 const REPLAY_BYTES_MAX = 512 * KIB;

@@ -2,14 +2,14 @@ import { constants, crc32, deflateRawSync } from "node:zlib";
 import { KIB } from "../../base/mod.ts";
 import type { RequestHead, ResponsePart } from "../../service/proxy_protocol/mod.ts";
 
-/** A shorter answer fits one packet anyway. */
+/** The minimum size for compression. A shorter response fits into one packet anyway. */
 export const GZIP_BYTES_MIN = 1 * KIB;
 /** Compression runs on the event loop, where higher levels cost more time than they save bytes. */
 export const GZIP_LEVEL = 4;
 const TEXT_TYPE = /^(?:text\/(?!event-stream)|[^;]*[/+-](?:(?:nd)?json|javascript|xml|wasm|yaml)\s*(?:;|$))/i;
-/** These headers describe the bytes as the program has sent them. */
+/** Headers that describe the program's exact bytes. A response with one of them is not compressed. */
 const OF_EXACT_BYTES = ["content-encoding", "content-range", "content-digest", "repr-digest", "digest", "content-md5"];
-/** Compressed bytes need their own strong ETag. A weak one would fail every If-Match. */
+/** The ETag suffix of a compressed response, which needs its own strong ETag. A weak one would fail every If-Match. */
 const TAG_END = '-cell-gzip"';
 /** RFC 1952: deflate, no flags, no time, an unknown system. */
 const GZIP_HEADER = Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff);
@@ -20,7 +20,10 @@ export function takesGzip(asked: Headers): boolean {
   return found !== null && Number(found[1] ?? 1) > 0;
 }
 
-/** The head with the program's own ETags in its conditions. If-Range stays, so a range of compressed bytes never matches. */
+/**
+ * Removes the gzip suffix from the ETags in a request's conditions. If-Range is unchanged, so a range of compressed
+ * bytes never matches.
+ */
 export function withProgramTags(head: RequestHead, asked: Headers): RequestHead {
   if (!asked.has("if-none-match") && !asked.has("if-match")) return head;
   const isCondition = (name: string | undefined): boolean =>
@@ -66,7 +69,7 @@ function isCompressible(headers: Headers): boolean {
     !/\bno-transform\b/i.test(headers.get("cache-control") ?? "");
 }
 
-/** The headers of a 304 replace those that a cache has stored. */
+/** Gives a 304 the ETag and Vary of the compressed response, because its headers replace those in the cache. */
 function markUnmodified(asked: Headers, headers: Headers): void {
   const tag = compressedTag(headers);
   const isOfCompressed = tag !== undefined && takesGzip(asked) && asked.get("if-none-match")?.includes(tag);
@@ -74,7 +77,7 @@ function markUnmodified(asked: Headers, headers: Headers): void {
   if (isOfCompressed || headers.has("vary")) addVary(headers);
 }
 
-/** Undefined unless the response has a strong ETag. */
+/** Returns the ETag for the compressed response; undefined unless the response has a strong ETag. */
 function compressedTag(headers: Headers): string | undefined {
   const tag = headers.get("etag");
   return tag?.startsWith('"') && tag.endsWith('"') ? tag.slice(0, -1) + TAG_END : undefined;

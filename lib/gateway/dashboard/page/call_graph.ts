@@ -4,10 +4,10 @@ import { microsText, percentText, rateText } from "./number_format.ts";
 import { type Layout, layOut, type Size, type Spot } from "./graph_layout.ts";
 import { linkTo, outline } from "./status_icons.ts";
 
-/** More arrows cannot be read. A selected service shows its own. */
+/** The maximum number of arrows, for readability. Those of the selected service come first. */
 const ARROWS_MAX = 40;
 const NAME_LENGTH_MAX = 18;
-/** More instances are given as a number. */
+/** The maximum number of instance marks in a box. More instances are shown as a number. */
 const MARKS_MAX = 6;
 /** Sizes in pixels, before the picture is scaled. */
 const BOX_HEIGHT = 48;
@@ -17,7 +17,7 @@ const LETTER_WIDTH = 8.4;
 const MARK_WIDTH = 14;
 const HEAD_LENGTH = 8;
 const MARGIN = 6;
-/** The picture shrinks to this share at most; then it turns upright, or scrolls. */
+/** The minimum scale of the graph. If it still does not fit, it is drawn vertically or scrolls. */
 const SCALE_MIN = 0.72;
 const EXTERNAL_CALLERS: { readonly [name: string]: string } = { "": "shell", "*": "others" };
 
@@ -28,7 +28,7 @@ export function callGraph({ services, calls }: Overview, selected: string | unde
   const all = calls.filter(({ from, to }) => from !== to);
   const touches = ({ from, to }: CallRow) => from === selected || to === selected;
   const weight = (call: CallRow) => 2 * Number(touches(call)) + Number(call.level === "bad" || call.level === "warn");
-  // Chosen without their rates, so that the picture stands still.
+  // Ignore the rates when choosing, so that the layout stays stable.
   const chosen = new Set(all.toSorted((a, b) => weight(b) - weight(a)).slice(0, ARROWS_MAX));
   const arrows = all.filter((call) => chosen.has(call));
   if (arrows.length === 0) {

@@ -5,16 +5,19 @@ import { fieldView, requestOf } from "./form_fields.ts";
 import type { PanelHost } from "./gateway_request.ts";
 import { type Child, h, type Shape } from "./virtual_dom.ts";
 
-/** A process of this age may have brought new types. */
+/** A process younger than this may have a new schema, so the forms are reloaded. */
 const YOUNG_MS = 3000;
 
-/** The card that calls a method. What was entered lasts as long as the page, also through other choices and new types. */
+/**
+ * The panel that calls a method. Entered values last until the page closes, even across other selections and schema
+ * changes.
+ */
 export class CallPanel {
   service = "";
   #method = "";
-  /** A text says why there are none. */
+  /** The service's forms, or a message that explains why there are none. */
   #forms: readonly MethodForm[] | string = "";
-  /** The instances that the forms were read of. */
+  /** Identifies the instances for which the forms were loaded. */
   #instances = "";
   readonly #drafts = new Map<string, string>();
   /** The bodies of the forms that are edited as JSON. */
@@ -55,7 +58,7 @@ export class CallPanel {
     else this.#drafts.set(id, type !== "checkbox" ? value : checked ? "true" : "");
   }
 
-  /** Changes between the fields and the body that they stand for. */
+  /** Switches between editing the fields and editing the JSON body. */
   toggleJson(): void {
     const body = this.#bodies.delete(this.#path) ? undefined : this.#request()?.body;
     if (body !== undefined) this.#bodies.set(this.#path, body);
@@ -151,7 +154,7 @@ export class CallPanel {
     const { service, host } = this;
     const forms = await host.request(`_cell/forms/${service}`, { method: "POST" })
       .then((response): Promise<MethodForm[]> => response.json()).catch((error: Error) => error.message);
-    // A form stays while its service restarts. A call tells what is wrong.
+    // Keep the form while its service restarts. A call will show the error.
     if (service !== this.service || (typeof forms === "string" && this.#form !== undefined)) return;
     this.#forms = forms;
     this.#method = this.#form?.name ?? "";

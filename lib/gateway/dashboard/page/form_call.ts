@@ -3,9 +3,9 @@ import { linesOf } from "./json_lines_reader.ts";
 import { countText, microsText } from "./number_format.ts";
 import { type Child, h } from "./virtual_dom.ts";
 
-/** The page shows the start of a longer result, and the end of a longer stream. */
+/** The maximum length of the displayed text: the start of a result, or the end of a stream. */
 const SHOWN_LENGTH_MAX = 50_000;
-/** A stream is read and drawn no faster. */
+/** The minimum interval between reads and redraws of a stream. */
 const PAUSE_MS = 50;
 
 /** One call of the form, and its outcome. It is an ordinary `POST /SERVICE/METHOD`. */
@@ -15,7 +15,7 @@ export class FormCall {
   readonly #startedAtMs = performance.now();
   #endedAtMs: number | undefined;
   #text = "";
-  /** Of a stream. */
+  /** The number of items received; undefined unless the result is a stream. */
   #items: number | undefined;
   #error: Error | undefined;
 
@@ -65,7 +65,7 @@ export class FormCall {
   }
 
   async #run(query: string, body: string): Promise<void> {
-    // Unlike JSON lines, events tell a failure from an item that looks like one.
+    // Use server-sent events, which unlike JSON lines distinguish an error from an item that looks like one.
     const headers = { "Content-Type": "application/json", Accept: "text/event-stream", "Cell-Trace": this.#traceId };
     const { signal } = this.#stopping;
     const response = await this.host.request(`${this.path}?${query}`, { method: "POST", headers, body, signal });

@@ -13,7 +13,7 @@ const INPUTS = {
   date: { type: "datetime-local", step: 1 },
 };
 
-/** A field that changes its kind gets another id, so its old text is not sent unseen. */
+/** Returns a field's id. It includes the kind, so that a field whose kind changes does not send its hidden old text. */
 function idOf({ name, kind }: Field, outerId: string): string {
   return `${outerId}/${encodeURIComponent(name)}:${kind}`;
 }
@@ -85,7 +85,7 @@ function objectJson(members: readonly [string, string][]): string {
   return `{${members.map(([name, json]) => `${JSON.stringify(name)}: ${json}`).join(", ")}}`;
 }
 
-/** JSON is passed on as it was typed: parsing it would round long integers. */
+/** Returns a field's value as JSON. JSON input is passed on as typed, because parsing it would round long integers. */
 function jsonOf(field: Field, id: string, drafts: Drafts): string | undefined {
   const text = textOf(field, id, drafts);
   if (text === "" && field.whenEmpty !== "required") return field.whenEmpty === "null" ? "null" : undefined;

@@ -6,7 +6,7 @@
 
 /** Sweeps that sort the layers, and sweeps that straighten the arrows. */
 const SWEEPS = 8;
-/** The room of an arrow that only passes a layer. */
+/** The width reserved for an arrow that only crosses a layer. */
 const PASSING = 8;
 
 /** An extent in the direction of the calls, and across it. */
@@ -15,22 +15,22 @@ export interface Size {
   readonly across: number;
 }
 
-/** The middle of something in the drawing. */
+/** A point in the drawing, such as the center of a box. */
 export type Spot = Size;
 
 /** The graph to draw. Both ends of each arrow are among the boxes, and differ. */
 export interface Graph {
   readonly boxes: ReadonlyMap<string, Size>;
   readonly arrows: readonly { readonly from: string; readonly to: string; readonly label: Size }[];
-  /** Between neighbours. */
+  /** The space between neighboring boxes and labels. */
   readonly gap: Size;
 }
 
-/** The drawing. */
+/** The computed positions of a graph's boxes and arrows. */
 export interface Layout {
   readonly size: Size;
   readonly boxes: ReadonlyMap<string, Spot>;
-  /** In the graph's order. `way` leads from the edge of the caller's box to that of the called one. */
+  /** The arrows, in the graph's order. `way` is the path from the edge of the caller's box to that of the callee. */
   readonly arrows: readonly { readonly way: readonly Spot[]; readonly label: Spot }[];
 }
 
@@ -42,7 +42,7 @@ interface Slot {
   across: number;
 }
 
-/** The same graph always gets the same drawing. */
+/** Lays out a graph. The result is deterministic. */
 export function layOut({ boxes, arrows, gap }: Graph): Layout {
   const ranks = ranksOf([...boxes.keys()], arrows);
   const layers: Slot[][] = [];
@@ -89,7 +89,7 @@ export function layOut({ boxes, arrows, gap }: Graph): Layout {
   };
 }
 
-/** The longest way to each box. An arrow that closes a circle counts as pointing the other way. */
+/** Ranks each box by the longest path to it. An arrow that closes a cycle counts as reversed. */
 function ranksOf(names: readonly string[], arrows: Graph["arrows"]): Map<string, number> {
   const called = Map.groupBy(arrows, ({ from }) => from);
   const order: string[] = [];
@@ -114,7 +114,10 @@ function ranksOf(names: readonly string[], arrows: Graph["arrows"]): Map<string,
   return ranks;
 }
 
-/** Moves each slot towards the middle of its neighbours: first in the order of its layer, then only in its place. */
+/**
+ * Moves each slot toward the center of its neighbors. The first sweeps reorder the layers; the later ones only shift
+ * slots.
+ */
 function arrange(layers: Slot[][], gap: number): void {
   for (const layer of layers) place(layer, layer.map(() => 0), gap);
   for (let sweep = 0; sweep < 2 * SWEEPS; sweep++) {

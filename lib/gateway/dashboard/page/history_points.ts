@@ -6,7 +6,7 @@ export interface Graphs {
   readonly points: ReadonlyMap<string, readonly Point[]>;
 }
 
-/** The graphs with the points of one more line. */
+/** Returns the graphs with the points of a `HistoryPart` appended. */
 export function withHistory(graphs: Graphs, { stepMs, pointsMax, points }: HistoryPart): Graphs {
   if (points.length === 0) return { ...graphs, stepMs };
   const longer = points.map(([name, added]) =>

@@ -9,7 +9,7 @@ export interface Listener<Line> {
   onOutage(outage: Outage): void;
 }
 
-/** How a stream is asked for. */
+/** The request that opens a stream. */
 export interface StreamRequest {
   readonly url: string;
   readonly token: string | undefined;
@@ -17,7 +17,7 @@ export interface StreamRequest {
   readonly silentMs: number;
 }
 
-/** Reads a stream of JSON lines, again and again, until the result is called. A refused token is not tried again. */
+/** Follows a stream of JSON lines, and reconnects unless the token was refused. Returns a function that stops it. */
 export function followLines<Line>(request: StreamRequest, listener: Listener<Line>): () => void {
   const stopping = new AbortController();
   void (async () => {

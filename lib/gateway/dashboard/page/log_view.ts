@@ -3,21 +3,21 @@ import { type Child, h, type Shape } from "./virtual_dom.ts";
 import { countText } from "./number_format.ts";
 import type { LogState, PageState } from "./page_state.ts";
 
-/** Older lines are for `cell logs`. */
+/** The maximum number of lines on the page. `cell logs` has the older ones. */
 const LINES_MAX = 500;
-/** The agents' own logs. */
+/** The service name of the agents' own logs. */
 export const NUCLEUS = "nucleus";
 
 let linesMade = 0;
 
-/** The logs with the lines of one more batch. */
+/** Returns the log state with a batch of lines added. */
 export function withBatch(logs: LogState, { rows, skipped, unfollowed }: LogBatch): LogState {
   const added = rows.map((row) => ({ time: row.time, shape: lineView(row) }));
   const lines = [...logs.lines, ...added].sort((a, b) => a.time - b.time).slice(-LINES_MAX);
   return { ...logs, lines, skipped: logs.skipped + skipped, unfollowed, outage: undefined };
 }
 
-/** The controls and the lines. */
+/** Renders the log panel: its controls and lines. */
 export function logView({ logs, selected, overview }: PageState): Child {
   const { lines, match, isPaused, skipped, unfollowed, outage } = logs;
   const names = new Set([

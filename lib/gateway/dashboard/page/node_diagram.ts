@@ -3,7 +3,7 @@ import { h, type Shape } from "./virtual_dom.ts";
 import { bytesText, microsText, percentText } from "./number_format.ts";
 import { linkTo, mark } from "./status_icons.ts";
 
-/** More instances on one node are given as a number. */
+/** The maximum number of instance marks per node. More instances are shown as a number. */
 const MARKS_MAX = 6;
 const STATES: { readonly [state: string]: string } = {
   failed: "has failed",

@@ -13,7 +13,9 @@ import { pageView, type Panels } from "./page_view.ts";
 import { needsToken, summaryOf } from "./status_summary.ts";
 
 const [TOKEN_KEY, THEME_KEY] = ["cell-token", "cell-theme"];
-/** The gateway sends an overview every second, and a batch of logs at least every ten. */
+/**
+ * The silence after which a stream reconnects. The gateway sends an overview every second, and logs at least every ten.
+ */
 const [LIVE_SILENT_MS, LOGS_SILENT_MS] = [4000, 25_000];
 /** A filter is applied when the typing pauses for this long. */
 const TYPING_MS = 250;
@@ -52,7 +54,10 @@ function selectedByAddress(): string | undefined {
   return /^#\/([a-z0-9-]+)$/.exec(location.hash)?.[1];
 }
 
-/** A browser may refuse its storage; the value then lasts as long as the page. Null removes it, undefined only reads. */
+/**
+ * Reads a stored value, after setting it to `value` or removing it for null. If the browser refuses storage, returns
+ * `value`.
+ */
 function stored(storage: "localStorage" | "sessionStorage", key: string, value?: string | null): string | undefined {
   try {
     if (value === null) globalThis[storage].removeItem(key);
@@ -83,9 +88,9 @@ function draw(): void {
   show(find("#page")!, pageView(state, panels));
 }
 
-/** The token is kept for this tab only. */
+/** Opens the live stream. A `given` token is stored for this tab only. */
 function connect(given?: string | null): void {
-  // A header takes only these characters, and a pasted token often brings others along.
+  // Strip the characters that a header cannot hold, which pasted tokens often contain.
   token = stored("sessionStorage", TOKEN_KEY, given && given.replace(/[^!-~]/g, ""));
   state.hasToken = token !== undefined;
   // Another token must not see the results of this one.

@@ -2,7 +2,7 @@ import type { LogBatch, Overview } from "../overview_types.ts";
 import type { Shape } from "./virtual_dom.ts";
 import type { Graphs } from "./history_points.ts";
 
-/** Why the page shows nothing new. */
+/** Why the page receives no updates. */
 export interface Outage {
   /** The status of the gateway's refusal; undefined when it does not answer. */
   readonly status: number | undefined;
@@ -22,14 +22,14 @@ export interface PageState {
   /** The service that the address names after its `#`. */
   selected: string | undefined;
   showsAllTroubles: boolean;
-  /** The room for the picture of calls, in pixels. */
+  /** The available width for the call graph, in pixels. */
   pictureWidth: number;
   logs: LogState;
 }
 
 /** The part of the state that is about logs. */
 export interface LogState extends Pick<LogBatch, "skipped" | "unfollowed"> {
-  /** Sorted by time. A line is described once, so that an update passes it over. */
+  /** The lines, sorted by time. Each line's shape is built once, so that a redraw can skip it. */
   lines: { readonly time: number; readonly shape: Shape }[];
   match: string;
   isPaused: boolean;

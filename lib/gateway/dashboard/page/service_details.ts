@@ -43,7 +43,7 @@ function rateCells({ callsPerSecond, errorsPerSecond, p50Micros, p99Micros }: Ra
   return [rateText(callsPerSecond), rateText(errorsPerSecond), microsText(p50Micros), microsText(p99Micros)];
 }
 
-/** It scrolls sideways on a phone, so the keyboard can reach it. */
+/** Renders a table. It scrolls sideways on a phone, so it is focusable for keyboard users. */
 function table(titles: readonly string[], rows: readonly (readonly Child[])[]): Shape | false {
   return rows.length > 0 && h(
     "div",

@@ -6,11 +6,11 @@ import type { PageState } from "./page_state.ts";
 import { serviceDetails } from "./service_details.ts";
 import { sparkline } from "./sparkline.ts";
 
-/** The graphs of a young gateway span the time that it has seen, and at least this many points. */
+/** The minimum number of points that a graph spans, even if the gateway has just started. */
 const POINTS_MIN = 12;
 const NODES_NAMED_MAX = 4;
 const orNone = (value: number | null): string => value === null ? NONE : rateText(value);
-/** In the order of a point. */
+/** The table's metric columns, in the order of a `Point`'s elements. */
 const COLUMNS = [
   { title: "Calls/s", kind: "calls", text: orNone },
   { title: "Errors/s", kind: "errors", text: orNone },

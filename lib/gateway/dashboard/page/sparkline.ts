@@ -13,7 +13,7 @@ export function sparkline(values: readonly (number | null)[], label: string, poi
     if (runs.at(-1)?.at(-1) === at - 1) runs.at(-1)!.push(at);
     else runs.push([at]);
   }
-  // The first point stands twice, so that a run of one point is a dot.
+  // Repeat the first point, so that a run of one point is drawn as a dot.
   const points = (run: number[]) => [run[0]!, ...run].map((at) => `${x(at)} ${y(values[at]!)}`).join("L");
   return h(
     "svg",

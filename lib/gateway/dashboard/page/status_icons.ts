@@ -15,12 +15,12 @@ const WORDS: { readonly [level in Level]: string } = {
   bad: "failing",
 };
 
-/** The outline of a level, for a picture that places it itself. */
+/** Returns the SVG path of a level's icon, for use inside another SVG. */
 export function outline(level: Level, transform?: string): Shape {
   return h("path", { class: `outline ${level}`, d: OUTLINES[level], transform });
 }
 
-/** The sign of a level in a line of text. */
+/** Returns a level's icon for use inline in text. */
 export function mark(level: Level, title: string = WORDS[level]): Shape {
   return h("svg", { class: "mark", viewBox: "0 0 12 12", role: "img" }, h("title", {}, title), outline(level));
 }
@@ -34,7 +34,7 @@ export function iconUrl(level: Level): string {
   }`;
 }
 
-/** The address that selects a service, or gives up the selection if it has it. */
+/** Returns the link that selects a service, or deselects it if it is selected. */
 export function linkTo(service: string, selected?: string): string {
   return service === selected ? "#/" : `#/${encodeURIComponent(service)}`;
 }

@@ -4,7 +4,7 @@ import { countText, durationText, microsText, percentText, rateText } from "./nu
 import { linkTo, mark } from "./status_icons.ts";
 import type { PageState } from "./page_state.ts";
 
-/** More would push the pictures off the screen. */
+/** The number of troubles shown by default. More would push the charts off the screen. */
 const TROUBLES_SHOWN = 5;
 const NODES_NAMED_MAX = 4;
 
@@ -55,7 +55,7 @@ export function statusSummary(state: PageState): Shape {
   );
 }
 
-/** Asks for a token. */
+/** Renders the form that asks for a token. */
 export function tokenView({ outage, hasToken }: PageState): Shape {
   return h(
     "form",

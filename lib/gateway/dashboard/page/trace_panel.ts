@@ -9,7 +9,7 @@ const ANSWER_MS_MAX = 10_000;
 /** The card with the list of traces and the waterfall of one. */
 export class TracePanel {
   #answer: TracesAnswer = { slowest: [], chosen: null, missing: [] };
-  /** Until somebody chooses a trace, the slowest is shown. */
+  /** The id of the selected trace. Without one, the slowest is shown. */
   #chosenId: string | undefined;
   #service: string | undefined;
   #isAsking = false;
@@ -76,7 +76,10 @@ export class TracePanel {
     ];
   }
 
-  /** The list stands still under the pointer and the keyboard. A chosen trace stays when the gateway forgets it. */
+  /**
+   * Applies an answer. The list is frozen while it is hovered or focused, and a selected trace stays after the gateway
+   * drops it.
+   */
   #take({ slowest, chosen, missing }: TracesAnswer, id: string | undefined): void {
     const before = this.#answer;
     const isHovered = matchMedia("(hover: hover)").matches && document.querySelector("#trace-list :hover") !== null;

@@ -5,7 +5,10 @@
 
 const SVG = "http://www.w3.org/2000/svg";
 
-/** `key` tells an element from its siblings across updates. False and undefined leave an attribute out. */
+/**
+ * An element's attributes. `key` identifies it among its siblings across updates. False and undefined omit an
+ * attribute.
+ */
 export type Attributes = { readonly [name: string]: string | number | boolean | undefined };
 
 /** An element as a view describes it. */
@@ -15,7 +18,7 @@ export interface Shape {
   readonly children: readonly (Shape | string)[];
 }
 
-/** Lists are flattened. Null, undefined and false are nothing. */
+/** The content of an element. Lists are flattened; null, undefined and false are skipped. */
 export type Child = Shape | string | null | undefined | false | readonly Child[];
 
 const shown = new WeakMap<Node, Shape>();
@@ -41,7 +44,7 @@ function kindOf(shape: Shape | string | undefined): string {
 function updateChildren(parent: Element, shapes: readonly (Shape | string)[]): void {
   const spare = Map.groupBy([...parent.childNodes], (node) => kindOf(shown.get(node)));
   const nodes = shapes.map((shape) => update(spare.get(kindOf(shape))?.shift() ?? create(shape, parent), shape));
-  // Removed first: an element that is moved loses the focus.
+  // Remove unused nodes first, so that kept elements need not move, which would lose the focus.
   for (const node of [...spare.values()].flat()) node.remove();
   let next = parent.firstChild;
   for (const node of nodes) {

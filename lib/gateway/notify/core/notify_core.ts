@@ -4,15 +4,18 @@ import { type Destination, mergeStates, nextClock, type SharedState, type Told }
 
 /** The pause between two rounds. */
 export const ROUND_MS: number = 10 * SECOND;
-/** A node becomes a sender when it has heard no claim for so long. */
+/** A node becomes a sender after this long without a claim from another node. */
 const TAKEOVER_MS = 3 * ROUND_MS;
-/** After such a gap between two observations, as when the machine was suspended, the sender watches anew. */
+/** A longer gap between two observations, as after a suspension, resets the sender's watch. */
 const GAP_MS_MAX = 3 * ROUND_MS;
-/** The round that is nearest to a minute. */
+/** The minimum time between heartbeats, chosen so that they fall on the round nearest to a minute. */
 const HEARTBEAT_MS = MINUTE - ROUND_MS / 2;
 const RETRY_MS_MAX = 5 * MINUTE;
 const RETRY_AFTER_MS_MAX = 1 * HOUR;
-/** After so many failures, a sender that gets no answer ranks below the other nodes for `DEMOTED_MS`. They may reach the URL. */
+/**
+ * After this many unanswered requests, a sender ranks below the other nodes for `DEMOTED_MS`, since they may reach the
+ * URL.
+ */
 const DEMOTING_FAILURES = 3;
 const DEMOTED_MS = 1 * HOUR;
 
@@ -27,7 +30,7 @@ export interface NotifyEnvironment {
 /** The request and the answer between two nodes. */
 export interface Exchange {
   readonly state: SharedState;
-  /** Only a sender has one. */
+  /** The node's claim to be the sender; null if it is not. */
   readonly claim: { readonly id: string; readonly name: string; readonly rank: number } | null;
 }
 
@@ -44,7 +47,10 @@ export interface Outcome {
   readonly retryAfterMs?: number | undefined;
 }
 
-/** One node's part. A round is `elect`, and for the sender also an exchange with each peer, `observe` and `onPosted`. */
+/**
+ * The notification state machine of one node. Each round calls `elect`; the sender then exchanges with each peer, and
+ * calls `observe` and `onPosted`.
+ */
 export class NotifyCore {
   #state: SharedState;
   #isSender = false;
@@ -82,7 +88,10 @@ export class NotifyCore {
     this.#state = mergeStates(this.#state, state);
   }
 
-  /** A node ignores a claim of a lower rank, and so takes over. Between two senders of one rank, the smaller id wins. */
+  /**
+   * Merges a peer's state, and yields to its claim unless that has a lower rank. Between senders of equal rank, the
+   * smaller id wins.
+   */
   onExchange({ state, claim }: Exchange): void {
     this.merge(state);
     if (claim === null || claim.rank < this.#rank()) return;
@@ -92,7 +101,7 @@ export class NotifyCore {
     this.#heard = { name: claim.name, atMs: this.environment.steadyMs() };
   }
 
-  /** Takes the problems of this moment, and returns the requests that are due. */
+  /** Records the current problems, and returns the requests that are due. */
   observe(problems: readonly Problem[]): Post[] {
     if (!this.#isSender) return [];
     const nowMs = this.environment.steadyMs();

@@ -1,29 +1,38 @@
 import { MINUTE, SECOND } from "../../../base/mod.ts";
 import { nextClock, type Told } from "./shared_state.ts";
 
-/** A problem begins when it was seen for so long, and ends when it was absent for so long. */
+/** A problem begins when it has been present for this long, and ends when it has been absent for this long. */
 const PATIENCE_MS = 30 * SECOND;
-/** The dashboard shows a past crash or failed call for a minute. If it shows them for so long, they recur. */
+/**
+ * Past crashes or failed calls count as recurring if they show for this long. The dashboard shows a single one for a
+ * minute.
+ */
 const RECURRING_MS = 3 * MINUTE;
-/** The patience for a problem that shows as a node returns: its services have yet to start, and its copies to catch up. */
+/**
+ * The delay before reporting a problem on a node that has just returned, whose services must start and whose copies
+ * must catch up.
+ */
 const RECOVERY_MS = 3 * MINUTE;
-/** A message waits at most so long for other changes that are under way. One that only resolves problems waits longer. */
+/** How long a message may wait to include other pending changes. A message that only resolves problems waits longer. */
 const GROUP_MS_MAX = 30 * SECOND;
 const RESOLVED_GROUP_MS_MAX = 3 * MINUTE;
-/** A problem flaps if it came back so often, each time within `FLAPPING_MS`. It then has to be absent for that long. */
+/**
+ * A problem flaps if it returned this many times, each within `FLAPPING_MS`. It then ends only after being absent for
+ * that long.
+ */
 const FLAPPING_REPEATS = 2;
 const FLAPPING_MS = 10 * MINUTE;
 
-/** Something that is wrong now. */
+/** A current problem of the cluster. */
 export interface Problem {
-  /** Stays the same while the words and figures change. */
+  /** Identifies the problem, even when its text and numbers change. */
   readonly key: string;
-  /** "past": only the trace of a fault. "outage": its one node does not answer. */
+  /** The severity. "past" is a fault that has already ended, and "outage" is a node that does not answer. */
   readonly level: "past" | "warn" | "bad" | "outage";
   readonly nodes: readonly string[];
   readonly title: string;
   readonly details: readonly string[];
-  /** Of an outage: the keys of the problems on other nodes that are among its details. They are not over. */
+  /** For an outage, the keys of the problems on other nodes that it lists as details. They do not count as resolved. */
   readonly hides: readonly string[];
 }
 
@@ -38,7 +47,7 @@ interface Sighting {
   readonly patienceMs: number;
   readonly firstMs: number;
   readonly lastMs: number;
-  /** For how long it was seen as more than a trace, and as more than a warning. */
+  /** How long the problem was seen above the level "past". `badMs` is the time above "warn". */
   readonly seenMs: number;
   readonly badMs: number;
   /** When it was last seen as more than a warning; `firstMs` if never. */
@@ -50,7 +59,7 @@ export class ProblemWatch {
   readonly #sightings = new Map<string, Sighting>();
   /** By node, when its outage was last seen. */
   readonly #outageAtMs = new Map<string, number>();
-  /** By destination, since when a message waits. */
+  /** When each destination's pending message began to wait. */
   readonly #waitingSinceMs = new Map<string, number>();
   #nowMs: number;
 
@@ -95,7 +104,7 @@ export class ProblemWatch {
     return told.filter((one) => isOpen(one) && this.#isOver(one) && one.causes.some(isAway));
   }
 
-  /** The message that is due for the destination `id`, which was told `told`. */
+  /** Returns the message that is due for the destination `id`. `told` is what was already reported to it. */
   messageFor(id: string, told: readonly Told[]): Message | undefined {
     const open = new Map(told.filter(isOpen).map((one) => [one.key, one]));
     const present = this.#recent().filter((one) =>
@@ -124,7 +133,7 @@ export class ProblemWatch {
     return this.#absentMs(told) >= (told.repeats >= FLAPPING_REPEATS ? FLAPPING_MS : PATIENCE_MS);
   }
 
-  /** An outage hides the problems of its node, so they do not count as absent meanwhile. */
+  /** Returns how long a problem has been absent. Time during which an outage hid it does not count. */
   #absentMs({ key, nodes }: Told): number {
     const hiddenAtMs = nodes.flatMap((node) => this.#outageAtMs.get(node) ?? []);
     for (const { problem, lastMs } of this.#sightings.values()) {
@@ -154,7 +163,7 @@ export function toldBy({ began, ended }: Message, told: readonly Told[], wallMs:
   return [...opened, ...ended.map((one): Told => ({ ...one, state: "resolved", clock: nextClock(one, wallMs) }))];
 }
 
-/** A problem is told again when it has become worse, and when it has been only a warning for long. */
+/** Whether a problem must be reported: it is new, has become worse, or has long since dropped to a warning. */
 function isUntold({ problem, badMs, lastMs, lastBadMs }: Sighting, told: Told | undefined): boolean {
   if (told === undefined) return true;
   if (told.state === "warn") return isBad(problem) && badMs >= PATIENCE_MS;
@@ -165,7 +174,7 @@ function hasLasted({ seenMs, patienceMs, firstMs, lastMs }: Sighting): boolean {
   return seenMs >= patienceMs || lastMs - firstMs >= RECURRING_MS;
 }
 
-/** Whether it is more than a warning. */
+/** Whether a problem is more severe than a warning. */
 export function isBad({ level }: Problem): boolean {
   return level === "bad" || level === "outage";
 }

@@ -1,8 +1,8 @@
 import { compareText, MINUTE } from "../../../base/mod.ts";
 
-/** So many resolved problems are remembered for each URL, so that a node that was off does not bring them back. */
+/** The number of resolved problems remembered for each URL, so that a node that was off does not revive them. */
 export const RESOLVED_MAX = 64;
-/** The latest are remembered beyond that number, because the other nodes have yet to hear of them. */
+/** Problems resolved within this time are kept beyond `RESOLVED_MAX`, because other nodes may not know of them yet. */
 const LATEST_MS = 10 * MINUTE;
 
 /** Of two versions of an entry, the one with the higher clock wins. A clock is wall time, and above the one that it replaces. */
@@ -10,7 +10,7 @@ interface Versioned {
   readonly clock: number;
 }
 
-/** What a URL was told of one problem. */
+/** The state of one problem as last reported to a URL. */
 export interface Told extends Versioned {
   readonly key: string;
   readonly title: string;
@@ -23,7 +23,7 @@ export interface Told extends Versioned {
   readonly repeats: number;
 }
 
-/** A URL. Its clock is the version of `error`. */
+/** A URL that receives notifications. Its `clock` versions `error`. */
 export interface Destination extends Versioned {
   readonly id: string;
   readonly kind: "messages" | "heartbeat";
