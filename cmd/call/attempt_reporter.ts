@@ -4,7 +4,10 @@ import { formatMicros } from "../options/duration.ts";
 import { say } from "../terminal/stderr.ts";
 import { transportText } from "../options/transport_option.ts";
 
-/** Makes what tells each attempt of `cell call -v` on stderr, with the time for finding and connecting before it. */
+/**
+ * Returns a callback that prints each attempt of `cell call -v` on stderr, with the time spent on discovery and
+ * connecting.
+ */
 export function attemptReporter(service: RemoteService): (attempt: AttemptReport) => void {
   let reported = { findingMs: 0, connectingMs: 0 };
   let number = 0;
@@ -17,7 +20,7 @@ export function attemptReporter(service: RemoteService): (attempt: AttemptReport
   };
 }
 
-/** The instance of an attempt, its outcome, and where the time went. */
+/** Formats an attempt: its instance, its outcome, and a breakdown of its time. */
 export function attemptLines(
   number: number,
   { instance, transport, tookMs, error, timing }: AttemptReport,

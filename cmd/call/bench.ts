@@ -18,11 +18,11 @@ import { whichMethod, whichService } from "./missing_operand_errors.ts";
 const CALLERS_DEFAULT = [1, 8, 64, 512];
 const CALLERS_MAX = 4096;
 const DURATION_MS_DEFAULT = 2 * SECOND;
-/** In less, a slow method answers nobody. */
+/** The shortest measurement. In less time, a slow method would answer no call. */
 const DURATION_MS_MIN = 10 * MS;
-/** How often and how long a first call is tried. */
+/** The maximum number of attempts at the first call, and their total time. */
 const FIRST_CALLS = { count: 10, ms: 1 * SECOND };
-/** What is shown of a number in JSON: a latency to a nanosecond. */
+/** The decimal places of numbers in JSON, which give latencies to a nanosecond. */
 const DECIMALS = 3;
 
 /** `cell bench` */
@@ -69,7 +69,7 @@ export function command(): AnyCommand {
         const measured: (LoadResult & { transport: TransportInUse | undefined })[] = [];
         for (const callers of concurrency) {
           const load = { concurrency: callers, durationMs: duration, call, isCold: measured.length === 0 };
-          // Connections move into shared memory while it warms up.
+          // Connections switch to shared memory during the warm-up.
           const onWarm = () => table?.announce(service.transport());
           const result = await measureLoad({ ...load, onWarm }).catch((error: unknown) => {
             throw markAnswered(error);
@@ -87,7 +87,10 @@ export function command(): AnyCommand {
     });
 }
 
-/** Throws what a call fails with. A service that fails only some calls is worth measuring, so a failure gets further tries. */
+/**
+ * Makes a trial call, and throws its error if retries fail too. A service that fails only some calls is worth
+ * measuring.
+ */
 async function firstCall(invocation: Invocation): Promise<void> {
   const until = performance.now() + FIRST_CALLS.ms;
   for (let calls = 1;; calls++) {
@@ -99,7 +102,7 @@ async function firstCall(invocation: Invocation): Promise<void> {
   }
 }
 
-/** The same with as many decimals as mean something. */
+/** Returns the row with its numbers rounded to DECIMALS places. */
 function rounded(row: object): object {
   return Object.fromEntries(
     Object.entries(row).map((

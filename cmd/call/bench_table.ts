@@ -8,7 +8,7 @@ import { printLines } from "../terminal/stdout.ts";
 import { type Column, table } from "../terminal/table.ts";
 import { transportText } from "../options/transport_option.ts";
 
-/** Rows are printed as they are measured, so columns are as wide as what may come. */
+/** Rows are printed as they are measured, so each column reserves the width of its largest likely value. */
 const COLUMNS: readonly Column[] = [
   { title: "CALLERS", align: "right", widthMin: 7 },
   { title: "CALLS/S", align: "right", widthMin: 9 },
@@ -20,14 +20,14 @@ const COLUMNS: readonly Column[] = [
   { title: "ERRORS", align: "right", widthMin: 6 },
 ];
 
-/** What `cell bench` shows while it measures: on stderr what was measured, since the figures mean little without it. */
+/** Prints the results of `cell bench` as they are measured. The method and the transport are printed on stderr. */
 export class BenchTable {
   #announced: TransportInUse | undefined;
   #hasTitle = false;
 
   constructor(private readonly method: string, private readonly durationMs: number) {}
 
-  /** Says what calls travel over from now on, in front of the rows that it is true of. */
+  /** Prints the transport that the following rows are measured over. */
   async announce(transport: TransportInUse | undefined): Promise<void> {
     const over = transport === undefined ? "" : ` over ${transportText(transport)}`;
     if (!this.#hasTitle) {
@@ -38,7 +38,7 @@ export class BenchTable {
     this.#announced = transport ?? this.#announced;
   }
 
-  /** Says what calls travelled over at last, where that is something else than was said. */
+  /** Prints the final transport if it differs from the last one announced. */
   end(transport: TransportInUse | undefined): void {
     if (transport !== undefined && transport !== this.#announced) say(`at the end over ${transportText(transport)}`);
   }

@@ -13,7 +13,7 @@ import { printData, StreamOutput } from "../terminal/stdout.ts";
 export interface CallFlags {
   readonly timeoutMs?: number | undefined;
   readonly raw?: true | undefined;
-  /** Makes the function that is told of each attempt. */
+  /** Creates the callback that receives a report of each attempt. */
   readonly reporterOf?: ((service: RemoteService) => (report: AttemptReport) => void) | undefined;
   readonly routing?: RoutingOptions;
 }

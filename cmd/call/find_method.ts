@@ -1,10 +1,10 @@
 import { CellError, didYouMean } from "../../lib/base/mod.ts";
 import type { Method, Schema } from "../../lib/schema/mod.ts";
 
-/** More methods than this are not worth a line when none is near. */
+/** The maximum number of methods that the error lists when no name is similar. */
 const LISTED_MAX = 10;
 
-/** A method of a service; NOT_FOUND suggests near ones, or lists what there is. */
+/** Returns a method of a service. Throws NOT_FOUND, with similar names or a list of the methods. */
 export function findMethod(schema: Schema, name: string): Method {
   const method = Object.hasOwn(schema.methods, name) ? schema.methods[name] : undefined;
   if (method !== undefined) return method;

@@ -32,8 +32,8 @@ export class Invocation {
   }
 
   /**
-   * What makes the call once more each time, and throws its results away: for measurements, so that nothing is done beside
-   * the call itself. Its errors are not marked as answers.
+   * Returns a function that makes the call and discards its results, with minimal overhead for benchmarks. Its errors
+   * do not pass through `markAnswered`.
    */
   repeated(): () => Promise<unknown> {
     const { service, methodName, method, args } = this;
@@ -68,7 +68,7 @@ export class Invocation {
     }
   }
 
-  /** Fills the stream's place: with what stdin gives, or with the items that were written as an argument. */
+  /** Returns the arguments with the stream parameter filled in, from stdin or from the items on the command line. */
   #withStream(args: readonly unknown[]): unknown[] {
     const at = this.method.params.findIndex((param) => param.stream);
     if (at === -1) return [...args];
@@ -83,7 +83,7 @@ export class Invocation {
     const scratch = new GrowableBuffer();
     const read = (value: unknown, place: string): unknown => {
       const item = fromJson(value, type, this.schema.types, place, FROM_PROGRAM);
-      // The client encodes it as well, but does not know the place to blame.
+      // The client encodes the item too, but its error would not name the input line.
       try {
         codec.encode(item, scratch);
       } catch (error) {

@@ -3,7 +3,7 @@ import { connectService } from "../../lib/service/mod.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { withoutProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";
 
-/** More names than this do not help. */
+/** The maximum number of names that an error lists. */
 const LISTED_MAX = 12;
 
 /** The error for a command line that names no service: it lists those that run, here and on other nodes. */

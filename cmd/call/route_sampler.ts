@@ -2,38 +2,41 @@ import { answerWithin, MS, SECOND, toCellError } from "../../lib/base/mod.ts";
 import type { InstanceRoute, RemoteService, RouteView } from "../../lib/rpc/routing/mod.ts";
 import type { ServerStats } from "../../lib/rpc/mod.ts";
 
-/** A sample covers this time. Before the first one, the client connects to further instances until there is no more. */
+/** The duration of a sample. Before the first sample, the client connects to all the instances that it can. */
 const SAMPLE_MS = 1 * SECOND;
 const SPREAD = { ms: 250 * MS, rounds: 10 };
-/** So many calls are under way at most, and each caller pauses between two: sampling must not be the load. */
+/** The number of concurrent callers. Each pauses between calls, so that sampling adds little load. */
 const CALLERS = 8;
 const PAUSE_MS = 10 * MS;
 /** A caller goes on without an answer after this time. */
 const ANSWER_MS_MAX = 250 * MS;
-/** Fewer calls of other callers in a sample say nothing of shares. */
+/** The minimum number of calls by other clients from which a sample computes shares. */
 const FOREIGN_CALLS_MIN = 20;
 
 /** An instance during one sample. */
 export interface InstanceSample extends InstanceRoute {
-  /** Of all callers, as the instance counts them; null if it did not say. */
+  /** The rate of calls from all callers, as the instance counts them. Null if the instance did not report it. */
   callsPerSecond: number | null;
   errorsPerSecond: number | null;
 }
 
-/** What `cell route` shows. Shares are those of the sample; all other counters count from the beginning. */
+/** The data that `cell route` shows. Shares cover this sample only; all other counters are cumulative. */
 export interface RouteSample extends RouteView {
   instances: InstanceSample[];
   shareOf: "all callers" | "this client";
 }
 
-/** What is known at one moment. */
+/** The client's routing state and the instances' counters at one moment. */
 export interface CounterSnapshot {
   readonly atMs: number;
   readonly view: RouteView;
   readonly stats: ReadonlyMap<string, ServerStats>;
 }
 
-/** A sample for each second, while `call` is made all the while, or the instances are probed. Throws wrong arguments. */
+/**
+ * Yields a sample every second while repeating `call`, or while probing the instances if there is no call. Throws if
+ * the call's arguments are invalid.
+ */
 export async function* routeSamples(
   service: RemoteService,
   call: (() => Promise<unknown>) | undefined,
@@ -73,7 +76,10 @@ export async function* routeSamples(
   }
 }
 
-/** What happened between two moments. `isPassive`: this client has called no method, so all calls were those of others. */
+/**
+ * Computes the sample between two snapshots. `isPassive` means that this client called no method, so all calls came
+ * from other clients.
+ */
 export function sampleBetween(before: CounterSnapshot, after: CounterSnapshot, isPassive: boolean): RouteSample {
   const seconds = (after.atMs - before.atMs) / SECOND;
   const grown = (instance: string, counter: "calls" | "errors"): number | undefined => {
@@ -95,7 +101,7 @@ export function sampleBetween(before: CounterSnapshot, after: CounterSnapshot, i
     shareOf: isForeign ? "all callers" : "this client",
     instances: instances.map((route, index) => ({
       ...route,
-      // Probes are no load.
+      // Probes do not count as load.
       ...(isPassive && { inFlight: 0, load: after.stats.get(route.instance)?.inFlight ?? route.load }),
       share: counts[index]! / Math.max(1, sum(counts)),
       callsPerSecond: perSecond(grown(route.instance, "calls")),

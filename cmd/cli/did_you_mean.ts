@@ -1,6 +1,6 @@
 import { didYouMean } from "../../lib/base/mod.ts";
 
-/** Words of other tools for the same thing. Each group has at least one of ours. */
+/** Groups of synonyms from other tools. Each group contains at least one word that Cell uses. */
 const SAME: readonly (readonly string[])[] = [
   ["ls", "list", "ps"],
   ["rm", "del", "delete", "remove", "uninstall", "revoke"],
@@ -15,7 +15,10 @@ const SAME: readonly (readonly string[])[] = [
   ["--version", "version"],
 ];
 
-/** " Did you mean rm?": the words of ours that mean the same as `word`, else those that look alike, else "". */
+/**
+ * Returns a hint such as " Did you mean rm?" with the synonyms of `word` in `ours`, or else with similar spellings.
+ * Returns "" if there are none.
+ */
 export function didYouMeanWord(word: string, ours: readonly string[]): string {
   const same = new Set(SAME.filter((group) => group.includes(word.toLowerCase())).flat());
   const meant = ours.filter((candidate) => same.has(candidate));

@@ -3,7 +3,7 @@ import { hideDebuggerFromChildren } from "./debugger_variables.ts";
 import { postponeCompiling } from "./jit_policy.ts";
 import { noteHome } from "./wrong_home_hint_loader.ts";
 
-/** What the binary starts itself with; not for people, and in no help. */
+/** The internal commands with which the binary starts itself. No help lists them. */
 const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Program): Promise<void> }>> = {
   __bridge: () => import("../hidden/bridge.ts"),
   __build: () => import("../hidden/build.ts"),
@@ -19,12 +19,12 @@ const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Progr
   "ssh-server": () => import("../remote/server/serve.ts"),
 };
 
-/** Those of them that go on when their own part is done. */
+/** The hidden commands whose process keeps running after their `main` returns. */
 const LONG_RUNNING: ReadonlySet<string> = new Set(["__serve", "__worker"]);
 
 /**
- * Runs the command that the first argument names, and ends the process with its exit code. The list of commands, the parser
- * and the reports of errors are loaded when they are needed: a service begins here, too, and keeps what it has loaded.
+ * Runs the command that the first argument names, and exits with its exit code. The command list, the parser and the
+ * error reporting load lazily, because services start here too and would keep them in memory.
  */
 export async function dispatch(program: Program, name: string | undefined, args: string[]): Promise<void> {
   hideDebuggerFromChildren();
@@ -37,7 +37,7 @@ export async function dispatch(program: Program, name: string | undefined, args:
   process.exit();
 }
 
-/** True when the process goes on after the command's own part is done. */
+/** Runs a command. Returns true if the process must keep running afterwards. */
 async function run(program: Program, name: string | undefined, args: string[]): Promise<boolean> {
   if (name !== undefined && Object.hasOwn(HIDDEN, name)) {
     await (await HIDDEN[name]!()).main(args, program);

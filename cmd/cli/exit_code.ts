@@ -10,17 +10,20 @@ export const EXIT = {
   missing: 3,
   deadline: 4,
   refused: 5,
-  /** Of `cell kv` and `cell dht`: the key does not exist, or the conditions of a write did not hold. */
+  /** Exit codes of `cell kv` and `cell dht`: the key does not exist, or the conditions of a write did not hold. */
   noKey: 6,
   conditionFailed: 7,
-  /** Of `cell lock`, whose other codes are the command's: as those of timeout(1) and the shells. */
+  /**
+   * Exit codes of `cell lock`, as in timeout(1) and the shells. Otherwise it exits with the code of the command that it
+   * ran.
+   */
   lockTaken: 124,
   lockLost: 125,
   notExecutable: 126,
   noProgram: 127,
 } as const;
 
-/** A code's exit code wherever the error was made; what is missing here fails with 1. */
+/** The error codes that have the same exit code regardless of who threw the error. The default exit code is 1. */
 const BY_CODE: Partial<Record<Code, number>> = {
   DEADLINE_EXCEEDED: EXIT.deadline,
   PERMISSION_DENIED: EXIT.refused,
@@ -33,8 +36,8 @@ const MISSING: ReadonlySet<Code> = new Set<Code>(["NOT_FOUND", "UNIMPLEMENTED", 
 const answered = new WeakSet<Error>();
 
 /**
- * Marks an error of a call as the method's own answer, whose NOT_FOUND exits with 1; one that says that the call never
- * started is not.
+ * Marks a call's error as thrown by the method itself, so that its NOT_FOUND exits with 1. Does not mark the error of a
+ * call that never started.
  */
 export function markAnswered(error: unknown): unknown {
   if (error instanceof CellError && !hasNotStarted(error.data)) answered.add(error);
@@ -45,7 +48,7 @@ function hasNotStarted(data: unknown): boolean {
   return typeof data === "object" && data !== null && "started" in data && data.started === false;
 }
 
-/** Whether the error is a method's own answer. */
+/** Whether the called method itself threw the error. */
 export function isAnswered(error: Error): boolean {
   return answered.has(error);
 }

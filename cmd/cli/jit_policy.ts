@@ -1,7 +1,10 @@
 /** A function has to run this many times as often as usual before the runtime compiles it. */
 const THRESHOLD_SCALE = 16;
 
-/** For a command that ends within milliseconds: its compiled code would come too late, and the compiler's threads cost time. */
+/**
+ * Delays JIT compilation, for a command that ends within milliseconds. The compiled code would come too late, and the
+ * compiler's threads cost time.
+ */
 export function postponeCompiling(): void {
   Bun.unsafe.setJITPolicy(THRESHOLD_SCALE);
 }

@@ -1,4 +1,4 @@
-/** What came of a command that did as it should, such as a key that is not there. The exit code is documented for it. */
+/** An expected negative result of a command, such as a missing key. It has a documented exit code. */
 export class OutcomeError extends Error {
   override readonly name = "OutcomeError";
 

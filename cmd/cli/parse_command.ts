@@ -37,7 +37,7 @@ function withActions(command: AnyCommand): AnyCommand[] {
   return [command, ...command.commands.flatMap(withActions)];
 }
 
-/** What the parser says, with what was likely meant, or with the arguments that the command takes. */
+/** Returns the parser's error message, extended by a suggestion or by the arguments that the command accepts. */
 function rephrase({ code, message }: CommanderError, command: AnyCommand): string {
   const text = message.replace(/^error: /, "").replace(/\n\(Did you mean (.*)\?\)$/, ". Did you mean $1?");
   const [, word, choices] = /^command-argument value '(.*)' is invalid .*Allowed choices are (.*)\.$/s.exec(text) ?? [];
@@ -53,7 +53,7 @@ function rephrase({ code, message }: CommanderError, command: AnyCommand): strin
   return `${text.replace(/\.$/, "")}. Write \`${usage}\``;
 }
 
-/** Lets what an option says of its value begin with the option's name. */
+/** Prefixes errors about an option's value with the option's name. */
 function nameInErrors(option: AnyCommand["options"][number]): void {
   const { parseArg, long } = option;
   if (parseArg === undefined || long == null) return;

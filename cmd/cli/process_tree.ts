@@ -1,16 +1,16 @@
 import { allPids, type ProcessEntry, processEntry } from "../../lib/host/sys/mod.ts";
 
 /**
- * A command with what it has started. It is looked for at each signal: a shell that ends leaves its commands to another parent,
- * and afterwards nobody could tell whose they were. Outside of Linux only the command itself is known.
+ * A child process and its descendants. The tree is scanned at each signal, because the children of an exited shell are
+ * reparented and could not be traced later. Outside Linux, only the child itself is tracked.
  */
 export class ProcessTree {
-  /** The descendants that were found and live. */
+  /** The descendants that were alive at the last scan. */
   #members: readonly ProcessEntry[] = [];
 
   constructor(private readonly command: Bun.Subprocess) {}
 
-  /** Signals all of them. */
+  /** Sends a signal to the command and all its descendants. */
   signal(signal: NodeJS.Signals): void {
     this.scan();
     this.command.kill(signal);
@@ -18,12 +18,12 @@ export class ProcessTree {
       try {
         process.kill(pid, signal);
       } catch {
-        // It has ended, or is another user's.
+        // The process has exited, or belongs to another user.
       }
     }
   }
 
-  /** Finds the descendants that there are now. Gives how many of them live, those from before included. */
+  /** Scans for descendants. Returns how many are alive, including those from earlier scans. */
   scan(): number {
     const alive = allPids().flatMap((pid) => processEntry(pid) ?? []).filter(({ isZombie }) => !isZombie);
     const known = new Set(this.#members.map(({ pid, startTicks }) => `${pid} ${startTicks}`));

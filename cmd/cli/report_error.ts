@@ -9,12 +9,12 @@ import { OutcomeError } from "./negative_outcome_error.ts";
 import { say } from "../terminal/stderr.ts";
 import { UsageError } from "./usage_error.ts";
 
-/** More of an error's data than this is cut off on the terminal. */
+/** The maximum length of an error's data on the terminal. */
 const DATA_CHARACTERS_MAX = 2000;
-/** What an error looks like whose message needs no code in front to be understood. */
+/** The error codes that are not printed before the message, which is clear without them. */
 const PLAIN_CODES = new Set(["UNKNOWN", "INVALID_ARGUMENT", "NOT_FOUND", "ALREADY_EXISTS"]);
 
-/** Says on stderr what went wrong. A defect of ours comes with its stack. */
+/** Prints an error on stderr, with a stack trace if it is a bug in Cell. */
 export function reportError(error: unknown, command?: string): void {
   const style = stderrStyle();
   for (const line of describeError(error, command)) {
@@ -45,7 +45,10 @@ export function describeError(error: unknown, command?: string): string[] {
   return [`error: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`];
 }
 
-/** What a method attached to its error, as one line of JSON. The data of our own errors is for programs. */
+/**
+ * Formats the data that a method attached to its error as one line of JSON. The data of Cell's own errors is for
+ * programs.
+ */
 function dataLines(data: unknown): string[] {
   if (data === undefined || data === null) return [];
   const text = jsonText(toJson(data, { kind: "unknown" }, {}));

@@ -39,7 +39,10 @@ export function roleCommand(entry: RoleEntry, subcommands: readonly AnyCommand[]
   return command;
 }
 
-/** A wrong value of an option is wrong usage. And a role has no file to deploy. */
+/**
+ * Adapts a role's error to the command line: an invalid option becomes a UsageError, and hints do not name a file to
+ * deploy.
+ */
 function forCommand(error: unknown, { name: role, options = [] }: RoleEntry): unknown {
   if (!(error instanceof CellError)) return error;
   const { code, message, data } = error;

@@ -1,4 +1,4 @@
-/** Where the bundler puts what it compiled into the binary. */
+/** The virtual folder of the modules that are compiled into the binary. */
 const COMPILED_ROOT = "/$bunfs/";
 
 /** The command that runs this program again: the binary, or Bun with main.ts where nothing is compiled. */

@@ -1,13 +1,16 @@
 import { constants } from "node:os";
 
-/** What a process can be told. The others end it, or are about its terminal. */
+/** The signals to relay. Other signals end this process or concern its terminal. */
 const SIGNALS = ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM", "SIGUSR1", "SIGUSR2"] as const;
-/** The shell's exit code of a process that a signal ended, less the signal's number. */
+/** A shell reports a process killed by a signal with this number plus the signal's number. */
 const SIGNAL_EXIT_BASE = 128;
 
-/** The signals of this process, from when the relay is made. They end it until somebody else is to hear of them. */
+/**
+ * Catches this process's signals and passes them to `onSignal`. Until that handler is replaced, a signal ends the
+ * process.
+ */
 export class SignalRelay {
-  /** Replaced by whoever is to hear of the next signal; nobody misses one in between. */
+  /** The current signal handler. It can be replaced without missing a signal. */
   onSignal: (signal: NodeJS.Signals) => void = (signal) => process.exit(signalExitCode(signal));
 
   constructor() {

@@ -3,10 +3,10 @@ import type { CommandEntry } from "./commands.ts";
 import { didYouMeanWord } from "./did_you_mean.ts";
 import { UsageError } from "./usage_error.ts";
 
-/** What may stand in a command's place. */
+/** The options that are valid without a command. */
 const OPTIONS = ["--help", "--version"];
 
-/** The error for a first word that is no command, with what was likely meant. `args` are the words behind it. */
+/** Returns the error for an unknown command, with a suggestion. `args` are the arguments after the command's name. */
 export function unknownCommand(
   name: string,
   args: readonly string[],
@@ -29,7 +29,7 @@ export function unknownCommand(
   return new UsageError(`there is no command "${name}".${advice}`);
 }
 
-/** `create`, `ls` and `revoke` of `token create|ls|revoke`. */
+/** Returns the subcommands in a command's usage: `create`, `ls` and `revoke` for `token create|ls|revoke`. */
 function actionsOf({ name, usage }: CommandEntry): string[] {
   return usage.slice(name.length).match(/\b[a-z]+\b/g) ?? [];
 }

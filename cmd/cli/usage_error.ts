@@ -2,7 +2,7 @@
 export class UsageError extends Error {
   override readonly name = "UsageError";
 
-  /** `action` is the command below the command that it is about, such as `put` of `cell kv`. */
+  /** `action` is the subcommand that the error concerns, such as `put` of `cell kv`. */
   constructor(message: string, readonly action?: string) {
     super(message);
   }

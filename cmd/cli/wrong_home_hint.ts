@@ -4,12 +4,12 @@ import { stderrStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { escapeControls } from "../terminal/escape_controls.ts";
 
-/** More homes than this do not help. */
+/** The maximum number of homes that the note lists. */
 const LISTED_MAX = 3;
 
 /**
- * Says that the user's own home is meant where nothing runs in that and an agent of the system runs in another home, which may
- * have been meant.
+ * Prints a note if the command uses the default home, nothing runs there, and a system agent runs in another home that
+ * the user may have meant.
  */
 export function noteDefaultHome(): void {
   const others = systemHomes();
@@ -19,7 +19,7 @@ export function noteDefaultHome(): void {
   say(stderrStyle().dim(escapeControls(text)));
 }
 
-/** A home that cannot be looked into is for the command to complain of. */
+/** Whether a service runs in the home. Ignores an unreadable home, which the command itself reports. */
 function isInUse(): boolean {
   return orElse(() => nameOwners().length > 0, false);
 }

@@ -1,4 +1,4 @@
-/** Warnings of what only one node holds, for the commands after which that node is away. */
+/** Warnings about data and keys that exist on one node only, for commands that take that node out of service. */
 import { answerWithin, SECOND } from "../../lib/base/mod.ts";
 import type { KeptService } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";

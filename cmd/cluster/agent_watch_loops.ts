@@ -3,7 +3,7 @@ import { isAbsent } from "../node/agent_status_probe.ts";
 
 const REFRESH_MS = 1 * SECOND;
 
-/** What `ask` answers, every second. An agent that is just executed anew is asked again. */
+/** Yields the result of `ask` every second. Keeps polling while the agent restarts. */
 export async function* pollValues<T>(ask: () => Promise<T>): AsyncGenerator<T, void, void> {
   for (;;) {
     try {
@@ -15,7 +15,7 @@ export async function* pollValues<T>(ask: () => Promise<T>): AsyncGenerator<T, v
   }
 }
 
-/** What `watch` gives whenever something has changed. A stream that broke is opened again. */
+/** Yields the values of `watch`, and reopens the stream if it breaks. */
 export async function* watchValues<T>(watch: () => AsyncGenerator<T, void, void>): AsyncGenerator<T, void, void> {
   for (;;) {
     try {

@@ -19,7 +19,7 @@ const SCALE_COLUMNS = 10;
 const SVG = { width: 800, heightMax: 600, margin: 90, scale: 100 };
 const SVG_LEGEND = "red: this node; ring: a node's height";
 
-/** The map of nodes. There is at least one. */
+/** Projects the nodes' coordinates onto a 2D map. `placed` must not be empty. */
 export function nodeMapOf(placed: readonly Placed[]): NodeMap {
   const { points, shown } = pcaProjection(placed.map(({ coordinate }) => coordinate.vector));
   const nodes = placed.map(({ name, id, isSelf, coordinate: { heightMs, error } }, index) => {
@@ -83,7 +83,7 @@ export function mapSvg(map: NodeMap): string {
   ].join("\n");
 }
 
-/** The nodes within a box, at one scale for both axes. */
+/** Scales the nodes' positions to fit a box, with the same scale for both axes. */
 function fitted({ nodes }: NodeMap, width: number, heightMax: number, msPerUnitMin = 0) {
   const [xs, ys] = [nodes.map(({ xMs }) => xMs), nodes.map(({ yMs }) => yMs)];
   const [left, top] = [Math.min(...xs), Math.min(...ys)];

@@ -12,7 +12,7 @@ export function traceHome(): void {
   if (isEnabled()) trace(`looking for the nucleus in ${home()}/run (${why})`);
 }
 
-/** Says where the agent knows instances from: its own node, and what the others have announced. */
+/** Logs the agent's sources of instances: its own node, and the announcements of other nodes. */
 export async function traceSearch(agent: AgentClient): Promise<void> {
   if (!isEnabled()) return;
   const [{ node, pid, version, network }, { addresses, nodePort, gossipPort }, members] = await Promise.all([

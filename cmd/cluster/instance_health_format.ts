@@ -2,7 +2,7 @@ import type { CatalogInstance } from "../../lib/service/agent_api/mod.ts";
 import type { Style } from "../terminal/color.ts";
 import { styleState } from "../terminal/state_color.ts";
 
-/** How an instance does, in the colour of how much it wants attention. */
+/** Formats an instance's health, coloured by severity. */
 export function styleHealth({ health, isSilent }: Pick<CatalogInstance, "health" | "isSilent">, style: Style): string {
   return styleState(isSilent ? "silent" : health, style);
 }

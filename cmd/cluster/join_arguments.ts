@@ -3,16 +3,16 @@ import { meaningsOf, NODE_PORT } from "../../lib/host/home/mod.ts";
 import { formatToken, parseToken } from "../../lib/net/identity/mod.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
-/** People paste the whole line that another node printed or somebody sent. */
+/** Matches a `cell join` prefix before the token, because users paste the whole command line. */
 const COMMAND = /^\s*(?:[$#>]\s*)?cell\s*join\s*(?=cell-)/i;
 
-/** What `cell join` is told. */
+/** The parsed arguments of `cell join`. */
 export interface JoinArguments {
-  /** As `cell token create` printed it, whatever it went through since. */
+  /** The token as `cell token create` printed it, even if copying has split it. */
   readonly token: string;
-  /** Where to ask that are in the token. */
+  /** The node addresses that the token contains. */
   readonly addresses: readonly string[];
-  /** HOST:PORT, where the user says so. */
+  /** The HOST:PORT to contact, if the user gave one. */
   readonly address: string | undefined;
 }
 
@@ -26,7 +26,10 @@ export function readJoinArguments(words: readonly string[]): JoinArguments {
   throw /[.:]/.test(last) ? beginning : whole;
 }
 
-/** An address as people type it, with its port. */
+/**
+ * Parses a typed address into HOST:PORT, with the node port as the default. Throws UsageError if it is invalid or
+ * ambiguous.
+ */
 export function readAddress(typed: string): string {
   const [meaning, other] = meaningsOf(typed.trim(), NODE_PORT);
   if (meaning === undefined) {

@@ -99,7 +99,7 @@ function isRefusal(error: unknown): boolean {
   return REFUSALS.has(code) || (data as { started?: unknown } | undefined)?.started === false;
 }
 
-/** Asks again while agents or workers are outdated, and says which. */
+/** Retries a promotion while agents or workers are outdated, and shows which ones are. */
 async function whenUnderstood(ask: () => Promise<Promotion>, waitMs: number): Promise<Promotion> {
   const line = new ProgressLine();
   try {
@@ -117,7 +117,7 @@ async function whenUnderstood(ask: () => Promise<Promotion>, waitMs: number): Pr
   }
 }
 
-/** Says which loss the cluster would not survive. */
+/** Warns if the cluster has too few authorities to survive the loss or theft of one. */
 function adviseOn(authorities: readonly KeyHolder[]): void {
   const [first] = authorities;
   if (authorities.length === 1) {

@@ -10,7 +10,7 @@ import {
 } from "../../lib/net/identity/mod.ts";
 import { createFile } from "../../lib/host/sys/mod.ts";
 
-/** Far more than a key with its comments. */
+/** The maximum size of a recovery key file, far larger than a key with its comments. */
 const FILE_BYTES_MAX = 16 * KIB;
 
 /** A new recovery key: the text of its file, and its public half. */

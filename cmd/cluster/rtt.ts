@@ -16,10 +16,10 @@ import { UsageError } from "../cli/usage_error.ts";
 export interface RoundTrip {
   from: string;
   to: string;
-  /** Null if one of them has no coordinate. */
+  /** The estimated round trip. Null if either node has no coordinate. */
   estimatedMs: number | null;
   error: number | null;
-  /** Null without `--probe`. */
+  /** The measured round trip. Null without `--probe`. */
   measuredMs: number | null;
 }
 
@@ -101,7 +101,10 @@ function tripOf(from: Member, to: Member, estimate: Estimate | undefined): Round
   return { from: from.name, to: to.name, estimatedMs: rttMs, error, measuredMs: null };
 }
 
-/** This node measures if it is one of the two: the other may run an older version, or not let this one manage it. */
+/**
+ * Measures the round trip between two nodes. If this node is one of them it measures itself, because the other may be
+ * older or may refuse remote management.
+ */
 async function measure(own: AgentClient, from: Member, to: Member): Promise<number> {
   const gone = [from, to].find(({ state }) => state === "failed" || state === "left");
   if (gone !== undefined) {

@@ -2,9 +2,9 @@ import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, SECOND } from "../../lib/base/mod.ts";
 import { whereaboutsOf } from "../deploy/kept/fleet_queries.ts";
 
-/** An agent that takes longer to say where a service runs is not waited for. */
+/** The timeout for asking the agent where a service runs. */
 const ANSWER_MS_MAX = 2 * SECOND;
-/** More names than this do not help. */
+/** The maximum number of nodes that a hint lists. */
 const LISTED_MAX = 5;
 
 /** Names of other nodes on which a service runs, the nearest first, or else is deployed; none without an agent. */
@@ -45,8 +45,8 @@ export async function servicesElsewhere(): Promise<string[]> {
 }
 
 /**
- * Runs what is done to a service on the node `on`, or on this one. Where that does not have the service the error says which
- * node it is that does not, and of this one which others do, and how to do it there.
+ * Runs an action on a service of the node `on`, or of this node. Extends a NOT_FOUND error with the name of the node
+ * `on`, or else with the nodes that run the service and the option that selects them.
  */
 export async function sayingWhere<T>(service: string, on: string | undefined, act: () => Promise<T>): Promise<T> {
   try {
@@ -55,7 +55,7 @@ export async function sayingWhere<T>(service: string, on: string | undefined, ac
     if (!(error instanceof CellError) || error.code !== "NOT_FOUND") throw error;
     const { code, message, data, retryable } = error;
     const saying = (text: string) => new CellError(code, text, { data, retryable, cause: error });
-    // That agent says "here".
+    // The remote agent's message calls its node "here".
     if (on !== undefined) throw saying(`node ${on}: ${message}`);
     const nodes = await otherNodesWith(service);
     if (nodes.length === 0) await assertNotAway(service);
@@ -63,7 +63,7 @@ export async function sayingWhere<T>(service: string, on: string | undefined, ac
   }
 }
 
-/** ` It runs on a, b: add --on a` behind an error; `how` is the option that leads there. */
+/** Returns a hint to append to an error, such as ` It runs on a, b: add --on a`. `how` is the option to suggest. */
 export function runsOn(nodes: readonly string[], how: "--on" | "--all"): string {
   const listed = nodes.slice(0, LISTED_MAX).join(", ") + (nodes.length > LISTED_MAX ? ", ..." : "");
   return ` It runs on ${listed}: add ${how === "--on" ? `--on ${nodes[0]}` : how}`;

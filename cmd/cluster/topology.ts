@@ -8,7 +8,7 @@ import { styleState } from "../terminal/state_color.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
-/** What `cell topology --json` prints. */
+/** The output of `cell topology --json`. */
 export interface Topology {
   cluster: string;
   regions: { region: string; zones: { zone: string; nodes: TopologyNode[] }[] }[];
@@ -19,7 +19,7 @@ export interface TopologyNode extends Pick<Member, "name" | "id" | "state" | "ad
   instances: Pick<CatalogInstance, "service" | "instance" | "species" | "health" | "isSilent" | "load">[];
 }
 
-/** A line of the tree and what hangs below it. */
+/** A line of the tree and its children. */
 interface Branch {
   text: string;
   below: Branch[];
@@ -56,7 +56,7 @@ export function command(): AnyCommand {
     });
 }
 
-/** Members and instances by where they are: everything sorted by name. */
+/** Groups members and instances by region, zone and node, each sorted by name. */
 export function topologyOf(
   { cluster }: Pick<ClusterStatus, "cluster">,
   members: readonly Member[],
@@ -86,7 +86,7 @@ export function topologyOf(
   return { cluster, regions };
 }
 
-/** What `cell topology` prints. */
+/** Formats the output of `cell topology`. */
 export function topologyLines({ cluster, regions }: Topology, style: Style): string[] {
   const nodes = regions.flatMap(({ zones }) => zones.flatMap((zone) => zone.nodes));
   const instances = nodes.reduce((sum, node) => sum + node.instances.length, 0);

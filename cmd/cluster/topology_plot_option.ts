@@ -9,7 +9,7 @@ import { stdoutWidth } from "../terminal/tty.ts";
 
 const WIDTH_USUAL = 80;
 
-/** Where a map goes. */
+/** The requested output formats of the map. */
 export interface MapOutputs {
   readonly isDrawn: boolean;
   readonly svgFile: string | undefined;

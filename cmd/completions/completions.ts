@@ -2,7 +2,10 @@ import { Argument } from "@commander-js/extra-typings";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { print } from "../terminal/stdout.ts";
 
-/** Every shell asks the binary itself what fits, so the scripts stay the same when commands change. */
+/**
+ * The completion script of each shell. The scripts ask the binary for candidates, so they stay valid when commands
+ * change.
+ */
 const SCRIPTS = {
   bash: `# Tab completion of cell for bash: source <(cell completions bash)
 _cell() {

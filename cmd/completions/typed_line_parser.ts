@@ -1,6 +1,6 @@
 import type { ShellQuote } from "../../lib/schema/json/mod.ts";
 
-/** What stands between quotes, up to the closing one; `$'` and `"` know backslashes. */
+/** Matches quoted text up to the closing quote. `$'` and `"` allow backslash escapes. */
 const INSIDE: Record<Exclude<ShellQuote, "">, RegExp> = {
   "'": /[^']*/y,
   '"': /(?:[^"\\]|\\[^]?)*/y,
@@ -11,17 +11,17 @@ const ESCAPES: Record<string, string> = { n: "\n", t: "\t", r: "\r", a: "\x07", 
 
 /** A command line up to the cursor, as bash reads it. */
 export interface TypedLine {
-  /** As the program would get them; the last one, which is being typed, may be empty. */
+  /** The unquoted words, as the program would receive them. The last one is being typed and may be empty. */
   words: string[];
-  /** So many characters of the last word stay: bash replaces what stands behind them. */
+  /** The length of the last word's prefix that bash keeps. Bash replaces the rest. */
   kept: number;
-  /** The quote that is open at the cursor. What bash replaces begins behind it. */
+  /** The quote that is open at the cursor. Bash replaces the text after it. */
   quote: ShellQuote;
 }
 
 /**
- * Reads a line of which bash completes the last word. `breaks` are its COMP_WORDBREAKS: of a word without an open quote it
- * replaces what stands behind the last of them that is not quoted.
+ * Parses a line whose last word bash is completing. `breaks` is COMP_WORDBREAKS: in a word without an open quote, bash
+ * replaces the text after the last unquoted break character.
  */
 export function readTypedLine(line: string, breaks = ""): TypedLine {
   const words: string[] = [];

@@ -9,13 +9,13 @@ const NODES_AT_ONCE = 16;
 /** The nodes' reports on a service's data. */
 export interface DataSurvey {
   readonly kept: KeptService;
-  /** The furthest copy comes first. */
+  /** The reports, with the most up-to-date copy first. */
   readonly nodes: readonly (NodeDataStatus & { readonly nodeId: string })[];
   /** The nodes that are off or have not answered. */
   readonly silent: readonly { readonly node: string; readonly reason: string; readonly isOff: boolean }[];
 }
 
-/** Asks all nodes. Throws NOT_FOUND for a service without `[cell.data]`. */
+/** Asks all nodes for the status of a service's data. Throws NOT_FOUND for a service without `[cell.data]`. */
 export async function surveyData(service: string): Promise<DataSurvey> {
   await using own = await connectToAgent();
   const kept = await requireKept(own, service);
@@ -61,7 +61,7 @@ export async function connectToOwner(service: string): Promise<AgentClient> {
   }
 }
 
-/** Says that the data has no owner, and why. */
+/** Returns a message that explains why the data has no owner. */
 export function noOwnerText({ name, problems }: KeptService): string {
   const why = problems.length > 0 ? `: ${problems.join("; ")}` : ". See cell health --all";
   return `no node owns the data of ${name} now${why}`;

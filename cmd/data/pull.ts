@@ -39,7 +39,7 @@ export function pullCommand(): AnyCommand {
     });
 }
 
-/** The files get their places only when all are whole. */
+/** Writes the data into an empty folder. The files are moved into place only when all are complete. */
 async function fill(folder: string, frames: () => AsyncIterable<Frame>): Promise<Replayed> {
   if (tolerating(["ENOENT"], () => readdirSync(folder))?.length) {
     throw new CellError("ALREADY_EXISTS", `${folder} is not empty. Name a new or empty folder`);

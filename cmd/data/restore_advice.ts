@@ -5,7 +5,10 @@ import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { surveyData } from "./data_nodes.ts";
 
-/** Tells of migrations that the release of a rollback does not know. Never throws, and does not wait for an owner. */
+/**
+ * After a rollback, warns of migrations that the restored release does not know. Never throws, and does not wait for an
+ * owner.
+ */
 export async function sayIfSchemaChanged(service: string, release: number): Promise<void> {
   let hasBackup = true;
   const advice = (time: string): string =>

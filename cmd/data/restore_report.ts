@@ -7,7 +7,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { localTime } from "./restore_time.ts";
 
-/** "2 files (12 KiB) as of 2026-03-01 10:42:07 +01:00" */
+/** Describes a state of the data: "2 files (12 KiB) as of 2026-03-01 10:42:07 +01:00". */
 export function stateText({ fileCount, bytes, time }: Pick<ReplacedData, "fileCount" | "bytes" | "time">): string {
   return `${counted(fileCount, "file")} (${formatSize(bytes)}) as of ${localTime(time)}`;
 }
@@ -37,7 +37,7 @@ export async function reportReplacement(
   }
 }
 
-/** The lines of `cell data`. */
+/** Formats the backup's status for `cell data`. */
 export function backupLines(backup: BackupStatus | null): string[] {
   if (backup === null) return ["no backup: [cell.data] backup names a place for one"];
   const { place, completeAt, verifiedAt } = backup;

@@ -17,7 +17,7 @@ export function parsePastTime(text: string, now: Date = new Date()): Date {
   return time;
 }
 
-/** "2026-03-01 10:42:07 +01:00" */
+/** Formats a time in the local time zone: "2026-03-01 10:42:07 +01:00". */
 export function localTime(time: Date): string {
   const [clock, offset] = time.toTimeString().split(" ") as [string, string];
   return `${localDay(time)} ${clock} ${offset.slice(3, 6)}:${offset.slice(6)}`;

@@ -3,8 +3,8 @@ import { unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { warn } from "../terminal/warn.ts";
 
 /**
- * The answer to a query that only advice depends on, so a failure is a warning and gives null. An agent that is too old, or does not
- * have the service, gives null without a warning. `question` continues "could not find out".
+ * Awaits a query that is needed only for advice. On failure it prints the warning "could not find out `question`" and
+ * returns null. There is no warning if the agent is too old or does not have the service.
  */
 export async function askForAdvice<Answer>(question: string, query: Promise<Answer>): Promise<Answer | null> {
   try {

@@ -44,21 +44,27 @@ import { stageVariables } from "../../lib/host/home/mod.ts";
 const CANARY_OBSERVE_MS = 1 * MINUTE;
 const NODE_ADVICE = "--parallel runs the new beside the old, each for its own callers; --force replaces whatever runs";
 
-/** How a release is built. */
+/** The options for building a release. */
 export interface BuildTerms extends Pick<ReleaseOptions, "on" | "dryRun">, Pick<BuildOptions, "guardsOf" | "stage"> {
   /** Whether the command line gives variables. */
   readonly hasVariables?: boolean;
-  /** The deploy of an application has called `prepareSource` already, and takes no `--env-file`. */
+  /**
+   * Whether the service is part of an application's deploy, which has already called `prepareSource` and has no
+   * `--env-file`.
+   */
   readonly isInApp?: boolean;
 }
 
-/** Checks the options, and reads what they say of the environment; undefined when they say nothing. Throws UsageError. */
+/**
+ * Validates the options, and returns the environment variables that they set, or undefined if they set none. Throws
+ * UsageError.
+ */
 export function environmentFor(options: ReleaseOptions): Record<string, string> | undefined {
   assertBounds(options);
   return environmentOf(options);
 }
 
-/** Installs missing dependencies, builds the package, and says its warnings. Throws what is wrong in the source. */
+/** Installs missing dependencies, builds the package, and prints its warnings. Throws if the source has errors. */
 export async function buildRelease(
   { source, name }: { source: DeploySource; name?: string | undefined },
   terms: BuildTerms = {},
@@ -84,7 +90,10 @@ export async function sendPackage(agent: AgentClient, built: BuiltPackage): Prom
   await agent.storePackage(sha256, readArchive(sha256));
 }
 
-/** The command line wins over cell.toml; what neither says stays as it is. A cell.toml replaces all scaling rules. */
+/**
+ * Builds the deploy request. The command line overrides cell.toml, and a setting that neither gives keeps its value. A
+ * cell.toml replaces all scaling rules.
+ */
 export function requestOf(
   mode: DeployRequest["mode"],
   { service, sha256, config, hasConfig }: BuiltPackage,
@@ -139,7 +148,10 @@ export function previewPackage(
   return namingBreaks(request.service, () => unlessTooOld(agent.previewDeploy(request, canary)), NODE_ADVICE, tell);
 }
 
-/** Runs `deploy`. A refusal because of breaking changes gives their list to `tell`, and is thrown again with `advice`. */
+/**
+ * Runs `deploy`. If the agent refuses because of breaking changes, passes their list to `tell` and rethrows the error
+ * with `advice`.
+ */
 export async function namingBreaks<Answer>(
   service: string,
   deploy: () => Promise<Answer>,
@@ -165,7 +177,10 @@ export async function namingBreaks<Answer>(
   }
 }
 
-/** What a release would break, and of which one that runs; an agent of an earlier version does not say the latter. */
+/**
+ * Extracts from a refusal the breaking changes and the running release that they break. Older agents do not report the
+ * release.
+ */
 export function refusalOf(error: unknown): { changes: Change[]; release: number | undefined } | undefined {
   if (!(error instanceof CellError) || error.code !== "FAILED_PRECONDITION") return undefined;
   const data = error.data as { changes?: unknown; release?: unknown } | null | undefined;
@@ -229,7 +244,7 @@ async function build(path: string, name: string | undefined, terms: BuildTerms):
   }
 }
 
-/** What the command line says of the environment; undefined when it says nothing. */
+/** Returns the variables of `--env` and `--env-file`, or undefined if neither is given. */
 function environmentOf({ env, envFile }: ReleaseOptions): Record<string, string> | undefined {
   if (env === undefined && envFile === undefined) return undefined;
   const tell = (line: string): void => warn([line]);

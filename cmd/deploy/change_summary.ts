@@ -1,4 +1,4 @@
-/** Says what a deploy changes, before it does. */
+/** Prints what a deploy will change, before it is applied. */
 import {
   type DeployChange,
   type DeployPreview,
@@ -13,17 +13,17 @@ import { nameList } from "../terminal/name_list.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 
-/** The answer of one agent. `node` is set where several are asked. */
+/** One agent's preview of a deploy. `node` is set if several nodes are asked. */
 export interface NodePreview {
   readonly node?: string;
-  /** Undefined if the agent is too old to tell. */
+  /** The preview, or undefined if the agent is too old to make one. */
   readonly preview: DeployPreview | undefined;
 }
 
 /** A change, and the nodes that it concerns where several are asked. */
 type Change = DeployChange & { nodes?: string[] };
 
-/** A change for the user to read. `opens` is set if it turns off the guard of a role: what the role may do then. */
+/** A change as the user sees it. If it turns off a role's guard, `opens` describes what the role may do afterwards. */
 type NamedChange = Change & { opens?: string };
 
 /** The key of a changed variable is this prefix and the variable's name. */
@@ -32,8 +32,9 @@ export const VARIABLE_PREFIX = "env.";
 const NAMED = { options: "--", variables: VARIABLE_PREFIX } as const;
 
 /**
- * Says the changes of each service on stderr, warns of those that open it or take a variable away, and returns them. Only a dry run
- * lists a first release's settings, and a change of code. Throws FAILED_PRECONDITION for a dry run if an agent is too old to tell.
+ * Prints the changes of each service on stderr and returns them. Warns of changes that remove a protection or a
+ * variable. Only a dry run lists a first release's settings and a change of code. Throws FAILED_PRECONDITION for a dry
+ * run if an agent is too old to preview.
  */
 export function sayChanges(answers: readonly NodePreview[], isDryRun: boolean, role?: RoleEntry): Change[] {
   const old = answers.filter(({ preview }) => preview === undefined);
@@ -68,7 +69,7 @@ function sayChangesOf(
   else if (isDryRun) say(`${service} has this code and these settings already`);
   for (const line of lines) say(`  ${line}`);
   const ofAgents = answers.flatMap(({ preview }) => preview?.warnings ?? []);
-  // A real deploy says these once the node has taken the release.
+  // A real deploy prints the sandbox warnings after the node has accepted the release.
   const ofSandboxes = answers.flatMap(({ node, preview }) =>
     preview?.sandboxWarnings?.map((line) => `${service}${onNode(node)}: ${line}`) ?? []
   );
@@ -105,7 +106,7 @@ function changeLines(changes: readonly Change[], nodeCount: number): string[] {
   return [...settings, ...named];
 }
 
-/** Gives each variable that an option of the role sets that option's flag as its key. */
+/** Renames the changes of variables that a role's option sets, so that they show the option's flag. */
 function withOptionNames(
   changes: readonly Change[],
   role: RoleEntry | undefined,
@@ -141,7 +142,7 @@ export function lossWarnings(
   ];
 }
 
-/** `why` explains the loss of options and variables. */
+/** Returns the warnings for a service's changes. `why` explains the loss of options and variables. */
 function warningsOf(service: string, changes: readonly NamedChange[], why: string): string[] {
   const losses = Object.entries(NAMED).flatMap(([kind, prefix]) => {
     const removed = namesOf(changes.filter(({ opens }) => opens === undefined), prefix, "removes");
@@ -161,7 +162,10 @@ function warningsOf(service: string, changes: readonly NamedChange[], why: strin
   ];
 }
 
-/** The warnings for a release that lifts guards of the release before; none if either side is unknown. */
+/**
+ * Returns warnings if a release drops the previous release's access list or sandbox. Returns none if either side is
+ * unknown.
+ */
 export function guardWarnings(service: string, before?: ServiceGuards | null, after?: ServiceGuards | null): string[] {
   if (!before || !after) return [];
   const isConfined = ({ capsid }: ServiceGuards): boolean => capsid !== undefined && capsid.sandbox !== "off";
@@ -177,7 +181,7 @@ function openingWarnings(service: string, lifted: { access: boolean; sandbox: bo
   ].filter((line) => line !== false);
 }
 
-/** The warning for a deploy over a release whose guards are not known. */
+/** Returns the warning for replacing a release whose access list and sandbox are unknown. */
 export function unknownGuardsWarning(service: string): string {
   return `${service} may lose [cell.access] and [cell.capsid]: the package of the release before cannot be read`;
 }

@@ -4,8 +4,8 @@ import type { Program } from "../cli/command.ts";
 import { onNode, onOption } from "../options/on_node_option.ts";
 
 /**
- * Sees to it that a role can do without the instances of a node that are about to be removed, all but `remaining`. Throws why
- * they have to stay: nothing has ended then. `agent` runs on that node, and `on` is what the user calls the node.
+ * Prepares a role for the removal of all but `remaining` of a node's instances. Throws if the role still needs them,
+ * before any instance has stopped. `agent` is that node's agent, and `on` is the node's name as the user typed it.
  */
 export async function decommissionRole(
   { roles }: Pick<Program, "roles">,
@@ -19,7 +19,7 @@ export async function decommissionRole(
   const [{ services }, { nodeId }] = await Promise.all([agent.status(), agent.cluster()]);
   const deployed = services.find(({ name }) => name === service);
   if (deployed === undefined || deployed.up <= remaining) return;
-  // Somebody's own service may have the name.
+  // A user's own service may have the same name as the role.
   const { species } = await role.schema();
   if (!deployed.releases.some((release) => release.species === species)) return;
   try {

@@ -13,12 +13,12 @@ const BUILT_IN: ReadonlyMap<string, string> = new Map([
   ["codegen", "needs no deploy: cell generate writes clients, and cell expand models"],
 ]);
 
-/** What `cell deploy` makes a package of: the path of a file or folder, or a role. */
+/** The input of `cell deploy`: the path of a file or folder, or a role. */
 export type DeploySource = string | RoleEntry;
 
 /**
- * What `text` stands for: a path that exists, else the file NAME.ts, else the service of this folder if it has that name,
- * else a role. Anything else is taken for a path, so that the error says what is missing there.
+ * Resolves the operand of `cell deploy`. It tries, in order: an existing path, the file NAME.ts, the current folder's
+ * service, and a role. Anything else is treated as a path, so that the error names the missing file.
  */
 export function deploySource(text: string, roles: readonly RoleEntry[]): DeploySource {
   if (existsSync(text) || !isServiceName(text)) return text;

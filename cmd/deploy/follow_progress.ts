@@ -4,8 +4,8 @@ import { ProgressLine } from "../terminal/progress_line.ts";
 import { maskInstanceNumbers } from "../terminal/mask_instance_numbers.ts";
 
 /**
- * Shows on stderr what becomes of a service until it is as it was asked for; returns the last that was said of it. Throws
- * ABORTED when that failed.
+ * Shows a service's progress on stderr until it reaches the requested state, and returns the last progress report.
+ * Throws ABORTED if the change failed.
  */
 export async function followProgress(agent: AgentClient, service: string): Promise<Progress | undefined> {
   const line = new ProgressLine();
@@ -27,7 +27,7 @@ export function progressText(service: string, { phase, up, wanted, message }: Pr
   return `${service}: ${phase}, ${up} of ${wanted} up${about}`;
 }
 
-/** When 30 instances fail for one reason, a log needs it once. */
+/** Returns the key that deduplicates progress lines, so that 30 instances that fail for one reason are logged once. */
 function progressKeyOf({ phase, up, message }: Progress): string {
   return `${phase} ${up} ${maskInstanceNumbers(message)}`;
 }

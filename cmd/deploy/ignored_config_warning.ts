@@ -5,8 +5,8 @@ import { configFile, readServiceConfig } from "../../lib/project/package/mod.ts"
 import { foldersAbove, inspectPath, usersThatCount } from "../../lib/host/file_trust/mod.ts";
 
 /**
- * A warning for a `cell.toml` above the `folder` of a source that has none, if it would confine or close the service.
- * `source` is the file or folder that is deployed.
+ * Warns if a source has no `cell.toml` in its `folder`, and one in a parent folder, which is ignored, would sandbox the
+ * service or restrict its callers. `source` is the file or folder that is deployed.
  */
 export function ignoredConfigWarning(source: string, folder: string): string[] {
   if (existsSync(configFile(folder))) return [];

@@ -15,7 +15,7 @@ export class InheritedGuards {
   /** With `asksOthers`, a name that this node does not have is looked for on the other nodes. */
   constructor(private readonly agent: AgentClient, private readonly asksOthers: boolean) {}
 
-  /** Throws if a node that has the service does not answer. */
+  /** Returns the guards of the service's current release. Throws if a node that has the service does not answer. */
   async of(service: string): Promise<ServiceGuards> {
     const guards = await this.#on(this.agent, service) ?? (this.asksOthers ? await this.#elsewhere(service) : {});
     const tables = [...guards.allow ? ["[cell.access]"] : [], ...guards.capsid ? ["[cell.capsid]"] : []];
@@ -32,7 +32,10 @@ export class InheritedGuards {
     throw new CellError("FAILED_PRECONDITION", `${unknownGuardsWarning(service)}. ${advice}`);
   }
 
-  /** Undefined if the node has no such service from files. An agent that cannot tell names the package, which may be here. */
+  /**
+   * Returns the service's guards on one node, or undefined if it is not deployed there from files. If the agent cannot
+   * report them, they are read from a local copy of the package.
+   */
   async #on(agent: AgentClient, service: string): Promise<ServiceGuards | undefined> {
     const known = await unlessTooOld(agent.guards(service));
     if (known) return known;
@@ -49,7 +52,7 @@ export class InheritedGuards {
     return { ...allow && { allow }, ...capsid && { capsid } };
   }
 
-  /** Each table comes from the first node that has it. */
+  /** Collects the guards from other nodes. Each table comes from the first node that has it. */
   async #elsewhere(service: string): Promise<ServiceGuards> {
     let guards: ServiceGuards = {};
     for (const node of (await whereaboutsOf(this.agent, service)).deployedOn) {

@@ -3,8 +3,8 @@ import type { BuiltPackage } from "../../lib/project/package/mod.ts";
 import { type Change, compareSchemas, parseSchema } from "../../lib/schema/mod.ts";
 
 /**
- * What a package checks that the running release of the same species does not, or the other way round: no change that
- * breaks callers, but values may be refused from now on. To be asked before the package is deployed.
+ * Returns the differences in input validation between a package and the running release of the same species. They do
+ * not break callers' types, but some values may be refused afterwards. Call it before the package is deployed.
  */
 export async function validationChanges(
   agent: AgentClient,
@@ -17,7 +17,7 @@ export async function validationChanges(
     const running = parseSchema(JSON.parse(await agent.speciesSchema(schema.species)));
     return compareSchemas(running, schema);
   } catch {
-    // Types that are too many to be compared, or an agent that is stopping: the deploy says what matters.
+    // The types are too large to compare, or the agent is stopping. The deploy itself reports any real problem.
     return [];
   }
 }

@@ -4,13 +4,13 @@ import { ProgressLine } from "../../terminal/progress_line.ts";
 
 const HEARTBEAT_MS = 1 * SECOND;
 
-/** The lock of an application. It also ends with the command's connection. */
+/** The deploy lock of an application. The agent also releases it when the command's connection closes. */
 export interface AppLock extends AsyncDisposable {
   /** Resolves once the agent has renewed the lock. Throws ABORTED if it is lost, such as after the laptop has slept. */
   confirm(): Promise<void>;
 }
 
-/** Waits until no other command deploys or rolls back the application. */
+/** Acquires the application's lock, waiting while another command deploys or rolls back the application. */
 export async function lockApp(agent: AgentClient, app: string): Promise<AppLock> {
   let due = Promise.withResolvers<boolean>();
   let renewed = Promise.withResolvers<CellError | undefined>();

@@ -7,7 +7,7 @@ import { type AgentClient, unlessTooOld } from "../../../lib/service/agent_clien
 
 /** A service of an application, in production or in a stage. */
 export interface ScopedService {
-  /** Its name in the cluster. */
+  /** The service's name in the cluster. */
   readonly service: string;
   /** The name that code imports. */
   readonly name: string;
@@ -21,7 +21,7 @@ export interface AppScope {
   /** APP or APP/STAGE. */
   readonly app: string;
   readonly stage: Stage | undefined;
-  /** A stage does not have the services that it shares with production. */
+  /** The services in this scope. For a stage, this excludes the services shared with production. */
   readonly services: readonly ScopedService[];
 }
 

@@ -18,7 +18,7 @@ import { warnOfUses } from "../used_services.ts";
 import type { AppScope } from "./app_scope.ts";
 import { checkEntries, entriesOf } from "./app_types.ts";
 
-/** Packing may start a child that loads npm packages on trial. */
+/** The number of services packed concurrently. Each may start a child process that test-loads npm packages. */
 const PACKS_AT_ONCE = 2;
 
 /** Packs all services in the order of `scope`, and checks the types of those whose package does not run yet. */
@@ -79,7 +79,7 @@ function outsideSchemas({ services }: AppScope): (name: string, importer: string
   };
 }
 
-/** The agent compares the hosts of a release only with those that are deployed. */
+/** Throws if two of the packages claim the same host and path. The agent only checks against deployed releases. */
 function assertHostsDiffer(app: string, packages: readonly BuiltPackage[]): void {
   const owners = new Map<string, string>();
   for (const { service, config } of packages) {

@@ -39,7 +39,7 @@ export async function deployApp(path: string, options: AppOptions): Promise<void
 
   await using lock = options.dryRun ? undefined : await lockApp(agent, app);
   const members = await membersOf(agent, app, scope.services);
-  // Secrets of a new service wait for a limited time.
+  // Check again: the secrets of a service that is not deployed yet expire.
   await assertSecretsSet(agent, scope.services);
   const plan = await previewApp(agent, scope, packages, members, options);
   const changed = plan.steps.flat().map((service) => plan.services.get(service)!);
@@ -72,7 +72,7 @@ export async function deployApp(path: string, options: AppOptions): Promise<void
   }
 }
 
-/** The changes that stay even if the deploy fails. They replace no code. */
+/** Makes the preparatory changes, which replace no code and are not undone if the deploy fails. */
 async function prepareCluster(agent: AgentClient, changed: readonly ServicePreview[]): Promise<void> {
   // Two services of one step would both found the store.
   const first = changed.find(({ prepared, kept }) => dataSettings(prepared.built.config) && kept?.copies === undefined);
@@ -80,7 +80,9 @@ async function prepareCluster(agent: AgentClient, changed: readonly ServicePrevi
   for (const { prepared, byHand } of changed) if (byHand !== undefined) await keepAsItRuns(prepared.built, byHand);
 }
 
-/** Stops after the first step with a failure. Returns like `failuresOf`. */
+/**
+ * Deploys the steps in order, and stops after the first step with a failure. Returns the failure messages by service.
+ */
 async function applySteps(
   agent: AgentClient,
   lock: AppLock,
@@ -128,7 +130,7 @@ async function takeBack(
 ): Promise<OutcomeError> {
   const failed = nameList([...failures.keys()].sort());
   for (const [service, message] of failures) {
-    // The log of a new service goes with it. The message has its last lines.
+    // A new service's log is removed with the service. The message already has the log's last lines.
     say(await agent.kept(service) === null ? message.replace(/\nIts log: .*/, "") : message);
   }
   await lock.confirm();

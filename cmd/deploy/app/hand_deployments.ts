@@ -11,12 +11,15 @@ import { sizeOf } from "../kept/keep_options.ts";
 
 /** A service that is deployed on a node, and not kept. */
 export interface HandDeployment {
-  /** Undefined for the node of the command. */
+  /** The node that runs the service. Undefined means the node that the command talks to. */
   readonly node: string | undefined;
   readonly package: string;
 }
 
-/** The deployment of a name that is not kept. Throws ALREADY_EXISTS if it is installed from the registry. */
+/**
+ * Finds a deployment of the service that the cluster does not keep. Throws ALREADY_EXISTS if it is installed from the
+ * registry.
+ */
 export async function findByHand(agent: AgentClient, service: string): Promise<HandDeployment | undefined> {
   for (const node of [undefined, ...(await agent.whereabouts(service)).deployedOn]) {
     await using other = await connectToAgent({ node });
@@ -35,7 +38,7 @@ export async function findByHand(agent: AgentClient, service: string): Promise<H
   return undefined;
 }
 
-/** Makes the cluster keep the code that runs, with the number and the places that the new `cell.toml` asks for. */
+/** Turns the running code into a kept service, with the replica count and placement of the new `cell.toml`. */
 export async function keepAsItRuns({ service, config }: BuiltPackage, found: HandDeployment): Promise<void> {
   say(`${service} was deployed by hand: the cluster keeps it from now on`);
   await using agent = await connectToAgent({ node: found.node });

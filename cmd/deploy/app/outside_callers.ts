@@ -5,7 +5,10 @@ import { type AgentClient, connectToAgent } from "../../../lib/service/agent_cli
 import { nameList } from "../../terminal/name_list.ts";
 import { warn } from "../../terminal/warn.ts";
 
-/** The imports of all deployed services but `replaced`. Warns of running services whose imports no node tells. */
+/**
+ * Returns the imports of all deployed services except `replaced`. Warns of running services whose imports no node
+ * reports.
+ */
 export async function outsideImports(agent: AgentClient, replaced: readonly string[]): Promise<ServiceImports[]> {
   const others = (await agent.members()).filter(({ isSelf, state }) => !isSelf && state === "alive");
   const all = (await Promise.all([agent.serviceImports(), ...others.map(({ id }) => importsOn(id))])).flat();
@@ -15,7 +18,9 @@ export async function outsideImports(agent: AgentClient, replaced: readonly stri
   return all.filter(({ service }) => !replaced.includes(service));
 }
 
-/** The services that import something of `callee`; with `changes`, something that these break. */
+/**
+ * Returns the services that import from `callee`. With `changes`, returns only those whose imports the changes break.
+ */
 export function callersOf(callee: string, all: readonly ServiceImports[], changes?: readonly Change[]): string[] {
   const isBroken = (name: string): boolean =>
     changes?.some(({ path, compatible }) =>
@@ -25,7 +30,9 @@ export function callersOf(callee: string, all: readonly ServiceImports[], change
   return [...new Set(callers.map(({ service }) => service))].sort();
 }
 
-/** None for a node that is away, of an earlier version, or not managed by this one. */
+/**
+ * Returns the imports of a node's services, or none if the node is unreachable, too old, or not managed by this node.
+ */
 async function importsOn(node: string): Promise<ServiceImports[]> {
   try {
     await using agent = await connectToAgent({ node });

@@ -6,7 +6,7 @@ import { say } from "../../terminal/stderr.ts";
 import { warn } from "../../terminal/warn.ts";
 import type { AppOptions, AppPreview } from "./preview_app.ts";
 
-/** Says the steps of a deploy, and the services that it skips, takes in or leaves behind. */
+/** Prints the steps of a deploy, and the services that it skips, adopts or leaves behind. */
 export function sayPlan(app: string, plan: AppPreview, members: readonly AppMember[], { prune }: AppOptions): void {
   const { steps, unchanged, left, services } = plan;
   const label = (name: string): string => services.get(name)!.action === "create" ? `${name} (new)` : name;

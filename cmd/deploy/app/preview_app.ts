@@ -33,7 +33,7 @@ export interface AppOptions extends Pick<ReleaseOptions, "force" | "observe" | "
   leaveData?: true;
 }
 
-/** One service, ready for its target. */
+/** A built service with the preview of its deploy. */
 export interface ServicePreview {
   readonly target: SourceTarget;
   readonly prepared: Prepared;
@@ -49,7 +49,7 @@ export interface AppPreview extends AppPlan {
   readonly services: ReadonlyMap<string, ServicePreview>;
 }
 
-/** Plans a deploy, and throws whatever the cluster would refuse of it. It changes no service. */
+/** Plans a deploy without changing any service. Throws if the cluster would refuse any part of it. */
 export async function previewApp(
   agent: AgentClient,
   scope: AppScope,

@@ -23,13 +23,16 @@ export async function failuresOf(
   return failures;
 }
 
-/** The steps of a deploy in reverse: callers go back before their callees. */
+/** Returns the steps of a deploy in reverse, so that callers are rolled back before their callees. */
 export function reverseSteps(members: readonly AppMember[]): string[][] {
   const steps = Map.groupBy(members.toSorted((a, b) => b.step - a.step), ({ step }) => step);
   return [...steps.values()].map((step) => step.map(({ service }) => service));
 }
 
-/** Brings services back to what they were before their deploy. A failure does not stop the others. Returns like `failuresOf`. */
+/**
+ * Restores services to their state before the deploy. One failure does not stop the others. Returns the failure
+ * messages by service.
+ */
 export async function restoreSteps(
   agent: AgentClient,
   lock: AppLock,

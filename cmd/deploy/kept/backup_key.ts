@@ -40,8 +40,8 @@ export async function confirmKeyRemoval(
 }
 
 /**
- * Runs a deploy, and makes a key if the service has a backup and no key. A first release takes the key along. Any other service gets it
- * afterwards, as a release of its own, because the code from before may be unable to start.
+ * Runs a deploy, and generates a backup key if the service has a backup and no key. A first release includes the key.
+ * An existing service gets it afterwards in a separate release, because the previous code may be unable to start.
  */
 export async function withBackupKey<T>(
   agent: AgentClient,
@@ -74,7 +74,7 @@ async function isDeployed(agent: AgentClient, service: string): Promise<boolean>
 
 async function makeKey(agent: AgentClient, service: string): Promise<void> {
   const value = randomBytes(24).toString("hex");
-  // It is shown first, so that no interruption leaves a backup whose key nobody has seen.
+  // Show the key before storing it, so that an interruption cannot leave a backup whose key nobody has seen.
   say(
     `${service}: its backup is encrypted with this new key, which is shown only now:\n\n    ${BACKUP_KEY_SECRET}=${value}\n`,
   );

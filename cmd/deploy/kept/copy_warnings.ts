@@ -3,13 +3,13 @@ import { counted } from "../../../lib/base/mod.ts";
 import type { DataSettings } from "../../../lib/project/package/mod.ts";
 import type { FleetNode, KeptService } from "../../../lib/service/agent_api/mod.ts";
 
-/** The warning for a release without the table, after one with it. */
+/** Returns the warning for a release that drops `[cell.data]`. */
 export function droppedTableWarning(service: string): string {
   return `the data of ${service} is NO LONGER COPIED or backed up, and is lost with its machine: ` +
     "the release before has [cell.data], and this one has not";
 }
 
-/** After a deploy: says what the number of nodes means for the data. */
+/** Returns the warnings after a deploy if the cluster has too few nodes for the copies of the data. */
 export function fewNodesWarnings(
   { name, unfit, copies: held = [] }: KeptService,
   nodes: readonly FleetNode[],
@@ -32,7 +32,7 @@ export function fewNodesWarnings(
   ].filter((line) => line !== false);
 }
 
-/** For a node that goes: names the services that have at most one current copy without it. */
+/** Returns a warning for each service that has at most one current copy left without the node `nodeId`. */
 export function neededCopyWarnings(kept: readonly KeptService[], nodeId: string): string[] {
   return kept.flatMap(({ name, copies = [] }) => {
     const own = copies.find((copy) => copy.nodeId === nodeId && copy.isCurrent);

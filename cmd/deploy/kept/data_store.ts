@@ -12,7 +12,7 @@ import { remoteSession } from "../../remote/current_session.ts";
 
 const FOUNDING_MS_MAX = 5 * MINUTE;
 
-/** Founds the store if the cluster has none, and says so. */
+/** Founds the store if the cluster has none, and tells the user. */
 export async function provideStore(agent: AgentClient, service: string): Promise<void> {
   const announce = (name: string): void =>
     say(`${service} needs the store, which decides who owns its data: founding it on ${name}`);

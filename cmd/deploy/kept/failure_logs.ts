@@ -2,13 +2,13 @@ import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { answerWithin, SECOND, toCellError } from "../../../lib/base/mod.ts";
 
-/** The lines are asked of so many nodes, and each has this long. */
+/** The maximum number of nodes to ask for log lines, and the timeout for each. */
 const ASKED_MAX = 5;
 const ANSWER_MS_MAX = 10 * SECOND;
 
 /**
- * Adds the last lines of the failed instances to the reasons of a kept service. Records have only a first line. The rest comes
- * from the node itself, which gives it to its managers only.
+ * Adds the last log lines of failed instances to a kept service's failure reasons. The fleet's records hold only the
+ * first line. The rest comes from the node itself, which answers only its managers.
  */
 export async function withFailureLogs(kept: KeptService, release?: number): Promise<KeptService> {
   const { name, undone } = kept;

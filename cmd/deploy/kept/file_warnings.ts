@@ -26,7 +26,7 @@ function warnOfFilesLeft(before: KeptService, after: KeptService): void {
   warn([`${service} leaves its files behind on ${nameList(left)}: they stay in data/${service}, and are not in use`]);
 }
 
-/** Names the nodes that get a replica beside the only node that had one, if that node has files. */
+/** Warns if the only node with a replica has files, and other nodes now get replicas without those files. */
 export function warnOfSeparateFiles(before: KeptService, after: KeptService): void {
   const [home, ...others] = before.holders.filter(({ state }) => state !== "leaving");
   const chosen = after.holders.filter(({ wanted }) => wanted > 0);
@@ -40,7 +40,7 @@ export function warnOfSeparateFiles(before: KeptService, after: KeptService): vo
   ]);
 }
 
-/** Of a release with `before_release`: says so if replicas on several nodes may each have files to migrate. */
+/** For a release with `before_release`, warns if replicas on several nodes may each have files to migrate. */
 export function warnOfUnmigratedFiles({ name, holders }: KeptService): void {
   const chosen = holders.filter(({ wanted }) => wanted > 0);
   if (chosen.length < 2 || !chosen.some(({ hasData }) => hasData)) return;

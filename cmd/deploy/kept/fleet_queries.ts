@@ -3,7 +3,9 @@ import { type AgentClient, connectToAgent, isTooOld, unlessTooOld } from "../../
 import { answerWithin, CellError, didYouMean, MS } from "../../../lib/base/mod.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 
-/** An agent that has just started listens to the others for seconds before it tells of kept services. */
+/**
+ * The timeout of a query for a hint. A newly started agent listens to gossip for seconds before it lists kept services.
+ */
 const HINT_MS_MAX = 300 * MS;
 
 /** The kept service of this name; null if the name is not kept, or the agent is too old to keep any. */
@@ -12,8 +14,8 @@ export async function findKept(agent: AgentClient, service: string): Promise<Kep
 }
 
 /**
- * Whether a command about `service` means the cluster. The command goes to `agent`. Throws UsageError for a kept
- * service with `--on`: the command would act on all nodes, and the user has named one.
+ * Whether a command about `service` applies to the whole cluster, because the service is kept. Throws UsageError for a
+ * kept service with `--on`: the command would act on all nodes although the user named one.
  */
 export async function meansCluster(agent: AgentClient, service: string, on: string | undefined): Promise<boolean> {
   if (await findKept(agent, service) === null) return false;
@@ -47,22 +49,24 @@ export async function askFleet(agent: AgentClient): Promise<FleetStatus> {
   }
 }
 
-/** The kept services, for a hint: none if the agent does not tell them at once. */
+/** Returns the kept services for a hint, or none if the agent does not answer promptly. */
 export async function keptAtOnce(agent: AgentClient): Promise<KeptService[]> {
   return (await answerWithin(agent.fleet().catch(() => undefined), HINT_MS_MAX))?.services ?? [];
 }
 
-/** The names of `keptAtOnce`. */
+/** Returns the names of the services from `keptAtOnce`. */
 export async function keptNames(agent: AgentClient): Promise<string[]> {
   return (await keptAtOnce(agent)).map(({ name }) => name);
 }
 
-/** What the other nodes have of a name; nothing if the agent is too old to know. */
+/** Returns the other nodes on which a service is deployed or has files. The result is empty if the agent is too old. */
 export async function whereaboutsOf(agent: AgentClient, service: string): Promise<Whereabouts> {
   return await unlessTooOld(agent.whereabouts(service)) ?? { absence: null, deployedOn: [], filesOn: [] };
 }
 
-/** Connects to the agent of this node, or of `node`, and sees that it can keep services. Throws like `askFleet`. */
+/**
+ * Connects to the agent of this node, or of `node`, and checks that it supports kept services. Throws like `askFleet`.
+ */
 export async function connectFleet(node?: string): Promise<AgentClient> {
   const agent = await connectToAgent({ node });
   try {

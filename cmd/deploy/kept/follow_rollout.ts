@@ -35,8 +35,8 @@ export async function settleKept(agent: AgentClient, service: string): Promise<K
 }
 
 /**
- * Follows a deploy or a rollback, and prints its outcome if `json` asks. Throws unless the release runs on every chosen node.
- * Undefined when nothing is left to say: the outcome was printed, or nobody waits for it.
+ * Follows a deploy or a rollback, and prints its outcome with `json`. Throws unless the release runs on every chosen
+ * node. Returns the service for the caller to report, or undefined with `json` or `detach`.
  */
 export async function settleRelease(
   agent: AgentClient,
@@ -66,7 +66,7 @@ export async function settleRelease(
 /** A node that took no part in a roll-out. */
 interface AbsentNode {
   readonly node: string;
-  /** Continues the node's name. */
+  /** The text that follows the node's name in a message, such as "is off". */
   readonly reason: string;
 }
 
@@ -118,7 +118,10 @@ function assertCurrent({ release, id }: KeepAnswer, kept: KeptService, before: K
   throw new OutcomeError(`${name}: another change has overtaken release ${release}; ${found}`, EXIT.failed);
 }
 
-/** Throws if a chosen node was skipped or has failed, or too few nodes fit: which, why, and what runs. */
+/**
+ * Throws if a chosen node was skipped or failed, or if too few nodes are eligible. The error names the nodes, the
+ * reasons, and what still runs.
+ */
 function assertComplete(kept: KeptService): void {
   const behind = nodesIn(kept, "skipped", "missing", "failed");
   const { name, release, problems } = kept;

@@ -25,7 +25,10 @@ export function assertNoKeepOptions({ where, replaceAfterMs }: KeepOptions): voi
   if (stray !== undefined) throw new UsageError(`${stray} is for a service that the cluster keeps: add --keep COUNT`);
 }
 
-/** The size and place that are asked for. The command line wins over cell.toml; a setting that neither gives stays. */
+/**
+ * Returns the requested replica count and placement. The command line overrides cell.toml, and a setting that neither
+ * gives keeps its value.
+ */
 export function sizeOf(
   options: KeepOptions & ReleaseOptions,
   config: ClusterConfig = {},

@@ -47,7 +47,7 @@ export async function restartKept(agent: AgentClient, service: string, detach?: 
   say(`${service}: restarted, ${upText(await settleKept(agent, service))}`);
 }
 
-/** Forgets the service on all nodes, or one of its species. */
+/** Removes the service, or one of its species, from all nodes. */
 export async function removeKept(agent: AgentClient, service: string, species?: string): Promise<void> {
   const before = await agent.kept(service);
   if (species !== undefined) await warnOfCallers(agent, service, species);
@@ -63,7 +63,7 @@ export async function removeKept(agent: AgentClient, service: string, species?: 
   if (nodes.length > 0) say(`its files stay on ${nameList(nodes)}, in data/${service}`);
 }
 
-/** Warns before a species ends that has had calls lately. */
+/** Warns if a species that is about to be removed was called recently. */
 async function warnOfCallers(agent: AgentClient, service: string, species: string): Promise<void> {
   const uses = await unlessTooOld(agent.speciesUse(service));
   const callers = uses?.find((use) => use.species === species)?.callers

@@ -2,12 +2,12 @@ import { formatPercentage } from "../../../lib/base/mod.ts";
 import type { HolderState, KeepRequest, KeptHolder, KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { nameList, nodesText } from "../../terminal/name_list.ts";
 
-/** `2 of 3 up`, or `3 up, 2 wanted` while surplus instances wait for their end. */
+/** Formats the replica count: `2 of 3 up`, or `3 up, 2 wanted` while surplus instances are still running. */
 export function upText({ up, wanted }: KeptService): string {
   return up > wanted ? `${up} up, ${wanted} wanted` : `${up} of ${wanted} up`;
 }
 
-/** How a new release comes in, in words that follow its number. */
+/** Describes how a new release is rolled out. The text follows "release N" in a message. */
 export function arrivalText({ parallel, canary }: KeepRequest): string {
   if (parallel) return "rolls out beside the old species";
   if (canary === undefined) return "rolls out";
@@ -45,7 +45,7 @@ export function stepText(kept: KeptService): string {
   return parts.map((part) => `, ${part}`).join("");
 }
 
-/** A sentence about what answers after a release was undone. */
+/** Describes which release still serves calls, and where, after a release was undone. */
 export function survivorText(kept: KeptService): string {
   const nodes = answeringNodes(kept);
   const total = kept.holders.filter(({ wanted, up }) => wanted > 0 || up > 0).length;
