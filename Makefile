@@ -73,10 +73,10 @@ routing-figures: node_modules/.installed
 	@$(BUN) bench/routing_simulator/report.ts
 	@scripts/deno.sh fmt --quiet docs/internals/routing/simulation.md
 
-# Rewrites the tables and the plot of docs/cluster/round-trips.md from the simulation; takes some minutes.
+# Rewrites the tables and the plot of docs/internals/benchmarks/round-trips.md from the simulation; takes some minutes.
 vivaldi-figures: node_modules/.installed
 	@$(BUN) bench/vivaldi/report.ts
-	@scripts/deno.sh fmt --quiet docs/cluster/round-trips.md docs/internals/vivaldi/simulation.md
+	@scripts/deno.sh fmt --quiet docs/internals/benchmarks/round-trips.md docs/internals/vivaldi/simulation.md
 
 # Rewrites the plot of docs/cluster/near.md from the simulation; takes some minutes.
 near-figure: node_modules/.installed

@@ -1,7 +1,7 @@
 /**
  * `make vivaldi-figures`: simulates Cell beside the serf preset from fixed seeds, and writes the tables and the plot into
  * `docs`. `CELL_BENCH_TRACE` names a measured matrix. Without one, the tables of generated topologies alone are written.
- * `docs/cluster/round-trips.md` describes the model.
+ * `docs/internals/benchmarks/round-trips.md` describes the model.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -98,7 +98,7 @@ function writeMeasured(matrix: Matrix): void {
     picks: picksTable(matrix),
     attacks: attacksTable(matrix),
   };
-  const page = join(DOCS, "cluster", "round-trips.md");
+  const page = join(DOCS, "internals", "benchmarks", "round-trips.md");
   const marked = /(<!-- (\w+) -->\n)[^]*?(<!-- end of \2 -->)/g;
   const fill = (_: string, start: string, name: keyof typeof tables, end: string) =>
     `${start}\n${tables[name]}\n\n${end}`;
@@ -115,7 +115,7 @@ function writeGenerated(): void {
     join(DOCS, "internals", "vivaldi", "simulation.md"),
     `# Network coordinates on generated topologies
 
-\`make vivaldi-figures\` writes this page. [round-trips.md](../../cluster/round-trips.md#simulation) has the model. Each topology has ${GENERATED_NODES} nodes, and stands in \`lib/vivaldi/testing/topologies.ts\`. The serf preset is in brackets.
+\`make vivaldi-figures\` writes this page. [round-trips.md](../benchmarks/round-trips.md#simulation) has the model. Each topology has ${GENERATED_NODES} nodes, and stands in \`lib/vivaldi/testing/topologies.ts\`. The serf preset is in brackets.
 
 ## Accuracy with 32 neighbours
 

@@ -19,10 +19,11 @@ import { CommandMachine } from "../harness/mod.ts";
 
 const GUIDE = ["cluster/store", "cluster/store-members"]
   .map((page) => readFileSync(join(import.meta.dir, `../../docs/${page}.md`), "utf8")).join("\n");
+const LIMITS = readFileSync(join(import.meta.dir, "../../docs/reference/limits.md"), "utf8");
 
 /** What a section says up to the next one. */
-function section(title: string): string {
-  return GUIDE.split(/^## /m).find((text) => text.startsWith(`${title}\n`)) ?? "";
+function section(page: string, title: string): string {
+  return page.split(/^##? /m).find((text) => text.startsWith(`${title}\n`)) ?? "";
 }
 
 /** The rows of the tables in a text, without titles. */
@@ -43,7 +44,7 @@ test("what the guide shows is what is printed", async () => {
   const [, script = ""] = /```ts\n([\s\S]*?)```/.exec(GUIDE) ?? [];
   expect(await machine.cell(["run", machine.write("script.ts", script)])).toMatchObject({ exit: 0, stdout: "blue\n" });
 
-  const rules = [...section("Access").matchAll(/^ {4}(.*)$/gm)].map(([, line = ""]) => line);
+  const rules = [...section(GUIDE, "Access").matchAll(/^ {4}(.*)$/gm)].map(([, line = ""]) => line);
   expect(rules).toHaveLength(5);
   expect((await machine.bash(rules[0]!.replace("caller=cell", "caller=cel"))).stderr).toContain("caller=cell");
   for (const line of rules) expect(await machine.bash(line), line).toMatchObject({ exit: 0 });
@@ -61,7 +62,8 @@ test("every command that the guide names is there", () => {
 test("the limits are those that the store has", () => {
   const number = (value: number) => value.toLocaleString("en-US");
   const { bytesMax, historyChangesMax, historyBytesMax } = DEFAULT_SETTINGS;
-  expect(rowsOf(section("Limits")).slice(1).map(([, limit]) => limit)).toEqual([
+  const limits = section(LIMITS, "The store");
+  expect(rowsOf(limits).slice(1).map(([, limit]) => limit)).toEqual([
     `${KEY_BYTES_MAX / KIB} KiB`,
     `${VALUE_BYTES_MAX / MIB} MiB`,
     number(OPERATIONS_MAX),
@@ -72,6 +74,6 @@ test("the limits are those that the store has", () => {
     number(SESSIONS_MAX),
     number(WATCHES_MAX),
   ]);
-  expect(section("Limits")).toContain(`${historyBytesMax / MIB} MiB, \`history_bytes_max\``);
-  expect(section("Limits")).toContain(`from ${LEASE_TTL_MS_MIN / SECOND} s`);
+  expect(limits).toContain(`${historyBytesMax / MIB} MiB, \`history_bytes_max\``);
+  expect(limits).toContain(`from ${LEASE_TTL_MS_MIN / SECOND} s`);
 });

@@ -30,7 +30,7 @@ console.log(await (await connect(process.argv[2])).call("greet", ["x"]));
 
 /** What the manual says to do when this has happened. */
 function remedy(event: string): string[] {
-  return advice("cluster/membership", "Holders", `| ${event}`);
+  return advice("cluster/membership", "Authorities", `| ${event}`);
 }
 
 async function holdersAt(node: ClusterNode): Promise<string[]> {
@@ -124,7 +124,7 @@ test.concurrent("a promoted node goes on for a lost founder, and outvotes a stol
   await cluster.untilSeen(bob, "cid", "gone");
   await bob.kill();
   await expectRefusal(dan, ["token", "create"], 1, "cell members promote NODE --recovery FILE");
-  await type(dan, remedy("all holders but the recovery key are gone"), { NODE: "dan", "key.txt": key });
+  await type(dan, remedy("all authorities but the recovery key are gone"), { NODE: "dan", "key.txt": key });
   expect((await dan.ok(["token", "create"])).stdout).toStartWith("cell-");
 });
 
@@ -141,7 +141,7 @@ test.concurrent("survivors without a holder found a new cluster, and their servi
   const { cluster: before } = await bob.cluster();
   await ann.kill();
   await expectRefusal(bob, ["token", "create"], 1, "this node is no holder");
-  const [leave, create, enter] = remedy("no holder is left") as [string, string, string];
+  const [leave, create, enter] = remedy("no authority is left") as [string, string, string];
   await Promise.all([type(bob, [leave]), type(cid, [leave])]);
   const made = await type(bob, [create]);
   expect(made.stderr).toContain("has founded cluster");
@@ -162,7 +162,7 @@ test.concurrent("a lost recovery key, a dead holder and a dead founder are shut 
   const [pi, vps, board] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
   const untilHolders = (names: string) =>
     until(async () => (await holdersAt(board)).sort().join() === names, `the holders to be ${names}`);
-  await type(pi, recipe("cluster/membership", "Holders"));
+  await type(pi, recipe("cluster/membership", "Authorities"));
   const lost = (await pi.ask<KeyHolder[]>("holders")).find(({ name }) => name.startsWith("recovery"))!.name;
   await type(pi, ["rm key.txt", ...remedy("the recovery key was lost or seen")], { "recovery-a53f2d5c": lost });
   await pi.ok(["members", "promote", "board"]);
