@@ -12,10 +12,10 @@ import { type JoinAnswer, type JoinRequest, KNOWS_ROOTS } from "../peer_api/mod.
 import type { Tokens } from "./tokens.ts";
 import type { InvalidTokenLog } from "./invalid_token_log.ts";
 
-/** Nodes that a new member is told to gossip with. */
+/** The maximum number of gossip contacts given to a new member. */
 const CONTACTS_MAX = 8;
 
-/** What letting somebody in needs. */
+/** The dependencies of `admit`. */
 export interface AdmissionContext {
   readonly authority: Authority;
   readonly tokens: Tokens;
@@ -23,23 +23,24 @@ export interface AdmissionContext {
   isRevoked(node: NodeId): boolean;
   /** The id of the living member that has this name; undefined when none has. */
   ownerOfName(name: string): NodeId | undefined;
-  /** The keys of datagrams, encoded. */
+  /** Returns the encoded keys that encrypt gossip datagrams. */
   gossipKeys(): Uint8Array;
-  /** Whether the founder is not the only root. @default it is */
+  /** Reports whether the cluster has root keys other than the founder's. @default false */
   hasSeveralRoots?(): boolean;
-  /** HOST:PORT of nodes that gossip. */
+  /** Returns the HOST:PORT gossip addresses of members. */
   contacts(): string[];
-  /** A node of this name is being let in. */
+  /** Called when a node is admitted under `name`. */
   onAdmitted?(name: string, id: NodeId): void;
   log(line: string): void;
 }
 
 /**
- * Makes a machine a member if its token admits it. `address` is where it calls from, without port. The token comes first: a
- * machine without a right one learns nothing else, and causes no more work than two hashes.
+ * Admits a machine to the cluster if its token is valid. `address` is the caller's host, without a port. The token is
+ * checked first, so a machine with an invalid token learns nothing else and costs only two hashes.
  *
- * Throws PERMISSION_DENIED as tokens do, INVALID_ARGUMENT for what is no request, ALREADY_EXISTS for a name that another
- * member has, with one that is `free`, FAILED_PRECONDITION with `needsRoots` for a machine that has not said KNOWS_ROOTS.
+ * Throws PERMISSION_DENIED for an invalid token; INVALID_ARGUMENT for a malformed request; ALREADY_EXISTS, with a
+ * `free` name, if another member has the name; FAILED_PRECONDITION, with `needsRoots`, if the machine has to send
+ * KNOWS_ROOTS and did not.
  */
 export async function admit(
   { secret: shown, request }: JoinRequest,

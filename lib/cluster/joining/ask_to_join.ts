@@ -14,17 +14,17 @@ import type { Link } from "../../net/mod.ts";
 import { isNumbered, numbered } from "./numbered_node_name.ts";
 import { JOIN_SCHEMA, type JoinAnswer, KNOWS_ROOTS } from "../peer_api/mod.ts";
 
-/** For everything that is asked of a node that answers. */
+/** The timeout for each call to a node, once it is connected. */
 const ANSWER_MS_MAX = 10 * SECOND;
 
-/** Who finds so many names taken gives up. */
+/** The maximum number of names that a joining node tries. */
 const NAMES_MAX = 32;
 
-/** How a machine that is nobody yet finds those that may let it in. */
+/** Lets a machine without a certificate find and connect to nodes that can admit it. */
 export interface JoinDialer {
   /** Connects to a node that must be of the cluster with this fingerprint, and `node` if one is named. */
   dial(address: string, fingerprint: Uint8Array, signal: AbortSignal, node?: string): Promise<Link>;
-  /** HOST:PORT of nodes on the LAN that know the token; empty after a while. */
+  /** Returns the HOST:PORT of nodes on the LAN that know the token; empty after a timeout. */
   seek(token: JoinToken): Promise<string[]>;
 }
 
@@ -32,32 +32,33 @@ export interface JoinDialer {
 export interface Joined {
   readonly identity: AdoptedIdentity;
   readonly gossipKeys: Uint8Array;
-  /** HOST:PORT of nodes that gossip. */
+  /** The HOST:PORT gossip addresses of members. */
   readonly contacts: readonly string[];
 }
 
-/** The machine that wants to join, and where it asks. */
+/** The parameters of an attempt to join a cluster. */
 export interface JoinAttempt {
   readonly token: JoinToken;
-  /** HOST:PORT that is asked instead of the token's and the LAN. */
+  /** The HOST:PORT to ask instead of the token's addresses and the LAN. */
   readonly address: string | undefined;
   /** The node's name. */
   readonly name: string;
-  /** Whether somebody chose it. Else the node takes the next one that is free. @default true */
+  /** Whether the user chose the name. If not, a name that is taken gets the next free number. @default true */
   readonly isChosen?: boolean;
   /** The key that is to be certified again. @default a new one */
   readonly key?: KeyPair | undefined;
-  /** Gives up looking for somebody, with its reason. */
+  /** Aborts the search for a node. `askToJoin` then throws the signal's reason. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Makes a key unless it has one, asks a node of the cluster to certify it, and checks what that gives against the token. The addresses of
- * the token are asked one after the other: whoever is asked may take a use of it. Where none answers, the LAN is.
+ * Asks a node of the cluster to certify this machine's key, creating the key if needed, and verifies the answer against
+ * the token. Tries the token's addresses one at a time, since each request may consume a use of the token. If none
+ * answers, searches the LAN.
  *
- * Throws UNAVAILABLE with what became of each address, UNAUTHENTICATED when a node answered at one and either side does
- * not take the other for what it says it is, FAILED_PRECONDITION when this machine's clock is not the cluster's, what the one
- * that answered says against it, and the reason of `signal`.
+ * Throws UNAVAILABLE with the error of each address; UNAUTHENTICATED if a node answered but either side failed to
+ * authenticate the other; FAILED_PRECONDITION if this machine's clock differs from the cluster's; the answering node's
+ * refusal; or the reason of `signal`.
  */
 export async function askToJoin(attempt: JoinAttempt, dialer: JoinDialer): Promise<Joined> {
   const { token, address, signal } = attempt;
@@ -78,7 +79,9 @@ export async function askToJoin(attempt: JoinAttempt, dialer: JoinDialer): Promi
   throw nobody(failures, address === undefined);
 }
 
-/** Why nobody has let this machine in. Where somebody answered, what is wrong there is what to look at, and comes first. */
+/**
+ * Builds the error for a join that failed at every address. Authentication failures come first, since they matter most.
+ */
 function nobody(failures: readonly CellError[], isLanAsked: boolean): CellError {
   const isRefusal = ({ code }: CellError) => code === "UNAUTHENTICATED";
   const [refusals, others] = [failures.filter(isRefusal), failures.filter((error) => !isRefusal(error))];
@@ -99,7 +102,7 @@ async function dialOrTell(dial: () => Promise<Link>, failures: CellError[]): Pro
   try {
     return await dial();
   } catch (thrown) {
-    // Somebody else may have an address of the token by now; the cluster may still be found at another one.
+    // The address may belong to another machine by now, so continue with the other addresses.
     failures.push(toCellError(thrown));
     return undefined;
   }
@@ -129,7 +132,7 @@ async function ask(link: Link, attempt: JoinAttempt): Promise<Joined> {
         "joining: the certificate is another cluster's than the token's. Do not join.",
       );
     }
-    // It was made a moment ago, and dated back.
+    // The certificate was just issued, backdated by the clock tolerance, so it reveals the cluster's time.
     assertSameTime(Date.now(), certificate.notBeforeMs + CLOCK_TOLERANCE_MS);
     return { identity: { key, certificatePem, authorityPem }, gossipKeys: new Uint8Array(gossipKeys), contacts };
   } finally {
@@ -137,7 +140,7 @@ async function ask(link: Link, attempt: JoinAttempt): Promise<Joined> {
   }
 }
 
-/** Asks with a name, and while that is taken with the next one. */
+/** Calls `ask` with `name`, and retries with numbered names while the name is taken. */
 async function askAsNext<Answer>(name: string, ask: (name: string) => Promise<Answer>): Promise<Answer> {
   for (let called = name, number = 2;; number++) {
     try {
@@ -152,7 +155,7 @@ async function askAsNext<Answer>(name: string, ask: (name: string) => Promise<An
   }
 }
 
-/** Throws for a clock with which nobody in the cluster would hear this machine. */
+/** Throws if this machine's clock is so skewed that the cluster would ignore its gossip. */
 function assertSameTime(nowMs: number, theirMs: number): void {
   const aheadMs = nowMs - theirMs;
   if (Math.abs(aheadMs) <= CLOCK_TOLERANCE_MS) return;

@@ -4,13 +4,13 @@ import { type Authority, nodeIdOf, readNodeRequest, shortId } from "../../net/id
 /** The member that asks for a new certificate. */
 export interface Renewing {
   readonly id: string;
-  /** As its certificate says; undefined while its record has not come. */
+  /** The name in the member's certificate; undefined until its record has arrived. */
   readonly name: string | undefined;
 }
 
 /**
- * A new certificate for a member: for its own key and name alone, for managers are known by their names. Throws
- * PERMISSION_DENIED for another key or name, UNAVAILABLE while the member's name is not known.
+ * Issues a new certificate to a member, only for its existing key and name, because managers are identified by name.
+ * Throws PERMISSION_DENIED for a different key or name, and UNAVAILABLE while the member's name is unknown.
  */
 export async function renewCertificate(authority: Authority, request: Uint8Array, caller: Renewing): Promise<string> {
   const { publicKey, name } = readNodeRequest(request);

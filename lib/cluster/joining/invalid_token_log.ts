@@ -1,23 +1,25 @@
 import { LineQuota, MINUTE, setBounded } from "../../base/mod.ts";
 import { networkOf } from "../../net/tls/mod.ts";
 
-/** Networks that are remembered; one more makes the one that was heard of first forgotten. */
+/** The maximum number of source networks tracked. Beyond it, the oldest is evicted. */
 export const NETWORKS_MAX = 256;
-/** Lines about wrong tokens in a minute. A later line counts the tokens that had none. */
+/**
+ * The maximum number of log lines about invalid tokens per minute. A later line includes the suppressed attempts in its
+ * count.
+ */
 export const LINES_MAX = 10;
-/** A network has a line for its first wrong token, then for the 10th, the 100th and so on. */
+/** A network is logged at its first invalid token, then at the 10th, the 100th and so on. */
 const LINE_FACTOR = 10;
 
 interface Tally {
   count: number;
-  /** Told when the network has shown so many. */
+  /** The count at which the next line is logged. */
   nextLineAt: number;
 }
 
 /**
- * Counts wrong join tokens by the network that they come from, for the log: a board that tries an old token for ever is to
- * be found. Nobody is kept out for them. A token has 128 bits, which no number of attempts finds, and behind one address there
- * may be machines with wrong tokens and with right ones.
+ * Logs invalid join tokens by source network, so that an operator can find a machine that keeps retrying an old token.
+ * It blocks no address: a token of 128 bits cannot be guessed, and machines with valid tokens may share the address.
  */
 export class InvalidTokenLog {
   readonly #tallies = new Map<string, Tally>();
@@ -25,12 +27,12 @@ export class InvalidTokenLog {
 
   constructor(private readonly log: (line: string) => void) {}
 
-  /** Networks that are remembered. */
+  /** The number of networks tracked. */
   get size(): number {
     return this.#tallies.size;
   }
 
-  /** A machine at `address`, which has no port, has shown a token that admits nobody. */
+  /** Records an invalid token from `address`, a host without a port. */
   add(address: string): void {
     const network = describeNetwork(address);
     const tally = this.#tallyOf(network);
@@ -50,7 +52,7 @@ export class InvalidTokenLog {
   }
 }
 
-/** The /24 of an IPv4 address, the /64 of an IPv6 one: what one owner has, as a rule. */
+/** Returns the /24 of an IPv4 address or the /64 of an IPv6 address, which usually has a single owner. */
 function describeNetwork(address: string): string {
   const plain = address.replace(/^\[|\]$/g, "");
   return plain.includes(":") ? `${networkOf(plain)}::/64` : `${plain.slice(0, plain.lastIndexOf("."))}.0/24`;

@@ -1,20 +1,20 @@
 /**
- * How a machine becomes a member: the side that asks (`ask_to_join.ts`) and the side that admits (`admission.ts`).
+ * How a machine joins a cluster: the joining side (`ask_to_join.ts`) and the admitting side (`admission.ts`).
  *
- * **A token** (`tokens.ts`) has the fingerprint of the authority, a secret, and addresses.
- * 1. The machine makes a key, and finds a node by those addresses or by asking the LAN.
- * 2. It believes the node only if the node's certificate leads to that fingerprint, and shows the secret to an agent
- *    alone.
- * 3. The node takes a use of the token, durably, and only then certifies the key.
- * 4. The machine writes what it will remember, then who it is, then that both fit. Wherever that stops, the machine is
- *    either no member or a whole one.
+ * **A token** (`tokens.ts`) contains the authority's fingerprint, a secret, and addresses.
+ * 1. The machine generates a key, and finds a node at those addresses or by searching the LAN.
+ * 2. The machine trusts the node only if the node's certificate chains to that fingerprint, and sends the secret only
+ *    to an agent.
+ * 3. The node durably consumes one use of the token, and only then certifies the key.
+ * 4. The machine stores the cluster's state, then its new identity, then a mark that the two belong together. After a
+ *    crash at any point, it is either a complete member or not a member.
  *
- * A node that has left and joins again shows the key that it has, and is who it was. Turned down: trust on first use,
- * where the first node to answer is the cluster; one password for all time, which cannot be taken back from a single
- * machine; joining over QUIC, whose listener would have to let clients in without certificates, while TLS over TCP
- * works where UDP does not.
+ * A node that left and joins again presents its existing key, and so keeps its id. Rejected alternatives: trust on
+ * first use, which accepts the first node that answers as the cluster; one permanent password, which cannot be revoked
+ * for a single machine; joining over QUIC, whose listener would have to accept clients without certificates, and which
+ * fails where UDP is blocked.
  *
- * **Invariant.** A use of a token is taken before a certificate is made.
+ * **Invariant.** A use of the token is consumed before a certificate is issued.
  */
 export { askToJoin, type JoinAttempt, type JoinDialer, type Joined } from "./ask_to_join.ts";
 export { joinDialerOf } from "./join_dialer.ts";

@@ -1,4 +1,4 @@
-/** What node.toml allows. */
+/** The maximum length of a node name in node.toml. */
 const NAME_LENGTH_MAX = 63;
 
 /** The name of the second, third or further node whose own name is taken: `raspberrypi-2`. */
@@ -7,7 +7,7 @@ export function numbered(name: string, number: number): string {
   return name.slice(0, NAME_LENGTH_MAX - suffix.length) + suffix;
 }
 
-/** Whether `name` and a number make `known`. */
+/** Reports whether `known` is `name` with a number appended by `numbered`. */
 export function isNumbered(known: string, name: string): boolean {
   const [, digits = "1"] = /-([1-9]\d{0,8})$/.exec(known) ?? [];
   return Number(digits) > 1 && known === numbered(name, Number(digits));

@@ -10,29 +10,32 @@ import {
 import type { IssuedToken, OpenToken, TokenRequest } from "../../service/agent_api/mod.ts";
 import type { ClusterFile, StoredToken } from "../persistence/mod.ts";
 
-/** Tokens that can be used at the same time. */
+/** The maximum number of tokens that are valid at the same time. */
 export const TOKENS_MAX = 64;
-/** The newest used-up and expired tokens are remembered, so that a machine which shows one hears what is wrong with it. */
+/**
+ * The number of recently used-up or expired tokens that are remembered, so that a machine that presents one gets a
+ * precise error.
+ */
 export const SPENT_MAX = 64;
 
 const TTL_MS_DEFAULT = 60 * MINUTE;
 const USES_DEFAULT = 1;
-/** SHA-256. */
+/** The size of a fingerprint, which is a SHA-256 hash. */
 const FINGERPRINT_BYTES = 32;
 
-/** The cluster and the addresses in a new token. */
+/** The cluster and the addresses that a new token points to. */
 export interface TokenTarget {
-  /** Of the founder's key. */
+  /** The fingerprint of the founder's key. */
   readonly fingerprint: Uint8Array;
-  /** This node, in a cluster with several roots. */
+  /** This node's id. Set only in a cluster with several roots. */
   readonly node?: string | undefined;
-  /** HOST:PORT where joining nodes are answered. */
+  /** The HOST:PORT addresses that accept join requests. */
   readonly addresses: readonly string[];
 }
 
-/** The join tokens of this node: whoever shows one becomes a member. */
+/** Creates, lists, revokes and redeems this node's join tokens. A valid token admits any machine to the cluster. */
 export class Tokens {
-  /** `seekKeyOf` makes from a secret what a joining node seals its questions on the LAN with. */
+  /** `seekKeyOf` derives, from a token's secret, the key that encrypts a joining machine's LAN search. */
   constructor(
     private readonly file: ClusterFile,
     private readonly seekKeyOf: (secret: Uint8Array) => Uint8Array,
@@ -43,19 +46,22 @@ export class Tokens {
     return this.#usable().map(({ id, expiresAtMs, usesLeft }) => ({ id, expiresAt: new Date(expiresAtMs), usesLeft }));
   }
 
-  /** The keys with which machines that look for this cluster seal their questions. */
+  /** Returns the key of each valid token with which joining machines encrypt their LAN search. */
   seekKeys(): { readonly id: string; readonly key: Uint8Array }[] {
     return this.#usable().map(({ id, seekKey }) => ({ id, key: Buffer.from(seekKey, "base64") }));
   }
 
-  /** Throws what `create` would. */
+  /** Throws the error that `create` would throw, without creating a token. */
   assertCanCreate(request: TokenRequest): void {
     this.#assertCanCreate();
-    // One that nobody gets: whether it can be made is known by making it.
+    // Validate the request by building a throwaway token.
     this.#make(request, { fingerprint: new Uint8Array(FINGERPRINT_BYTES), addresses: [] });
   }
 
-  /** Makes a token. Throws INVALID_ARGUMENT beyond its bounds, RESOURCE_EXHAUSTED when there are too many. */
+  /**
+   * Creates a token. Throws INVALID_ARGUMENT if the request is out of range, and RESOURCE_EXHAUSTED if there are too
+   * many tokens.
+   */
   create(request: TokenRequest, target: TokenTarget): IssuedToken {
     this.#assertCanCreate();
     const { text, record } = this.#make(request, target);
@@ -80,7 +86,7 @@ export class Tokens {
     }
   }
 
-  /** Makes a token worthless. Throws NOT_FOUND. */
+  /** Revokes a token. Throws NOT_FOUND. */
   revoke(id: string): void {
     if (!this.#usable().some((token) => token.id === id)) {
       throw new CellError(
@@ -91,17 +97,20 @@ export class Tokens {
     this.file.update({ tokens: this.file.memory.tokens.filter((token) => token.id !== id) });
   }
 
-  /** Makes all tokens worthless. */
+  /** Revokes all valid tokens. */
   revokeAll(): void {
     if (this.#usable().length > 0) this.file.update({ tokens: this.#spent() });
   }
 
-  /** Throws PERMISSION_DENIED, saying why, for the secret of a token that admits nobody. */
+  /** Throws PERMISSION_DENIED, with the reason, unless `secret` belongs to a valid token. */
   assertRight(secret: Uint8Array): void {
     this.#redeemed(secret);
   }
 
-  /** Takes one use of the token that `secret` is of; durably, before the machine is let in. Throws as `assertRight` does. */
+  /**
+   * Durably consumes one use of the token with this secret. Call it before admitting the machine. Throws like
+   * `assertRight`.
+   */
   redeem(secret: Uint8Array): void {
     const { stored, usesLeft } = this.#redeemed(secret);
     this.file.update({
@@ -109,7 +118,7 @@ export class Tokens {
     });
   }
 
-  /** A token, and what is left of it after one more use. */
+  /** Returns the token with this secret, and the uses that would remain after one more. */
   #redeemed(secret: Uint8Array): { readonly stored: StoredToken; readonly usesLeft: number } {
     const id = tokenIdOf(secret);
     const stored = this.file.memory.tokens.find((token) => token.id === id);

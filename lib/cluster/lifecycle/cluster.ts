@@ -32,22 +32,22 @@ import { Network, networkCondition } from "../network/mod.ts";
 import { ClusterOverview } from "./cluster_overview.ts";
 import { SerialQueue } from "./serial_queue.ts";
 
-/** What makes a node a member of a cluster. */
+/** The settings and dependencies of `Cluster`. */
 export interface ClusterOptions {
-  /** Where keys lie: `$CELL_HOME/keys`. */
+  /** The folder of the keys: `$CELL_HOME/keys`. */
   readonly keys: string;
   readonly settings: NodeSettings;
-  /** Of this binary. */
+  /** The version of this binary. */
   readonly version: string;
   readonly node: LocalNode;
-  /** Lets the processes of this node know, without asking, whether there is a network. */
+  /** Publishes whether the network is on, so that local processes need not ask the agent. */
   readonly tell: (isOnline: boolean) => void;
   readonly log: (line: string) => void;
 }
 
 /**
- * This node among others: who it is, and its network while that is on. Whatever turns the network on or off comes one
- * after the other; nothing of it begins once the agent is ending.
+ * This node's cluster membership: its identity, and its network while that is on. Operations that turn the network on
+ * or off run one at a time, and none starts once the agent is shutting down.
  */
 export class Cluster {
   readonly tokens: Tokens;
@@ -59,10 +59,10 @@ export class Cluster {
   readonly #identity: IdentityStore;
   readonly #handlers = new PeerHandlers();
   readonly #queue = new SerialQueue();
-  /** Turns the network on that should be on and could not be. */
+  /** Retries turning the network on after a failure. */
   readonly #retryTimer = new RetryTimer(() => void this.begin());
   #network: Network | undefined;
-  /** Whether it was looked at what there was before. */
+  /** Whether `begin` has tried to restore the saved state. */
   #hasBegun = false;
   #failure: string | undefined;
 
@@ -87,7 +87,7 @@ export class Cluster {
     return join(this.options.keys, "members.json");
   }
 
-  /** What the others call this node while its network is on, what node.toml calls it else. */
+  /** This node's name: from its certificate while the network is on, otherwise from node.toml. */
   get name(): string {
     return this.#network?.identity.name ?? this.options.settings.id;
   }
@@ -102,7 +102,7 @@ export class Cluster {
       copy: this.#network?.copy,
       trouble: this.#network?.authorities.trouble,
       failure: this.#failure,
-      // A file that cannot be read is a failure; nothing is read here before it was tried.
+      // Reading the file can throw, so use it only after `begin` has succeeded.
       memory: this.#hasBegun && this.#failure === undefined ? this.#file.memory : undefined,
     });
   }
@@ -159,8 +159,8 @@ export class Cluster {
   }
 
   /**
-   * Turns the network on if it was on before. What goes wrong is told once, keeps the agent from nothing else, and is tried
-   * again.
+   * Turns the network on if it was on in the last run. A failure is logged once and retried, and does not stop the
+   * agent.
    */
   async begin(): Promise<void> {
     try {
@@ -179,20 +179,28 @@ export class Cluster {
     }
   }
 
-  /** Ends with the agent: the others are told, and it is on again after the next start. */
+  /**
+   * Turns the network off for the agent's shutdown, with a goodbye to the other nodes. It comes on again at the next
+   * start.
+   */
   end(): Promise<void> {
     this.#retryTimer.stop();
     return this.#queue.end(closing("the agent is going down"), () => this.#turnOff("goodbye"));
   }
 
-  /** Ends because another program takes this one's place at once: nobody is told. `resume` takes that back. */
+  /**
+   * Turns the network off without a goodbye, because a new binary is about to replace this process. `resume` undoes it.
+   */
   pause(): Promise<void> {
     this.#retryTimer.stop();
     const why = "the agent is being replaced by its new binary; try again in a moment";
     return this.#queue.close(closing(why), () => this.#turnOff("silently"));
   }
 
-  /** No other program took this one's place after `pause`. An agent that is ending does not begin again. */
+  /**
+   * Turns the network back on after `pause`, if the binary was not replaced after all. It stays off if the agent is
+   * shutting down.
+   */
   async resume(): Promise<void> {
     this.#hasBegun = false;
     if (this.#queue.reopen()) await this.begin();
@@ -212,7 +220,7 @@ export class Cluster {
   /** Makes a token here. Throws FAILED_PRECONDITION on a member that is no authority. */
   createToken(request: TokenRequest): Promise<IssuedToken> {
     return this.#queue.run(async () => {
-      // A request that is refused opens no port.
+      // Validate first, so that an invalid request does not turn the network on.
       this.tokens.assertCanCreate(request);
       await this.#foundIfOut();
       const { authority, node } = await this.#identity.standing();
@@ -238,7 +246,7 @@ export class Cluster {
 
   leave(): Promise<void> {
     return this.#queue.run(async () => {
-      // First what lasts: a node that has said goodbye and comes back by itself has not left.
+      // Persist the departure first, or a crash after the goodbye would make the node rejoin by itself.
       const { network, departure } = this.#file.memory;
       this.#file.update({ network: false, departure: network ? "left" : departure });
       this.#failure = undefined;
@@ -248,7 +256,7 @@ export class Cluster {
     });
   }
 
-  /** A node that is out of its cluster, and cannot admit others to it, becomes the first of a new one. */
+  /** Founds a new cluster if this node is out of its old cluster and cannot admit others to it. */
   async #foundIfOut(): Promise<void> {
     const { authority, node } = await this.#identity.standing();
     const { departure } = this.#file.memory;
@@ -259,15 +267,18 @@ export class Cluster {
     this.options.log(`this node is out of cluster ${shortId(node.clusterId)}, and has founded ${shortId(clusterId)}`);
   }
 
-  /** Goes on where the last program, or a join that was interrupted, has ended. */
+  /** Restores the network state of the last run, and resolves an interrupted join. */
   async #resume(): Promise<void> {
     if (this.#file.isUnsettled) this.#file.settle((await this.#identity.get()).node.clusterId);
     if (this.#file.memory.network || await this.#hasLostFile()) await this.#turnOn();
-    // Processes wait for an agent that has not said yet whether there is a network.
+    // Publish that the network is off, because processes wait until they know.
     else this.options.tell(false);
   }
 
-  /** Whether this node remembers other members and has no file with its cluster's keys: they have to give it new ones. */
+  /**
+   * Reports whether this node remembers other members but has lost the file with the cluster's keys, which it must then
+   * get from them.
+   */
   async #hasLostFile(): Promise<boolean> {
     if (this.#file.memory.cluster !== "" || !existsSync(this.#membersFile)) return false;
     const { node } = await this.#identity.get();
@@ -319,8 +330,8 @@ export class Cluster {
   }
 
   /**
-   * Who this node was when it left the cluster of a token: it comes back as that, instead of leaving another gone member
-   * behind each time. Undefined for who was removed, who has another name now, and who never was there.
+   * Returns the identity that this node had when it left the token's cluster, so that rejoining does not leave a stale
+   * member behind. Undefined if the node was removed, has been renamed, or was never a member.
    */
   async #keptIdentity({ fingerprint, node: maker }: JoinToken): Promise<NodeIdentity | undefined> {
     const { node, authority } = await this.#identity.get();
@@ -330,12 +341,12 @@ export class Cluster {
     return isKept ? node : undefined;
   }
 
-  /** Whether somebody chose the name in node.toml: it is not the host's. */
+  /** Whether the user chose the name in node.toml, so that it differs from the host name. */
   get #isChosen(): boolean {
     return this.options.settings.id !== nodeIdOfHost();
   }
 
-  /** Whether node.toml means this name. One that nobody chose may have got a number. */
+  /** Reports whether `name` matches the name in node.toml. A default name may have a number appended. */
   #isCalled(name: string): boolean {
     const { id } = this.options.settings;
     return name === id || (!this.#isChosen && isNumbered(name, id));
@@ -346,13 +357,13 @@ export class Cluster {
     try {
       return await askToJoin({ ...attempt, key }, this.#joinDialer);
     } catch (error) {
-      // It may have been removed without having heard of it: then its key is worth nothing any more.
+      // The node may have been removed without knowing it, which revokes its old key. Retry with a new key.
       if (toCellError(error).code !== "PERMISSION_DENIED") throw error;
       return await askToJoin(attempt, this.#joinDialer);
     }
   }
 
-  /** Makes this node the member that the cluster has let in; what goes wrong leaves it what it was. */
+  /** Adopts the identity from a successful join. On failure, the node keeps its previous identity. */
   async #become({ identity, contacts, gossipKeys }: Joined): Promise<void> {
     const wasOn = this.#network !== undefined;
     const before = (await this.#identity.get()).node.clusterId;
@@ -389,7 +400,7 @@ export class Cluster {
   async #turnOn(): Promise<Network> {
     if (this.#network !== undefined) return this.#network;
     const { settings, version, node, log } = this.options;
-    // Nobody knows a node that was never there for others: its name is what node.toml says now, not when keys were made.
+    // A node whose network was never on is unknown to others, so it can take the name that node.toml has now.
     const isNew = this.#file.memory.nodePort === 0;
     const stored = await (isNew ? this.#identity.rename() : this.#identity.certified());
     this.#file.settle(stored.node.clusterId);
@@ -427,7 +438,7 @@ export class Cluster {
     return network;
   }
 
-  /** The others want nothing of this node any more; what runs here goes on. */
+  /** Turns the network off because this node was removed from its cluster. Local services keep running. */
   async #onRemoved(network: Network): Promise<void> {
     try {
       await this.#queue.run(async () => {
@@ -443,7 +454,7 @@ export class Cluster {
     }
   }
 
-  /** The certificates that the network began with are over, and this node can make others. */
+  /** Restarts the network because its certificates have expired and this node can issue new ones itself. */
   async #onOutlived(network: Network): Promise<void> {
     await this.#queue.run(async () => {
       if (this.#network === network) await this.#turnOff("silently");

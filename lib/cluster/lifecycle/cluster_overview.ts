@@ -14,20 +14,20 @@ import type { LocalNode } from "../peer_api/mod.ts";
 import type { Network } from "../network/mod.ts";
 import { ownAddresses } from "../connections/mod.ts";
 
-/** What is shown of this node and the others. */
+/** The dependencies of `ClusterOverview`. */
 export interface ClusterOverviewOptions {
   readonly settings: NodeSettings;
   readonly version: string;
   readonly node: LocalNode;
   readonly changes: ChangeNotifier;
-  /** `authority` is this node's key as an authority. */
+  /** Returns this node's identity. Its `authority` field is the node's authority key. */
   who(): Promise<StoredIdentity>;
-  /** While it is on. */
+  /** Returns the running network, or undefined while it is off. */
   network(): Network | undefined;
   condition(): NetworkCondition;
 }
 
-/** This node among others, as callers see it: also while it is alone. */
+/** Reports the cluster's status, members and instances to callers. Works on a standalone node too. */
 export class ClusterOverview {
   readonly #localCache: LocalInstanceCache;
   readonly #watchers: InstanceWatchers;
@@ -72,7 +72,7 @@ export class ClusterOverview {
     return all.sort((a, b) => compareText(a.name, b.name) || compareText(a.id, b.id));
   }
 
-  /** All that can be called, here and elsewhere; of one service when it is named. */
+  /** Returns the callable instances on all nodes, limited to `service` if it is given. */
   instances(service: string | undefined): Promise<CatalogInstance[]> {
     return this.#instances(this.#localCache.now(), service);
   }
@@ -95,7 +95,7 @@ export class ClusterOverview {
     return this.#watchers.watch(service, signal);
   }
 
-  /** Throws NOT_FOUND when nobody has it. */
+  /** Returns the schema of a species as JSON. Throws NOT_FOUND if no node has it. */
   async speciesSchema(species: string): Promise<string> {
     const network = this.options.network();
     const schema = await (network === undefined ? this.options.node.schemaOf(species) : network.schemas.find(species));

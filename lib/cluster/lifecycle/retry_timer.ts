@@ -1,15 +1,15 @@
 import { SECOND } from "../../base/mod.ts";
 import { ClockJumpDetector } from "../network/mod.ts";
 
-/** Between two checks of the clock. */
+/** The interval between checks for a clock jump. */
 const CHECK_MS = 2 * SECOND;
-/** Between two attempts, at first and at most. After a boot, the address of a VPN may come a minute late. */
+/** The first and the maximum retry delay. After a boot, a VPN's address may appear a minute late. */
 const RETRY_MS_MIN = 2 * SECOND;
 const RETRY_MS_MAX = 10 * SECOND;
 
 /**
- * Tries again what has failed, ever less often. When the time of day jumps, it tries at once: a board without a battery clock
- * starts with a wrong one, by which every certificate is too young or too old.
+ * Retries a failed operation with backoff. It retries at once when the wall clock jumps: a board without a
+ * battery-backed clock starts with a wrong time, which makes every certificate invalid.
  */
 export class RetryTimer {
   #timer: ReturnType<typeof setInterval> | undefined;
@@ -19,7 +19,7 @@ export class RetryTimer {
 
   constructor(private readonly attempt: () => void) {}
 
-  /** It has failed, perhaps not for the first time. */
+  /** Schedules a retry after a failure, unless one is already scheduled. */
   later(): void {
     if (this.#timer !== undefined) return;
     this.#clock = new ClockJumpDetector();
@@ -27,7 +27,7 @@ export class RetryTimer {
     this.#timer.unref();
   }
 
-  /** It has succeeded, or is not wanted any more. */
+  /** Cancels retries and resets the backoff. */
   stop(): void {
     clearInterval(this.#timer);
     this.#timer = undefined;

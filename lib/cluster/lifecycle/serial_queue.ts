@@ -1,17 +1,19 @@
 import { KeyedMutex } from "../../base/mod.ts";
 
-/** Changes that come one after the other, until they are closed: then what is under way ends, and nothing else begins. */
+/**
+ * Runs operations one at a time. Once the queue is closed, the running operation is asked to stop and no other starts.
+ */
 export class SerialQueue {
   readonly #mutex = new KeyedMutex();
   #closing = new AbortController();
   #isOver = false;
 
-  /** Aborted, with the reason, when this is closed: what is under way is to end as soon as it can. */
+  /** A signal that is aborted when the queue is closed. The running operation should then stop as soon as it can. */
   get closing(): AbortSignal {
     return this.#closing.signal;
   }
 
-  /** Runs a change when those before it are over. Throws the reason once this is closed. */
+  /** Runs `change` after all earlier operations. Throws the closing reason if the queue is closed by then. */
   run<T>(change: () => Promise<T>): Promise<T> {
     return this.#mutex.run("change", () => {
       this.closing.throwIfAborted();
@@ -19,19 +21,19 @@ export class SerialQueue {
     });
   }
 
-  /** Closes, with a reason, and runs one last change when what is under way is over. */
+  /** Closes the queue with `reason`, and runs `last` once the running operation has finished. */
   close(reason: Error, last: () => Promise<void>): Promise<void> {
     this.#closing.abort(reason);
     return this.#mutex.run("change", last);
   }
 
-  /** The same, for good. */
+  /** Like `close`, but the queue cannot be reopened. */
   end(reason: Error, last: () => Promise<void>): Promise<void> {
     this.#isOver = true;
     return this.close(reason, last);
   }
 
-  /** Takes a `close` back; false after `end`. */
+  /** Reopens a closed queue. Returns false after `end`. */
   reopen(): boolean {
     if (!this.#isOver) this.#closing = new AbortController();
     return !this.#isOver;

@@ -1,11 +1,13 @@
 import { MINUTE } from "../../base/mod.ts";
 
-/** Less than this is no jump: timers are late on a busy machine, and clocks are corrected in small steps. */
+/**
+ * The smallest clock change that counts as a jump. Smaller changes come from late timers and gradual clock corrections.
+ */
 export const JUMP_MS_MIN = 1 * MINUTE;
 
 /**
- * Notices that the time of day has jumped: the machine slept, or somebody set its clock. Timers know nothing of that: what
- * they would have renewed may have expired, or not be valid yet.
+ * Detects jumps of the wall clock, after the machine slept or its clock was set. Timers do not notice these, so a
+ * certificate may have expired, or not be valid yet, before its renewal timer fires.
  */
 export class ClockJumpDetector {
   #offsetMs = offset();
@@ -19,7 +21,7 @@ export class ClockJumpDetector {
   }
 }
 
-/** The monotonic clock never goes back, and may stand still while the machine sleeps. */
+/** Returns the wall clock minus the monotonic clock, which never goes back and may stop while the machine sleeps. */
 function offset(): number {
   return Date.now() - performance.now();
 }

@@ -11,10 +11,10 @@ import type { Handler } from "../../rpc/mod.ts";
 import { onMember, onRemapped, shutOut } from "./member_change_handlers.ts";
 import type { NetworkContext } from "./network_context.ts";
 
-/** Nodes that a new member is told to gossip with. */
+/** The maximum number of gossip contacts given to a new member. */
 const CONTACTS_MAX = 8;
 
-/** The manager of the list of roots. It follows the list from now on. */
+/** Creates the `AuthorityManager`, which starts tracking the root list at once. */
 export function makeAuthorityManager(context: NetworkContext): AuthorityManager {
   const { rootStore, file, tokens, changes, log } = context.options;
   return new AuthorityManager({
@@ -37,7 +37,7 @@ export function makeAuthorityManager(context: NetworkContext): AuthorityManager 
   });
 }
 
-/** What decides on joins, renewals and managers. */
+/** Creates the `Admission`, which authorizes joins, certificate renewals and managers. */
 export function makeAdmission(context: NetworkContext, authorities: AuthorityManager): Admission {
   const { tokens, settings, log } = context.options;
   const admission = new Admission({
@@ -134,7 +134,7 @@ export function joinGossip(
   });
 }
 
-/** What keeps this node's coordinate. It begins to ping at once. */
+/** Creates the `CoordinateManager`, which starts pinging at once. */
 export function makeCoordinates(context: NetworkContext, gossip: GossipNode): CoordinateManager {
   const { coordinateFile, changes, log } = context.options;
   return new CoordinateManager({
@@ -147,7 +147,7 @@ export function makeCoordinates(context: NetworkContext, gossip: GossipNode): Co
   });
 }
 
-/** What keeps this node reachable behind a router. Its timers start at once. */
+/** Creates the `ReverseTunnels` that keep this node reachable behind NAT. Their timers start at once. */
 export function makeReverseTunnels(context: NetworkContext): ReverseTunnels {
   return new ReverseTunnels({
     self: context.identity.nodeId,

@@ -4,7 +4,7 @@ import { shortId } from "../../net/identity/mod.ts";
 import type { KnownMembers } from "../persistence/mod.ts";
 import type { RemoteNodes } from "../service_discovery/mod.ts";
 
-/** The network, as events need it. */
+/** Gives `lib/events` access to the cluster's members and their agents. */
 export class EventTransport {
   constructor(
     private readonly gossip: GossipNode,
@@ -17,19 +17,19 @@ export class EventTransport {
     return this.gossip.id;
   }
 
-  /** True while a member that lived before this agent's start is neither heard of nor missed. */
+  /** True while a member known from the last run has neither reappeared in gossip nor been declared missing. */
   get isArriving(): boolean {
     const present = new Set(this.gossip.members().map(({ id }) => id));
     return this.known.missing(present, Infinity).length > this.remoteNodes.missing(present).length;
   }
 
-  /** All nodes that may come back: failed ones, and ones whose agent has said goodbye. */
+  /** Returns the ids of all members that were not removed, including failed and departed nodes, which may come back. */
   memberIds(): Set<string> {
     const ids = [...this.gossip.members(), ...this.known.everybody()].map(({ id }) => id);
     return new Set(ids.filter((id) => !this.removed.has(id)));
   }
 
-  /** Without this node. */
+  /** Returns the other members that are alive or suspect. */
   liveMembers(): { id: string; startedAtMs: number }[] {
     return this.gossip.members().filter(({ isSelf, state }) => !isSelf && (state === "alive" || state === "suspect"))
       .map(({ id, record }) => ({ id, startedAtMs: record.startedAtMs }));
@@ -43,7 +43,7 @@ export class EventTransport {
     return this.remoteNodes.nameOf(node) ?? this.known.everybody().find(({ id }) => id === node)?.name ?? shortId(node);
   }
 
-  /** Undefined from an agent of a version without events. */
+  /** Sends an events query to a node's agent. Returns undefined if its version does not support events. */
   async ask(node: string, question: string, argument: Uint8Array): Promise<Uint8Array | undefined> {
     try {
       return await this.remoteNodes.agentOf(node).askEvents(question, argument);

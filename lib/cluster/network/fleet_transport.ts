@@ -2,7 +2,7 @@ import type { GossipNode } from "../gossip/mod.ts";
 import { type NodeIdentity, readCertificate, type Trust, verifyNode } from "../../net/identity/mod.ts";
 import type { RemoteNodes } from "../service_discovery/mod.ts";
 
-/** A member, as the fleet needs it. */
+/** The facts about a cluster member that the fleet uses. */
 export interface LinkedMember {
   readonly id: string;
   readonly name: string;
@@ -13,7 +13,7 @@ export interface LinkedMember {
   readonly startedAtMs: number;
 }
 
-/** The network, as the fleet needs it. */
+/** Gives the fleet access to the cluster's members, broadcasts and record exchanges. */
 export class FleetTransport {
   constructor(
     private readonly gossip: GossipNode,
@@ -21,7 +21,7 @@ export class FleetTransport {
     private readonly own: { identity(): NodeIdentity; trust(): Trust },
   ) {}
 
-  /** With this node, and with those that were missed since it began. */
+  /** Returns all members, including this node and remembered nodes that have been missing since it started. */
   members(): LinkedMember[] {
     const known = this.gossip.members().map(({ id, state, forMs, record: { name, startedAtMs } }) => (
       { id, name, isLive: state === "alive" || state === "suspect", forMs, startedAtMs }
@@ -38,7 +38,10 @@ export class FleetTransport {
     return node === own.nodeId ? own.certificate.der : this.gossip.member(node)?.record.certificate;
   }
 
-  /** Whether the cluster has issued a node's certificate and has not removed the node. The certificate may have ended. */
+  /**
+   * Reports whether the cluster issued a node's certificate and has not removed the node. An expired certificate
+   * passes.
+   */
   vouchesFor(certificate: Uint8Array): boolean {
     try {
       const { notBeforeMs, notAfterMs } = readCertificate(certificate);
@@ -49,7 +52,7 @@ export class FleetTransport {
     }
   }
 
-  /** Tells all members, in the place of a broadcast with the same key that still waits. */
+  /** Broadcasts a record to all members, replacing any queued broadcast with the same key. */
   broadcast(key: string, record: Uint8Array): void {
     this.gossip.tellRecord(key, record);
   }

@@ -6,8 +6,8 @@ import { memberSummary } from "../service_discovery/mod.ts";
 import type { NetworkContext } from "./network_context.ts";
 
 /**
- * What waits for a node that has gone, or that is somewhere else, need not wait until its connection is silent for long. Who
- * follows what it does not have is left alone: in a large cluster that is nearly everybody, and members change all the time.
+ * Handles a member's change. Closes the connections to a node that has gone or moved, so calls need not wait for a
+ * timeout. Notifies only the watchers of that node's services, since members change constantly in a large cluster.
  */
 export function onMember(context: NetworkContext, member: ClusterMember): void {
   const { id, state, isSelf, record } = member;
@@ -28,7 +28,7 @@ export function onRemapped(context: NetworkContext, node: string): void {
   if (context.gossip?.member(node) === undefined) return;
   context.peers.doubt(node);
   context.remoteNodes.noteRemapping(node);
-  // The member may also be the relay to others.
+  // Notify all watchers, because the member may also be the relay to other nodes.
   context.options.changes.notify();
 }
 

@@ -1,14 +1,14 @@
 /**
- * What runs while the network is on. `network.ts` starts and stops the agent's port, the gossip (`start_gossip.ts`), the
- * connections to other agents and the published list of instances. These share `network_context.ts`, are tied together in
- * `component_factories.ts`, and follow changes of members in `member_change_handlers.ts`. `pipe_methods.ts` relays
- * connections. Events and the fleet use the network through `event_transport.ts` and `fleet_transport.ts`.
- * `published_facts_refresh.ts` checks every few seconds that the published facts of this node still hold: its
- * instances, its addresses, its clock.
+ * The components that run while the network is on. `network.ts` starts and stops the agent's port, the gossip
+ * (`start_gossip.ts`), the connections to other agents and the published list of instances. They share
+ * `network_context.ts`, are wired together in `component_factories.ts`, and react to membership changes in
+ * `member_change_handlers.ts`. `pipe_methods.ts` relays connections. Events and the fleet use the network through
+ * `event_transport.ts` and `fleet_transport.ts`. `published_facts_refresh.ts` checks every few seconds for changes of
+ * this node's instances, addresses and clock.
  *
- * **Removing a node** is a statement that an authority signs and gossip spreads. Every agent that hears it closes what
- * is open to that node at once, and so do the processes beside that agent, which learn of it with a new certificate. A node
- * that hears of its own removal turns its network off.
+ * **Removing a node.** An authority signs a revocation, and gossip spreads it. Every agent that receives it closes its
+ * connections to the removed node at once. So do the agent's local processes, which receive the revocation with a new
+ * certificate. A node that learns of its own removal turns its network off.
  */
 export { ClockJumpDetector } from "./clock_jump_detector.ts";
 export type { EventTransport } from "./event_transport.ts";

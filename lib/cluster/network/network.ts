@@ -36,18 +36,18 @@ import {
 import { shutOut } from "./member_change_handlers.ts";
 import { NetworkContext, type NetworkInputs } from "./network_context.ts";
 
-/** A relayed call has as long to end as a call to an instance that drains. */
+/** The time that relayed calls get to finish. It equals the time for calls to a draining instance. */
 const RELAY_DRAIN_MS_MAX = 8 * SECOND;
 
-/** What a network is made from, and whom it tells that it has to end. */
+/** The inputs of a `Network`, and the callbacks for when it has to stop. */
 export interface NetworkOptions extends NetworkInputs {
-  /** This node was removed from its cluster. */
+  /** Called when this node is removed from its cluster. */
   onRemoved(network: Network): void;
-  /** Its certificates have ended, and it can make others by itself. */
+  /** Called when this node's certificates have expired and it can issue new ones itself. */
   onOutlived(network: Network): void;
 }
 
-/** What a node is to others while its network is on: reachable, part of the gossip, and in touch with their agents. */
+/** A node's running network: its listening port, its gossip, and its connections to other agents. */
 export class Network implements CredentialsIssuer {
   readonly advertisements: AdvertisementTable;
   readonly remoteNodes: RemoteNodes;
@@ -55,7 +55,7 @@ export class Network implements CredentialsIssuer {
   readonly schemas: SchemaCache;
   readonly lookup: ServiceLookup;
   readonly renewed: Notifier;
-  /** Where instances of this node are reached from this machine. */
+  /** The host at which local processes reach this node's instances. */
   readonly instanceHost: string;
   readonly portFirst: number;
   readonly portLast: number;
@@ -81,7 +81,7 @@ export class Network implements CredentialsIssuer {
     this.lookup = new ServiceLookup({ remoteNodes: this.remoteNodes, node, changes, ended: this.ended });
   }
 
-  /** Listens, and joins the gossip. Throws what keeps it from that; then nothing is left of it. */
+  /** Starts listening and joins the gossip. On failure, stops everything that it started and throws. */
   static async start(options: NetworkOptions): Promise<Network> {
     const network = new Network(options, await bindAddress(options.settings.network.host));
     try {
@@ -119,12 +119,12 @@ export class Network implements CredentialsIssuer {
     return this.#context.hints;
   }
 
-  /** For how long it is on. */
+  /** How long the network has been on. */
   get onForMs(): number {
     return this.#context.onForMs;
   }
 
-  /** A node that does not hear this one, and is not heard, for their clocks; undefined where there is none. */
+  /** A node whose clock is so skewed that it and this node ignore each other; undefined if there is none. */
   get skew(): SkewFacts | undefined {
     const skew = this.#context.gossip?.clockSkew;
     if (skew === undefined) return undefined;
@@ -132,7 +132,7 @@ export class Network implements CredentialsIssuer {
     return { name: this.remoteNodes.nameOf(node) ?? shortId(node), from, aheadMs };
   }
 
-  /** A node that has run twice lately; undefined where there is none. */
+  /** A node whose key was recently in use at two addresses at once; undefined if there is none. */
   get copy(): CopyFacts | undefined {
     const copied = this.#context.gossip?.copiedKey;
     if (copied === undefined) return undefined;
@@ -141,18 +141,18 @@ export class Network implements CredentialsIssuer {
     return { name: name ?? shortId(node), addresses };
   }
 
-  /** Undefined until the gossip has begun. */
+  /** The manager of network coordinates; undefined until gossip has started. */
   get coordinates(): CoordinateManager | undefined {
     return this.#context.coordinates;
   }
 
-  /** The same object for as long as the network is on. */
+  /** The fleet's transport. It is the same object for as long as the network is on. */
   get fleet(): FleetTransport {
     const own = { identity: () => this.identity, trust: () => this.#context.trust };
     return this.#fleet ??= new FleetTransport(this.#context.startedGossip(), this.remoteNodes, own);
   }
 
-  /** The same object for as long as the network is on. */
+  /** The transport for events. It is the same object for as long as the network is on. */
   get events(): EventTransport {
     const context = this.#context;
     return this.#events ??= new EventTransport(
@@ -168,7 +168,10 @@ export class Network implements CredentialsIssuer {
     return measureRtt(this.remoteNodes.agentOf(node));
   }
 
-  /** See `CatalogInstance.isTlsFaster`. Never on a platform where a firewall that drops TCP would keep a caller from ending. */
+  /**
+   * See `CatalogInstance.isTlsFaster`. Always false on platforms where a TCP connect that a firewall drops would keep
+   * the caller from exiting.
+   */
   isTlsFaster(node: string): boolean {
     return this.#context.isTlsFaster(node);
   }
@@ -189,7 +192,7 @@ export class Network implements CredentialsIssuer {
   /** Shuts a node out, by a revocation that was signed here. Throws as `GossipNode.revoke`, and when it cannot be stored. */
   revoke(revocation: Uint8Array): void {
     this.#context.startedGossip().revoke(revocation);
-    // The caller may pull the plug as soon as it has the answer.
+    // Flush now: the user may power off the machine as soon as the command returns.
     this.options.file.flush();
   }
 
@@ -212,7 +215,8 @@ export class Network implements CredentialsIssuer {
   async drainRelays(): Promise<void> {
     const { relayTable, reverseTunnels, remoteNodes } = this.#context;
     const drained = relayTable.drain(RELAY_DRAIN_MS_MAX);
-    // The callers of a carrier that is too old, or does not answer, hear of the restart when the tunnel drains.
+    // Ignore failures: if a relay is too old or does not answer, its callers learn of the restart when the tunnel
+    // drains.
     void Promise.allSettled(
       reverseTunnels?.carriers.map(async (id) => await remoteNodes.agentOf(id).dismissCallers()) ?? [],
     );
@@ -224,7 +228,9 @@ export class Network implements CredentialsIssuer {
     this.#context.relayTable.endDrain();
   }
 
-  /** Ends everything, whatever goes wrong on the way. With "goodbye" the others are told before, within a bound. */
+  /**
+   * Stops all components, continuing after errors. With "goodbye", first notifies the other nodes, within a time limit.
+   */
   async stop(how: "goodbye" | "silently"): Promise<void> {
     const context = this.#context;
     const { file, log } = this.options;
@@ -273,7 +279,7 @@ export class Network implements CredentialsIssuer {
     context.gossip = await joinGossip(context, this.authorities, (node) => this.#onRevoked(node));
     context.coordinates = makeCoordinates(context, context.gossip);
     const { nodePort, gossipPort } = this;
-    // A node whose disk is full is to be there for others all the same.
+    // Save the ports best effort: a node with a full disk must still be reachable.
     if (file.memory.nodePort !== nodePort || file.memory.gossipPort !== gossipPort) file.note({ nodePort, gossipPort });
     context.publisher = new CatalogPublisher(context.gossip, node, this.advertisements, log);
     context.renewer = new CertificateRenewer({
@@ -300,7 +306,7 @@ export class Network implements CredentialsIssuer {
     );
   }
 
-  /** This node with its key as an authority. */
+  /** This node's identity, with its current authority key. */
   get #standing(): StoredIdentity {
     return { node: this.identity, authority: this.authorities.own };
   }

@@ -3,9 +3,9 @@ import { CLOCK_TOLERANCE_MS } from "../../net/identity/mod.ts";
 import { COPIED_KEY, type NetworkCondition, type NetworkState } from "../../service/agent_api/mod.ts";
 import type { Departure } from "../persistence/mod.ts";
 
-/** A node that does not hear this one, and is not heard, for their clocks. */
+/** A node whose clock is so skewed that it and this node ignore each other. */
 export interface SkewFacts {
-  /** As the others know it, or its short id. */
+  /** The node's name, or its short id if the name is unknown. */
   readonly name: string;
   /** HOST:PORT where its datagrams come from. */
   readonly from: string;
@@ -19,23 +19,26 @@ export interface CopyFacts {
   readonly addresses: readonly [string, string];
 }
 
-/** What the condition of a node's network follows from. */
+/** The inputs of `networkCondition`. */
 export interface NetworkFacts {
-  /** While it is on: the name that the others know this node by. */
+  /** The name by which other nodes know this node; undefined while the network is off. */
   readonly knownAs: string | undefined;
-  /** The name that it should have, by node.toml. */
+  /** The node's name according to node.toml. */
   readonly name: string;
   readonly skew: SkewFacts | undefined;
   readonly copy?: CopyFacts | undefined;
   /** Why the others refuse this node's certificate. */
   readonly trouble?: string | undefined;
-  /** What kept it from being turned on when that was tried last. */
+  /** The error of the last attempt to turn the network on. */
   readonly failure: string | undefined;
-  /** What is remembered of it; undefined before that was looked at. */
+  /** The saved network state; undefined until it has been read. */
   readonly memory: { readonly network: boolean; readonly departure: Departure } | undefined;
 }
 
-/** Whether this node is among others; where it is not although somebody may think so, with the reason and what to do. */
+/**
+ * Describes the state of this node's network. If it is unexpectedly off or impaired, includes the reason and the
+ * remedy.
+ */
 export function networkCondition(
   { knownAs, name, skew, copy, trouble, failure, memory }: NetworkFacts,
 ): NetworkCondition {

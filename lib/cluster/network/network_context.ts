@@ -36,15 +36,15 @@ import type { Tokens } from "../joining/mod.ts";
 import { agentPeer, type LocalNode, PeerHandlers } from "../peer_api/mod.ts";
 import type { AgentCredentials, CertificateRenewer } from "../credentials/mod.ts";
 
-/** How long a machine without an address is given to get one before it invites others, and between two checks. */
+/** How long to wait for a network address before a token is created, and the poll interval meanwhile. */
 const ADDRESS_MS_MAX = 3 * SECOND;
 const ADDRESS_POLL_MS = 100 * MS;
 
-/** What a network is made from. */
+/** The settings and dependencies of a `Network`. */
 export interface NetworkInputs {
   readonly stored: StoredIdentity;
   readonly rootStore: RootStore;
-  /** Keeps a renewed identity. */
+  /** Stores a renewed identity. */
   adopt(identity: AdoptedIdentity): StoredIdentity;
   readonly file: ClusterFile;
   /** Where the other members are remembered. */
@@ -56,7 +56,7 @@ export interface NetworkInputs {
   readonly settings: NodeSettings;
   readonly version: string;
   readonly node: LocalNode;
-  /** The handlers that outlive a network. */
+  /** The handlers of methods between agents that stay registered when the network restarts. */
   readonly handlers: PeerHandlers;
   readonly log: (line: string) => void;
 }
@@ -71,7 +71,7 @@ export class NetworkContext {
   );
   readonly remoteNodes: RemoteNodes;
   readonly renewed = new Notifier();
-  /** Where instances of this node are reached from this machine. */
+  /** The host at which local processes reach this node's instances. */
   readonly instanceHost: string;
   readonly #startedAt = performance.now();
   readonly links = new LinkRegistry();
@@ -138,22 +138,28 @@ export class NetworkContext {
     return this.addresses.map((host) => formatAddress(host, this.nodePort));
   }
 
-  /** For how long it is on. */
+  /** How long the network has been on. */
   get onForMs(): number {
     return performance.now() - this.#startedAt;
   }
 
-  /** See `CatalogInstance.isTlsFaster`. Never on a platform where a firewall that drops TCP would keep a caller from ending. */
+  /**
+   * See `CatalogInstance.isTlsFaster`. Always false on platforms where a TCP connect that a firewall drops would keep
+   * the caller from exiting.
+   */
   isTlsFaster(node: string): boolean {
     return canAbandonConnect() && this.transports.isTlsFaster(node);
   }
 
-  /** The agent of a node, as the other end of a link that a call carries. */
+  /** Returns the peer identity of a node's agent, for a link that is tunneled through a call. */
   peerOf(node: string): RemotePeer {
     return agentPeer(this.identity.clusterId, node, this.remoteNodes.nameOf(node));
   }
 
-  /** The gossip. Throws UNAVAILABLE before there is any: the port answers a little earlier. */
+  /**
+   * Returns the gossip node. Throws UNAVAILABLE if it has not started yet, which can happen because the port opens
+   * first.
+   */
   startedGossip(): GossipNode {
     if (this.gossip !== undefined) return this.gossip;
     throw new CellError("UNAVAILABLE", "the network of this node is being turned on. Try again.", {
@@ -183,7 +189,7 @@ export class NetworkContext {
     this.startedGossip().describe({ addresses });
   }
 
-  /** Another transport has become the faster one to a node. */
+  /** Reconnects to a node and notifies watchers, because the faster transport to it has changed. */
   #onTransport(node: string): void {
     this.peers.renew(node);
     this.options.changes.notifyEach(this.gossip?.catalog.servicesOf(node) ?? []);

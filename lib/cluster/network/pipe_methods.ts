@@ -7,17 +7,20 @@ import type { LocalNode, PeerAnswers } from "../peer_api/mod.ts";
 import { type PeerPool, type RelayTable, relayToSandbox, sandboxSocketOf } from "../connections/mod.ts";
 import type { AdvertisementTable } from "../service_discovery/mod.ts";
 
-/** Connections that are carried to instances of this node at once, and how many of them from one node. */
+/** The maximum number of concurrent connections relayed to this node's instances, in total and from one node. */
 export const RELAYS_MAX = 256;
 export const NODE_RELAYS_MAX = 128;
-/** Connections of commands at other nodes at once, and how many of them at one node. */
+/** The maximum number of concurrent tunnels for commands on other nodes, in total and from one node. */
 export const AGENT_TUNNELS_MAX = 64;
 export const NODE_TUNNELS_MAX = 16;
-/** Reverse tunnels of nodes behind routers at once, and how many of one node: a new one arrives before the old one has ended. */
+/**
+ * The maximum number of concurrent reverse tunnels, in total and from one node. A node's new tunnel can open before its
+ * old tunnel closes.
+ */
 const REVERSE_TUNNELS_MAX = 512;
 const NODE_REVERSE_TUNNELS_MAX = 4;
 
-/** Where the pipes lead. */
+/** The destinations to which `pipeMethods` forwards connections. */
 export interface PipeEnds {
   readonly node: Pick<LocalNode, "acceptAgent">;
   readonly advertisements: AdvertisementTable;
@@ -27,7 +30,7 @@ export interface PipeEnds {
   readonly relayTable: RelayTable;
   /** The port of this agent. */
   nodePort(): number;
-  /** The agent of a node, as the other end of a link. */
+  /** Returns the peer identity of a node's agent, for a tunneled link. */
   peerOf(node: string): RemotePeer;
 }
 

@@ -3,26 +3,29 @@ import type { NetworkSettings } from "../../host/home/mod.ts";
 import { ClockJumpDetector } from "./clock_jump_detector.ts";
 import { isLoopbackOnly, ownAddresses } from "../connections/mod.ts";
 
-/** How often others are told how instances do, and this machine's addresses and clock are checked. */
+/** The interval at which instance health and load are published, and this machine's addresses and clock are checked. */
 const REFRESH_MS = 5 * SECOND;
 /** How often a machine that has started without a network looks for an address. */
 const FIRST_ADDRESS_MS = 500 * MS;
 
-/** The parts of a `PeriodicRefresh`. */
+/** The dependencies of `PeriodicRefresh`. */
 export interface PeriodicRefreshOptions {
   readonly network: Pick<NetworkSettings, "host" | "addresses">;
   /** The addresses that other nodes know. */
   addresses(): readonly string[];
-  /** Called when this machine has other addresses. */
+  /** Called when this machine's addresses have changed. */
   onAddresses(addresses: string[]): void;
   /** Called when the time of day has jumped: older certificates may have expired, or not be valid yet. */
   onClockJump(): void;
-  /** Tells others how instances do. */
+  /** Publishes the current health and load of the local instances. */
   refresh(): void;
   log(line: string): void;
 }
 
-/** Checks every few seconds whether what others know of this node is still so. */
+/**
+ * Checks every few seconds that this node's published instances and addresses are current, and that its clock has not
+ * jumped.
+ */
 export class PeriodicRefresh implements Disposable {
   readonly #clock = new ClockJumpDetector();
   readonly #timer: ReturnType<typeof setInterval>;
@@ -70,7 +73,8 @@ export class PeriodicRefresh implements Disposable {
   #followAddresses(): void {
     const before = this.options.addresses().join(", ");
     const addresses = ownAddresses(this.options.network);
-    // A machine whose network is away for a moment will have it again; meanwhile nobody hears of anything.
+    // Do not publish loopback-only addresses: the network is probably down briefly, and no node could receive the
+    // change.
     if (addresses.join(", ") === before || isLoopbackOnly(addresses)) return;
     this.options.log(`this machine's addresses have changed: ${addresses.join(", ")} after ${before}`);
     this.options.onAddresses(addresses);

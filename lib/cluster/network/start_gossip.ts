@@ -17,12 +17,12 @@ import type { Tokens } from "../joining/mod.ts";
 
 const PRESETS = { lan: LAN, wan: WAN, local: LOCAL };
 
-/** What an agent's gossip is made from. */
+/** The settings and dependencies of `startGossip`. */
 export interface AgentGossipOptions {
   readonly identity: NodeIdentity;
   readonly authorities: Pick<AuthorityManager, "signedRoots" | "own" | "sync">;
   readonly addresses: readonly string[];
-  /** UDP and TCP. */
+  /** The agent's port, for both UDP and TCP. */
   readonly nodePort: number;
   /** Whether the node has to listen at the gossip port of its last run. */
   readonly isPortPinned: boolean;
@@ -33,7 +33,7 @@ export interface AgentGossipOptions {
   readonly tokens: Tokens;
   readonly peers: Pick<PeerPool, "of" | "dropMoved">;
   readonly changes: ChangeNotifier;
-  /** Another node has come, gone, or changed. */
+  /** Called when another node joins, leaves or changes. */
   onMember(member: ClusterMember): void;
   onRevoked(node: string): void;
   /** See `GossipEvents.onRemapped`. */
@@ -42,16 +42,16 @@ export interface AgentGossipOptions {
   readonly coordinates: Required<Pick<GossipEvents, "onRoundTrip" | "onUnanswered" | "onCoordinate">>;
   /** Where other nodes may be found. */
   readonly contacts: readonly string[];
-  /** The members to look for. */
+  /** Returns the absent members to dial. */
   absent(): readonly AbsentMember[];
-  /** HOST:PORT where machines join. */
+  /** Returns the HOST:PORT addresses that accept join requests. */
   hints(): string[];
   log(line: string): void;
 }
 
 /**
- * Begins to gossip: at the port of the settings, else at the one of last time, else the usual one, else any. Throws UNAVAILABLE
- * when it cannot listen, INVALID_ARGUMENT for what others cannot be told of this node.
+ * Starts gossip on the configured port, or else the last port used, the default port, or any port. Throws UNAVAILABLE
+ * if it cannot listen, and INVALID_ARGUMENT if this node's record would be invalid.
  */
 export async function startGossip(options: AgentGossipOptions): Promise<GossipNode> {
   const { settings: { network }, file, isPortPinned } = options;
@@ -117,7 +117,8 @@ function streamsOver({ peers, authorities }: AgentGossipOptions): GossipStreams 
       // A hello may have shown that the node has rebooted, and its old connection would stay silent until it times out.
       if (target.node !== undefined) peers.dropMoved(target.node);
       const agent = peers.of(target);
-      // Records and removals may rest on roots that one side has not heard of. An agent of 5e40779 has no such method.
+      // Sync the root list first, since records and removals may depend on it. An agent of version 5e40779 lacks this
+      // method.
       await authorities.sync.compare(agent).catch((error: unknown) => {
         if (toCellError(error).code !== "NOT_FOUND") throw error;
       });

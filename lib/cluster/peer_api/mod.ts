@@ -1,19 +1,19 @@
 /**
- * The calls between agents. Every method name and field name here is on the wire.
+ * The calls between agents. Every method name and field name here is part of the wire protocol.
  *
- * **One table.** A row of `peer_methods.ts` declares a method: its parameters, its result, who may call it and how long the
- * caller waits. The schema and the types (`peer_schema.ts`) and the client (`peer_client.ts`) come from the table.
+ * **One table.** A row of `peer_methods.ts` declares a method: its parameters, its result, who may call it and its
+ * timeout. The schema and the types (`peer_schema.ts`) and the client (`peer_client.ts`) are derived from the table.
  *
- * **One check.** The module that does the work registers its handler with `answer` (`peer_handlers.ts`). The agent's port
- * gets each handler behind the check of the row's `from`, which is required. A second handler for a method is an error when
- * it is registered.
+ * **One check.** The module that implements a method registers its handler with `answer` (`peer_handlers.ts`). Each
+ * handler is wrapped in a check of the caller against the row's required `from` field. Registering a second handler for
+ * a method throws.
  *
- * **Pipes.** No single node can take all of them (`ConnectionQuota`).
- * - `relay` carries bytes to an instance that cannot be reached from outside. The two ends encrypt them.
- * - `agent` carries a command at another node to this agent's own methods. So a command can do there what it can do
- *   here, without a second set of methods. Only the methods that are meant for others are offered.
+ * **Pipes** are methods that tunnel a connection. `ConnectionQuota` keeps a single node from using up all of them.
+ * - `relay` forwards bytes to an instance that cannot be reached directly. They are encrypted end to end.
+ * - `agent` connects a command on another node to this agent's own methods, so remote commands need no second set of
+ *   methods. Only the methods that are meant for other nodes are offered.
  *
- * A machine without a certificate gets `join_schema.ts` instead.
+ * A machine without a certificate can call only `join_schema.ts`.
  */
 export { agentPeer } from "./tunneled_agent_identity.ts";
 export { callerHost } from "./caller_address.ts";

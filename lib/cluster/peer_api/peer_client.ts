@@ -2,7 +2,10 @@ import type { RpcClient } from "../../rpc/mod.ts";
 import type { PeerMethod } from "./peer_methods.ts";
 import { PEER_ROWS, type PeerApi } from "./peer_schema.ts";
 
-/** `PeerApi` as calls over the connection that `connect` gives. `onAnswer` hears how long a call took, without connecting. */
+/**
+ * Returns a `PeerApi` that calls over the connection from `connect`. `onAnswer` receives each call's duration,
+ * excluding the time to connect.
+ */
 export function peerClient(
   connect: () => Promise<RpcClient>,
   onAnswer?: (method: PeerMethod, tookMs: number) => void,

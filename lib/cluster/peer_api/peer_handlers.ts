@@ -5,11 +5,14 @@ import { currentCall, type Handler } from "../../rpc/mod.ts";
 import type { PeerMethod } from "./peer_methods.ts";
 import { PEER_ROWS, type PeerArguments, type PeerMethodName, type PeerResult, type PeerValue } from "./peer_schema.ts";
 
-/** A caller that the method's `from` admits. */
+/** A caller that has passed the check of the method's `from` field. */
 export interface PeerCaller {
-  /** The id of its node, as its certificate says. */
+  /** The id of the caller's node, from its certificate. */
   readonly node: string;
-  /** Throws PERMISSION_DENIED unless it is the agent of a manager: for a method that answers managers more than others. */
+  /**
+   * Throws PERMISSION_DENIED unless the caller is a manager's agent. For methods that give managers more access than
+   * other callers.
+   */
   assertManager(): void;
 }
 
@@ -24,11 +27,11 @@ export type PeerAnswers = {
 /** Decides which callers may manage this node. */
 export interface Managers {
   isManager(node: string): boolean;
-  /** As its certificate says; undefined of a node that is not known. */
+  /** Returns the name in a node's certificate, or undefined for an unknown node. */
   nameOf(node: string): string | undefined;
 }
 
-/** Collects one handler for each method between agents. The server gets them only behind the check of their callers. */
+/** Collects one handler for each method between agents, and wraps each in an authorization check for the server. */
 export class PeerHandlers {
   readonly #answers: PeerAnswers;
 

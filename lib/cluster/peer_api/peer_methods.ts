@@ -24,7 +24,7 @@ export const SEALED_FILE_BYTES_MAX = 1 * MIB;
 export const OUTDATED_MAX = 16;
 /** The maximum number of certificate records on a node. A host has two, and one for each node that has ordered for it. */
 export const CERTIFICATE_RECORDS_MAX = 8192;
-/** The maximum number of them in one call. */
+/** The maximum number of certificate records in one call. */
 export const CERTIFICATE_BATCH_MAX = 16;
 /** The maximum number of callers that a node remembers of one species. */
 export const SPECIES_CALLERS_MAX = 128;
@@ -138,7 +138,7 @@ export const PEER_METHODS = {
     result: boolean,
     idempotent: true,
   },
-  /** The calls of this node's instances of a kept service, while it has old species or a canary. */
+  /** Returns the call statistics of this node's instances of a kept service, while it has old species or a canary. */
   serviceCalls: {
     from: "agent",
     params: [{ name: "service", type: name }],
@@ -302,7 +302,10 @@ export const PEER_METHODS = {
   isBehindRouter: { from: "agent", params: [], result: boolean, idempotent: true, timeoutMs: 5 * SECOND },
   /** Opens a reverse tunnel, over which this agent calls the caller's methods. */
   tether: { from: "agent", params: [pipe], result: piece, resultStream: true },
-  /** The caller is about to restart: this agent dismisses the callers that it passes on to that node's services. */
+  /**
+   * Announces that the calling agent is about to restart. This agent tells the clients that it relays to that node to
+   * start no more calls.
+   */
   dismissCallers: { from: "agent", params: [], result: boolean, idempotent: true, timeoutMs: 2 * SECOND },
   /** Connects a command on the calling node to this agent's methods, as for `--on`. */
   agent: { from: "manager", params: [pipe], result: piece, resultStream: true },

@@ -2,7 +2,10 @@ import { NUCLEUS } from "../../host/home/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import type { RemotePeer } from "../../net/mod.ts";
 
-/** The other end of a link through a call between two agents. The connection that carries the call has authenticated it. */
+/**
+ * Returns the peer identity for a link that is tunneled through a call between two agents. The outer connection has
+ * already authenticated the peer.
+ */
 export function agentPeer(cluster: string, node: string, name: string | undefined): RemotePeer {
   const nodeName = name ?? shortId(node);
   return { kind: "instance", cluster, node, nodeName, service: NUCLEUS, instance: NUCLEUS, address: "" };

@@ -2,46 +2,49 @@ import { statSync } from "node:fs";
 import { CellError, orElse, SECOND, toCellError } from "../../base/mod.ts";
 import { readJson, writeJson } from "../../host/home/mod.ts";
 
-/** More is no file of ours. */
+/** The maximum size of the file. Cell never writes a larger one. */
 const FILE_BYTES_MAX = 1024 * 1024;
 const FORMAT = 1;
-/** What is noted is on the disk after this: a write waits for the disk twice, and gossip brings changes many times a second. */
+/**
+ * The delay before changes from `note` are written. A write syncs the disk twice, and gossip makes many changes a
+ * second.
+ */
 const NOTE_MS = 1 * SECOND;
-/** A disk that was full is tried again after this. */
+/** The delay before a failed write is retried, as on a full disk. */
 const NOTE_AGAIN_MS = 30 * SECOND;
 
 /** A token that was made on this node, without its secret. */
 export interface StoredToken {
   readonly id: string;
-  /** Base64. */
+  /** The hash of the token's secret, in base64. */
   readonly secretHash: string;
-  /** Base64: what a machine that looks for the cluster on the LAN seals its question with, made from the secret. */
+  /** The key that encrypts a joining machine's LAN search, derived from the secret, in base64. */
   readonly seekKey: string;
-  /** Epoch milliseconds. */
+  /** When the token expires, in milliseconds since 1970. */
   readonly expiresAtMs: number;
   readonly usesLeft: number;
 }
 
-/** How a membership ended: by `leave`, or because the others took it away. */
+/** How this node's membership ended: it left, or it was removed. Empty if it has not ended. */
 export type Departure = "" | "left" | "removed";
 
-/** What a node has to remember of its cluster beside keys and certificates. */
+/** The cluster state that a node persists, apart from its keys and certificates. */
 export interface ClusterMemory {
-  /** The id of the cluster that all of this is about; empty before there was one. */
+  /** The id of the cluster that this state belongs to; empty before the node's first cluster. */
   readonly cluster: string;
   /** Whether the node listens to the network. */
   readonly network: boolean;
   /** How this node's last membership ended; empty while it lasts, and before the first. */
   readonly departure: Departure;
   readonly tokens: readonly StoredToken[];
-  /** Where this node listened last: the others remember that. 0 before it did. */
+  /** The ports on which this node last listened, which other nodes remember; 0 if it never has. */
   readonly nodePort: number;
   readonly gossipPort: number;
-  /** Where other nodes gossiped last, as the gossip module writes it. */
+  /** The last known gossip addresses of other nodes, in the gossip module's format. */
   readonly contacts: readonly string[];
-  /** Base64: the keys of datagrams, as the gossip module encodes them; empty before there are any. */
+  /** The encoded keys for gossip datagrams, in base64; empty if there are none yet. */
   readonly gossipKeys: string;
-  /** Base64: nodes that were removed, each with the authority's signature. */
+  /** The signed revocations of removed nodes, in base64. */
   readonly revocations: string;
 }
 
@@ -57,29 +60,33 @@ const NOTHING: ClusterMemory = {
   revocations: "",
 };
 
-/** What the file holds. */
+/** The content of `cluster.json`. */
 interface Document {
   readonly memory: ClusterMemory;
-  /** What holds instead as soon as this node's identity is of its cluster. */
+  /** The state prepared by a join. It replaces `memory` once this node's identity belongs to the new cluster. */
   readonly next: ClusterMemory | undefined;
 }
 
 /**
- * `keys/cluster.json`: what the node remembers of its cluster across restarts. Replaced as a whole, so that a crash leaves
- * the old or the new one; what `update` returned from is there after a loss of power.
+ * `keys/cluster.json`: the cluster state that a node keeps across restarts. The file is replaced atomically, and a
+ * change survives a power loss once `update` has returned.
  *
- * Who this node is lies in another file. A machine that joins first prepares here what it will remember, then becomes
- * somebody else there, and settles here: wherever that is interrupted, what holds is what fits the identity.
+ * The node's identity is in another file. A joining machine first writes its new state here with `prepare`, then
+ * replaces its identity, and then calls `settle`. After a crash at any step, the state that matches the identity
+ * applies.
  */
 export class ClusterFile {
   #document: Document | undefined;
-  /** Changes that are noted and not yet written. */
+  /** The timer of the pending write; set while changes from `note` are unwritten. */
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isTold = false;
 
   constructor(private readonly path: string, private readonly log: (line: string) => void = () => {}) {}
 
-  /** Read at the first need. Throws FAILED_PRECONDITION, naming the file and what to do, when it cannot be used. */
+  /**
+   * The stored state, read on first use. Throws FAILED_PRECONDITION, with the file name and advice, if the file is
+   * unusable.
+   */
   get memory(): ClusterMemory {
     return this.#read().memory;
   }
@@ -89,25 +96,25 @@ export class ClusterFile {
     return this.#read().next !== undefined;
   }
 
-  /** Changes what is given, durably. Throws FAILED_PRECONDITION, RESOURCE_EXHAUSTED, and then nothing has changed. */
+  /** Applies `change` durably. Throws FAILED_PRECONDITION or RESOURCE_EXHAUSTED, in which case nothing has changed. */
   update(change: Partial<ClusterMemory>): void {
     const { memory, next } = this.#read();
     this.#write({ memory: { ...memory, ...change }, next });
   }
 
-  /** Changes what is given, at once here and soon on the disk. A disk that cannot take it is told of and tried again. */
+  /** Applies `change` in memory now, and writes it to disk soon. A failed write is logged and retried. */
   note(change: Partial<ClusterMemory>): void {
     const { memory, next } = this.#read();
     this.#document = { memory: { ...memory, ...change }, next };
     this.#writeAfter(NOTE_MS);
   }
 
-  /** Makes durable what was noted. Throws as `update` does; then it is still noted. */
+  /** Writes pending changes from `note` now. Throws like `update`, in which case they stay pending. */
   flush(): void {
     if (this.#timer !== undefined) this.#write(this.#read());
   }
 
-  /** Durably: this is remembered from when this node is of the cluster `change.cluster`. Throws as `update` does. */
+  /** Durably stores the state that will apply once this node belongs to `change.cluster`. Throws like `update`. */
   prepare(change: Partial<ClusterMemory> & Pick<ClusterMemory, "cluster">): void {
     const { memory } = this.#read();
     const { nodePort, gossipPort } = memory;
@@ -115,8 +122,8 @@ export class ClusterFile {
   }
 
   /**
-   * This node is of `cluster`: what was prepared for it holds, what was prepared for another or is about another is
-   * forgotten, but for the ports and whether there is a network. Throws as `update` does.
+   * Confirms that this node belongs to `cluster`, and applies the state prepared for it. Discards any state of other
+   * clusters, except the ports and the network flag. Throws like `update`.
    */
   settle(cluster: string): void {
     const { memory, next } = this.#read();

@@ -12,7 +12,7 @@ import {
   type StoredIdentity,
 } from "../../net/identity/mod.ts";
 
-/** Who this node is, read once and made at the first need: making it takes some 50 ms. */
+/** Loads and caches this node's keys and certificates. Creates them on first use, which takes about 50 ms. */
 export class IdentityStore {
   #stored: Promise<StoredIdentity> | undefined;
   #rootStore: RootStore | undefined;
@@ -24,7 +24,7 @@ export class IdentityStore {
     private readonly log: (line: string) => void,
   ) {}
 
-  /** Throws as `loadIdentity` and `initIdentity`. */
+  /** Returns this node's identity, creating it if needed. Throws like `loadIdentity` and `initIdentity`. */
   get(): Promise<StoredIdentity> {
     return this.#stored ??= this.#find().catch((error: unknown) => {
       this.#stored = undefined;
@@ -38,41 +38,46 @@ export class IdentityStore {
     return this.#rootStore ??= new RootStore(this.keys, node, this.log);
   }
 
-  /** This node with the key by which it admits others now, if it is an authority. Throws as `rootStore`. */
+  /** Returns this node's identity with its current authority key, if it has one. Throws like `rootStore`. */
   async standing(): Promise<StoredIdentity> {
     const rootStore = await this.rootStore();
     const stored = await this.get();
     return { node: stored.node, authority: rootStore.authorityOf(stored) };
   }
 
-  /** Becomes the member that a cluster has let in. Throws as `adopt`. */
+  /** Stores the identity that this node received by joining a cluster. Throws like `adopt`. */
   join(adopted: AdoptedIdentity): void {
     RootStore.forgetIfContrary(this.keys, new NodeIdentity(adopted.key, adopted.certificatePem, adopted.authorityPem));
     this.#rootStore = undefined;
     this.adopt(adopted);
   }
 
-  /** Becomes the first node of a new cluster. Throws as `refoundIdentity`; then it is who it was. */
+  /** Makes this node the founder of a new cluster. Throws like `refoundIdentity`, leaving the identity unchanged. */
   async refound(): Promise<void> {
     this.#stored = Promise.resolve(await refoundIdentity(this.keys, this.name, Date.now()));
     this.#rootStore = undefined;
   }
 
-  /** Throws as `adoptIdentity`; then it is who it was. */
+  /** Replaces this node's identity. Throws like `adoptIdentity`, leaving the identity unchanged. */
   adopt(adopted: AdoptedIdentity): StoredIdentity {
     const stored = adoptIdentity(this.keys, adopted);
     this.#stored = Promise.resolve(stored);
     return stored;
   }
 
-  /** The same with certificates that are valid now, where this node can make them by itself. */
+  /**
+   * Returns this node's identity, after reissuing its certificates if they are invalid now and this node can sign them
+   * itself.
+   */
   async certified(): Promise<StoredIdentity> {
     const standing = await this.standing();
     const nowMs = Date.now();
     return canRecertify(standing, nowMs) ? this.adopt(await recertify(standing, nowMs)) : await this.get();
   }
 
-  /** The same node under the name that it is to have now; only an authority can say so. */
+  /**
+   * Returns this node's identity, recertified under its configured name if that differs. Only an authority can do so.
+   */
   async rename(): Promise<StoredIdentity> {
     const stored = await this.certified();
     const { node: { key, authorityPem, name }, authority } = await this.standing();

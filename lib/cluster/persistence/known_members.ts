@@ -5,11 +5,11 @@ import { NODE_LIFETIME_MS } from "../../net/identity/mod.ts";
 import type { AbsentMember, NodeRecord } from "../gossip/mod.ts";
 
 const FORMAT = 1;
-/** Changes of several members are written at once. */
+/** The delay before a write, so that several members' changes are written together. */
 const WRITE_AFTER_MS = 1 * SECOND;
-/** Who lives is heard of within this time after the network was turned on. Who is not heard of by then is missed. */
+/** A remembered member counts as missing if gossip has not reported it this long after the network came on. */
 const ARRIVAL_MS = 3 * SECOND;
-/** More are not remembered: whoever was known first makes way. */
+/** The maximum number of members remembered. Beyond it, the oldest entry is evicted. */
 const MEMBERS_MAX = 4096;
 
 /** Where a node listens. */
@@ -17,34 +17,34 @@ type Whereabouts = Pick<NodeRecord, "addresses" | "gossipPort" | "nodePort">;
 
 /** A member as the file has it. */
 type Known = Pick<Member, "id" | "name" | "address" | "region" | "zone" | "version" | "isAuthority"> & {
-  /** Epoch milliseconds; null while it lives. */
+  /** When the member went missing, in milliseconds since 1970; null while it is live. */
   readonly missingSince: number | null;
-  /** Whether its agent understands several roots. Absent is no. */
+  /** Whether the member's agent supports multiple root keys. Absent means false. */
   readonly knowsRoots?: boolean;
-  /** Null for a node behind a router. Absent in the files of earlier releases. */
+  /** The member's addresses and ports. Null for a node behind NAT, and absent in files from earlier versions. */
   readonly listensAt?: Whereabouts | null;
 };
 
 /** A node that has said goodbye, and can come back while its certificate lasts. */
 interface Departed extends Pick<Known, "id" | "name" | "listensAt"> {
-  /** Absent in the files of earlier releases. */
+  /** The node's HOST:NODEPORT. Absent in files from earlier versions. */
   readonly address?: string;
-  /** Epoch milliseconds. */
+  /** When the node left, in milliseconds since 1970. */
   readonly leftAt: number;
 }
 
 /**
- * The other members of the cluster, remembered across restarts. Gossip tells of those that live. One that was off while
- * this agent, or the whole site, began anew would otherwise be missed by nobody.
+ * Persists the other cluster members across restarts. Gossip reports only the nodes that are running, so without this
+ * list a node that is down while this agent, or the whole site, restarts would never be reported as missing.
  *
- * A member is missed no more when it leaves, is removed, or another one has its name.
+ * A member stops counting as missing when it leaves, is removed, or another node takes its name.
  */
 export class KnownMembers {
   readonly #members: Map<string, Known>;
   readonly #departed: Map<string, Departed>;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  /** `cluster` is the one that they are members of: what the file says of another one is of no use. */
+  /** `cluster` is the id of the current cluster. Stored members of any other cluster are ignored. */
   constructor(
     private readonly path: string,
     private readonly cluster: string,
@@ -55,7 +55,7 @@ export class KnownMembers {
     this.#departed = new Map(departed.map((member) => [member.id, member]));
   }
 
-  /** Gossip reports a change of a member. */
+  /** Records a member's change, as reported by gossip. */
   see(
     { id, name, address, region, zone, version, isAuthority, state }: Member,
     { addresses, gossipPort, nodePort, isBehindRouter, knowsRoots = false }:
@@ -78,7 +78,7 @@ export class KnownMembers {
     this.#writeSoon();
   }
 
-  /** Returns the HOST:NODEPORT that the node had, unless another node has that address, too. */
+  /** Forgets a node. Returns its HOST:NODEPORT, unless another node has the same address. */
   forget(id: string): string | undefined {
     const { address } = this.#members.get(id) ?? this.#departed.get(id) ?? {};
     if (this.#members.delete(id) || this.#departed.delete(id)) this.#writeSoon();
@@ -100,7 +100,10 @@ export class KnownMembers {
     return this.#members.get(id)?.knowsRoots === true;
   }
 
-  /** Those that gossip does not know, when the network has been on for `onForMs`. */
+  /**
+   * Returns the remembered members that are not `present` in gossip. Empty until the network has been on for
+   * `ARRIVAL_MS`.
+   */
   missing(present: ReadonlySet<string>, onForMs: number): Member[] {
     if (onForMs < ARRIVAL_MS) return [];
     return [...this.#members.values()].filter(({ id }) => !present.has(id)).map((
@@ -132,7 +135,10 @@ export class KnownMembers {
     );
   }
 
-  /** HOST:GOSSIPPORT/NODEPORT of all of them. Their gossip ports are not known, so each is reached by its node port. */
+  /**
+   * Returns HOST:GOSSIPPORT/NODEPORT for every remembered member. The gossip port is just the default, so each is
+   * reached by its node port.
+   */
   contacts(): string[] {
     return [...this.#members.values()].flatMap(({ address }) => {
       const at = parseHostPort(address);
@@ -141,7 +147,7 @@ export class KnownMembers {
     });
   }
 
-  /** Writes what is not on the disk yet. */
+  /** Writes pending changes to disk. */
   flush(): void {
     if (this.#timer === undefined) return;
     clearTimeout(this.#timer);
@@ -178,7 +184,9 @@ export class KnownMembers {
   }
 }
 
-/** Earlier releases stored one address, and no gossip port. */
+/**
+ * Guesses a node's addresses and ports for files from earlier versions, which stored one address and no gossip port.
+ */
 function guessWhereabouts(address: string): Whereabouts | null {
   const at = parseHostPort(address);
   return at === undefined ? null : { addresses: [at.host], gossipPort: GOSSIP_PORT, nodePort: at.port };

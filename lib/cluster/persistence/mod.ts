@@ -1,7 +1,8 @@
 /**
- * What a node remembers of its cluster across restarts, in `$CELL_HOME/keys`. `identity_store.ts` reads or makes the node's
- * keys and certificates. `cluster_file.ts` keeps `cluster.json`: whether the network is on, ports, tokens, gossip keys and
- * revocations. `known_members.ts` keeps the other members, so that one which is off after a restart is still missed.
+ * The cluster state that a node keeps across restarts, in `$CELL_HOME/keys`. `identity_store.ts` loads or creates the
+ * node's keys and certificates. `cluster_file.ts` manages `cluster.json`: whether the network is on, ports, tokens,
+ * gossip keys and revocations. `known_members.ts` stores the other members, so that a member that is down is still
+ * reported as missing after a restart.
  */
 export { ClusterFile, type Departure, type StoredToken } from "./cluster_file.ts";
 export { IdentityStore } from "./identity_store.ts";

@@ -1,20 +1,20 @@
 import { CellError } from "../../base/mod.ts";
 import type { Advertisement } from "../../service/agent_api/mod.ts";
 
-/** Instances of one node that can be offered to others. */
+/** The maximum number of instances that one node can advertise. */
 export const ADVERTISEMENTS_MAX = 1024;
 
 /** The instances of this node that listen to the network now. */
 export class AdvertisementTable {
-  /** By instance. */
+  /** The advertisements by instance name. */
   readonly #listening = new Map<string, Advertisement>();
 
-  /** `onChange` hears of what came, what has other ports, and what left (then with undefined). */
+  /** `onChange` is called when an instance is added or changes its ports, and with undefined when it is removed. */
   constructor(private readonly onChange: (instance: string, advertisement: Advertisement | undefined) => void) {}
 
   /**
-   * Adds an instance, or takes the place of what was said of it before. Gives what takes it back. Throws RESOURCE_EXHAUSTED
-   * when there are too many, and what `onChange` throws; then all is as it was.
+   * Adds or replaces an instance's advertisement, and returns a function that removes it. Throws RESOURCE_EXHAUSTED at
+   * the limit, or the error of `onChange`; the table is then unchanged.
    */
   add(advertisement: Advertisement): () => void {
     const { instance } = advertisement;
@@ -24,18 +24,18 @@ export class AdvertisementTable {
         `offering ${instance} to others: a node offers at most ${ADVERTISEMENTS_MAX}`,
       );
     }
-    // What is not told to others is not listed either.
+    // Publish first, so that an instance is not listed if publishing throws.
     this.onChange(instance, advertisement);
     this.#listening.set(instance, advertisement);
     return () => {
-      // Its successor may have taken its name over already.
+      // A newer advertisement may have replaced this one already.
       if (this.#listening.get(instance) !== advertisement) return;
       this.#listening.delete(instance);
       this.onChange(instance, undefined);
     };
   }
 
-  /** Where an instance listens; undefined of one that does not. */
+  /** Returns an instance's advertisement, or undefined if it does not listen on the network. */
   of(instance: string): Advertisement | undefined {
     return this.#listening.get(instance);
   }

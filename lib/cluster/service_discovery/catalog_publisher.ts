@@ -6,11 +6,11 @@ import { DEFAULT_CONDITION } from "./local_instances.ts";
 import type { Condition, LocalNode } from "../peer_api/mod.ts";
 import type { AdvertisementTable } from "./advertisement_table.ts";
 
-/** Keeps what others are told of this node's instances like what they are. */
+/** Keeps this node's entries in the gossip catalog in sync with its instances. */
 export class CatalogPublisher {
   /** The service of each instance that others know of. */
   readonly #services = new Map<string, string>();
-  /** Those that could not be told of, which the log has been told. */
+  /** The instances whose failure to be published has already been logged. */
   readonly #unpublished = new Set<string>();
 
   constructor(
@@ -20,7 +20,10 @@ export class CatalogPublisher {
     private readonly log: (line: string) => void,
   ) {}
 
-  /** An instance listens, or with undefined does no longer. Throws INVALID_ARGUMENT for what nobody can be told. */
+  /**
+   * Publishes an instance, or withdraws it if `advertisement` is undefined. Throws INVALID_ARGUMENT for an invalid
+   * advertisement.
+   */
   onAdvertisement(instance: string, advertisement: Advertisement | undefined): void {
     if (advertisement !== undefined) return this.#announce(advertisement);
     this.#unpublished.delete(instance);
@@ -30,7 +33,7 @@ export class CatalogPublisher {
     this.gossip.withdraw(service, instance);
   }
 
-  /** Tells how instances do now; the catalog holds back what has hardly changed. */
+  /** Publishes the current health and load of all instances. The catalog suppresses small changes. */
   refresh(): void {
     const conditions = this.node.conditions();
     for (const advertisement of this.advertisements.all()) {
@@ -47,7 +50,7 @@ export class CatalogPublisher {
       this.#publish(advertisement, this.node.conditions().get(advertisement.instance));
     } catch (error) {
       if (error instanceof CellError && error.code === "INVALID_ARGUMENT") throw error;
-      // There is no room now; `refresh` tries again.
+      // The catalog is full for now; `refresh` tries again.
       this.#tellOnce(advertisement.instance, error);
     }
   }

@@ -1,6 +1,6 @@
 import { Notifier } from "../../base/mod.ts";
 
-/** A notifier that somebody listens to, until it is disposed. */
+/** A subscription to a notifier. Dispose it to unsubscribe. */
 export interface Followed extends Disposable {
   readonly notifier: Notifier;
 }
@@ -10,11 +10,11 @@ interface Service {
   followers: number;
 }
 
-/** What changes of members and instances: who follows one service is not woken for another. */
+/** Notifies watchers of changes to members and instances. A watcher of one service is not woken for other services. */
 export class ChangeNotifier {
   /** Notified at every change. */
   readonly any = new Notifier();
-  /** Of services that somebody follows. */
+  /** The notifiers of the services that are being watched. */
   readonly #services = new Map<string, Service>();
 
   /** How many services are followed. */
@@ -22,20 +22,20 @@ export class ChangeNotifier {
     return this.#services.size;
   }
 
-  /** Instances of this service have changed; without one, something that concerns all of them. */
+  /** Notifies the watchers of `service`, or all watchers if none is given. */
   notify(service?: string): void {
     this.any.notify();
     if (service !== undefined) this.#services.get(service)?.notifier.notify();
     else for (const { notifier } of this.#services.values()) notifier.notify();
   }
 
-  /** Something has changed that concerns these services and no others: a node that has them. */
+  /** Notifies the watchers of these services, as when the node that runs them changes. */
   notifyEach(services: Iterable<string>): void {
     this.any.notify();
     for (const service of services) this.#services.get(service)?.notifier.notify();
   }
 
-  /** The notifier of one service, or of everything. */
+  /** Subscribes to the changes of one service, or to all changes if `service` is undefined. */
   follow(service: string | undefined): Followed {
     if (service === undefined) return { notifier: this.any, [Symbol.dispose]: () => {} };
     const followed = this.#services.get(service) ?? { notifier: new Notifier(), followers: 0 };

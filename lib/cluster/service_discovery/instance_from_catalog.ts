@@ -3,13 +3,13 @@ import { type CatalogEntry, LOAD_MAX } from "../gossip/catalog/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
 
-/** Addresses of one relay that callers are told. */
+/** The maximum number of addresses per relay that are given to callers. */
 const RELAY_HOSTS_MAX = 2;
 
 /**
- * An instance of another node as callers see it: where its node can be reached comes from the node's record, its ports from
- * its entry. Directly over QUIC first, then over TLS, then through the agent of its node. `relays` lead to a node behind a
- * router. They come first, unless that node is heard directly here.
+ * Builds the caller's view of a remote instance, with the hosts from its node's record and the ports from its entry.
+ * The endpoints are ordered: QUIC, then TLS, then through the node's agent. For a node behind NAT, the `relays` come
+ * first, unless this node hears it directly.
  */
 export function catalogInstance(
   entry: CatalogEntry,

@@ -2,50 +2,50 @@ import { CellError, MS, SECOND } from "../../base/mod.ts";
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
 import type { ChangeNotifier } from "./change_notifier.ts";
 
-/** Who follows instances at the same time. */
+/** The maximum number of concurrent watchers. */
 export const WATCHERS_MAX = 4096;
-/** Who follows one service hears no more often, however fast it changes. */
+/** The minimum interval between updates to a watcher of one service. */
 export const WATCH_MS_MIN = 100 * MS;
-/** The same for who follows everything: of a large cluster that is megabytes. */
+/** The minimum interval between updates to a watcher of all services, which can be megabytes in a large cluster. */
 export const WATCH_ALL_MS_MIN = 1 * SECOND;
-/** This node's own instances come and go, and have something to do, without a word: they are polled as often as this. */
+/** The poll interval for this node's own instances, which start, stop and change load without a notification. */
 export const WATCH_POLL_MS = 5 * SECOND;
 
-/** What is seen of one service, or of everything. */
+/** The shared snapshot of the instances of one service, or of all services. */
 interface View {
   watchers: number;
-  /** Counts up with what is seen. */
+  /** Incremented whenever the instances change. */
   revision: number;
   instances: CatalogInstance[];
   text: string;
-  /** Under way or done, and what had been heard when it began. */
+  /** The latest refresh, running or finished, and the notification count when it began. */
   refresh: Promise<void> | undefined;
   seen: number;
   refreshedAtMs: number;
 }
 
 /**
- * Streams of instances as they change. All that follow the same share one snapshot of it: a change costs the same for
- * one follower as for a thousand, and nothing for those of other services.
+ * Streams the list of instances whenever it changes. All watchers of a service share one snapshot, so a change costs
+ * the same for a thousand watchers as for one, and nothing for watchers of other services.
  */
 export class InstanceWatchers {
   readonly #views = new Map<string | undefined, View>();
   #count = 0;
 
-  /** `instances` gives what there is now. */
+  /** `instances` returns the current instances. */
   constructor(
     private readonly changes: ChangeNotifier,
     private readonly instances: (service: string | undefined) => Promise<CatalogInstance[]>,
   ) {}
 
-  /** How many follow something. */
+  /** The number of active watchers. */
   get count(): number {
     return this.#count;
   }
 
   /**
-   * The instances of a service, or all: at once, and again when they are others. What changes faster than the caller reads is left
-   * out. Ends with `signal`. Throws RESOURCE_EXHAUSTED when too many follow already.
+   * Yields the instances of a service, or of all services: at once, and after each change. A slow reader skips
+   * intermediate states. Ends when `signal` is aborted. Throws RESOURCE_EXHAUSTED if there are too many watchers.
    */
   async *watch(service: string | undefined, signal: AbortSignal): AsyncGenerator<CatalogInstance[], void, void> {
     if (this.#count >= WATCHERS_MAX) {
@@ -99,7 +99,7 @@ export class InstanceWatchers {
     if (view.refresh !== undefined && isNew) return view.refresh;
     view.seen = seen;
     view.refreshedAtMs = performance.now();
-    // One after the other, so that what was seen last is what stays.
+    // Run refreshes in order, so that an older result cannot overwrite a newer one.
     const before = view.refresh ?? Promise.resolve();
     return view.refresh = before.catch(() => {}).then(() => this.#see(view, service));
   }

@@ -4,12 +4,12 @@ import { type NameOwner, nameOwners, NUCLEUS } from "../../host/home/mod.ts";
 import type { Condition, LocalNode } from "../peer_api/mod.ts";
 import type { AdvertisementTable } from "./advertisement_table.ts";
 
-/** How an instance does of which the agent knows no more than that it runs. */
+/** The condition assumed for a running instance about which the agent knows nothing else. */
 export const DEFAULT_CONDITION: Condition = { health: "up", load: 0 };
-/** A scan is used again for so long, unless something has changed. */
+/** How long a scan is reused, unless a change is notified. */
 const CACHE_MS = 1000;
 
-/** The instances on this node, and how they do. */
+/** The instances on this node, with their health and load. */
 export interface LocalFacts {
   readonly running: readonly NameOwner[];
   readonly conditions: ReadonlyMap<string, Condition>;
@@ -22,11 +22,11 @@ export interface Listening {
   readonly instanceHost: string;
 }
 
-/** Looks at what runs on this node: each time costs opening a file for each instance. */
+/** Scans and caches the instances that run on this node. A scan opens one file per instance. */
 export class LocalInstanceCache {
   #last: { readonly facts: LocalFacts; readonly seen: number; readonly atMs: number } | undefined;
 
-  /** `changed` is notified when what was seen may be over. */
+  /** A notification of `changed` invalidates the cache. */
   constructor(private readonly node: Pick<LocalNode, "conditions">, private readonly changed: Notifier) {}
 
   /** The instances that run now. */
@@ -39,7 +39,7 @@ export class LocalInstanceCache {
     return facts;
   }
 
-  /** The instances as of the last change at least: for many that ask at once. */
+  /** Returns the cached scan if it is recent and nothing has changed since; otherwise scans again. */
   recent(): LocalFacts {
     const last = this.#last;
     const isRecent = last?.seen === this.changed.count && performance.now() - last.atMs < CACHE_MS;

@@ -2,7 +2,9 @@ import { formatAddress } from "../../base/mod.ts";
 import type { ClusterMember } from "../gossip/mod.ts";
 import type { Member } from "../../service/agent_api/mod.ts";
 
-/** Another node as callers of the agent see it, with so many `instances` in the catalog. */
+/**
+ * Converts a gossip member to the `Member` that the agent's API returns. `instances` is its number of catalog entries.
+ */
 export function memberSummary({ id, state, record, forMs }: ClusterMember, instances: number): Member {
   const [host = ""] = record.addresses;
   return {

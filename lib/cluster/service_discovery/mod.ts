@@ -1,16 +1,16 @@
 /**
- * Which instances run where. Instances of this node advertise their ports (`advertisement_table.ts`), and
- * `catalog_publisher.ts` puts them into gossip's catalog. The locks of this node (`local_instances.ts`), the catalog and the
- * members (`remote_nodes.ts`) make up what `cell discover` and callers see. A schema from another node is believed when its
- * fingerprint fits (`schema_cache.ts`).
+ * Tracks which instances run on which node. Local instances advertise their ports (`advertisement_table.ts`), and
+ * `catalog_publisher.ts` publishes them in gossip's catalog. `cell discover` and callers see the local instances, found
+ * by their locks (`local_instances.ts`), together with the catalog and the members (`remote_nodes.ts`). A schema from
+ * another node is accepted if it matches its fingerprint (`schema_cache.ts`).
  *
- * **Watching.** All that follow the same service share one snapshot, and are woken for changes of that service only
- * (`change_notifier.ts`, `instance_watchers.ts`). With a snapshot for each service of each process at each change, an agent
- * would do nothing else.
+ * **Watching.** All watchers of a service share one snapshot, and are woken only for changes of that service
+ * (`change_notifier.ts`, `instance_watchers.ts`). Building a snapshot per watcher at every change would saturate the
+ * agent.
  *
- * **Sleeping services** (`service_lookup.ts`, `sleeping_service_search.ts`). The catalog lists what runs. A name that it does
- * not have may be deployed somewhere and sleep. The agent asks the other nodes once for all callers that wait for it, for half
- * a second, and a node that has the service starts it.
+ * **Sleeping services** (`service_lookup.ts`, `sleeping_service_search.ts`). The catalog lists only running instances,
+ * so a service that is not listed may be deployed somewhere and asleep. The agent asks the other nodes once on behalf
+ * of all waiting callers, with a timeout of half a second, and a node that has the service starts it.
  */
 export { AdvertisementTable } from "./advertisement_table.ts";
 export { compareInstances } from "./instance_from_catalog.ts";

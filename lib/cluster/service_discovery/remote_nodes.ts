@@ -7,16 +7,16 @@ import { type PeerPool, rankRelays, RELAYS_PER_NODE } from "../connections/mod.t
 import { catalogInstance } from "./instance_from_catalog.ts";
 import { memberSummary } from "./member_summary.ts";
 
-/** The other nodes, as the gossip knows them, and how they are spoken to. */
+/** A view of the other nodes and their instances, from gossip, with clients for their agents. */
 export class RemoteNodes {
-  /** By node id; see `CatalogInstance.remappings`. */
+  /** The number of NAT remappings by node id; see `CatalogInstance.remappings`. */
   readonly #remappings = new Map<string, number>();
 
-  /** `gossip` throws before there is any. */
+  /** The `gossip` function throws until gossip has started. */
   constructor(
     private readonly gossip: () => Pick<GossipNode, "members" | "member" | "catalog" | "id">,
     private readonly peers: Pick<PeerPool, "of">,
-    /** Members that this node knows and gossip does not, beside those that it does. */
+    /** Returns the remembered members that are not among those `present` in gossip. */
     readonly missing: (present: ReadonlySet<string>) => readonly Member[] = () => [],
     /** Where the processes of this node reach its agent's port. */
     private readonly localHost = "127.0.0.1",
@@ -30,7 +30,7 @@ export class RemoteNodes {
     return [...others.map((member) => memberSummary(member, counts.get(member.id) ?? 0)), ...this.missing(present)];
   }
 
-  /** Their instances; of one service when it is named. */
+  /** Returns the instances on other nodes, limited to `service` if it is given. */
   instances(service?: string): CatalogInstance[] {
     const { catalog, id } = this.gossip();
     const entries = service === undefined ? catalog.all() : catalog.entries(service);
@@ -47,56 +47,65 @@ export class RemoteNodes {
     });
   }
 
-  /** This node's router has forgotten its connections to a member. */
+  /** Records that this node's router has dropped its connections to a member. */
   noteRemapping(node: string): void {
     this.#remappings.set(node, (this.#remappings.get(node) ?? 0) + 1);
   }
 
-  /** The members that carry connections to a node, this one included; none unless the node is behind a router. */
+  /**
+   * Returns the members that relay connections to `node`, possibly including this node. Empty unless `node` is behind
+   * NAT.
+   */
   relaysOf(node: string): NodeRecord[] {
     if (this.gossip().member(node)?.record.isBehindRouter !== true) return [];
     return rankRelays(this.gossip().members(), node).slice(0, RELAYS_PER_NODE);
   }
 
-  /** Names of the services that they have; what this node offers may be among them. */
+  /** Returns the names of all services in the catalog, which may include this node's services. */
   services(): string[] {
     return this.gossip().catalog.services();
   }
 
-  /** Whether one of them has an instance of a service. */
+  /** Reports whether another node has an instance of `service`. */
   hasInstance(service: string): boolean {
     return this.gossip().catalog.entries(service).some(({ node }) => node !== this.gossip().id);
   }
 
-  /** Ids of those that have instances of a species. */
+  /** Returns the ids of the other nodes that have instances of a species. */
   sourcesOf(species: string): string[] {
     const sources = new Set(this.gossip().catalog.entriesOfSpecies(species).map(({ node }) => node));
     sources.delete(this.gossip().id);
     return [...sources];
   }
 
-  /** Ids of those that live. */
+  /** Returns the ids of the other nodes that are alive. */
   living(): string[] {
     return this.#idsIn("alive");
   }
 
-  /** Ids of those that may answer. A node is suspected for a moment whenever its agent restarts. */
+  /**
+   * Returns the ids of the other nodes that are alive or suspect. A node is briefly suspect whenever its agent
+   * restarts.
+   */
   present(): string[] {
     return this.#idsIn("alive", "suspect");
   }
 
-  /** The name that a member's certificate gives it; undefined of one that is not known. */
+  /** Returns the name in a member's certificate, or undefined for an unknown node. */
   nameOf(node: string): string | undefined {
     return this.gossip().member(node)?.record.name;
   }
 
-  /** The id of the node, this one included, that has this name and lives. */
+  /** Returns the id of the live node with this name, which may be this node. */
   ownerOfName(name: string): string | undefined {
     const isHere = ({ state }: ClusterMember) => state === "alive" || state === "suspect";
     return this.gossip().members().find((member) => member.record.name === name && isHere(member))?.id;
   }
 
-  /** The methods of a member's agent. Throws UNAVAILABLE for a node that is none, and for one that is off. */
+  /**
+   * Returns a client for a member's agent. Throws UNAVAILABLE if the node is not a member, or has not been seen since
+   * this agent started.
+   */
   agentOf(node: string): PeerApi {
     const member = this.gossip().member(node);
     if (member !== undefined) return this.peers.of(targetOf(member.record));

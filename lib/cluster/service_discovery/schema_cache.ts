@@ -4,26 +4,26 @@ import { connectService } from "../../service/mod.ts";
 
 /** How many nodes are asked for a schema, one after the other. */
 const SOURCES_ASKED_MAX = 5;
-/** Schemas that were asked for lately are kept: whoever follows a new release asks at the same time. */
+/** The maximum number of cached schemas. The cache helps because all callers of a new release ask at the same time. */
 export const SCHEMAS_KEPT_MAX = 64;
 const KEPT_LENGTH_MAX = 256 * 1024;
 const KEPT_MS = 10 * MINUTE;
 
-/** Where schemas are. */
+/** The places where `SchemaCache` looks for a schema. */
 export interface SchemaSources {
-  /** Of what is deployed here. */
+  /** Returns the schema of a species that is deployed on this node. */
   deployed(species: string): Promise<string | undefined>;
   /** The service that an instance of this species serves here. */
   servedHere(species: string): string | undefined;
-  /** Ids of the other nodes that have it. */
+  /** Returns the ids of the other nodes that have the species. */
   sourcesOf(species: string): string[];
-  /** Of another node; empty when it has none. */
+  /** Fetches a schema from another node; empty if that node does not have it. */
   ask(node: string, species: string): Promise<string>;
 }
 
 /**
- * The schemas of species, as JSON. A species is the fingerprint of its schema, so whoever tells one can be believed as soon as
- * it has been looked at, and what was learned once stays true.
+ * Finds and caches the schemas of species, as JSON. A species is its schema's fingerprint, so a schema from any source
+ * can be verified, and never goes stale.
  */
 export class SchemaCache {
   readonly #kept = new Map<string, { readonly text: string; readonly atMs: number }>();
@@ -31,12 +31,12 @@ export class SchemaCache {
 
   constructor(private readonly sources: SchemaSources) {}
 
-  /** From this node; undefined when it has none. */
+  /** Returns a species' schema from this node only; undefined if it is not available here. */
   own(species: string): Promise<string | undefined> {
     return this.#once(`own ${species}`, () => this.#own(species));
   }
 
-  /** From this node or another one; undefined when none has it. */
+  /** Returns a species' schema from this node or another node; undefined if no node has it. */
   find(species: string): Promise<string | undefined> {
     return this.#once(`any ${species}`, async () => await this.own(species) ?? await this.#fromOthers(species));
   }
@@ -61,7 +61,7 @@ export class SchemaCache {
         const text = await this.sources.ask(node, species);
         if (text !== "" && parseSchema(JSON.parse(text)).species === species) return this.#keep(species, text);
       } catch {
-        // The next one may be there, and tell the truth.
+        // The source was unreachable or sent a wrong schema, so try the next one.
       }
     }
     return undefined;
@@ -78,7 +78,7 @@ export class SchemaCache {
     return text;
   }
 
-  /** All that ask for the same at the same time wait for one answer. */
+  /** Runs `load` once for all concurrent requests with the same key. */
   #once(key: string, load: () => Promise<string | undefined>): Promise<string | undefined> {
     let running = this.#running.get(key);
     if (running === undefined) {

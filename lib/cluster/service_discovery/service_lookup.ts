@@ -9,7 +9,7 @@ import type { RemoteNodes } from "./remote_nodes.ts";
 /** How long an instance that was woken elsewhere may take to be in the catalog. */
 const ARRIVAL_MS_MAX = 5 * SECOND;
 
-/** What a lookup goes by. */
+/** The dependencies of `ServiceLookup`. */
 export interface ServiceLookupOptions {
   readonly remoteNodes: Pick<RemoteNodes, "instances" | "hasInstance" | "present" | "nameOf" | "agentOf">;
   readonly node: Pick<LocalNode, "startsHere">;
@@ -18,7 +18,7 @@ export interface ServiceLookupOptions {
   readonly ended: AbortSignal;
 }
 
-/** Finds instances of a service on other nodes for who wants to call one, and has one started that sleeps. */
+/** Finds a service's instances on other nodes for a caller, and wakes the service if it is asleep. */
 export class ServiceLookup {
   readonly #search: SleepingServiceSearch;
 
@@ -34,17 +34,17 @@ export class ServiceLookup {
     });
   }
 
-  /** See `ClusterApi.lookup`. Throws INVALID_ARGUMENT for what can be no service's name. */
+  /** See `ClusterApi.lookup`. Throws INVALID_ARGUMENT for an invalid service name. */
   async find(service: string): Promise<CatalogInstance[]> {
     assertServiceName(service);
     const { remoteNodes, node } = this.options;
     const known = remoteNodes.instances(service);
-    // What sleeps here is started here, by whoever asks: nobody else has to start it as well.
+    // If the service sleeps on this node, the caller starts it here, so no other node needs to.
     if (known.length > 0 || node.startsHere(service)) return known;
     return await this.#search.find(service) ? remoteNodes.instances(service) : known;
   }
 
-  /** A node that has gone meanwhile is one that does not answer. */
+  /** Asks a node whether it has the service. A node that has left meanwhile counts as not answering. */
   async #has(node: string, service: string): Promise<boolean> {
     const { remoteNodes } = this.options;
     try {

@@ -1,36 +1,39 @@
 import { CellError, SECOND, setBounded, toCellError } from "../../base/mod.ts";
 
-/** Of a large cluster so many nodes are asked; what is deployed on all others but sleeps is found by deploying it on more. */
+/**
+ * The maximum number of nodes asked in one search. In a larger cluster a sleeping service may be missed; deploying it
+ * on more nodes helps.
+ */
 export const ASKED_NODES_MAX = 32;
-/** A name that nobody knew is not asked for again for so long. */
+/** How long a failed search for a name is cached. */
 export const UNKNOWN_MS = 1 * SECOND;
-/** Names that nobody knew, remembered at once. */
+/** The maximum number of failed searches cached. */
 export const UNKNOWN_NAMES_MAX = 1000;
 
-/** Names that are searched for at once: each search asks many nodes. */
+/** The maximum number of concurrent searches. Each search asks many nodes. */
 export const SEARCHES_MAX = 256;
-/** Of several nodes that have a service and cannot start it so many are tried, the quickest first. */
+/** The maximum number of nodes asked to start a service, in the order in which they answered. */
 export const WAKES_MAX = 3;
 
-/** What a search asks others. */
+/** The dependencies of `SleepingServiceSearch`. */
 export interface SearchedNodes {
   /** Ids of nodes that may answer, in no order. */
   present(): string[];
   /** Whether a service is deployed on a node; bounded in time. Rejects with FAILED_PRECONDITION where it is stopped. */
   has(node: string, service: string): Promise<boolean>;
-  /** Starts an instance of it there. */
+  /** Starts an instance of `service` on `node`. */
   wake(node: string, service: string): Promise<boolean>;
   /** Resolves to true when an instance is in the catalog, to false after some time. */
   arrived(service: string): Promise<boolean>;
-  /** Milliseconds that only grow. */
+  /** Returns a monotonic time in milliseconds. */
   now(): number;
-  /** From 0 to below 1. */
+  /** Returns a random number in [0, 1). */
   random(): number;
 }
 
 /**
- * Looks for names that the catalog does not have: services that are deployed somewhere and sleep. The others are asked
- * once for all that wait for the same name.
+ * Finds and wakes services that are deployed on another node but asleep, and so are missing from the catalog.
+ * Concurrent searches for the same name share one round of queries.
  */
 export class SleepingServiceSearch {
   readonly #running = new Map<string, Promise<boolean>>();
@@ -40,8 +43,8 @@ export class SleepingServiceSearch {
   constructor(private readonly nodes: SearchedNodes) {}
 
   /**
-   * Whether an instance of the service is in the catalog now. Throws what keeps those that were found from starting it, and
-   * RESOURCE_EXHAUSTED when too many names are searched for.
+   * Searches for a service and wakes it. Returns whether an instance is now in the catalog. Throws the error of a node
+   * that failed to start it, or RESOURCE_EXHAUSTED if too many searches are running.
    */
   find(service: string): Promise<boolean> {
     const until = this.#unknown.get(service);
@@ -62,8 +65,8 @@ export class SleepingServiceSearch {
   }
 
   /**
-   * Whether somebody has started it. Throws what the first one said that could not, when nobody else can either; where nobody
-   * could be asked to, that it is stopped.
+   * Returns whether a node has started the service. If all attempts fail, throws the first error; if the service is
+   * only found stopped, throws that error.
    */
   async #wakeSomewhere(service: string): Promise<boolean> {
     const asked = new Map(this.#someNodes().map((node) => [node, this.#ask(node, service)]));
@@ -101,7 +104,7 @@ export class SleepingServiceSearch {
   }
 }
 
-/** What a node said where the service is stopped. */
+/** Returns the error from a node on which the service is stopped, if any. */
 function stoppedAmong({ errors }: AggregateError): unknown {
   return errors.find((error) => toCellError(error).code === "FAILED_PRECONDITION");
 }

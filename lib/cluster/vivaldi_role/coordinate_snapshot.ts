@@ -33,7 +33,7 @@ export class CoordinateSnapshot {
     this.#byId = new Map(coordinates.nodes.map((node) => [node.nodeId, node]));
   }
 
-  /** Asks an agent. */
+  /** Fetches a snapshot from an agent. */
   static async of(agent: Pick<AgentMethods, "members" | "coordinates">): Promise<CoordinateSnapshot> {
     return new CoordinateSnapshot(...await Promise.all([agent.members(), agent.coordinates()]));
   }
@@ -46,7 +46,7 @@ export class CoordinateSnapshot {
     });
   }
 
-  /** The member of this name or id; the agent's own node without one. Throws like `findMember`. */
+  /** Returns the member with this name or id, by default the agent's own node. Throws like `findMember`. */
   member(node?: string): Member {
     return node === undefined ? this.members.find(({ isSelf }) => isSelf)! : findMember(this.members, node);
   }
@@ -61,7 +61,7 @@ export class CoordinateSnapshot {
     return member;
   }
 
-  /** Throws UNAVAILABLE, with the reason, for a member that has none. */
+  /** Returns a member's coordinate. Throws UNAVAILABLE, with the reason, if it has none. */
   coordinateOf(member: Member): Coordinate {
     const coordinate = this.#byId.get(member.id)?.coordinate;
     if (coordinate !== undefined) return coordinate;
@@ -76,7 +76,10 @@ export class CoordinateSnapshot {
     });
   }
 
-  /** By the coordinates alone; undefined if one of two different nodes has none. */
+  /**
+   * Estimates the round trip between two members from their coordinates; undefined if they differ and either has no
+   * coordinate.
+   */
   between(from: Member, to: Member): Estimate | undefined {
     if (from.id === to.id) return SAME_NODE;
     return estimateBetween(this.#byId.get(from.id)?.coordinate, this.#byId.get(to.id)?.coordinate);

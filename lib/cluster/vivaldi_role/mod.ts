@@ -1,9 +1,9 @@
 /**
- * Network coordinates for their users: estimates between any two nodes, and instances by nearness
- * (`CoordinateSnapshot`). Commands use them directly, other programs through the role `vivaldi`.
+ * Uses network coordinates to estimate the round trip between any two nodes, and to sort instances by distance
+ * (`CoordinateSnapshot`). Commands use this directly, and other programs through the role `vivaldi`.
  *
- * The agent keeps the coordinates, whether or not the role runs (`lib/cluster/coordinates`). The role has no state: it asks
- * its node's agent at each call.
+ * The agent maintains the coordinates, whether or not the role runs (`lib/cluster/coordinates`). The role is stateless:
+ * it asks its node's agent on every call.
  */
 export { CoordinateSnapshot, type Estimate, type Placed } from "./coordinate_snapshot.ts";
 export { vivaldiRole } from "./vivaldi_service.ts";

@@ -1,12 +1,12 @@
 import type { Binary } from "./binary_string.ts";
 
-/** What bencoding (BEP 3) can say. An integer is a bigint only if a number cannot hold it. */
+/** A value that bencoding (BEP 3) can represent. An integer is a bigint only if a number cannot hold it. */
 export type Bencode = Binary | number | bigint | Bencode[] | Dictionary;
 
-/** A map, because the sender chooses the keys. */
+/** A bencoded dictionary. It is a `Map` and not an object, because an untrusted sender chooses the keys. */
 export type Dictionary = Map<Binary, Bencode>;
 
-/** Lists and dictionaries lie no deeper in each other. */
+/** The maximum nesting depth of lists and dictionaries. */
 export const DEPTH_MAX = 32;
 /** Integers have 64 bits, as in other implementations. */
 const INTEGER_END = 2n ** 63n;
@@ -20,7 +20,7 @@ const E = 0x65;
 const I = 0x69;
 const L = 0x6c;
 
-/** The one encoding of a value. */
+/** Returns the canonical bencoding of a value. */
 export function encodeBencode(value: Bencode): Binary {
   if (typeof value === "string") return `${value.length}:${value}`;
   if (typeof value !== "object") return `i${value}e`;
@@ -29,8 +29,9 @@ export function encodeBencode(value: Bencode): Binary {
 }
 
 /**
- * Reads exactly one value; undefined for anything but its one encoding. Only the outermost `unsortedDepth` levels may have
- * their keys in any order: some clients send such messages, but a signed value must encode to the bytes that were signed.
+ * Decodes exactly one value; undefined unless `text` is its canonical encoding. Only the outermost `unsortedDepth`
+ * levels may have unsorted keys: some clients send such messages, but a signed value must re-encode to the bytes that
+ * were signed.
  */
 export function decodeBencode(text: Binary, unsortedDepth = 0): Bencode | undefined {
   const reader = new Reader(text, unsortedDepth);

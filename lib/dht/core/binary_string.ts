@@ -1,10 +1,10 @@
 /**
- * Bytes as a string with one character for each byte. Such strings compare, join and key a map at the speed of the
- * runtime, and a packet is taken apart without a copy.
+ * Bytes as a string with one character per byte. The runtime compares, concatenates and hashes such strings quickly,
+ * and slices a packet without copying.
  */
 export type Binary = string;
 
-/** More arguments than this overflow the stack of some runtimes. */
+/** The number of bytes converted per `String.fromCharCode` call. More arguments overflow the stack of some runtimes. */
 const PIECE_BYTES = 8_192;
 
 /** The bytes as a string. */
@@ -22,12 +22,12 @@ export function toBytes(binary: Binary): Uint8Array {
   return bytes;
 }
 
-/** The same bytes in memory of their own. A slice keeps its whole packet alive. */
+/** Returns a copy with its own memory. A slice would keep its whole packet alive. */
 export function copyOf(binary: Binary): Binary {
   return toBinary(toBytes(binary));
 }
 
-/** Two lower-case digits for each byte. */
+/** Encodes bytes as lower-case hexadecimal. */
 export function toHex(binary: Binary): string {
   return Array.from(binary, (byte) => byte.charCodeAt(0).toString(16).padStart(2, "0")).join("");
 }
@@ -37,7 +37,7 @@ export function fromHex(hex: string): Binary {
   return hex.replace(/../g, (digits) => String.fromCharCode(parseInt(digits, 16)));
 }
 
-/** So many bytes from `random`, which gives numbers from 0 to below 1. */
+/** Returns `byteCount` random bytes. `random` returns numbers in [0, 1). */
 export function randomBinary(byteCount: number, random: () => number): Binary {
   return toBinary(Uint8Array.from({ length: byteCount }, () => random() * 256));
 }

@@ -7,7 +7,7 @@ export type Address = Binary;
 /** The version of IP. */
 export type Family = 4 | 6;
 
-/** How far an address reaches. "none" is no single machine: unspecified, multicast, reserved, or port 0. */
+/** The routing scope of an address. "none" means not a single machine: unspecified, multicast, reserved, or port 0. */
 export type Scope = "none" | "loopback" | "private" | "public";
 
 /** The length of an address of each family. */
@@ -25,7 +25,7 @@ export function ipOf(address: Address): Binary {
   return address.slice(0, -2);
 }
 
-/** The /24 or /64 of an address: what one customer of a provider can fill with nodes. */
+/** Returns the /24 or /64 of an address: the range that one customer of a provider can fill with nodes. */
 export function subnetOf(address: Address): Binary {
   return address.slice(0, familyOf(address) === 4 ? 3 : 8);
 }
@@ -40,7 +40,7 @@ export function withPort(ip: Binary, port: number): Address {
   return ip + String.fromCharCode(port >> 8, port & 0xff);
 }
 
-/** How far an address reaches. */
+/** Classifies an address as loopback, private, public or unusable. */
 export function scopeOf(address: Address): Scope {
   if (portOf(address) === 0) return "none";
   const first = address.charCodeAt(0);
@@ -59,8 +59,8 @@ export function scopeOf(address: Address): Scope {
 }
 
 /**
- * Whether to believe a node at `reporter` that there is something at `told`. An unknown node on the internet must not steer
- * packets into this machine or its private network.
+ * Reports whether to accept the address `told` from a node at `reporter`. A node on the internet must not be able to
+ * direct packets to this machine or its private network.
  */
 export function mayTell(reporter: Address, told: Address): boolean {
   const scope = scopeOf(told);
@@ -68,17 +68,17 @@ export function mayTell(reporter: Address, told: Address): boolean {
   return scopeOf(reporter) === "loopback" || (scope === "private" && scopeOf(reporter) === "private");
 }
 
-/** The address of a valid IP address in text, as the kernel and the resolver give it. */
+/** Converts a textual IP address, which must be valid, and a port to compact form. */
 export function packAddress(host: string, port: number): Address {
   return withPort(packIp(host), port);
 }
 
-/** The IP address in text. */
+/** Returns an address's IP as text. */
 export function hostOf(address: Address): string {
   return ipText(ipOf(address));
 }
 
-/** "192.0.2.7:9045" or "[2001:db8::7]:9045". */
+/** Formats an address as "192.0.2.7:9045" or "[2001:db8::7]:9045". */
 export function addressText(address: Address): string {
   return `${familyOf(address) === 4 ? hostOf(address) : `[${hostOf(address)}]`}:${portOf(address)}`;
 }

@@ -3,32 +3,32 @@ import type { Binary } from "./binary_string.ts";
 import type { Id } from "./xor_distance.ts";
 import { type Fields, isInteger, stringAt } from "./krpc.ts";
 
-/** A bencoded value is no longer (BEP 44). */
+/** The maximum size of an item's bencoded value (BEP 44). */
 export const VALUE_BYTES_MAX = 1_000;
-/** A salt is no longer (BEP 44). */
+/** The maximum size of a salt (BEP 44). */
 export const SALT_BYTES_MAX = 64;
-/** Integers have 64 bits, so no item can take the place of one with this sequence number. */
+/** The largest sequence number, limited by 64-bit integers. An item that has it can never be replaced. */
 export const SEQ_MAX = 2n ** 63n - 1n;
 const KEY_BYTES = 32;
 const SIGNATURE_BYTES = 64;
 
-/** The cryptography that the core is given. */
+/** The cryptographic functions that the DHT core needs. */
 export interface Cryptography {
   sha1(bytes: Binary): Id;
-  /** Ed25519. False for a key that can be none. */
+  /** Verifies an Ed25519 signature. Returns false for an invalid key. */
   verify(publicKey: Binary, bytes: Binary, signature: Binary): boolean;
 }
 
 /** A value that is found by its hash. */
 export interface ImmutableItem {
-  /** Bencoded. */
+  /** The item's bencoded value. */
   readonly value: Binary;
   readonly key?: undefined;
 }
 
 /** A value that is found by its author's key and a salt. The higher `seq` wins. */
 export interface MutableItem {
-  /** Bencoded. */
+  /** The item's bencoded value. */
   readonly value: Binary;
   readonly key: Binary;
   readonly salt: Binary;
@@ -36,10 +36,10 @@ export interface MutableItem {
   readonly signature: Binary;
 }
 
-/** What BEP 44 stores. */
+/** An item stored in the DHT (BEP 44). */
 export type Item = ImmutableItem | MutableItem;
 
-/** Where an item is stored. */
+/** Returns the DHT key under which an item is stored. */
 export function targetOf(item: Item, { sha1 }: Cryptography): Id {
   return sha1(item.key === undefined ? item.value : item.key + item.salt);
 }
@@ -64,7 +64,7 @@ export function isSigned(item: MutableItem, { verify }: Cryptography): boolean {
   return verify(item.key, signedBytes(item), item.signature);
 }
 
-/** Whether two items of one target say the same. */
+/** Reports whether two items with the same target have the same value and sequence number. */
 export function isSameItem(one: Item, other: Item): boolean {
   return one.value === other.value && (one.key === undefined || (other.key !== undefined && one.seq === other.seq));
 }

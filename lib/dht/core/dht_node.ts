@@ -28,17 +28,17 @@ import { isSecureId, secureId } from "./secure_node_id.ts";
 import { QueryRateLimiter, SenderLimit } from "./rate_limits.ts";
 import { TABLE_CHECK_MS, TableRefresher } from "./table_refresher.ts";
 
-/** A node whose address is seen differently all the time moves no more often. */
+/** The minimum time between changes of a node's id, in case its public address keeps changing. */
 const MOVE_PAUSE_MS = 15 * MINUTE;
 
-/** What a node is connected to. */
+/** The identity, socket and other dependencies of a `DhtNode`. */
 export interface DhtWorld {
   readonly family: Family;
   readonly id: Id;
-  /** Of its socket. */
+  /** The port of the node's socket. */
   readonly port: number;
   readonly cryptography: Cryptography;
-  /** From 0 to below 1. Outside of the simulator nobody may be able to predict it. */
+  /** Returns a random number in [0, 1). It must be unpredictable, except in the simulator. */
   random(): number;
   send(to: Address, packet: Binary): void;
 }
@@ -57,7 +57,7 @@ export class DhtNode implements LookupHost, ServerHost {
   readonly republisher = new Republisher(this);
   readonly counters = new DhtCounters();
   readonly rateLimiter = new QueryRateLimiter();
-  /** The node of the other family on this machine (BEP 32). */
+  /** This machine's DHT node for the other IP family (BEP 32). */
   sibling: DhtNode | undefined;
   readonly #queries: PendingQueries;
   readonly #server: QueryServer;
@@ -94,7 +94,7 @@ export class DhtNode implements LookupHost, ServerHost {
     this.#tableCheckAtMs = nowMs + TABLE_CHECK_MS * (1 + random());
   }
 
-  /** Changes when the node learns of a public address that its id does not fit. */
+  /** The node's id. It changes when the node learns of a public address that the id does not match (BEP 42). */
   get id(): Id {
     return this.#table.id;
   }
@@ -107,7 +107,7 @@ export class DhtNode implements LookupHost, ServerHost {
     return this.#table.depth;
   }
 
-  /** Where others see this node; undefined until one has said so. */
+  /** This node's address as other nodes see it; undefined until a node has reported it. */
   get address(): Address | undefined {
     return this.#votes.address;
   }
@@ -136,7 +136,7 @@ export class DhtNode implements LookupHost, ServerHost {
     return Math.min(this.#queries.nextAtMs, this.#tableCheckAtMs);
   }
 
-  /** Tells the time before `ask` or `search` are called from outside of a callback. */
+  /** Sets the current time. Call it before calling `ask` or `search` from outside a callback. */
   advanceTo(nowMs: number): void {
     this.#nowMs = nowMs;
   }
@@ -151,7 +151,7 @@ export class DhtNode implements LookupHost, ServerHost {
     this.republisher.runDue();
   }
 
-  /** Takes any bytes from any address of this node's family. */
+  /** Processes an untrusted packet. `from` must be of this node's IP family. */
   receive(from: Address, packet: Binary, nowMs: number): void {
     const { counters } = this;
     this.#nowMs = nowMs;
@@ -193,7 +193,7 @@ export class DhtNode implements LookupHost, ServerHost {
     new IterativeLookup(this, request).start([...told, ...known.length > 0 ? known : this.#table.entries()]);
   }
 
-  /** Sends a query. Returns false, and tells the listener nothing, if too many are open. */
+  /** Sends a query. Returns false, without calling the listener, if too many queries are pending. */
   ask(to: Address, method: string, args: Fields, listener: QueryListener): boolean {
     const encode = (transaction: Binary) => encodeQuery(transaction, method, { id: this.id, ...args }, this.isReadOnly);
     return this.#queries.ask(to, encode, listener, this.#nowMs);

@@ -2,35 +2,37 @@ import { MINUTE, SECOND } from "../../base/mod.ts";
 import type { Binary } from "./binary_string.ts";
 import { type Address, ipOf, scopeOf, subnetOf } from "./compact_address.ts";
 
-/** Kademlia's K: a bucket holds so many nodes, and so many nodes hold an item. */
+/** Kademlia's K: the size of a bucket, and the number of nodes that store an item. */
 export const K = 20;
-/** An answer names so many nodes (BEP 5). With an item of 1,000 bytes, more would not fit a packet. */
+/** The number of nodes listed in an answer (BEP 5). With an item of 1,000 bytes, more would not fit into a packet. */
 export const ANSWER_NODES = 8;
 /** Queries that a lookup has in flight while it approaches its target. */
 export const ALPHA = 5;
-/** After this a query is sent once more, and its lookup goes on without it. */
+/** The time after which an unanswered query is resent once, and its lookup stops waiting for it. */
 export const SHORT_TIMEOUT_MS = 1 * SECOND;
-/** After this a query has failed. */
+/** The time after which an unanswered query fails. */
 export const FULL_TIMEOUT_MS = 15 * SECOND;
-/** A stored item goes after this unless it is put again (BEP 44). */
+/** The time after which a stored item expires unless it is put again (BEP 44). */
 export const ITEM_LIFETIME_MS = 120 * MINUTE;
 
 /** The addresses to which the limits by IP address and subnet apply. */
 export type Limited = "all" | "remote" | "none";
 
-/** How a node behaves. */
+/** The options of a `DhtNode`. */
 export interface DhtOptions {
-  /** Asks and never answers (BEP 43): for a node that others cannot reach. @default false */
+  /**
+   * Whether the node only sends queries and never answers them (BEP 43), because others cannot reach it. @default false
+   */
   readonly isReadOnly: boolean;
-  /** "remote" exempts loopback. @default "remote" */
+  /** The addresses to which the limits by IP address and subnet apply. "remote" exempts loopback. @default "remote" */
   readonly limited: Limited;
-  /** Items that it stores for others; each takes up to 1.5 KB. @default 10_000 */
+  /** The maximum number of items stored for other nodes. Each uses up to 1.5 KB. @default 10_000 */
   readonly itemsMax: number;
-  /** Info-hashes that it keeps peers for. @default 2_000 */
+  /** The maximum number of info-hashes for which peers are stored. @default 2_000 */
   readonly swarmsMax: number;
 }
 
-/** The options of a node that is told nothing else. */
+/** The default `DhtOptions`. */
 export const DEFAULTS: DhtOptions = { isReadOnly: false, limited: "remote", itemsMax: 10_000, swarmsMax: 2_000 };
 
 /** Whether the limits apply to an address. */
@@ -39,8 +41,8 @@ export function isLimited(limited: Limited, address: Address): boolean {
 }
 
 /**
- * The part of an address of which a table, and a lookup, takes one node only. That is the subnet on the internet. In a
- * private network it is the IP address, since all machines share a subnet there.
+ * Returns an address's group, from which a routing table or a lookup accepts only one node. On the internet, the group
+ * is the subnet. In a private network it is the IP address, since all machines there share a subnet.
  */
 export function addressGroupOf(limited: Limited, address: Address): Binary {
   if (!isLimited(limited, address)) return address;

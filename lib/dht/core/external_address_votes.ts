@@ -2,14 +2,14 @@ import { setBounded } from "../../base/mod.ts";
 import type { Binary } from "./binary_string.ts";
 import { type Address, ipOf } from "./compact_address.ts";
 
-/** The latest voters that count. */
+/** The number of most recent voters that count. */
 const VOTERS_MAX = 16;
-/** Fewer voters do not move a node to another id. */
+/** The minimum number of votes for an address before the node derives a new id from it. */
 const VOTES_MIN = 3;
 
 /** Learns a node's own address from what others say they see (BEP 42). Each subnet has one vote. */
 export class ExternalAddressVotes {
-  /** The oldest vote comes first. */
+  /** The address that each voter saw, oldest vote first. */
   readonly #votes = new Map<Binary, Address>();
   #leading: Address | undefined;
   #isCertain = false;
@@ -19,7 +19,7 @@ export class ExternalAddressVotes {
     return this.#leading;
   }
 
-  /** Whether enough voters saw it to derive an id from it. */
+  /** Whether `address` has enough votes to derive a node id from it. */
   get isCertain(): boolean {
     return this.#isCertain;
   }

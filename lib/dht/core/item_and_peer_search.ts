@@ -6,37 +6,40 @@ import { K } from "./dht_options.ts";
 import type { Id } from "./xor_distance.ts";
 import type { LookupEvent, LookupResult } from "./iterative_lookup.ts";
 
-/** A read ends early at the target when most storing nodes have shown the newest item. Fewer may all have missed a write. */
+/**
+ * The number of nodes that must return the newest item before a read ends early. It is a majority, since fewer may all
+ * have missed a write.
+ */
 const AGREEING_COPIES = K / 2 + 1;
-/** Peers that one lookup collects. */
+/** The maximum number of peers that one lookup collects. */
 export const FOUND_PEERS_MAX = 2_000;
 
 /** Which item to look for. */
 export interface ItemRequest {
   readonly target: Id;
-  /** Of a mutable item. Answers do not carry it. Undefined looks for an immutable item, and takes no other. */
+  /** The salt of the mutable item, which answers do not carry. If undefined, only an immutable item is accepted. */
   readonly salt: Binary | undefined;
   /** "read" ends when the value is certain enough; "write" asks all of the nearest nodes, for their tokens. */
   readonly purpose: "read" | "write";
-  /** Hears each valid item that differs from those before. */
+  /** Called for each distinct valid item that is found. */
   onItem?: ((item: Item) => void) | undefined;
   onEvent?: ((event: LookupEvent) => void) | undefined;
 }
 
-/** What a search for an item has found. */
+/** The result of `findItem`. */
 export interface ItemResult extends LookupResult {
   /** The valid item with the highest sequence number. */
   readonly item: Item | undefined;
-  /** The nodes that have shown it; this one is "". */
+  /** The addresses of the nodes that returned the item; "" stands for this node. */
   readonly storingNodes: ReadonlySet<Address>;
 }
 
-/** What a search for peers has found. */
+/** The result of `findPeers`. */
 export interface PeersResult extends LookupResult {
   readonly peers: readonly Address[];
 }
 
-/** Whether `one` takes the place of `other`. Of two values with one sequence number every reader takes the same. */
+/** Reports whether `one` supersedes `other`. Equal sequence numbers are ordered by value, so all readers agree. */
 export function isNewer(one: Item, other: Item | undefined): boolean {
   if (other === undefined || one.key === undefined) return other === undefined;
   return other.key === undefined || one.seq > other.seq || (one.seq === other.seq && one.value > other.value);
@@ -58,7 +61,8 @@ export function findItem(
     if (item === undefined) return;
     if (!seen.some((other) => isSameItem(other, item) && other.key === item.key)) {
       if (item.value.length > VALUE_BYTES_MAX || targetOf(item, cryptography) !== target) return;
-      // A public key can be spelled like a bencoded value. Then items of both kinds have one target.
+      // Check the kind: a public key can also be a valid bencoded value, so a mutable and an immutable item can share a
+      // target.
       if ((item.key === undefined) !== (salt === undefined)) return;
       if (item.key !== undefined && !isSigned(item, cryptography)) return;
       seen.push(item);

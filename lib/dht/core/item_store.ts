@@ -28,15 +28,15 @@ export class ItemStore {
   }
 
   /**
-   * Stores an item at its target, or renews it. Returns why not. `cas` is the sequence number that the writer expects here.
-   * The signature is checked last, since that takes longer than all else.
+   * Stores or renews an item at its target. Returns an error code, or undefined on success. `cas` is the sequence
+   * number that the writer expects to replace. The signature is checked last, since it costs the most.
    */
   put(target: Id, item: Item, cas: number | bigint | undefined, nowMs: number): RefusalCode | undefined {
     if (item.value.length > VALUE_BYTES_MAX) return 205;
     if (item.key !== undefined && item.salt.length > SALT_BYTES_MAX) return 207;
     if (!this.#held.hasHeadroomFor(target)) return 202;
     const before = this.get(target, nowMs);
-    // A key and a salt can be spelled like a bencoded value. Anybody could write that one, so the signed item stays.
+    // A key and salt can also be a valid bencoded value, which anybody could put. It must not replace the signed item.
     if (before?.key !== undefined && item.key === undefined) return 203;
     if (item.key !== undefined) {
       // A repeated packet of a put with `cas` finds its own item, which is no conflict.
@@ -55,7 +55,7 @@ export class ItemStore {
     this.#held.retain(({ untilMs }) => untilMs > nowMs);
   }
 
-  /** The node has another id now. */
+  /** Updates the store after the node's id has changed. */
   moveTo(id: Id): void {
     this.#held.moveTo(id);
   }

@@ -8,15 +8,17 @@ import { gapsOf } from "./lookup_gaps.ts";
 import type { QueryListener } from "./pending_queries.ts";
 import { isSecureId } from "./secure_node_id.ts";
 
-/** Paths that share no node (S/Kademlia). A liar misleads only the path that has asked it. */
+/** The number of disjoint lookup paths (S/Kademlia). A malicious node misleads only the path that queried it. */
 export const PATHS = 3;
-/** A lookup asks no more, whatever it is told. */
+/** The maximum number of queries in one lookup. */
 export const LOOKUP_QUERIES_MAX = 300;
-/** Gaps that are probed at once. */
+/** The maximum number of gaps probed concurrently. */
 const GAPS_AT_ONCE = 4;
-/** Nodes that are asked for one gap. The first answer counts. */
+/** The number of nodes asked about each gap. The first answer counts. */
 const PROBES_PER_GAP = 2;
-/** At so many bits below the last bucket, a block holds 0.3 honest nodes. */
+/**
+ * How many bits deeper than the last bucket gaps are probed. At that depth a block holds 0.3 honest nodes on average.
+ */
 const GAP_DEPTH_EXTRA = 6;
 const METHOD_UNKNOWN = 204;
 /** An answer without any of these comes from a node that does not store what is looked for. */
@@ -40,26 +42,29 @@ export interface Responder extends Contact {
 /** How a lookup has ended. */
 export interface LookupResult {
   readonly target: Id;
-  /** The nearest nodes that have answered, the nearest first. Unverified ones come on top of the number asked for. */
+  /**
+   * The nearest nodes that answered, nearest first. Nodes with unverified ids are included in addition to the requested
+   * count.
+   */
   readonly closest: readonly Responder[];
-  /** The hop of the answer that was enough, else that of the nearest node. */
+  /** The hop count of the answer that satisfied `isEnough`, or else of the nearest node. */
   readonly hops: number;
   readonly queries: number;
 }
 
-/** What to look for. */
+/** The parameters and callbacks of a lookup. */
 export interface LookupRequest {
   readonly method: "find_node" | "get_peers" | "get";
   readonly target: Id;
   /** How many of the nearest nodes must answer. */
   readonly count: number;
-  /** Sees every answer. True ends the lookup at once. */
+  /** Called with every answer. Returning true ends the lookup at once. */
   isEnough?(responder: Responder, isAtTarget: boolean): boolean;
   onEvent?: ((event: LookupEvent) => void) | undefined;
   onDone(result: LookupResult): void;
 }
 
-/** What a lookup needs of its node. */
+/** The parts of a `DhtNode` that a lookup uses. */
 export interface LookupHost {
   readonly id: Id;
   readonly limited: Limited;
@@ -76,8 +81,8 @@ interface Candidate extends Contact {
   readonly hop: number;
   readonly path: number;
   /**
-   * "doubted": asked although it was silent lately. "guide": it names nodes but stores nothing, so it takes no place among the
-   * nearest. A "failed" one that answers after all is heard.
+   * The candidate's state. "doubted": queried although it recently failed to answer. "guide": it returns nodes but
+   * stores nothing, so it does not count among the nearest. A late answer from a "failed" node is still used.
    */
   state: "new" | "asked" | "doubted" | "slow" | "answered" | "guide" | "failed";
   values?: Dictionary;
@@ -87,18 +92,19 @@ const idOf = ({ id }: Contact): Id => id;
 const isLive = ({ state }: Candidate): boolean => state === "new" || state === "asked" || state === "answered";
 
 /**
- * Finds the nodes nearest to a target by asking ever nearer ones.
+ * Finds the nodes nearest to a target by querying successively nearer nodes.
  *
- * It approaches with `ALPHA` queries in flight, one at least on each path. When the nearest known node has answered, it asks
- * all that it needs at once, and probes the gaps (`lookup_gaps.ts`). It stops when those have answered, no gap is left, and
- * the nearest node of each path has answered. It waits for slow nodes only while no node at all has answered.
+ * While approaching, it keeps `ALPHA` queries in flight, with at least one on each path. Once the nearest known node
+ * has answered, it queries all remaining needed nodes at once, and probes the gaps (`lookup_gaps.ts`). It stops when
+ * those nodes have answered, no gap is left, and the nearest node of each path has answered. It waits for slow nodes
+ * only while no node at all has answered.
  */
 export class IterativeLookup {
-  /** The nearest comes first. */
+  /** The candidates, nearest first. */
   readonly #candidates: Candidate[] = [];
   readonly #known = new Set<Binary>();
   readonly #addressGroups = new Set<Binary>();
-  /** By distance: the probes that are still waited for. */
+  /** The number of outstanding probes, by distance. */
   readonly #probes = new Map<number, number>();
   #queries = 0;
   #hasAnswer = false;
@@ -145,7 +151,7 @@ export class IterativeLookup {
     const head = this.#pathHeads().find(({ state }) => state === "new");
     if (head !== undefined) return head;
     const needed = this.#needed(isLive);
-    // Queries to nodes that the lookup has left behind hold no place.
+    // Queries to nodes that are no longer among the nearest do not count against `ALPHA`.
     const isFull = needed.filter(({ state }) => state === "asked").length >= ALPHA;
     return isFull && needed[0]?.state !== "answered" ? undefined : needed.find(({ state }) => state === "new");
   }
@@ -183,7 +189,7 @@ export class IterativeLookup {
     this.#tell("ask", candidate);
   }
 
-  /** A node that does not know the method is asked for its neighbours. */
+  /** Queries a candidate. If it does not support the method, it is asked for its neighbours instead. */
   #send(candidate: Candidate, method: LookupRequest["method"]): boolean {
     const { target } = this.request;
     const args = method === "get_peers" ? { info_hash: target } : { target };
@@ -211,7 +217,8 @@ export class IterativeLookup {
     if (this.#isDone) return;
     const { id, address, hop, path } = candidate;
     if (sender !== id) {
-      // The node has another id than we were told. It is asked again if its real place is of interest.
+      // The node's id differs from the reported id. Add it under its real id, so that it is queried again if it is near
+      // enough.
       this.#addressGroups.delete(addressGroupOf(this.host.limited, address));
       this.#add({ id: sender, address }, hop, path);
       return this.#settle(candidate, "failed");

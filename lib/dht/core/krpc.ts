@@ -3,13 +3,13 @@ import type { Binary } from "./binary_string.ts";
 import { type Address, ADDRESS_BYTES, type Family } from "./compact_address.ts";
 import { type Id, ID_BYTES } from "./xor_distance.ts";
 
-/** A node as packets name it. */
+/** A DHT node's id and address. */
 export interface Contact {
   readonly id: Id;
   readonly address: Address;
 }
 
-/** A question (BEP 5). `sender` is undefined if the arguments lack a valid id. */
+/** A KRPC query (BEP 5). `sender` is undefined if the arguments lack a valid id. */
 export interface Query {
   readonly kind: "query";
   readonly transaction: Binary;
@@ -20,7 +20,7 @@ export interface Query {
   readonly isReadOnly: boolean;
 }
 
-/** An answer. */
+/** A successful KRPC response. */
 export interface Reply {
   readonly kind: "reply";
   readonly transaction: Binary;
@@ -30,14 +30,14 @@ export interface Reply {
   readonly seenAt: Binary | undefined;
 }
 
-/** The answer of a node that does not do what it was asked. */
+/** A KRPC error response. */
 export interface Refusal {
   readonly kind: "refusal";
   readonly transaction: Binary;
   readonly code: number;
 }
 
-/** One packet. */
+/** A decoded KRPC packet. */
 export type KrpcMessage = Query | Reply | Refusal;
 
 /** The fields of a message to send. Keys are written in sorted order; undefined fields are left out. */
@@ -48,7 +48,7 @@ export interface Encoded {
   readonly encoded: Binary;
 }
 
-/** The error codes of BEP 5 and BEP 44, and what this node says with each. */
+/** The error codes of BEP 5 and BEP 44, with the message that this node sends for each. */
 export const REFUSALS = {
   202: "server error",
   203: "protocol error",
@@ -63,15 +63,15 @@ export const REFUSALS = {
 /** A code that this node refuses with. */
 export type RefusalCode = keyof typeof REFUSALS;
 
-/** Twice the largest honest packet: an item of 1,000 bytes with 40 nodes. */
+/** The maximum size of a received packet: twice the largest legitimate packet, an item of 1,000 bytes with 40 nodes. */
 export const PACKET_BYTES_MAX = 4_096;
-/** A transaction id comes back in the answer, so a long one would buy a long answer. */
+/** The maximum length of a transaction id. The answer echoes it, so a long id would inflate the answer. */
 const TRANSACTION_BYTES_MAX = 32;
-/** The message and its arguments. */
+/** The nesting levels whose keys may be unsorted: the message and its arguments. */
 const ENVELOPE_DEPTH = 2;
 const NO_ARGUMENTS: Dictionary = new Map();
 
-/** Reads a packet; undefined if it is no message. */
+/** Decodes a packet. Returns undefined if it is not a valid KRPC message. */
 export function decodeKrpc(packet: Binary): KrpcMessage | undefined {
   const message = decodeBencode(packet, ENVELOPE_DEPTH);
   if (!(message instanceof Map)) return undefined;
@@ -93,22 +93,22 @@ export function decodeKrpc(packet: Binary): KrpcMessage | undefined {
   return { kind: "reply", transaction, sender, values: args, seenAt: stringAt(message, "ip") };
 }
 
-/** The packet of a query. */
+/** Encodes a query. */
 export function encodeQuery(transaction: Binary, method: string, args: Fields, isReadOnly = false): Binary {
   return `d1:a${dictionary(args)}1:q${string(method)}${isReadOnly ? "2:roi1e" : ""}1:t${string(transaction)}1:y1:qe`;
 }
 
-/** The packet of an answer to a query that came from `to`. */
+/** Encodes the response to a query that came from `to`. */
 export function encodeReply(transaction: Binary, to: Address, values: Fields): Binary {
   return `d2:ip${string(to)}1:r${dictionary(values)}1:t${string(transaction)}1:y1:re`;
 }
 
-/** The packet of a refusal. */
+/** Encodes an error response. */
 export function encodeRefusal(transaction: Binary, code: RefusalCode): Binary {
   return `d1:eli${code}e${string(REFUSALS[code])}e1:t${string(transaction)}1:y1:ee`;
 }
 
-/** The string under a key, if it is one and has the length that is asked for. */
+/** Returns the value under `key` if it is a string, of length `byteCount` if that is given; otherwise undefined. */
 export function stringAt(fields: Dictionary, key: string, byteCount?: number): Binary | undefined {
   const value = fields.get(key);
   return typeof value === "string" && (byteCount === undefined || value.length === byteCount) ? value : undefined;
@@ -119,7 +119,7 @@ export function isInteger(value: Bencode | undefined): value is number | bigint 
   return typeof value === "number" || typeof value === "bigint";
 }
 
-/** Contacts as the field `nodes` or `nodes6` has them. */
+/** Encodes contacts for the field `nodes` or `nodes6`. */
 export function packContacts(contacts: readonly Contact[]): Binary {
   let packed = "";
   for (const { id, address } of contacts) packed += id + address;

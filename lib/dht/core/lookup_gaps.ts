@@ -1,26 +1,31 @@
 import { ANSWER_NODES } from "./dht_options.ts";
 
-/** An answer that named only nodes of one block may have left others out. One of its nodes may be the querying node itself. */
+/**
+ * The node count at which a block of distances is crowded: a full answer may have omitted further nodes. One slot of
+ * the answer may be the querying node itself.
+ */
 const CROWDED = ANSWER_NODES - 1;
 
-/** What a lookup knows. Distances are the first 32 bits of the XOR with its target. */
+/** The state of a lookup, as input for `gapsOf`. Distances are the first 32 bits of the XOR with the target. */
 export interface Survey {
-  /** Of all nodes that it has heard of, dead ones too, in ascending order. */
+  /** The distances of all nodes that the lookup has heard of, including dead nodes, in ascending order. */
   readonly distances: readonly number[];
   /** The distance of the farthest node that it needs; Infinity while it has too few. */
   readonly horizon: number;
-  /** Blocks are not halved more often. Deeper ones are crowded only by nodes that chose their ids. */
+  /**
+   * The maximum number of times that a block is halved. Deeper blocks are crowded only by nodes that chose their ids.
+   */
   readonly depthMax: number;
   /** Whether a node was asked for the nodes nearest to this distance, and has answered. */
   isProbed(distance: number): boolean;
 }
 
 /**
- * The distances at which a lookup still has to ask for nodes, the nearest first.
+ * Returns the distances at which a lookup still has to ask for nodes, nearest first.
  *
- * All nodes near a target name the same 8, dead or alive. So asking for the target alone never finds the 9th to the 20th.
- * A question for the start of a block of distances shows the whole block, unless the block is crowded. A crowded block
- * is halved: its lower half begins at the same place, and its upper half is a gap until that was asked for.
+ * All nodes near a target return the same 8 nodes, dead or alive, so querying only the target never finds the 9th to
+ * the 20th. A query for the start of a block of distances returns the whole block, unless the block is crowded. A
+ * crowded block is halved: its lower half has the same start, and its upper half is a gap until it has been queried.
  */
 export function gapsOf({ distances, horizon, depthMax, isProbed }: Survey): number[] {
   const gaps: number[] = [];

@@ -1,7 +1,7 @@
 /**
- * Kademlia (Maymounkov and Mazières, 2002) in the dialect of BitTorrent's Mainline DHT, without I/O. A `DhtNode` takes packets
- * and the time, and hands packets to its `DhtWorld`. The same code runs behind a socket and, ten thousand times, in the
- * simulator.
+ * Kademlia (Maymounkov and Mazières, 2002) in the dialect of BitTorrent's Mainline DHT, without I/O. A `DhtNode`
+ * receives packets and the time as arguments, and sends packets through its `DhtWorld`. The same code runs on a real
+ * socket and as ten thousand nodes in the simulator.
  *
  *     wire       binary_string  bencode  krpc  compact_address              BEP 3, 5, 32, 43
  *     ids        xor_distance  secure_node_id  external_address_votes       BEP 42
@@ -9,17 +9,19 @@
  *     asking     iterative_lookup  lookup_gaps  item_and_peer_search  send_put_and_announce  republisher
  *     answering  query_server  write_tokens  item_store  peer_store  rate_limits    BEP 44, 51
  *
- * **One node is one socket.** It has its own id, table, tokens and stores (BEP 45). A machine with IPv4 and IPv6 runs two,
- * which know each other only to answer `want` and to share a bootstrap node.
+ * **One node per socket.** Each node has its own id, table, tokens and stores (BEP 45). A machine with IPv4 and IPv6
+ * runs two nodes, which cooperate only to answer `want` and to share a bootstrap node.
  *
- * **Twenty copies, answers of eight.** Buckets and stores hold 20 nodes, but answers name 8, as everybody else's do. So a lookup
- * has to ask around its target to find the others (`lookup_gaps.ts`). That is also how it gets past 19 dead storing nodes.
+ * **Twenty copies, eight nodes per answer.** A bucket holds 20 nodes and an item is stored on 20, but an answer lists
+ * only 8, as in other implementations. So a lookup has to query ids around its target to find the rest
+ * (`lookup_gaps.ts`). That also lets it find an item when 19 of its storing nodes are dead.
  *
- * **Nothing is believed for free.** A node enters the table only by answering. A write needs a token. An item counts only with
- * its hash or signature. A node on the internet cannot name private addresses.
+ * **Everything is verified.** A node enters the routing table only by answering a query. A write needs a token. An item
+ * is accepted only if its hash or signature matches. Private addresses reported by a node on the internet are ignored.
  *
- * **Invariants.** No packet makes `receive` throw. Every table, store and lookup has a named bound. Every lookup and write ends,
- * and calls back once. A packet is answered by at most one packet, and by a ping if its sender would get a place in the table.
+ * **Invariants.** No packet makes `receive` throw. Every table, store and lookup has a named bound. Every lookup and
+ * write ends, and calls back once. A packet gets at most one response, plus a ping if the routing table has room for
+ * its sender.
  */
 export { type Bencode, decodeBencode, encodeBencode } from "./bencode.ts";
 export { type Binary, fromHex, randomBinary, toBinary, toBytes, toHex } from "./binary_string.ts";

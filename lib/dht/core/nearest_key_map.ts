@@ -5,7 +5,7 @@ const itself = (id: Id): Id => id;
 /** A bounded map that keeps the keys nearest to a node's id: those are the keys for which the node is asked. */
 export class NearestKeyMap<Value> {
   readonly #values = new Map<Id, Value>();
-  /** The nearest comes first. */
+  /** The keys, nearest first. */
   #keys: Id[] = [];
 
   constructor(private center: Id, private readonly sizeMax: number) {}
@@ -24,7 +24,7 @@ export class NearestKeyMap<Value> {
     return compareDistance(this.center, key, this.#keys.at(-1)!) <= 0;
   }
 
-  /** Evicts the farthest key if the map is full. Returns false if that is `key` itself. */
+  /** Stores a value, evicting the farthest key if the map is full. Returns false if `key` itself is the farthest. */
   set(key: Id, value: Value): boolean {
     if (!this.hasHeadroomFor(key)) return false;
     if (!this.#values.has(key)) {
@@ -41,7 +41,7 @@ export class NearestKeyMap<Value> {
     if (this.#values.size < this.#keys.length) this.#keys = this.#keys.filter((key) => this.#values.has(key));
   }
 
-  /** The node has another id now. */
+  /** Re-sorts the keys after the node's id has changed. */
   moveTo(center: Id): void {
     this.center = center;
     this.#keys.sort((one, other) => compareDistance(center, one, other));

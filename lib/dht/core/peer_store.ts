@@ -4,11 +4,11 @@ import type { Address } from "./compact_address.ts";
 import type { Id } from "./xor_distance.ts";
 import { NearestKeyMap } from "./nearest_key_map.ts";
 
-/** A peer that announces every 15 minutes may miss one turn. */
+/** How long an announced peer is stored. A peer that announces every 15 minutes may miss one announcement. */
 export const PEER_LIFETIME_MS = 35 * MINUTE;
-/** Peers of one info-hash. The one that has not announced for longest makes room. */
+/** The maximum number of peers per info-hash. Beyond it, the oldest announcement is evicted. */
 export const SWARM_PEERS_MAX = 100;
-/** Ports of one sender in one swarm. Without the bound one machine could push all others out. */
+/** The maximum number of ports that one sender may announce in one swarm, so that it cannot evict all other peers. */
 export const SENDER_PEERS_MAX = 4;
 
 interface Announcement {
@@ -19,7 +19,7 @@ interface Announcement {
 
 /** The peers that have announced info-hashes to a node (BEP 5). */
 export class PeerStore {
-  /** The oldest announcement comes first. */
+  /** The announcements by info-hash, oldest first. */
   readonly #swarms: NearestKeyMap<Announcement[]>;
 
   constructor(id: Id, swarmsMax: number, private readonly random: () => number) {
@@ -30,12 +30,12 @@ export class PeerStore {
     return this.#swarms.keys;
   }
 
-  /** Announcements of all swarms. */
+  /** The total number of announcements in all swarms. */
   get size(): number {
     return this.infoHashes.reduce((sum, infoHash) => sum + this.#swarms.get(infoHash)!.length, 0);
   }
 
-  /** Returns false if the store is full of nearer info-hashes. */
+  /** Stores a peer's announcement. Returns false if the store is full of nearer info-hashes. */
   announce(infoHash: Id, peer: Address, sender: Binary, nowMs: number): boolean {
     const swarm = (this.#swarms.get(infoHash) ?? []).filter((one) => one.peer !== peer);
     const own = swarm.filter((one) => one.sender === sender);
@@ -64,12 +64,12 @@ export class PeerStore {
     });
   }
 
-  /** The node has another id now. */
+  /** Updates the store after the node's id has changed. */
   moveTo(id: Id): void {
     this.#swarms.moveTo(id);
   }
 
-  /** Evenly spaced from a random start. */
+  /** Returns up to `count` elements, evenly spaced from a random start. */
   #some<T>(all: readonly T[], count: number): T[] {
     if (all.length <= count) return [...all];
     const start = this.random() * all.length;
